@@ -1,10 +1,10 @@
 /**
  * The cases in a checkout of Ceph that concern monitors: each TEST_ function of `qa/standalone`, each test of
- * `qa/workunits/cephtool`, and each program of `qa/workunits/mon`.
+ * `qa/workunits/cephtool`, each program of `qa/workunits/mon`, and the tests of librados in `src/test/pybind`.
  */
 import { execFileSync } from 'node:child_process'
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join, relative } from 'node:path'
 
 export interface QaCase {
   /** File and test, such as `mon/osd-crush.sh TEST_crush_rule_dump`. */
@@ -19,6 +19,8 @@ export interface QaCase {
 
 const STANDALONE = 'qa/standalone'
 const WORKUNITS = 'qa/workunits'
+/** Runs `src/test/pybind/test_rados.py`. */
+const PYBIND = join(WORKUNITS, 'rados/test_python.sh')
 /** They test the test programs, not Ceph. */
 const NO_CASES = ['special', 'test-ceph-helpers.sh']
 
@@ -75,23 +77,25 @@ const cephtoolCases = (root: string): readonly QaCase[] => {
   }))
 }
 
-/** All cases of the checkout in `root`. */
+/** All cases of the checkout in `root`; those that mainly test OSDs come last. */
 export const casesIn = (root: string): readonly QaCase[] => {
   const folders = readdirSync(join(root, STANDALONE), { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && !NO_CASES.includes(entry.name))
     .map(({ name }) => join(STANDALONE, name))
     .sort()
-  const workunits = filesOf(root, join(WORKUNITS, 'mon')).map((file) => ({
-    name: `workunits/mon/${basename(file)}`,
+  const workunits = [...filesOf(root, join(WORKUNITS, 'mon')), PYBIND].map((file) => ({
+    name: relative('qa', file),
     command: [file] as const,
     needsCluster: true,
     hasOsds: true,
   }))
-  return [
-    ...folders.flatMap((folder) => filesOf(root, folder).flatMap((file) => standaloneCases(root, file))),
+  const all = [
     ...cephtoolCases(root),
     ...workunits,
+    ...folders.flatMap((folder) => filesOf(root, folder).flatMap((file) => standaloneCases(root, file))),
   ]
+  const isAboutOsds = ({ name }: QaCase): number => Number(/^(erasure-code|osd|scrub)\//.test(name))
+  return all.sort((a, b) => isAboutOsds(a) - isAboutOsds(b))
 }
 
 /** Whether `pattern`, in which `*` stands for any text, matches the name of a case. */

@@ -1,9 +1,10 @@
 /**
  * `make qa CEPH_QA=DIR [ONLY=glob]`: runs Ceph's own test scripts, unmodified, with our monitor and with the real one.
  *
- *   npx tsx test/qa/main.ts DIR [--only GLOB] [--as ours,real] [--alone] [--timeout SECONDS] [--list]
+ *   npx tsx test/qa/main.ts DIR [--only GLOB] [--as ours,real] [--alone] [--rest] [--jobs N] [--timeout SECONDS] [--list]
  *
  * DIR is a checkout of Ceph 16. Each case runs on a host of its own, which needs root. `--alone` leaves out the cases with OSDs.
+ * `--rest` runs only the cases that have not passed with ours yet. `--jobs` runs several at once: most of their time is waiting.
  * Results are kept in .cache/qa, so that a run of ours shows the original's last result beside it; so are the logs of cases that
  * failed.
  */
@@ -16,7 +17,18 @@ import { casesIn, isChosen, type QaCase } from './case.ts'
 import { type Result, runCase } from './run-case.ts'
 
 /** What Ceph's scripts call, besides Ceph itself and the usual tools. */
-const PROGRAMS = ['ceph-osd', 'ceph-mgr', 'jq', 'bc', 'socat', 'uuidgen', 'xmlstarlet', 'unshare', 'ip']
+const PROGRAMS = [
+  'ceph-osd',
+  'ceph-mgr',
+  'jq',
+  'bc',
+  'socat',
+  'uuidgen',
+  'xmlstarlet',
+  'nosetests3',
+  'unshare',
+  'ip',
+]
 const CACHE = resolve(import.meta.dirname, '../../.cache/qa')
 
 const { values: options, positionals } = parseArgs({
@@ -25,6 +37,8 @@ const { values: options, positionals } = parseArgs({
     only: { type: 'string', default: '*' },
     as: { type: 'string', default: 'ours,real' },
     alone: { type: 'boolean', default: false },
+    rest: { type: 'boolean', default: false },
+    jobs: { type: 'string', default: '1' },
     timeout: { type: 'string', default: '580' },
     list: { type: 'boolean', default: false },
   },
@@ -69,33 +83,39 @@ const results: Readonly<Record<Implementation, Results>> = {
   real: savedResults('real'),
 }
 
+const hasPassed = (as: Implementation, { name }: QaCase): boolean => results[as][name]?.outcome === 'passed'
+
 const shown = (result: Result | undefined): string =>
   result === undefined ? '-' : `${result.outcome} ${result.seconds.toFixed(0)} s`
 
 const run = async (qaCase: QaCase, as: Implementation, nth: string): Promise<void> => {
-  process.stderr.write(`${nth} ${as} ${qaCase.name}: `)
   const folder = join(CACHE, as, qaCase.name.replace(/\W+/g, '-'))
   const result = await runCase(root, qaCase, as, folder, Number(options.timeout))
   results[as][qaCase.name] = result
   writeFileSync(resultsFile(as), JSON.stringify(results[as], undefined, 1))
   if (result.outcome === 'passed') rmSync(folder, { recursive: true, force: true })
-  process.stderr.write(`${shown(result)}${result.outcome === 'passed' ? '' : `, see ${folder}/log`}\n`)
+  const hint = result.outcome === 'passed' ? '' : `, see ${folder}/log`
+  process.stderr.write(`${nth} ${as} ${qaCase.name}: ${shown(result)}${hint}\n`)
 }
 
 mkdirSync(CACHE, { recursive: true })
 const chosen = (['real', 'ours'] as const).filter((as) => options.as.split(',').includes(as))
-for (const [i, qaCase] of cases.entries())
-  for (const as of chosen) await run(qaCase, as, `${i + 1}/${cases.length}`)
+const due = cases.filter((qaCase) => !(options.rest && hasPassed('ours', qaCase)))
+const queue = due.entries()
+const work = async (): Promise<void> => {
+  for (const [i, qaCase] of queue) for (const as of chosen) await run(qaCase, as, `${i + 1}/${due.length}`)
+}
+await Promise.all(Array.from({ length: Number(options.jobs) }, work))
 
 const width = Math.max(...cases.map(({ name }) => name.length))
 console.log(`\n${'case'.padEnd(width)}  ${'this monitor'.padEnd(14)}  ceph-mon 16.2.15`)
 for (const { name } of cases)
   console.log(`${name.padEnd(width)}  ${shown(results.ours[name]).padEnd(14)}  ${shown(results.real[name])}`)
 
-const hasPassed = (as: Implementation, { name }: QaCase): boolean => results[as][name]?.outcome === 'passed'
-const expected = cases.filter((qaCase) => hasPassed('real', qaCase))
-const lacking = expected.filter((qaCase) => !hasPassed('ours', qaCase))
+const left = cases.filter((qaCase) => !hasPassed('ours', qaCase))
+const failingToo = left.filter((qaCase) => qaCase.name in results.real && !hasPassed('real', qaCase))
 console.log(
-  `\n${expected.length - lacking.length} of the ${expected.length} cases that pass with ceph-mon pass with this monitor`,
+  `\n${cases.length - left.length} of ${cases.length} cases pass with this monitor; ` +
+    `of the other ${left.length}, ${failingToo.length} do not pass with ceph-mon either`,
 )
-process.exit(lacking.length === 0 ? 0 : 1)
+process.exit(left.length === failingToo.length ? 0 : 1)

@@ -29,6 +29,8 @@ const MONITOR: Readonly<Record<Implementation, string>> = {
 const LIBRARIES = '/usr/lib/x86_64-linux-gnu'
 const PLUGINS = ['ceph/erasure-code', 'rados-classes']
 const SPACES = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child']
+/** The Python that has Ceph's bindings. */
+const PYTHON = '/usr/bin/python3'
 const CLUSTER = join(import.meta.dirname, 'with-cluster.ts')
 
 const link = (folder: string, name: string, program: string): void => {
@@ -44,6 +46,7 @@ const prepare = (folder: string, as: Implementation): void => {
   for (const from of PLUGINS.map((name) => join(LIBRARIES, name)))
     for (const file of readdirSync(from)) link(lib, file, join(from, file))
   link(bin, 'ceph-mon', MONITOR[as])
+  link(bin, 'python3', PYTHON)
   // The case is root already, and sudo would forget PATH.
   writeFileSync(join(bin, 'sudo'), '#!/bin/bash\nwhile [[ $1 == -* ]]; do shift; done\nexec "$@"\n')
   chmodSync(join(bin, 'sudo'), 0o755)

@@ -2,7 +2,7 @@
  * `make bench-steps`: plays disasters of a large cluster to a simulated quorum of three, and prints the longest steps of
  * each. While a monitor is in a step it answers nobody, and after a second of silence the others depose it.
  *
- *   npx tsx test/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--only silent,boots] [--top 3]
+ *   npx tsx test/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--only silent,boots] [--top 3] [--profile]
  */
 import { parseArgs } from 'node:util'
 import { known } from '../../src/base/assert.ts'
@@ -23,6 +23,7 @@ import { bootAt, clientAddrsOf, largeMap, osdPeer, pgsOf } from '../monitor/larg
 import { firstStore, type SimulatedMon } from '../monitor/simulated-mon.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
+import { cpuMs, type Explain, profiled, profileUs } from './step-profile.ts'
 
 const { values: options } = parseArgs({
   options: {
@@ -31,6 +32,7 @@ const { values: options } = parseArgs({
     clients: { type: 'string', default: '5000' },
     upmaps: { type: 'string', default: '20000' },
     only: { type: 'string' },
+    profile: { type: 'boolean', default: false },
     top: { type: 'string', default: '3' },
   },
 })
@@ -39,7 +41,8 @@ const [OSDS, PGS, CLIENTS] = [options.osds, options.pgs, options.clients].map(Nu
   number,
   number,
 ]
-const TIMEOUT_MS = 900_000
+/** Until silent OSDs are marked down, and then out; in place of 15 and 10 minutes. */
+const TIMEOUT_S = 120
 const FIRST_OSD = 1_000_000
 const FIRST_CLIENT = 2_000_000
 
@@ -47,6 +50,8 @@ interface Step {
   readonly mon: string
   readonly what: string
   readonly ms: number
+  readonly fromUs: number
+  readonly toUs: number
 }
 
 const describe = (happening: Happening): string => {
@@ -81,11 +86,6 @@ const balanced = (map: OsdMap, count: number): OsdMap => {
   return { ...map, pgUpmapItems }
 }
 
-const cpuMs = (): number => {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1000
-}
-
 /** The state in which all placement groups of the first map exist; the next epoch makes it permanent. */
 const withPoolsCreated = (state: MonitorState): MonitorState => {
   const { osdmap } = state.services
@@ -99,13 +99,21 @@ class Cluster {
   steps: Step[] = []
 
   constructor() {
-    this.quorum = new SimulatedQuorum({ size: 3, seed: 7, writeMsMax: [4, 4, 4] })
-    // The processor time of this process: other work on the machine does not count.
-    this.quorum.meterMs = cpuMs
+    this.quorum = new SimulatedQuorum({
+      size: 3,
+      seed: 7,
+      writeMsMax: [4, 4, 4],
+      options: { mon_osd_report_timeout: `${TIMEOUT_S}`, mon_osd_down_out_interval: `${TIMEOUT_S / 2}` },
+    })
+    let [fromUs, toUs] = [0, 0]
+    this.quorum.meterMs = () => {
+      ;[fromUs, toUs] = [toUs, profileUs()]
+      return cpuMs()
+    }
     const mkfs = put('mkfs', 'osdmap', osdMapBytes(balanced(largeMap(OSDS, PGS), Number(options.upmaps))))
     const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs]))
     this.quorum.onStep = (mon, _before, happening, ms) =>
-      this.steps.push({ mon: mon.name, what: describe(happening), ms })
+      this.steps.push({ mon: mon.name, what: describe(happening), ms, fromUs, toUs })
     for (const mon of this.quorum.mons) this.quorum.start(mon.index, store)
     this.settle()
     for (const mon of this.quorum.mons) mon.state = withPoolsCreated(mon.state)
@@ -179,7 +187,7 @@ const beacon = (cluster: Cluster) => {
     pgs: pgsOf(map, osd),
     minLastEpochClean: map.epoch,
     lastPurgedSnapsScrub: { sec: 0, nsec: 0 },
-    reportIntervalSeconds: 300,
+    reportIntervalSeconds: TIMEOUT_S / 3,
   })
 }
 
@@ -215,10 +223,10 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     cluster.quorum.wait(10_000)
   },
   silent: (cluster) => {
-    cluster.quorum.waitFor(() => countUpOsds(cluster.map) === 0, 3 * TIMEOUT_MS)
+    cluster.quorum.waitFor(() => countUpOsds(cluster.map) === 0, 1200 * TIMEOUT_S)
     process.stdout.write(`  ${OSDS - countUpOsds(cluster.map)} of ${OSDS} marked down\n`)
     cluster.quorum.wait(5000)
-    cluster.quorum.wait(TIMEOUT_MS)
+    cluster.quorum.wait(500 * TIMEOUT_S)
   },
   boots: (cluster) => {
     bootAll(cluster)
@@ -289,25 +297,23 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
   },
 }
 
-const report = (name: string, steps: readonly Step[], tookMs: number): void => {
+const report = (name: string, steps: readonly Step[], explain?: Explain): void => {
   const sum = steps.reduce((total, { ms }) => total + ms, 0)
   const long = steps.filter(({ ms }) => ms > 100).length
-  process.stdout.write(
-    `${name}: ${steps.length} steps, ${sum.toFixed(0)} ms in steps of ${tookMs.toFixed(0)}, ${long} longer than 100 ms\n`,
-  )
-  for (const { mon, what, ms } of [...steps].sort((a, b) => b.ms - a.ms).slice(0, Number(options.top)))
-    process.stdout.write(`  ${ms.toFixed(1).padStart(9)} ms  mon.${mon} ${what}\n`)
+  console.log(`${name}: ${steps.length} steps, ${sum.toFixed(0)} ms in all, ${long} longer than 100 ms`)
+  const longest = [...steps].sort((a, b) => b.ms - a.ms).slice(0, Number(options.top))
+  for (const { mon, what, ms, fromUs, toUs } of longest)
+    console.log(
+      `  ${ms.toFixed(1).padStart(9)} ms  mon.${mon} ${what}${explain === undefined ? '' : `: ${explain(fromUs, toUs)}`}`,
+    )
 }
 
 const cluster = new Cluster()
-const run = (name: string, play: (cluster: Cluster) => void): void => {
-  cluster.connectAll()
-  if (name !== 'connect') cluster.steps = []
-  const began = cpuMs()
-  play(cluster)
-  report(name, cluster.steps, cpuMs() - began)
+report('a new cluster from a prepared map', cluster.steps)
+for (const [name, play] of Object.entries(DISASTERS)) {
+  if (options.only?.split(',').includes(name) === false) continue
+  if (name !== 'connect') cluster.connectAll()
+  cluster.steps = []
+  const explain = options.profile ? await profiled(() => play(cluster)) : void play(cluster)
+  report(name, cluster.steps, explain)
 }
-report('start', cluster.steps, 0)
-for (const [name, play] of Object.entries(DISASTERS))
-  if (options.only === undefined || name === 'connect' || options.only.split(',').includes(name))
-    run(name, play)

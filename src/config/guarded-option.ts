@@ -29,6 +29,7 @@ export const MONITOR_PATH_OPTIONS: ReadonlySet<string> = new Set([
   'run_dir',
   'setuser_match_path',
   'tmp_dir',
+  'tmp_file_template',
   // Has `wal_dir` and `db_log_dir` among its settings.
   'mon_rocksdb_options',
   // Programs and code. The names of plugins become part of a path.

@@ -8,6 +8,7 @@ import { ERRNO, printErrno } from '../service/errno.ts'
 import { CUT_OFF } from './cut-off.ts'
 import type { Happening } from './event-queue.ts'
 import { sharedMode } from './file-mode.ts'
+import { answerIntoFile } from './output-file.ts'
 import type { MonitorSetup } from './setup.ts'
 import { describeSystemError } from './system-error.ts'
 
@@ -34,14 +35,19 @@ export class AdminRequests {
     const listening = await listenAdminSocket({
       path,
       mode: mode === '' ? sharedMode(SOCKET_MODE) : Number.parseInt(mode, 8),
-      onRequest: ({ prefix, format, args }) =>
-        prefix === CUT_OFF
-          ? Promise.resolve(cutOff(args))
-          : new Promise((resolve) => {
-              const id = this.nextId++
-              this.waiting.set(id, resolve)
-              happen({ _tag: 'AdminRequest', id, command: adminCommand(prefix, format, args) })
-            }),
+      onRequest: ({ prefix, format, args }) => {
+        if (prefix === CUT_OFF) return Promise.resolve(cutOff(args))
+        const run = (): Promise<AdminReply> =>
+          new Promise((resolve) => {
+            const id = this.nextId++
+            this.waiting.set(id, resolve)
+            happen({ _tag: 'AdminRequest', id, command: adminCommand(prefix, format, args) })
+          })
+        const wanted = args.get('output-file')
+        return typeof wanted === 'string' && wanted !== ''
+          ? answerIntoFile(options, { wanted, format }, run)
+          : run()
+      },
     })()
     if (E.isRight(listening)) this.socket = listening.right
     else

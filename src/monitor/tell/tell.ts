@@ -62,12 +62,20 @@ export const handleTell = (turn: Turn<ToldOwner | 'backup' | 'request'>, request
   else runServiceEffects(turn, [{ _tag: 'CommandAnswer', request, reply: outcome }])
 }
 
+/**
+ * Differs (refuses): `ceph tell --daemon-output-file` would let a client overwrite any file of the monitor's user. It works only on the
+ *          admin socket.
+ */
+const NO_OUTPUT_FILE =
+  '--daemon-output-file works only with `ceph daemon`; `-o FILE` saves the output on the client'
+
 const judged = (turn: TellTurn, session: Session, parsed: ParsedCommand): Told => {
   const command = withSignedFields(parsed, TELL_COMMANDS)
   const need = { service: 'mon', perms: 'rwx', command: command.prefix }
-  return mayDo(session, need, capabilityArgs(command))
-    ? answerTold(turn, session, command)
-    : failed(ERRNO.EACCES, 'insufficient caps')
+  if (!mayDo(session, need, capabilityArgs(command))) return failed(ERRNO.EACCES, 'insufficient caps')
+  return parsed.fields.has('output-file')
+    ? failed(ERRNO.EPERM, NO_OUTPUT_FILE)
+    : answerTold(turn, session, command)
 }
 
 /** The status report that answers `ceph ping`. */

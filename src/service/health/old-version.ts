@@ -10,6 +10,7 @@ import { osdIsUp } from '../../map/osd-map/osd-map.ts'
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
 import type { Context } from '../contract.ts'
 import { storedMetadata } from '../osdmap/osd/metadata.ts'
+import { warnsOfFilestore } from './filestore.ts'
 
 /** Versions rarely change. */
 const CHECK_MS = 300_000
@@ -23,6 +24,7 @@ interface Look {
   /** The key from which it goes on. */
   readonly from: string
   readonly osds: DaemonsByVersion
+  readonly filestores: number
 }
 
 export interface Versions {
@@ -33,41 +35,51 @@ export interface Versions {
   readonly mixedSinceMs?: number | undefined
   /** Older version → its daemons. */
   readonly older: DaemonsByVersion
+  /** How many OSDs use Filestore, which the same metadata says. */
+  readonly filestores: number
 }
 
-export const UNCHECKED_VERSIONS: Versions = { checkedMs: 0, older: new Map() }
-const AT_THE_FIRST: Look = { from: '', osds: new Map() }
+export const UNCHECKED_VERSIONS: Versions = { checkedMs: 0, older: new Map(), filestores: 0 }
+const AT_THE_FIRST: Look = { from: '', osds: new Map(), filestores: 0 }
 
 /** The versions now; `before` itself when it is recent enough. */
 export const versionsNow = (context: Context, before: Versions): Versions => {
   const { now, options } = context
-  if (!options.bool('mon_warn_on_older_version')) return UNCHECKED_VERSIONS
+  if (!options.bool('mon_warn_on_older_version') && !warnsOfFilestore(context)) return UNCHECKED_VERSIONS
   const everyMs = Math.min(CHECK_MS, options.ms('mon_warn_older_version_delay'))
   const { look, ...known } = before
   if (look === undefined && now - before.checkedMs < everyMs) return before
-  const { from, osds } = lookOn(context, look ?? AT_THE_FIRST)
-  if (from !== undefined) return { ...known, look: { from, osds } }
+  const { from, osds, filestores } = lookOn(context, look ?? AT_THE_FIRST)
+  if (from !== undefined) return { ...known, look: { from, osds, filestores } }
   const older = allButNewest(merged(osds, byVersion(otherDaemons(context))))
-  return { checkedMs: now, older, ...(older.size === 0 ? {} : { mixedSinceMs: before.mixedSinceMs ?? now }) }
+  return {
+    checkedMs: now,
+    older,
+    filestores,
+    ...(older.size === 0 ? {} : { mixedSinceMs: before.mixedSinceMs ?? now }),
+  }
 }
 
 /** Adds the next OSDs; `from` is undefined after the last one. */
 const lookOn = (
   context: Context,
-  { from, osds }: Look,
-): { readonly from: string | undefined; readonly osds: DaemonsByVersion } => {
+  { from, osds, filestores: before }: Look,
+): Omit<Look, 'from'> & { readonly from: string | undefined } => {
   const { map } = context.committed.osdmap
   const found: Daemon[] = []
   let next: string | undefined
   let count = 0
-  for (const [key, fields] of storedMetadata(context, from)) {
+  let filestores = before
+  for (const [key, read] of storedMetadata(context, from)) {
     if (count++ === OSDS_PER_TICK) {
       next = key
       break
     }
-    if (osdIsUp(map, Number(key))) found.push([`osd.${key}`, fields()])
+    const fields = read()
+    if (fields?.get('osd_objectstore') === 'filestore') filestores++
+    if (osdIsUp(map, Number(key))) found.push([`osd.${key}`, fields])
   }
-  return { from: next, osds: merged(osds, byVersion(found)) }
+  return { from: next, osds: merged(osds, byVersion(found)), filestores }
 }
 
 const newestLast = new Intl.Collator('en', { numeric: true })
@@ -108,6 +120,7 @@ export const oldVersionHealth = (
   { now, options }: Context,
   { mixedSinceMs = now, older }: Versions,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
+  if (!options.bool('mon_warn_on_older_version')) return []
   if (older.size === 0 || now - mixedSinceMs <= options.ms('mon_warn_older_version_delay')) return []
   const count = [...older.values()].flat().length
   const who = count === 1 ? 'is a daemon' : 'are daemons'

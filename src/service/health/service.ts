@@ -21,6 +21,7 @@ import { clusterLog, ignored } from '../effects.ts'
 import { putHealth, putLastCommitted } from '../encode.ts'
 import { leaderHealth } from './checks.ts'
 import { decodeMutes, decodeQuorumChecks, encodeMutes, encodeQuorumChecks, sameChecks } from './codec.ts'
+import { filestoreHealth } from './filestore.ts'
 import { gatherHealth } from './gather.ts'
 import { memberHealth, quorumHealth } from './member.ts'
 import { checkMutes } from './mutes.ts'
@@ -105,6 +106,7 @@ const refreshed = (
   const versions = versionsNow(context, pending.versions)
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
+    ...filestoreHealth(context, versions.filestores),
     ...leaderHealth(context),
     ...untrimmedCheck(context, osdmap.notes),
     ...netsplitHealth(context, netsplits),

@@ -1,6 +1,6 @@
 /**
  * Health checks that releases after 16 add: all OSDs run a newer release than the map requires, and the sites of a stretch
- * cluster differ in weight.
+ * cluster are not two, or differ in weight.
  *
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health; texts recorded from 18.2.7 and 20.2.4.
  */
@@ -14,12 +14,10 @@ import type { Context } from '../contract.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
-export const checkOfRelease = ({ release, options }: Context, map: OsdMap): HealthCheckMap =>
+export const checkOfRelease = (context: Context, map: OsdMap): HealthCheckMap =>
   new Map([
-    ...(release >= RELEASE.quincy ? upgradeFinished(release, map) : []),
-    ...(release >= RELEASE.tentacle
-      ? siteWeights(options.float('mon_stretch_max_bucket_weight_delta'), map)
-      : []),
+    ...(context.release >= RELEASE.quincy ? upgradeFinished(context.release, map) : []),
+    ...(context.release >= RELEASE.reef ? unevenSites(context, map) : []),
   ])
 
 /** Newest first. OSDs of release 16 appear to have the feature of release 18, but not that of 17, so 18 requires both. */
@@ -43,13 +41,23 @@ const upgradeFinished = (release: number, map: OsdMap): readonly Check[] => {
   return [['OSD_UPGRADE_FINISHED', { severity: HEALTH.WARN, summary: text, detail: [text], count: 0n }]]
 }
 
-const siteWeights = (deltaMax: number, { crush, stretchMode }: OsdMap): readonly Check[] => {
+const warning = (code: string, summary: string): readonly Check[] => [
+  [code, { severity: HEALTH.WARN, summary, detail: [], count: 0n }],
+]
+
+const unevenSites = ({ release, options }: Context, { crush, stretchMode }: OsdMap): readonly Check[] => {
   if (!stretchMode.enabled) return []
   const weights = crush.buckets.flatMap((bucket) =>
     bucket?.type === stretchMode.bucket && !isShadowItem(crush, bucket.id) ? [bucket.weight] : [],
   )
-  const most = Math.max(0, ...weights)
-  if (most - Math.min(most, ...weights) <= most * deltaMax) return []
-  const summary = `Stretch mode buckets differ in weight by more than ${Math.round(deltaMax * 100)}%`
-  return [['STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE', { severity: HEALTH.WARN, summary, detail: [], count: 0n }]]
+  if (weights.length !== 2) return warning('INCORRECT_NUM_BUCKETS_STRETCH_MODE', 'Stretch mode buckets != 2')
+  const most = Math.max(...weights)
+  const delta = most - Math.min(...weights)
+  if (release < RELEASE.tentacle)
+    return delta === 0
+      ? []
+      : warning('UNEVEN_WEIGHTS_STRETCH_MODE', 'Stretch mode buckets have different weights!')
+  const shareMax = options.float('mon_stretch_max_bucket_weight_delta')
+  const summary = `Stretch mode buckets differ in weight by more than ${Math.round(shareMax * 100)}%`
+  return delta <= most * shareMax ? [] : warning('STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE', summary)
 }

@@ -7,6 +7,7 @@ import { EMPTY_MON_MAP, type MonMap } from '../../../src/map/mon-map/mon-map.ts'
 import { OSD_STATE } from '../../../src/map/osd-map/constant.ts'
 import { NO_OSD, type Osd } from '../../../src/map/osd-map/osd-map.ts'
 import type { Context } from '../../../src/service/contract.ts'
+import { filestoreHealth } from '../../../src/service/health/filestore.ts'
 import { oldVersionHealth, UNCHECKED_VERSIONS, versionsNow } from '../../../src/service/health/old-version.ts'
 import { INITIAL_MDSMAP_STATE } from '../../../src/service/mdsmap/state.ts'
 import { INITIAL_MGR_STATE } from '../../../src/service/mgr/state.ts'
@@ -99,5 +100,23 @@ describe('daemons that run different versions of Ceph', () => {
     const mixed = versionsNow(contextOf(['16.2.9', '16.2.15'], NOW), UNCHECKED_VERSIONS)
     const same = versionsNow(contextOf(['16.2.15', '16.2.15'], NOW + WEEK_MS), mixed)
     assert.equal(same.mixedSinceMs, undefined)
+  })
+})
+
+describe('OSDs that use Filestore', () => {
+  it('are reported in releases 17 and 18, also while they are down', () => {
+    const ops = ['filestore', 'bluestore', 'filestore'].map((kind, osd) =>
+      put(
+        'osd_metadata',
+        `${osd}`,
+        encoded((w) => encodeStringMap(w, new Map([['osd_objectstore', kind]]))),
+      ),
+    )
+    const summaries = [16, 17, 18, 20].map((release) => {
+      const context = { ...contextOf([], NOW), release, store: StoreView.empty.apply(transactionOf(ops)) }
+      return filestoreHealth(context, versionsNow(context, UNCHECKED_VERSIONS).filestores)[0]?.[1].summary
+    })
+    const warning = '2 osd(s) are running Filestore [Deprecated]'
+    assert.deepEqual(summaries, [undefined, warning, warning, undefined])
   })
 })

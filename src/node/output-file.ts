@@ -1,0 +1,40 @@
+/**
+ * `ceph daemon … --daemon-output-file PATH`: the monitor writes a command's JSON to a file on its own machine, and answers with
+ * the file's path and size. The path `:tmp:` asks for a new file, named after tmp_file_template.
+ *
+ * Source: ceph src/common/admin_socket.cc AdminSocket::execute_command of release 20.
+ */
+import { randomBytes } from 'node:crypto'
+import { open } from 'node:fs/promises'
+import type { AdminReply } from '../admin/protocol.ts'
+import { formatJson } from '../base/json.ts'
+import type { OptionsView } from '../config/view.ts'
+import { ERRNO } from '../service/errno.ts'
+import { failed } from '../service/reply.ts'
+import { describeSystemError } from './system-error.ts'
+
+/** The output may show secrets. */
+const FILE_MODE = 0o600
+
+/** Runs the command only when the file could be opened. */
+export const answerIntoFile = async (
+  options: OptionsView,
+  { wanted, format }: { readonly wanted: string; readonly format: string },
+  run: () => Promise<AdminReply>,
+): Promise<AdminReply> => {
+  if (format !== 'json' && format !== 'json-pretty')
+    return failed(ERRNO.EINVAL, 'unsupported format for --output-file')
+  const isNew = wanted === ':tmp:'
+  const path = isNew
+    ? options.string('tmp_file_template').replace(/X{6}$/, randomBytes(3).toString('hex'))
+    : wanted
+  try {
+    const file = await open(path, isNew ? 'wx' : 'w', FILE_MODE)
+    const { code, text, data } = await run()
+    await file.writeFile(data).finally(() => file.close())
+    const summary = { path, result: code, output: '', len: data.length }
+    return { code, text, data: Buffer.from(formatJson(summary, true)) }
+  } catch (error) {
+    return failed(ERRNO.EIO, `output file '${path}' could not be written: ${describeSystemError(error)}`)
+  }
+}

@@ -1,0 +1,26 @@
+/**
+ * OSD_FILESTORE: releases 17 and 18 warn of OSDs that use Filestore, which cannot run with release 18.
+ *
+ * Differs (timing): Ceph counts these OSDs with each osdmap; this monitor does it every five minutes.
+ * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_for_filestore_osds; 18.2.7 has the check, 20.2.4 does not.
+ */
+import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { RELEASE } from '../../codec/type/release.ts'
+import type { Context } from '../contract.ts'
+import { storedHealth } from './gather.ts'
+
+const CODE = 'OSD_FILESTORE'
+
+export const warnsOfFilestore = ({ release, options }: Context): boolean =>
+  (release === RELEASE.quincy || release === RELEASE.reef) && options.bool('mon_warn_on_filestore_osds')
+
+export const filestoreHealth = (
+  context: Context,
+  count: number,
+): readonly (readonly [code: string, check: HealthCheck])[] => {
+  // The check of a former leader of Ceph's stays with the osdmap until the next epoch.
+  if (count === 0 || !warnsOfFilestore(context) || storedHealth(context.store, 'osdmap').has(CODE)) return []
+  const fact = `${count} osd(s) ${count === 1 ? 'is' : 'are'} running Filestore`
+  const detail = [`${fact}, which release 18 no longer supports: redeploy them with BlueStore`]
+  return [[CODE, { severity: HEALTH.WARN, summary: `${fact} [Deprecated]`, detail, count: BigInt(count) }]]
+}

@@ -69,6 +69,31 @@ export const printGeneral = (value: number, digits = 6): string => {
 export const formatJson = (value: Json, pretty = false): string =>
   pretty ? `${printValue(value, '\n')}\n` : printValue(value, undefined)
 
+/** The text of `formatJson` in pieces: one for each item of a list. */
+export function* jsonPieces(value: Json, pretty: boolean): Generator<string> {
+  yield* piecesOf(value, pretty ? '\n' : undefined)
+  if (pretty) yield '\n'
+}
+
+function* piecesOf(value: Json, newline: string | undefined): Generator<string> {
+  if (typeof value !== 'object' || value instanceof JsonNumber || value instanceof JsonSections) {
+    yield printValue(value, newline)
+    return
+  }
+  const inner = newline === undefined ? undefined : `${newline}    `
+  let count = 0
+  const lead = (): string => `${count++ === 0 ? '' : ','}${inner ?? ''}`
+  yield isArray(value) ? '[' : '{'
+  if (isArray(value)) for (const item of value) yield lead() + printValue(item, inner)
+  else
+    for (const [name, field] of isMap(value) ? value : Object.entries(value)) {
+      if (field === undefined) continue
+      yield `${lead()}"${name}":${newline === undefined ? '' : ' '}`
+      yield* piecesOf(field, inner)
+    }
+  yield `${count === 0 ? '' : (newline ?? '')}${isArray(value) ? ']' : '}'}`
+}
+
 // `newline` is the line break and indentation of the enclosing section, undefined for compact text.
 const printValue = (value: Json, newline: string | undefined): string => {
   if (typeof value === 'string') return printString(value)

@@ -25,7 +25,7 @@ export const byBytes: Compare<string> = (a, b) => {
 export const sortedEntries = <K, V>(
   map: ReadonlyMap<K, V>,
   compare: Compare<K>,
-): readonly (readonly [K, V])[] => [...map].sort(([a], [b]) => compare(a, b))
+): readonly (readonly [K, V])[] => [...map].sort((a, b) => compare(a[0], b[0]))
 
 /** Whether two maps have the same keys with the same values, in any order. */
 export const sameEntries = <K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean =>

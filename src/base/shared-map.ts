@@ -70,15 +70,15 @@ export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
   }
 
   *entries(): MapIterator<[K, V]> {
-    for (const [key, value] of this.items.values()) yield [key, value]
+    for (const item of this.items.values()) yield [item[0], item[1]]
   }
 
   *keys(): MapIterator<K> {
-    for (const [key] of this.items.values()) yield key
+    for (const item of this.items.values()) yield item[0]
   }
 
   *values(): MapIterator<V> {
-    for (const [, value] of this.items.values()) yield value
+    for (const item of this.items.values()) yield item[1]
   }
 
   [Symbol.iterator](): MapIterator<[K, V]> {
@@ -86,7 +86,7 @@ export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
   }
 
   forEach(visit: (value: V, key: K, map: ReadonlyMap<K, V>) => void): void {
-    for (const [key, value] of this.items.values()) visit(value, key, this)
+    this.items.forEachPair((_place, item) => void visit(item[1], item[0], this))
   }
 }
 

@@ -4,6 +4,8 @@
  *
  * Source: ceph src/common/TextTable.cc.
  */
+import { finished, mapped, type Work } from './work.ts'
+
 type Align = 'left' | 'right'
 
 export interface Column {
@@ -13,6 +15,9 @@ export interface Column {
   readonly headingAlign?: Align
 }
 
+type Rows = readonly (readonly string[])[]
+
+const ROW_WORK = 1 / 8
 const SEPARATOR = '  '
 
 // Widths are counted in bytes, as Ceph does.
@@ -25,7 +30,14 @@ const padded = (text: string, width: number, align: Align): string => {
 }
 
 /** The table's lines, each with a line end; a row has one cell per column. */
-export const printTable = (columns: readonly Column[], rows: readonly (readonly string[])[]): string => {
+export const printTable = (columns: readonly Column[], rows: Rows): string => finished(tableOf(columns, rows))
+
+/** The same for thousands of rows. */
+export function* longTable(columns: readonly Column[], rows: Work<Rows>): Work<string> {
+  return yield* tableOf(columns, yield* rows)
+}
+
+function* tableOf(columns: readonly Column[], rows: Rows): Work<string> {
   const widths = columns.map(({ heading }, i) =>
     rows.reduce((width, row) => Math.max(width, widthOf(row[i] ?? '')), widthOf(heading)),
   )
@@ -34,6 +46,6 @@ export const printTable = (columns: readonly Column[], rows: readonly (readonly 
   const headings = columns.map(({ heading }) => heading)
   return [
     line(headings, ({ headingAlign, align }) => headingAlign ?? align),
-    ...rows.map((row) => line(row, ({ align }) => align)),
+    ...(yield* mapped(rows, ROW_WORK, (row) => line(row, ({ align }) => align))),
   ].join('')
 }

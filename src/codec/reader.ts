@@ -7,6 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { DecodeError } from './error.ts'
+import { readU64 } from './int64.ts'
 import { textOf } from '../base/text.ts'
 
 const EMPTY = Buffer.alloc(0)
@@ -71,7 +72,7 @@ export class Reader {
   }
   readonly u64 = (): bigint => {
     const at = this.take(8)
-    return at < 0 ? 0n : this.bytes.readBigUInt64LE(at)
+    return at < 0 ? 0n : readU64(this.bytes, at)
   }
   readonly i8 = (): number => {
     const at = this.take(1)
@@ -113,6 +114,23 @@ export class Reader {
     return at < 0 ? undefined : this.bytes.toString('latin1', at, at + length)
   }
 
+  skip(count: number): void {
+    this.take(count)
+  }
+
+  /** A string, if it is one of `names`, which are ASCII. Others are skipped without being decoded. */
+  oneOf(names: readonly string[]): string | undefined {
+    const length = this.u32()
+    const at = this.take(length)
+    for (const name of at < 0 ? [] : names) {
+      if (name.length !== length) continue
+      let i = 0
+      while (i < length && name.charCodeAt(i) === this.bytes[at + i]) i++
+      if (i === length) return name
+    }
+    return undefined
+  }
+
   /** Everything left in the current envelope. */
   rest(): Buffer {
     return this.raw(this.remaining)
@@ -122,7 +140,13 @@ export class Reader {
   readonly blob = (): Buffer => this.raw(this.u32())
 
   /** u32 length, then text; see base/text.ts for bytes that are not UTF-8. */
-  readonly string = (): string => textOf(this.blob())
+  readonly string = (): string => {
+    const length = this.u32()
+    const at = this.take(length)
+    if (at < 0 || length === 0) return ''
+    const text = this.bytes.toString('utf8', at, at + length)
+    return text.includes('\ufffd') ? textOf(this.bytes.subarray(at, at + length)) : text
+  }
 
   /** u32 count, checked against the remaining bytes at `bytesMin` per element. */
   count(bytesMin = 1): number {

@@ -2,8 +2,9 @@
  * Little-endian sink that grows. Maps and sets are written in the order of Ceph's std::map, whatever order the
  * JavaScript collection has, so equal values give equal bytes.
  */
-import { type Compare } from '../base/ordered.ts'
+import { type Compare, sortedEntries } from '../base/ordered.ts'
 import { wireBytes } from '../base/text.ts'
+import { writeU64 } from './int64.ts'
 
 const BYTES_INITIAL = 256
 /** Unused buffer space that a result may keep in memory, as a part of its length. With more, the result is copied. */
@@ -38,7 +39,7 @@ export class Writer {
   readonly u8 = (n: number): void => void this.bytesAt(1).writeUInt8(n, this.at - 1)
   readonly u16 = (n: number): void => void this.bytesAt(2).writeUInt16LE(n, this.at - 2)
   readonly u32 = (n: number): void => void this.bytesAt(4).writeUInt32LE(n, this.at - 4)
-  readonly u64 = (n: bigint): void => void this.bytesAt(8).writeBigUInt64LE(n, this.at - 8)
+  readonly u64 = (n: bigint): void => writeU64(this.bytesAt(8), this.at - 8, n)
   readonly i8 = (n: number): void => void this.bytesAt(1).writeInt8(n, this.at - 1)
   readonly i16 = (n: number): void => void this.bytesAt(2).writeInt16LE(n, this.at - 2)
   readonly i32 = (n: number): void => void this.bytesAt(4).writeInt32LE(n, this.at - 4)
@@ -106,9 +107,9 @@ export class Writer {
     value: (w: Writer, v: V) => void,
   ): void {
     this.u32(map.size)
-    for (const [k, v] of [...map].sort(([a], [b]) => compare(a, b))) {
-      key(this, k)
-      value(this, v)
+    for (const entry of sortedEntries(map, compare)) {
+      key(this, entry[0])
+      value(this, entry[1])
     }
   }
 

@@ -63,6 +63,7 @@ export type TimerName =
   | 'probe'
   | 'election'
   | 'propose'
+  | 'output'
   | 'collect'
   | 'accept'
   | 'leaseRenew'

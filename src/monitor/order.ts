@@ -6,7 +6,7 @@ import type { LoseElection, WinElection } from '../election/effect.ts'
 import type { ServiceName } from '../service/contract.ts'
 import { scheduleBackups } from './backup/backup.ts'
 import { beginTerm, runPaxos } from './commit/paxos.ts'
-import { endProposals } from './commit/proposal.ts'
+import { endProposals, isWriteable } from './commit/proposal.ts'
 import { tickServices } from './commit/tick-services.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
@@ -109,6 +109,13 @@ export const refreshed = (turn: Turn<Owner>, what: Refreshed): void => {
 
 export const sessionClosed = (turn: Turn<Owner>, connection: number): void => {
   for (const react of SESSION_CLOSED) react(turn, connection)
+}
+
+/** The part of the last tick that had to wait for the end of a proposal. */
+export const tickIfDue = (turn: Turn<Owner>): void => {
+  if (!turn.state.isTickDue || turn.isBusy || !isWriteable(turn)) return
+  logDelayedHealth(turn)
+  tickServices(turn)
 }
 
 export const tick = (turn: Turn<Owner>): void => {

@@ -87,6 +87,7 @@ const NO_REQUESTS: Omit<RequestState, 'answers'> = {
   waiters: WaiterTable.empty,
   wakingCount: 0,
   answersDue: EMPTY_FIFO,
+  longAnswers: new Map(),
   routed: RequestTable.empty(),
   nextRoutedTid: 1n,
   routeBack: Table.empty(),
@@ -107,6 +108,7 @@ const NO_PROPOSALS: Pick<
   | 'mustPropose'
   | 'proposal'
   | 'isEncoding'
+  | 'isTickDue'
   | 'proposeTimerRunning'
 > = {
   pendings: undefined,
@@ -118,6 +120,7 @@ const NO_PROPOSALS: Pick<
   mustPropose: false,
   proposal: undefined,
   isEncoding: false,
+  isTickDue: false,
   proposeTimerRunning: false,
 }
 

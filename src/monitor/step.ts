@@ -36,13 +36,13 @@ import {
   openMgrSession,
   reportToMgr,
 } from './mgr-client/session.ts'
-import { quorumEnded, quorumFormed, refreshed, sessionClosed, tick } from './order.ts'
+import { quorumEnded, quorumFormed, refreshed, sessionClosed, tick, tickIfDue } from './order.ts'
 import { bootstrap, probeTimeout } from './quorum/bootstrap.ts'
 import { electionTimeout, runElection } from './quorum/election.ts'
 import { sendToRank } from './quorum/peer.ts'
 import { pingTimer } from './quorum/ping.ts'
 import { timecheckRound } from './quorum/timecheck.ts'
-import { sendAnswersDue } from './request/answers-due.ts'
+import { continueLongAnswers, sendAnswersDue } from './request/answers-due.ts'
 import { contained } from './request/contain.ts'
 import { dispatch } from './request/dispatch.ts'
 import { isBatchOpen, wakeWaiters } from './request/waiter.ts'
@@ -89,6 +89,7 @@ const settle = (turn: Whole, mayWake: boolean): void => {
       invariant(++count <= TASKS_PER_TURN_MAX, `more than ${TASKS_PER_TURN_MAX} tasks in one turn`)
       runTask(turn, task)
     }
+    tickIfDue(turn)
     if (mayWake) wake(turn)
     if (!turn.hasTasks() && !isBatchOpen(turn)) maybePropose(turn)
   } while (turn.hasTasks())
@@ -301,6 +302,7 @@ const handleTimer = (turn: Whole, timer: TimerName): void => {
       electionTimeout(turn)
       return
     case 'propose':
+      tickIfDue(turn)
       proposeTimeout(turn)
       return
     case 'collect':
@@ -320,6 +322,9 @@ const handleTimer = (turn: Whole, timer: TimerName): void => {
     case 'wake':
       sendAnswersDue(turn)
       pushUnsent(turn)
+      return
+    case 'output':
+      continueLongAnswers(turn)
       return
     case 'ping':
       pingTimer(turn)

@@ -33,9 +33,9 @@ const WAITED_FOR = ['phase', 'paxos', 'lease', 'proposal', 'pendings', 'services
  * What one step does when there is much to do, in units of about 50 µs; the rest follows in later steps, so that the monitor
  * answers others in between. While it is in a step it answers nobody, and its peers soon take it for dead.
  */
-const WORK_MAX = 1000
+const WORK_MAX = 400
 /** A turn that has done so much leaves the next proposal, whose encoding may take as long, to a step of its own. */
-const BUSY_MIN = WORK_MAX / 4
+const BUSY_MIN = WORK_MAX / 2
 
 export class Turn<O extends Owner = never> {
   /** Only for the compiler: it accepts a turn with more owners where fewer are needed, and never the reverse. */

@@ -3,9 +3,7 @@
  * value per version, no stale read).
  */
 import { invariant } from '../base/assert.ts'
-import { sortedRanks } from './send.ts'
 import type { PaxosState } from './state.ts'
-import { sameRanks } from './timer.ts'
 
 const PROPOSING_MODES: ReadonlySet<string> = new Set([
   'leader.updating',
@@ -37,11 +35,8 @@ export const checkPaxosState = (state: PaxosState): void => {
     'a leader uses a proposal number that it did not create',
   )
   for (const ranks of [leaseAckedBy, proposing?.acceptedBy ?? [], collecting?.lasts ?? []]) {
-    invariant(sameRanks(ranks, sortedRanks(ranks)), `ranks ${ranks.join()} are not a sorted set`)
-    invariant(
-      ranks.every((rank) => term.quorum.includes(rank)),
-      `ranks ${ranks.join()} are not in the quorum ${term.quorum.join()}`,
-    )
+    if (ranks.every((rank, i) => rank > (ranks[i - 1] ?? -1) && term.quorum.includes(rank))) continue
+    invariant(false, `ranks ${ranks.join()} are not a sorted set within the quorum ${term.quorum.join()}`)
   }
   invariant(leaseAckedBy.length === 0 || mode === 'leader.active', `${mode} waits for lease acknowledgements`)
 }

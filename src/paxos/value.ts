@@ -17,9 +17,15 @@ import {
 } from '../store/transaction.ts'
 import { PAXOS_PREFIX } from './state.ts'
 
+// A value is looked into when it is accepted, when it is committed, and when the commit is made known.
+let last: { readonly value: Buffer; readonly transaction: E.Either<DecodeError, Transaction> } | undefined
+
 /** The transaction in a value. Errors: the decoder's error; a peer can send a malformed value. */
-export const transactionIn = (value: Buffer): E.Either<DecodeError, Transaction> =>
-  decodeWhole(decodeTransaction, value)
+export const transactionIn = (value: Buffer): E.Either<DecodeError, Transaction> => {
+  if (last === undefined || (last.value !== value && !last.value.equals(value)))
+    last = { value, transaction: decodeWhole(decodeTransaction, value) }
+  return last.transaction
+}
 
 /** The transaction in a value that was checked when it was accepted. Errors: asserts when it does not decode. */
 export const acceptedTransaction = (value: Buffer): Transaction => {

@@ -14,6 +14,7 @@
  *
  * Source: ceph src/mon/PaxosService.h, PaxosService.cc.
  */
+import type { Job } from '../base/work.ts'
 import type { AuthIdentity } from '../auth/contract.ts'
 import type { KeyMap } from '../auth/entity-auth.ts'
 import type { GlobalIds } from '../auth/global-id.ts'
@@ -226,6 +227,8 @@ export interface CommandReply {
   readonly code: number
   readonly text: string
   readonly data: Buffer
+  /** Set while a long output is not complete; reading another field then completes it at once. See long-reply.ts. */
+  readonly job?: Job<CommandReply>
 }
 
 export type LogLevel = 'debug' | 'info' | 'sec' | 'warn' | 'error'

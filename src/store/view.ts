@@ -106,18 +106,20 @@ export class StoreView {
   apply(transaction: Transaction): StoreView {
     const next = this.tree.clone()
     if (this.disk === undefined) {
-      for (const op of transaction.ops) change(next, op, unshared)
+      for (const op of transaction.ops) change(next, op)
       return new StoreView(next)
     }
     const keys: (readonly [string, Written])[] = []
     const erased: Erased[] = []
     for (const op of transaction.ops) {
-      // Most values are on disk before they are read, so they are copied only when they are read.
-      change(next, op, asItIs)
       const key = combinedKey(op.prefix, op.key)
-      if (op.type === 'eraseRange') erased.push({ from: key, until: combinedKey(op.prefix, op.endKey) })
+      if (op.type === 'eraseRange') {
+        change(next, op)
+        erased.push({ from: key, until: combinedKey(op.prefix, op.endKey) })
+      }
       if (op.type !== 'put' && op.type !== 'erase') continue
-      const written = next.get(key) ?? { value: undefined }
+      // Most values are on disk before they are read, so they are copied only when they are read.
+      const written = { value: op.type === 'put' ? op.value : undefined }
       next.set(key, written)
       keys.push([key, written])
     }
@@ -128,6 +130,7 @@ export class StoreView {
   flushed(): StoreView {
     const [oldest, ...rest] = this.unflushed
     if (oldest === undefined) return this
+    if (rest.length === 0) return new StoreView(StoreView.empty.tree, this.disk)
     const tree = this.tree.clone()
     // An entry of a later transaction stays.
     for (const [key, written] of oldest.keys) if (tree.get(key) === written) tree.delete(key)
@@ -179,9 +182,9 @@ function* withoutValues(keys: Iterable<string>): Generator<DiskEntry> {
 
 const NOTHING = Buffer.alloc(0)
 
-const change = (tree: Tree, op: Op, kept: (value: Buffer) => Buffer): void => {
+const change = (tree: Tree, op: Op): void => {
   const key = combinedKey(op.prefix, op.key)
-  if (op.type === 'put') tree.set(key, { value: kept(op.value) })
+  if (op.type === 'put') tree.set(key, { value: unshared(op.value) })
   else if (op.type === 'erase') tree.delete(key)
   else if (op.type === 'eraseRange') tree.deleteRange(key, combinedKey(op.prefix, op.endKey), false)
 }
@@ -189,4 +192,3 @@ const change = (tree: Tree, op: Op, kept: (value: Buffer) => Buffer): void => {
 // The value may be a small slice of a Paxos value of megabytes, which would stay in memory as long as the slice.
 const unshared = (value: Buffer): Buffer =>
   value.buffer.byteLength - value.length > SLACK_BYTES_MAX ? Buffer.from(value) : value
-const asItIs = (value: Buffer): Buffer => value

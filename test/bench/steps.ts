@@ -13,6 +13,8 @@ import { countInOsds, countUpOsds, type OsdMap, type UpmapItems } from '../../sr
 import { placementOf } from '../../src/map/osd-map/placement.ts'
 import { encodeMessage, type Message } from '../../src/message/message.ts'
 import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
+import { RELEASE } from '../../src/codec/type/release.ts'
+import { monCommands } from '../../src/monitor/command/registry.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
@@ -57,6 +59,7 @@ interface Step {
 const describe = (happening: Happening): string => {
   switch (happening._tag) {
     case 'MessageReceived':
+      if (happening.message._tag === 'MMonCommand') return happening.message.cmd.join()
       return `message ${happening.message._tag}${happening.message._tag === 'MMonPaxos' ? ` op ${happening.message.op}` : ''}`
     case 'TimerFired':
       return `timer ${happening.timer}`
@@ -102,6 +105,8 @@ class Cluster {
     this.quorum = new SimulatedQuorum({
       size: 3,
       seed: 7,
+      // The stores are on simulated disks, as in production, but no read misses.
+      missChance: Number.MIN_VALUE,
       writeMsMax: [4, 4, 4],
       options: { mon_osd_report_timeout: `${TIMEOUT_S}`, mon_osd_down_out_interval: `${TIMEOUT_S / 2}` },
     })
@@ -197,8 +202,13 @@ const allDown = (cluster: Cluster): void => {
   cluster.quorum.wait(5000)
 }
 
+/** As many fields as an OSD with BlueStore reports. */
+const USUAL_FIELDS = Array.from({ length: 56 }, (_, i) => [`bluestore_field_${i}`, `value ${i}`] as const)
+const metadataOf = (osd: number): ReadonlyMap<string, string> =>
+  new Map([...USUAL_FIELDS, ['hostname', `host${osd >> 3}`]])
+
 const bootAll = (cluster: Cluster): void => {
-  cluster.osds((osd) => bootAt(cluster.map.epoch, osd))
+  cluster.osds((osd) => ({ ...bootAt(cluster.map.epoch, osd), metadata: metadataOf(osd) }))
   cluster.quorum.until(() => countUpOsds(cluster.map) === OSDS, 120_000, 'all OSDs are up')
   cluster.quorum.wait(5000)
 }
@@ -281,6 +291,15 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     }))
     cluster.quorum.wait(10_000)
     process.stdout.write(`  ${cluster.map.pgTemp.size} temporary mappings\n`)
+  },
+  commands: (cluster) => {
+    for (const { signature, perms } of monCommands(RELEASE.pacific)) {
+      const [prefix = '', ...args] = signature.split(' name=')
+      if (perms.includes('w') || !args.every((arg) => arg.includes('req=false'))) continue
+      for (const format of ['plain', 'json-pretty'])
+        cluster.send(FIRST_CLIENT, 0, command({ prefix, format }))
+      cluster.quorum.wait(500)
+    }
   },
   election: (cluster) => {
     const { leader } = cluster

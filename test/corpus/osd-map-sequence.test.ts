@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatJson } from '../../src/base/json.ts'
+import { finished } from '../../src/base/work.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { osdMapDump } from '../../src/map/osd-map/dump.ts'
 import { applyAll } from '../map/osd-map/sequence.ts'
@@ -23,7 +24,7 @@ describe('OSDMap epochs recorded from Ceph 16.2.15', () => {
       assert.equal(incrementals.length, epochs)
       const map = applyAll(incrementals)
       assert.deepEqual(osdMapBytes(map), file(`full.${String(epochs).padStart(3, '0')}.bin`))
-      assert.equal(formatJson(osdMapDump(map)), file('dump.json').toString().trim())
+      assert.equal(formatJson(finished(osdMapDump(map))), file('dump.json').toString().trim())
     })
   }
 })

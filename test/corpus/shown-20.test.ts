@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatJson, type Json } from '../../src/base/json.ts'
+import { finished } from '../../src/base/work.ts'
 import { decodeFrom, type Reader } from '../../src/codec/reader.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import { decodeFsMap } from '../../src/map/fs-map/fs-map.ts'
@@ -33,7 +34,7 @@ const SHOWN: Readonly<Record<string, (bytes: Buffer) => Json>> = {
   OSDMap: (bytes) => {
     const map = osdMapOf(bytes)
     assert.ok(E.isRight(map))
-    return osdMapDump(map.right, tentacle)
+    return finished(osdMapDump(map.right, tentacle))
   },
 }
 

@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { formatJson } from '../../src/base/json.ts'
+import { finished } from '../../src/base/work.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import { crushMapBytes } from '../../src/map/crush/codec.ts'
 import {
@@ -162,7 +163,7 @@ const newer = ({ version, programs }: CephRelease): void =>
         const map = smallOsdMap(new Random(seed))
         const theirs = runProgram(programs, 'osdmaptool', [written(osdMapBytes(map)), '--dump', 'json'])
         const balances = balancesOf(theirs.slice(theirs.indexOf('{')))
-        assert.deepEqual(balancesOf(formatJson(osdMapDump(map, RELEASE.tentacle))), balances)
+        assert.deepEqual(balancesOf(formatJson(finished(osdMapDump(map, RELEASE.tentacle)))), balances)
         return balances
       })
       const text = JSON.stringify(found)

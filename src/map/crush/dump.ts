@@ -1,6 +1,7 @@
 /** A CRUSH map in JSON. Source: ceph src/crush/CrushWrapper.cc CrushWrapper::dump and what it calls. */
 import { type Json, jsonFloat, type JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
+import { mapped, type Work } from '../../base/work.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import {
   type ChooseArg,
@@ -14,19 +15,27 @@ import {
 import { crushRequirement, minRequiredVersion, tunablesProfile } from './requirement.ts'
 import { classOfItem } from './tree.ts'
 
+const BUCKET_WORK = 1 / 8
+
 /** The map as a cluster of `release` shows it; the same applies to the functions below. */
-export const crushMapJson = (map: CrushMap, release: number): JsonRecord => ({
-  devices: Array.from({ length: map.maxDevices }, (_, id) => ({
-    id,
-    name: map.itemNames.get(id) ?? `device${id}`,
-    class: classOfItem(map, id),
-  })),
-  types: typesJson(map),
-  buckets: map.buckets.flatMap((bucket) => (bucket === undefined ? [] : [bucketJson(map, bucket)])),
-  rules: crushRulesJson(map, release),
-  tunables: crushTunablesJson(map, release),
-  choose_args: chooseArgsJson(map),
-})
+export function* crushMapJson(map: CrushMap, release: number): Work<JsonRecord> {
+  return {
+    devices: Array.from({ length: map.maxDevices }, (_, id) => ({
+      id,
+      name: map.itemNames.get(id) ?? `device${id}`,
+      class: classOfItem(map, id),
+    })),
+    types: typesJson(map),
+    buckets: yield* mapped(
+      map.buckets.filter((bucket) => bucket !== undefined),
+      BUCKET_WORK,
+      (bucket) => bucketJson(map, bucket),
+    ),
+    rules: crushRulesJson(map, release),
+    tunables: crushTunablesJson(map, release),
+    choose_args: chooseArgsJson(map),
+  }
+}
 
 const typesJson = (map: CrushMap): readonly Json[] => [
   ...(map.typeNames.has(0) || map.typeNames.size === 0 ? [] : [{ type_id: 0, name: 'device' }]),

@@ -28,9 +28,15 @@ interface TreeOptions {
 /** Items in the order in which they are printed. */
 export const crushTree = (map: CrushMap, options: TreeOptions = {}): readonly TreeItem[] => {
   const roots = options.root === undefined ? rootsOf(map, options.showShadow ?? false) : [options.root]
-  return roots
-    .filter((root) => isShown(map, options, root))
-    .flatMap((root) => walk(map, options, { id: root, parent: 0, depth: 0, weight: bucketWeight(map, root) }))
+  const items: TreeItem[] = []
+  const walk = (id: number, parent: number, depth: number, weight: number): void => {
+    const below = shownBelow(map, options, id)
+    // Ceph collects them in reverse order.
+    items.push({ id, parent, depth, weight, children: below.map((item) => item.id).reverse() })
+    for (const item of below) walk(item.id, id, depth + 1, item.weight)
+  }
+  for (const root of roots) if (isShown(map, options, root)) walk(root, 0, 0, bucketWeight(map, root))
+  return items
 }
 
 /**
@@ -38,7 +44,7 @@ export const crushTree = (map: CrushMap, options: TreeOptions = {}): readonly Tr
  * Source: ceph src/crush/CrushWrapper.cc find_roots, find_nonshadow_roots.
  */
 const rootsOf = (map: CrushMap, withShadow = false): readonly number[] => {
-  const contained = new Set(map.buckets.flatMap((bucket) => bucket?.items ?? []))
+  const contained = new Set(map.buckets.flatMap((bucket) => bucket?.items.filter((id) => id < 0) ?? []))
   return map.buckets
     .flatMap((bucket) => (bucket === undefined ? [] : [bucket.id]))
     .filter((id) => !contained.has(id) && (withShadow || !isShadowItem(map, id)))
@@ -66,20 +72,17 @@ const sortKey = (map: CrushMap, id: number): string =>
 export const classOfItem = (map: CrushMap, id: number): string | undefined =>
   map.classNames.get(map.deviceClasses.get(id) ?? -1)
 
-const walk = (map: CrushMap, options: TreeOptions, at: Omit<TreeItem, 'children'>): readonly TreeItem[] => {
-  const bucket = bucketOf(map, at.id)
-  if (at.id >= 0 || bucket === undefined) return [{ ...at, children: [] }]
-  const below = bucket.items
-    .map((id, position) => ({ id, weight: itemWeight(bucket, position) / WEIGHT_ONE }))
+const shownBelow = (
+  map: CrushMap,
+  options: TreeOptions,
+  at: number,
+): readonly Pick<TreeItem, 'id' | 'weight'>[] => {
+  const bucket = at >= 0 ? undefined : bucketOf(map, at)
+  if (bucket === undefined) return []
+  return bucket.items
+    .map((id, position) => ({ id, weight: itemWeight(bucket, position) / WEIGHT_ONE, key: sortKey(map, id) }))
     .filter(({ id }) => isShown(map, options, id))
-    .map((item) => ({ item, key: sortKey(map, item.id) }))
     .sort((a, b) => byBytes(a.key, b.key))
-    .map(({ item }) => item)
-  return [
-    // Ceph collects them in reverse order.
-    { ...at, children: below.map(({ id }) => id).reverse() },
-    ...below.flatMap((item) => walk(map, options, { ...item, parent: at.id, depth: at.depth + 1 })),
-  ]
 }
 
 /** Names of pools, for the weight sets that belong to one. */

@@ -64,7 +64,8 @@ const updated = <K, V>(
 ): ReadonlyMap<K, V> => {
   const gone = [...removed]
   if (changes.size === 0 && gone.length === 0) return map
-  const next = new Map([...map, ...changes])
+  const next = new Map<K, V>()
+  for (const entries of [map, changes]) entries.forEach((value, key) => next.set(key, value))
   for (const key of gone) next.delete(key)
   return next
 }

@@ -1,6 +1,7 @@
 /** The OSDMap as `ceph osd dump` prints it. Source: ceph src/osd/OSDMap.cc OSDMap::print, print_pools, print_osd. */
 import { printGeneral } from '../../base/json.ts'
 import { byBigint, sortedEntries } from '../../base/ordered.ts'
+import { mapped, type Work } from '../../base/work.ts'
 import { addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts'
 import { printAddr, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
@@ -11,7 +12,7 @@ import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import { osdMapFlagNames, osdStateNames, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import { printPool } from './dump-pool.ts'
-import { weightFraction } from './dump.ts'
+import { ENTRY_WORK, OSD_WORK, weightFraction } from './dump.ts'
 import { minCompatClient } from './min-compat-client.ts'
 import type { OsdInfo } from './osd-info.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf } from './osd-map.ts'
@@ -19,19 +20,19 @@ import type { Pool } from './pool.ts'
 import { printReadBalance, type ReadBalance, readBalances } from './read-balance.ts'
 
 /** Lines of `ceph osd dump` in a cluster of `release`, each ending in a newline. */
-export const printOsdMap = (map: OsdMap, release: number = RELEASE.pacific): string =>
-  [
-    ...headLines(map),
-    '',
-    ...allPoolLines(map, release),
-    '',
-    `max_osd ${map.osds.length}`,
-    ...osdIds(map).map((id) => printOsd(map, id)),
-    '',
-    ...placementLines(map),
-  ]
-    .map((line) => `${line}\n`)
-    .join('')
+export function* printOsdMap(map: OsdMap, release: number = RELEASE.pacific): Work<string> {
+  const head = [...headLines(map), '', ...allPoolLines(map, release), '', `max_osd ${map.osds.length}`, '']
+  return `${head.join('\n')}${yield* printOsds(map)}\n${yield* placementLines(map)}`
+}
+
+/** A line for each OSD. */
+export const printOsds = (map: OsdMap): Work<string> =>
+  printEach(osdIds(map), OSD_WORK, (id) => printOsd(map, id))
+
+function* printEach<A>(items: Iterable<A>, units: number, print: (item: A) => string): Work<string> {
+  // Joining makes one flat string of a line's pieces.
+  return (yield* mapped(items, units, (item) => [print(item), '\n'].join(''))).join('')
+}
 
 /** The lines of all pools, each ending in a newline: `ceph osd pool ls detail`. */
 export const printPools = (map: OsdMap, release: number = RELEASE.pacific): string =>
@@ -114,22 +115,42 @@ export const printOsd = (map: OsdMap, id: number): string => {
   )
 }
 
-const placementLines = (map: OsdMap): readonly string[] => [
-  ...sortedEntries(map.pgUpmap, byPgKey).map(
-    ([pg, osds]) => `pg_upmap ${printPgKey(pg)} [${osds.join(',')}]`,
-  ),
-  ...sortedEntries(map.pgUpmapItems, byPgKey).map(
-    ([pg, items]) => `pg_upmap_items ${printPgKey(pg)} [${items.flat().join(',')}]`,
-  ),
-  ...sortedEntries(map.pgUpmapPrimaries, byPgKey).map(
-    ([pg, osd]) => `pg_upmap_primary ${printPgKey(pg)} ${osd}`,
-  ),
-  ...sortedEntries(map.pgTemp, byPgKey).map(([pg, osds]) => `pg_temp ${printPgKey(pg)} [${osds.join(',')}]`),
-  ...sortedEntries(map.primaryTemp, byPgKey).map(([pg, osd]) => `primary_temp ${printPgKey(pg)} ${osd}`),
-  ...sortedEntries(map.blocklist, byAddrKey).map(
-    ([addr, until]) => `blocklist ${printAddr(addrOfKey(addr))} expires ${printUtime(until)}`,
-  ),
-  ...sortedEntries(map.rangeBlocklist, byAddrKey).map(
-    ([addr, until]) => `range blocklist ${printAddr(addrOfKey(addr))} expires ${printUtime(until)}`,
-  ),
-]
+function* placementLines(map: OsdMap): Work<string> {
+  return [
+    yield* printEach(
+      sortedEntries(map.pgUpmap, byPgKey),
+      ENTRY_WORK,
+      ([pg, osds]) => `pg_upmap ${printPgKey(pg)} [${osds.join(',')}]`,
+    ),
+    yield* printEach(
+      sortedEntries(map.pgUpmapItems, byPgKey),
+      ENTRY_WORK,
+      ([pg, items]) => `pg_upmap_items ${printPgKey(pg)} [${items.flat().join(',')}]`,
+    ),
+    yield* printEach(
+      sortedEntries(map.pgUpmapPrimaries, byPgKey),
+      ENTRY_WORK,
+      ([pg, osd]) => `pg_upmap_primary ${printPgKey(pg)} ${osd}`,
+    ),
+    yield* printEach(
+      sortedEntries(map.pgTemp, byPgKey),
+      ENTRY_WORK,
+      ([pg, osds]) => `pg_temp ${printPgKey(pg)} [${osds.join(',')}]`,
+    ),
+    yield* printEach(
+      sortedEntries(map.primaryTemp, byPgKey),
+      ENTRY_WORK,
+      ([pg, osd]) => `primary_temp ${printPgKey(pg)} ${osd}`,
+    ),
+    yield* printEach(
+      sortedEntries(map.blocklist, byAddrKey),
+      ENTRY_WORK,
+      ([addr, until]) => `blocklist ${printAddr(addrOfKey(addr))} expires ${printUtime(until)}`,
+    ),
+    yield* printEach(
+      sortedEntries(map.rangeBlocklist, byAddrKey),
+      ENTRY_WORK,
+      ([addr, until]) => `range blocklist ${printAddr(addrOfKey(addr))} expires ${printUtime(until)}`,
+    ),
+  ].join('')
+}

@@ -2,6 +2,7 @@
 import type { Json, JsonRecord } from '../../base/json.ts'
 import { jsonFloat } from '../../base/json.ts'
 import { byBigint, byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
+import { mapped, type Work } from '../../base/work.ts'
 import { type AddrKey, addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts'
 import { addrvecJson, legacyAddrText } from '../../codec/type/entity-addr-json.ts'
 import { printAddr } from '../../codec/type/entity-addr.ts'
@@ -18,47 +19,56 @@ import type { OsdXinfo } from './osd-info.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf, type StretchMode } from './osd-map.ts'
 import { readBalances } from './read-balance.ts'
 
+/** Units of work to show an OSD, and a small entry. */
+export const OSD_WORK = 1.5
+export const ENTRY_WORK = 1 / 8
+
 /** All fields of `map` in Ceph's order, as a cluster of `release` shows them. */
-export const osdMapDump = (map: OsdMap, release: number = RELEASE.pacific): JsonRecord => ({
-  epoch: map.epoch,
-  fsid: map.fsid,
-  created: printUtime(map.created),
-  modified: printUtime(map.modified),
-  last_up_change: printUtime(map.lastUpChange),
-  last_in_change: printUtime(map.lastInChange),
-  flags: osdMapFlagNames(map.flags).join(','),
-  flags_num: map.flags,
-  flags_set: [...osdMapFlagNames(map.flags)].sort(byBytes),
-  crush_version: map.crushVersion,
-  full_ratio: jsonFloat(map.fullRatio),
-  backfillfull_ratio: jsonFloat(map.backfillfullRatio),
-  nearfull_ratio: jsonFloat(map.nearfullRatio),
-  cluster_snapshot: map.clusterSnapshot,
-  pool_max: map.poolMax,
-  max_osd: map.osds.length,
-  require_min_compat_client: releaseName(map.requireMinCompatClient),
-  min_compat_client: releaseName(minCompatClient(map)),
-  require_osd_release: releaseName(map.requireOsdRelease),
-  // Crimson OSDs are never admitted.
-  ...(release >= RELEASE.reef ? { allow_crimson: false } : {}),
-  pools: sortedEntries(map.pools, byBigint).map(([id, pool]) => ({
-    pool: id,
-    pool_name: map.poolNames.get(id) ?? '<unknown>',
-    ...poolJson(pool, release, readBalances(map, release).get(id)),
-  })),
-  osds: osdIds(map).map((id) => osdJson(map, id)),
-  osd_xinfo: osdIds(map).map((id) => ({ osd: id, ...osdXinfoJson(osdOf(map, id).xinfo) })),
-  ...placementJson(map, release),
-  blocklist: blocklistJson(map.blocklist),
-  range_blocklist: blocklistJson(map.rangeBlocklist),
-  erasure_code_profiles: erasureCodeProfilesJson(map.erasureCodeProfiles),
-  removed_snaps_queue: snapsByPoolJson(map.removedSnapsQueue),
-  new_removed_snaps: snapsByPoolJson(map.newRemovedSnaps),
-  new_purged_snaps: snapsByPoolJson(map.newPurgedSnaps),
-  crush_node_flags: flagsJson(map.crushNodeFlags, map.crush.itemNames),
-  device_class_flags: flagsJson(map.deviceClassFlags, map.crush.classNames),
-  stretch_mode: stretchModeJson(map.stretchMode),
-})
+export function* osdMapDump(map: OsdMap, release: number = RELEASE.pacific): Work<JsonRecord> {
+  return {
+    epoch: map.epoch,
+    fsid: map.fsid,
+    created: printUtime(map.created),
+    modified: printUtime(map.modified),
+    last_up_change: printUtime(map.lastUpChange),
+    last_in_change: printUtime(map.lastInChange),
+    flags: osdMapFlagNames(map.flags).join(','),
+    flags_num: map.flags,
+    flags_set: [...osdMapFlagNames(map.flags)].sort(byBytes),
+    crush_version: map.crushVersion,
+    full_ratio: jsonFloat(map.fullRatio),
+    backfillfull_ratio: jsonFloat(map.backfillfullRatio),
+    nearfull_ratio: jsonFloat(map.nearfullRatio),
+    cluster_snapshot: map.clusterSnapshot,
+    pool_max: map.poolMax,
+    max_osd: map.osds.length,
+    require_min_compat_client: releaseName(map.requireMinCompatClient),
+    min_compat_client: releaseName(minCompatClient(map)),
+    require_osd_release: releaseName(map.requireOsdRelease),
+    // Crimson OSDs are never admitted.
+    ...(release >= RELEASE.reef ? { allow_crimson: false } : {}),
+    pools: sortedEntries(map.pools, byBigint).map(([id, pool]) => ({
+      pool: id,
+      pool_name: map.poolNames.get(id) ?? '<unknown>',
+      ...poolJson(pool, release, readBalances(map, release).get(id)),
+    })),
+    osds: yield* mapped(osdIds(map), OSD_WORK, (id) => osdJson(map, id)),
+    osd_xinfo: yield* mapped(osdIds(map), OSD_WORK / 4, (id) => ({
+      osd: id,
+      ...osdXinfoJson(osdOf(map, id).xinfo),
+    })),
+    ...(yield* placementJson(map, release)),
+    blocklist: blocklistJson(map.blocklist),
+    range_blocklist: blocklistJson(map.rangeBlocklist),
+    erasure_code_profiles: erasureCodeProfilesJson(map.erasureCodeProfiles),
+    removed_snaps_queue: snapsByPoolJson(map.removedSnapsQueue),
+    new_removed_snaps: snapsByPoolJson(map.newRemovedSnaps),
+    new_purged_snaps: snapsByPoolJson(map.newPurgedSnaps),
+    crush_node_flags: flagsJson(map.crushNodeFlags, map.crush.itemNames),
+    device_class_flags: flagsJson(map.deviceClassFlags, map.crush.classNames),
+    stretch_mode: stretchModeJson(map.stretchMode),
+  }
+}
 
 /** A 16.16 weight as a fraction. */
 export const weightFraction = (weight: number): number => weight / OSD_WEIGHT_IN
@@ -105,24 +115,39 @@ const osdXinfoJson = (xinfo: OsdXinfo): JsonRecord => ({
   dead_epoch: xinfo.deadEpoch,
 })
 
-const placementJson = (map: OsdMap, release: number): JsonRecord => ({
-  pg_upmap: sortedEntries(map.pgUpmap, byPgKey).map(([pg, osds]) => ({ pgid: printPgKey(pg), osds })),
-  pg_upmap_items: sortedEntries(map.pgUpmapItems, byPgKey).map(([pg, items]) => ({
-    pgid: printPgKey(pg),
-    mappings: items.map(([from, to]) => ({ from, to })),
-  })),
-  ...(release >= RELEASE.reef
-    ? {
-        pg_upmap_primaries: sortedEntries(map.pgUpmapPrimaries, byPgKey).map(([pg, osd]) => ({
-          pgid: printPgKey(pg),
-          primary_osd: osd,
-        })),
-      }
-    : {}),
-  pg_temp: sortedEntries(map.pgTemp, byPgKey).map(([pg, osds]) => ({ pgid: printPgKey(pg), osds })),
-  // Strings and numbers alternate: Ceph opens no object for each entry.
-  primary_temp: sortedEntries(map.primaryTemp, byPgKey).flatMap(([pg, osd]): Json[] => [printPgKey(pg), osd]),
-})
+function* placementJson(map: OsdMap, release: number): Work<JsonRecord> {
+  return {
+    pg_upmap: yield* mapped(sortedEntries(map.pgUpmap, byPgKey), ENTRY_WORK, ([pg, osds]) => ({
+      pgid: printPgKey(pg),
+      osds,
+    })),
+    pg_upmap_items: yield* mapped(sortedEntries(map.pgUpmapItems, byPgKey), ENTRY_WORK, ([pg, items]) => ({
+      pgid: printPgKey(pg),
+      mappings: items.map(([from, to]) => ({ from, to })),
+    })),
+    ...(release >= RELEASE.reef
+      ? {
+          pg_upmap_primaries: yield* mapped(
+            sortedEntries(map.pgUpmapPrimaries, byPgKey),
+            ENTRY_WORK,
+            ([pg, osd]) => ({
+              pgid: printPgKey(pg),
+              primary_osd: osd,
+            }),
+          ),
+        }
+      : {}),
+    pg_temp: yield* mapped(sortedEntries(map.pgTemp, byPgKey), ENTRY_WORK, ([pg, osds]) => ({
+      pgid: printPgKey(pg),
+      osds,
+    })),
+    // Strings and numbers alternate: Ceph opens no object for each entry.
+    primary_temp: sortedEntries(map.primaryTemp, byPgKey).flatMap(([pg, osd]): Json[] => [
+      printPgKey(pg),
+      osd,
+    ]),
+  }
+}
 
 const blocklistJson = (list: ReadonlyMap<AddrKey, Utime>): ReadonlyMap<string, Json> =>
   new Map(

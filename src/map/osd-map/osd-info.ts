@@ -6,6 +6,7 @@
  *          u32 old_weight, utime last_purged_snaps_scrub, u32 dead_epoch }.
  * Source: ceph src/osd/OSDMap.cc osd_info_t, osd_xinfo_t.
  */
+import { writeU64 } from '../../codec/int64.ts'
 import type { Reader } from '../../codec/reader.ts'
 import { decodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { Writer } from '../../codec/writer.ts'
@@ -117,7 +118,7 @@ export const writeOsdXinfo = (bytes: Buffer, at: number, xinfo: OsdXinfo): void 
   bytes.writeUInt32LE(xinfo.downStamp.nsec, at + 10)
   bytes.writeUInt32LE(probabilityWord(xinfo.laggyProbability), at + 14)
   bytes.writeUInt32LE(xinfo.laggyIntervalSec, at + 18)
-  bytes.writeBigUInt64LE(xinfo.features, at + 22)
+  writeU64(bytes, at + 22, xinfo.features)
   bytes.writeUInt32LE(xinfo.oldWeight, at + 30)
   bytes.writeUInt32LE(xinfo.lastPurgedSnapsScrub.sec, at + 34)
   bytes.writeUInt32LE(xinfo.lastPurgedSnapsScrub.nsec, at + 38)

@@ -181,7 +181,8 @@ const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonl
 }
 
 /** Whether two maps have the same CRUSH map, weights and OSDs, so that CRUSH chooses the same. */
-export const choiceKey = (map: OsdMap): readonly [CrushMap, object] => [map.crush, devicesOf(map)]
+export const choosesSame = (a: OsdMap, b: OsdMap): boolean =>
+  a.crush === b.crush && devicesOf(a) === devicesOf(b)
 
 // An OSD that is out cannot be the target of an upmap; one that is not in the map can.
 const isOutTarget = (map: OsdMap, osd: number): boolean => map.osds[osd]?.weight === OSD_WEIGHT_OUT

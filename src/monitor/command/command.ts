@@ -16,7 +16,7 @@ import { parseCommand } from '../../service/command-parse.ts'
 import type { CommandReply, ParsedCommand, Request } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { answer, failed, output } from '../../service/reply.ts'
-import { contextOf } from '../context.ts'
+import { contextOf, releaseOf } from '../context.ts'
 import { auditSubject, describeRequest, isAudited } from '../log/audit.ts'
 import { askMgr } from '../mgr-client/command.ts'
 import { mayRead } from '../request/may-read.ts'
@@ -47,15 +47,23 @@ export const handleCommand = (
   const parsed = parseCommand(message.cmd, message.data)
   if (E.isLeft(parsed)) finish(turn, request, parsed.left)
   else if (parsed.right.prefix === 'get_command_descriptions')
-    finish(turn, withCommand(request, parsed.right), output(descriptions(turn, request)))
+    finish(turn, withCommand(request, parsed.right), descriptions(turn, request))
   else lookUp(turn, request, parsed.right, message)
 }
 
-const descriptions = (turn: Turn, { session }: Request): string => {
+// Every start of the `ceph` program asks for the descriptions of a thousand commands.
+let described: { readonly of: readonly unknown[]; readonly reply: CommandReply } | undefined
+
+const descriptions = (turn: Turn, { session }: Request): CommandReply => {
   const { services, leaderCommands } = turn.state
-  const commands = [...services.mgr.commandDescs, ...leaderCommands]
+  const release = releaseOf(turn.state)
   const knowsPositional = hasFeature(session.features, FEATURE.SERVER_QUINCY)
-  return formatJson(commandDescriptions(commands, contextOf(turn).release, { knowsPositional }), false)
+  const of = [services.mgr.commandDescs, leaderCommands, release, knowsPositional]
+  if (described?.of.every((part, i) => part === of[i]) !== true) {
+    const commands = [...services.mgr.commandDescs, ...leaderCommands]
+    described = { of, reply: output(formatJson(commandDescriptions(commands, release, { knowsPositional }))) }
+  }
+  return described.reply
 }
 
 /** `request` with `command`, whose arguments are not decoded yet. */
@@ -72,7 +80,7 @@ const lookUp = (
 ): void => {
   const { services, leaderCommands, phase } = turn.state
   const mgrCommands = services.mgr.commandDescs
-  const monTable = monCommands(contextOf(turn).release)
+  const monTable = monCommands(releaseOf(turn.state))
   const own = findCommand(monTable, parsed.prefix)
   const ofMgr = findCommand(mgrCommands, parsed.prefix)
   const ofLeader = findCommand(leaderCommands, parsed.prefix) ?? ofMgr
@@ -129,7 +137,7 @@ const refuse = (
     turn.clusterLog(
       'audit',
       level,
-      `${auditSubject(request, contextOf(turn).release)}: ${allowed ? 'dispatch' : ' access denied'}`,
+      `${auditSubject(request, releaseOf(turn.state))}: ${allowed ? 'dispatch' : ' access denied'}`,
     )
   }
   turn.log(10, () => `_allowed_command ${allowed ? 'capable' : 'not capable'}: ${command.prefix}`)
@@ -141,7 +149,7 @@ const begin = (
   bare: Request,
   parsed: ParsedCommand,
 ): void => {
-  const definition = findKnown(parsed, contextOf(turn).release)
+  const definition = findKnown(parsed, releaseOf(turn.state))
   if (definition === undefined) return
   const command = withArguments(definition, parsed)
   if (E.isLeft(command)) finish(turn, bare, command.left)

@@ -1,6 +1,7 @@
 /** `report [tag…]`: everything about the cluster in one JSON. Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
 import type { JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
+import { afterwards, type Work } from '../../base/work.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import { type PgId, printPgId } from '../../codec/type/pg.ts'
 import { RELEASE } from '../../codec/type/release.ts'
@@ -14,13 +15,13 @@ import { digestJson } from '../../map/pg-map-digest/dump.ts'
 import type { ServiceStates } from '../../service/contract.ts'
 import { fsMapJson } from '../../service/mdsmap/fs-map-text.ts'
 import { serviceMapJson } from '../../service/mgrstat/service-summary.ts'
-import { osdMetadataList } from '../../service/osdmap/osd/metadata.ts'
+import { osdMetadataJson, withAllMetadata } from '../../service/osdmap/osd/metadata.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson } from '../../service/health/status.ts'
 import { type CleanEpochs, lowestCleanEpoch } from '../../service/osdmap/clean-epochs.ts'
 import { type LeaderNotes, oldestNeededEpoch } from '../../service/osdmap/leader-notes.ts'
 import { pinnedEpochs, type PinnedEpochs } from '../../service/osdmap/manifest.ts'
-import { prettyOutput } from '../../service/reply.ts'
+import { longReply, longStructured } from '../../service/long-reply.ts'
 import { ownRelease } from '../release.ts'
 import { monitorCommand } from './monitor-command.ts'
 
@@ -85,41 +86,51 @@ export const report = monitorCommand({
     const { stored } = state.paxos
     const { release } = context
     const { version, commit } = ownRelease(state)
-    const reply = prettyOutput(command, {
-      cluster_fingerprint: fingerprint === undefined ? UUID_ZERO : uuidOfBytes(fingerprint),
-      version,
-      commit,
-      timestamp: printUtime(utimeOfMs(context.now)),
-      tag: tagOf(command.args.tags),
-      health: healthJson(healthOf(context), true),
-      monmap_first_committed: monmap.firstCommitted,
-      monmap_last_committed: monmap.lastCommitted,
-      monmap: monMapJson(state.monmap),
-      quorum: state.quorum.ranks,
-      osdmap: osdMapDump(osdmap.map, release),
-      osd_metadata: osdMetadataList(context),
-      osdmap_clean_epochs: cleanEpochsJson(state.pendings?.osdmap.notes, osdmap.map),
-      osdmap_first_committed: osdmap.firstCommitted,
-      osdmap_last_committed: osdmap.lastCommitted,
-      crushmap: crushMapJson(osdmap.map.crush, release),
-      ...manifestJson(pinnedEpochs(context.store)),
-      fsmap: fsMapJson(mdsmap.map, release),
-      mdsmap_first_committed: mdsmap.firstCommitted,
-      mdsmap_last_committed: mdsmap.lastCommitted,
-      auth: {
-        first_committed: auth.firstCommitted,
-        last_committed: auth.lastCommitted,
-        num_secrets: auth.keys.secrets.size,
-      },
-      ...digestJson(mgrstat.digest),
-      servicemap: serviceMapJson(mgrstat.serviceMap),
-      paxos: {
-        first_committed: stored.firstCommitted,
-        last_committed: stored.lastCommitted,
-        last_pn: stored.lastPn,
-      },
-      ...(release >= RELEASE.tentacle ? newerJson(state.services) : {}),
-    })
-    return { ...reply, text: `report ${crc32c(REPORT_CRC_SEED, reply.data)}` }
+    const health = healthOf(context)
+    const metadata = withAllMetadata(context, osdMetadataJson)
+    const pinned = pinnedEpochs(context.store)
+    function* all(): Work<JsonRecord> {
+      return {
+        cluster_fingerprint: fingerprint === undefined ? UUID_ZERO : uuidOfBytes(fingerprint),
+        version,
+        commit,
+        timestamp: printUtime(utimeOfMs(context.now)),
+        tag: tagOf(command.args.tags),
+        health: healthJson(health, true),
+        monmap_first_committed: monmap.firstCommitted,
+        monmap_last_committed: monmap.lastCommitted,
+        monmap: monMapJson(state.monmap),
+        quorum: state.quorum.ranks,
+        osdmap: yield* osdMapDump(osdmap.map, release),
+        osd_metadata: yield* metadata,
+        osdmap_clean_epochs: cleanEpochsJson(state.pendings?.osdmap.notes, osdmap.map),
+        osdmap_first_committed: osdmap.firstCommitted,
+        osdmap_last_committed: osdmap.lastCommitted,
+        crushmap: yield* crushMapJson(osdmap.map.crush, release),
+        ...manifestJson(pinned),
+        fsmap: fsMapJson(mdsmap.map, release),
+        mdsmap_first_committed: mdsmap.firstCommitted,
+        mdsmap_last_committed: mdsmap.lastCommitted,
+        auth: {
+          first_committed: auth.firstCommitted,
+          last_committed: auth.lastCommitted,
+          num_secrets: auth.keys.secrets.size,
+        },
+        ...digestJson(mgrstat.digest),
+        servicemap: serviceMapJson(mgrstat.serviceMap),
+        paxos: {
+          first_committed: stored.firstCommitted,
+          last_committed: stored.lastCommitted,
+          last_pn: stored.lastPn,
+        },
+        ...(release >= RELEASE.tentacle ? newerJson(state.services) : {}),
+      }
+    }
+    return longReply(
+      afterwards(longStructured(command, all()), (reply) => ({
+        ...reply,
+        text: `report ${crc32c(REPORT_CRC_SEED, reply.data)}`,
+      })),
+    )
   },
 })

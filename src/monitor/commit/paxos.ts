@@ -93,7 +93,7 @@ const runEffect = (
 }
 
 /** Bytes of a value that are a unit of work; see WORK_MAX in turn.ts. */
-const BYTES_PER_WORK = 20_000
+const BYTES_PER_WORK = 10_000
 
 /**
  * A write that need not be durable counts as done once the store view has it, without waiting for the disk.

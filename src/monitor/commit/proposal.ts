@@ -147,11 +147,8 @@ const isReadyToEncode = (turn: Turn, services: readonly ServiceName[]): boolean 
     0,
   )
   turn.spend(work)
-  return work < AHEAD_MAX
+  return !turn.isBusy
 }
-
-/** Encoding follows in the same step when there was at most so much to do ahead of it. */
-const AHEAD_MAX = 200
 
 const workAhead = <N extends ServiceName>(
   context: Context,
@@ -192,6 +189,7 @@ export const endProposals = (turn: Turn<'commit'>): void => {
   turn.update({
     proposal: undefined,
     isEncoding: false,
+    isTickDue: false,
     afterCommit: EMPTY_FIFO,
     prepared: Table.empty(),
     dirty: new Set(),

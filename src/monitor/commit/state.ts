@@ -33,6 +33,8 @@ export interface CommitState {
   readonly proposal: Proposal | undefined
   /** Whether the next proposal is being made in several steps; nothing else is prepared meanwhile. */
   readonly isEncoding: boolean
+  /** Whether a tick came while the leader could not write. */
+  readonly isTickDue: boolean
   readonly proposeTimerRunning: boolean
   readonly lastCommitMs: number
   /** True on a leader once all its services have content and know that it leads. */

@@ -10,8 +10,13 @@ import { applyUpdate } from './update.ts'
 /** How many OSDs a tick looks at in a unit of work; see WORK_MAX in turn.ts. */
 const OSDS_PER_WORK = 20
 
+/** A busy leader nearly always has a proposal under way. Its tick stays due until it is between two of them. */
 export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
-  if (!isWriteable(turn)) return
+  if (!isWriteable(turn)) {
+    if (turn.state.areServicesActive) turn.update({ isTickDue: true })
+    return
+  }
+  turn.update({ isTickDue: false })
   turn.spend(turn.state.services.osdmap.map.osds.length / OSDS_PER_WORK)
   for (const name of SERVICE_ORDER) {
     const { pendings } = turn.state

@@ -3,9 +3,12 @@
  * the next ones. If the quorum ends first, the rest are handled again like all requests under way: their values are committed,
  * so the next leader only answers them.
  */
-import { EMPTY_FIFO, pushed, taken } from '../../base/fifo.ts'
-import type { ServiceEffect } from '../../service/contract.ts'
+import { EMPTY_FIFO, itemsOf, pushed, taken } from '../../base/fifo.ts'
+import type { Job } from '../../base/work.ts'
+import type { CommandReply, Request, ServiceEffect } from '../../service/contract.ts'
+import { answer } from '../../service/reply.ts'
 import type { Turn } from '../turn.ts'
+import { excuse, logInternalError } from './contain.ts'
 import { runServiceEffects } from './service-effect.ts'
 
 const ANSWERS: ReadonlySet<ServiceEffect['_tag']> = new Set([
@@ -35,4 +38,28 @@ export const sendAnswersDue = (turn: Turn<'request'>): void => {
   turn.spend(answers.length)
   runServiceEffects(turn, answers)
   if (rest.length > 0) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
+}
+
+/** Works on the oldest long output; when it is complete, its answers are due. See service/long-reply.ts. */
+export const continueLongAnswers = (turn: Turn<'request'>): void => {
+  const [first, ...others] = turn.state.longAnswers
+  if (first === undefined) return
+  const [job, askers] = first
+  turn.spend(job.advance(turn.room))
+  if (job.isDone) {
+    const answersDue = itemsOf(askers).map(answerOf(turn, job)).reduce(pushed, turn.state.answersDue)
+    turn.update({ longAnswers: new Map(others), answersDue })
+    sendAnswersDue(turn)
+  }
+  if (turn.state.longAnswers.size > 0) turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
+}
+
+const answerOf = (turn: Turn, job: Job<CommandReply>): ((request: Request) => ServiceEffect) => {
+  try {
+    const reply = job.result()
+    return (request) => answer(request, reply)
+  } catch (error) {
+    logInternalError(turn, "a command's output", error)
+    return excuse
+  }
 }

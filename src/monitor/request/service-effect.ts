@@ -1,8 +1,12 @@
 /** Carries out what services ask for: answers to clients and peons, lines of the cluster log. */
+import { EMPTY_FIFO, pushed } from '../../base/fifo.ts'
+import type { Job } from '../../base/work.ts'
 import { encodeMessage, type Message } from '../../message/message.ts'
-import type { Request, ServiceEffect } from '../../service/contract.ts'
+import type { CommandReply, Request, ServiceEffect } from '../../service/contract.ts'
+import { ERRNO } from '../../service/errno.ts'
+import { failed } from '../../service/reply.ts'
 import { auditFinished, replyForLog } from '../log/audit.ts'
-import { contextOf } from '../context.ts'
+import { releaseOf } from '../context.ts'
 import { knownOf } from '../command/registry.ts'
 import type { Turn } from '../turn.ts'
 import { holdReport } from './held-report.ts'
@@ -21,7 +25,8 @@ export const endWithoutReply = (turn: Turn<'request'>, request: Request): void =
 const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void => {
   switch (effect._tag) {
     case 'CommandAnswer':
-      answerCommand(turn, effect)
+      if (effect.reply.job?.isDone === false) answerLater(turn, effect.request, effect.reply.job)
+      else answerCommand(turn, effect)
       return
     case 'Reply':
       reply(turn, effect.request, effect.message)
@@ -58,6 +63,24 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
   }
 }
 
+/** So many different long outputs may be under way, each for so many requests. Each keeps the maps that it shows in memory. */
+export const LONG_ANSWERS_MAX = 64
+const ASKERS_MAX = 20_000
+
+/** Keeps a request until answers-due.ts has made its output. */
+const answerLater = (turn: Turn<'request'>, request: Request, job: Job<CommandReply>): void => {
+  const { longAnswers } = turn.state
+  const askers = longAnswers.get(job)
+  if (askers === undefined) turn.spend(turn.room)
+  if (askers === undefined ? longAnswers.size >= LONG_ANSWERS_MAX : askers.length >= ASKERS_MAX) {
+    const busy = failed(ERRNO.EAGAIN, 'too many commands with a long output are under way; try again later')
+    answerCommand(turn, { _tag: 'CommandAnswer', request, reply: busy })
+    return
+  }
+  turn.update({ longAnswers: new Map(longAnswers).set(job, pushed(askers ?? EMPTY_FIFO, request)) })
+  if (longAnswers.size === 0) turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
+}
+
 /**
  * Answers a command. The answer contains the version of the service that handled it.
  *
@@ -90,7 +113,7 @@ const answerCommand = (
     outcome.code === 0 &&
     turn.state.phase === 'leader'
   )
-    turn.clusterLog('audit', 'info', auditFinished(request, contextOf(turn).release))
+    turn.clusterLog('audit', 'info', auditFinished(request, releaseOf(turn.state)))
   reply(turn, request, {
     _tag: 'MMonCommandAck',
     version: service === undefined ? 0n : turn.state.services[service].lastCommitted,

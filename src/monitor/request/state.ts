@@ -1,7 +1,8 @@
 /** Unanswered requests: those that wait here, and those forwarded to another monitor. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
-import type { Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
+import type { Job } from '../../base/work.ts'
+import type { CommandReply, Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
 import type { OsdsAhead } from '../../service/health/older-osdmap.ts'
 import type { AnswerMemory } from './answer-memory.ts'
 import type { OpHistory } from './op-history.ts'
@@ -42,11 +43,13 @@ export interface RequestState {
   readonly waiters: WaiterTable
   /**
    * Waiters handled so far, while others whose condition holds still wait because one step does not handle them all;
-   * 0 when there are none.
+   * 0 when there are none. One that is much work counts as several.
    */
   readonly wakingCount: number
   /** What is still to be done for requests whose values are committed; see answers-due.ts. */
   readonly answersDue: Fifo<ServiceEffect>
+  /** Long outputs that are being made, oldest first, and the requests that wait for each. */
+  readonly longAnswers: ReadonlyMap<Job<CommandReply>, Fifo<Request>>
   readonly routed: RequestTable<bigint, RoutedRequest>
   readonly nextRoutedTid: bigint
   readonly routeBack: Table<number, RouteBack>

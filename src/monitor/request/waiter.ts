@@ -11,10 +11,14 @@ import { makeRoom } from './request-bytes.ts'
 import type { Condition, Waiter } from './state.ts'
 import { requestsUnderWay } from './under-way.ts'
 import { WaiterTable } from './waiter-table.ts'
+import { REQUEST_WORK } from './work.ts'
 import type { Turn } from '../turn.ts'
 
-/** After so many in a row, the leader proposes what they have changed, even if more requests are waiting. */
-const BATCH_MAX = 20_000
+/**
+ * After so many in a row, the leader proposes what they have changed, even if more requests are waiting: each monitor applies a
+ * value in one step.
+ */
+const BATCH_MAX = 1500
 
 /**
  * Takes waiters whose condition holds, in the order in which they came, and dispatches them again. When there are more than a
@@ -30,7 +34,7 @@ export const wakeWaiters = (turn: Turn<'request'>, holds: (until: Condition) => 
   const [woken, waiters, work] = all.take(holds, room)
   const hasMore = work >= room
   turn.spend(work)
-  const wakingCount = hasMore ? Math.max(1, before + woken.length) : 0
+  const wakingCount = hasMore ? Math.max(1, before + work / REQUEST_WORK) : 0
   if (woken.length > 0 || wakingCount !== before) turn.update({ waiters, wakingCount })
   if (hasMore) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
   turn.wokenCount += woken.length

@@ -33,7 +33,7 @@ export const versionsJson = (context: Context): JsonRecord => {
   const property = 'ceph_version'
   const mon = countMons(context, property)
   const mgr = new Map(countMetadata(context.committed.mgr.metadata.values(), property))
-  const osd = new Map(countMetadata(metadataOfOsds(context).values(), property))
+  const osd = new Map(countMetadata(metadataOfOsds(context, property).values(), property))
   const mds = new Map(countMetadata(context.committed.mdsmap.metadata.values(), property))
   const overall = new Map<string, number>()
   for (const counts of [mon, mgr, osd, mds])
@@ -58,11 +58,12 @@ const byHost = (
   return new Map(sortedEntries(hosts, byBytes))
 }
 
-/** `type`: mon, osd, mds, mgr or all. */
-/** Undefined for metadata servers before the first one has registered. */
+/** `type`: mon, osd, mds, mgr or all. Undefined for metadata servers before the first one has registered. */
 export const nodesJson = (context: Context, type: string): Json | undefined => {
   const mon = byHost(monMetadataOf(context))
-  const osdNames = byHost([...metadataOfOsds(context)].map(([id, fields]) => [String(id), fields] as const))
+  const osdNames = byHost(
+    [...metadataOfOsds(context, 'hostname')].map(([id, fields]) => [String(id), fields] as const),
+  )
   const osd = new Map([...osdNames].map(([host, ids]) => [host, ids.map(Number)]))
   const mgr = byHost(context.committed.mgr.metadata)
   const mds = byHost(

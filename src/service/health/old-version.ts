@@ -70,7 +70,7 @@ const lookOn = (
   let next: string | undefined
   let count = 0
   let filestores = before
-  for (const [key, read] of storedMetadata(context, from)) {
+  for (const [key, read] of storedMetadata(context, from, ['ceph_version_short', 'osd_objectstore'])) {
     if (count++ === OSDS_PER_TICK) {
       next = key
       break

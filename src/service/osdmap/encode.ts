@@ -11,6 +11,7 @@
  */
 import { known } from '../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
+import { finished, Job, type Work } from '../../base/work.ts'
 import { type Utime, utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
 import { withCleanUpmaps } from '../../map/osd-map/clean-upmaps.ts'
@@ -38,9 +39,52 @@ import { pruneOps } from './prune.ts'
 import type { OsdmapPending } from './state.ts'
 import { withTiersFollowing } from './tier/tier-propagation.ts'
 
+/** What an epoch consists of, apart from what depends on the store. */
+interface Epoch {
+  readonly inc: Incremental
+  readonly next: OsdMap
+  readonly incremental: Buffer
+  readonly full: Buffer
+  readonly creating: Buffer
+  readonly health: Op
+}
+
+// An epoch of a large cluster takes several steps. It has the time of the first one.
+const begun = new WeakMap<OsdmapPending, Job<Epoch>>()
+
+/** Does about `max` units of the work for the next epoch; returns how many, which is less than `max` when nothing is left. */
+export const workAhead = (context: Context, pending: OsdmapPending, max: number): number => {
+  const job = begun.get(pending) ?? new Job(nextEpoch(context, pending))
+  begun.set(pending, job)
+  return job.advance(max)
+}
+
 /** Operations of the proposal that makes `pending` the next epoch. */
 export const encodePending = (context: Context, pending: OsdmapPending): readonly Op[] => {
+  const { map } = context.committed.osdmap
+  const { inc, next, incremental, full, creating, health } =
+    begun.get(pending)?.result() ?? finished(nextEpoch(context, pending))
+  noteProposed(map, inc, incremental, next)
+  return [
+    ...pruneOps(context),
+    put('osd_pg_creating', 'creating', creating),
+    ...firstOctopusOps(map, next),
+    put('osdmap', `full_${inc.epoch}`, full),
+    ...putVersion(context, 'osdmap', BigInt(inc.epoch), incremental),
+    ...metadataOps(pending),
+    ...purgedSnapOps(context, inc, pending.pseudoPurgedSnaps),
+    health,
+  ]
+}
+
+/** Entries of a map that are copied, encoded or checked in a unit of work. */
+const ENTRIES_PER_WORK = 25
+
+/** Reads nothing from the store, which may only be read in the step of `context`. */
+function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
   const { map, creatingPgs } = context.committed.osdmap
+  const pass = (map.osds.length + map.pgTemp.size + map.pgUpmapItems.size) / ENTRIES_PER_WORK
+  yield pass
   const asked = withTiersFollowing(
     map,
     withoutOldLags(
@@ -50,7 +94,12 @@ export const encodePending = (context: Context, pending: OsdmapPending): readonl
     ),
   )
   const wanted = projectedMap(map, asked)
-  const stamped = stampChanges(map, withCleanUpmaps(wanted, withCleanTemps(map, wanted, asked)))
+  yield pass
+  const stamped = stampChanges(
+    map,
+    yield* withCleanUpmaps(map, wanted, yield* withCleanTemps(map, wanted, asked)),
+  )
+  yield pass
   const draft = projectedMap(map, stamped)
   const creating = updateCreatingPgs(context, {
     creating: { ...creatingPgs, pgs: new Map([...creatingPgs.pgs, ...pending.forcedPgs]) },
@@ -65,26 +114,15 @@ export const encodePending = (context: Context, pending: OsdmapPending): readonl
   )
   const inc = { ...concluded, encodeFeatures: mapFeaturesOf(draft.requireOsdRelease) }
   const next = projectedMap(map, inc)
+  yield pass
   const full = osdMapBytes(next)
+  yield pass
   const incremental = incrementalBytes(inc, osdMapCrc(full))
-  noteProposed(map, incremental, next)
-  return [
-    ...pruneOps(context),
-    put(
-      'osd_pg_creating',
-      'creating',
-      encoded((w) => encodeCreatingPgs(w, creating)),
-    ),
-    ...firstOctopusOps(map, draft),
-    put('osdmap', `full_${inc.epoch}`, full),
-    ...putVersion(context, 'osdmap', BigInt(inc.epoch), incremental),
-    ...metadataOps(pending),
-    ...purgedSnapOps(context, inc, pending.pseudoPurgedSnaps),
-    putHealth(
-      'osdmap',
-      new Map([...checkOsdMapHealth(context.options, next), ...checkOfRelease(context, next)]),
-    ),
-  ]
+  yield pass
+  const checks = new Map([...checkOsdMapHealth(context.options, next), ...checkOfRelease(context, next)])
+  const health = putHealth('osdmap', checks)
+  yield pass
+  return { inc, next, incremental, full, creating: encoded((w) => encodeCreatingPgs(w, creating)), health }
 }
 
 // A state change of 0 would be read as UP.

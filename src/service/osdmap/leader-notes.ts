@@ -45,15 +45,26 @@ export const newLeaderNotes = (now: number): LeaderNotes => ({
 
 // The same map when all its keys are kept, as after most commits.
 const onlyKeys = <V>(map: ReadonlyMap<number, V>, keep: (key: number) => boolean): ReadonlyMap<number, V> => {
-  let isWhole = true
-  for (const key of map.keys()) isWhole &&= keep(key)
-  return isWhole ? map : new Map([...map].filter(([key]) => keep(key)))
+  const kept = new Map<number, V>()
+  map.forEach((value, key) => {
+    if (keep(key)) kept.set(key, value)
+  })
+  return kept.size === map.size ? map : kept
 }
 
 /** The notes updated for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
 export const notesUnderMap = (notes: LeaderNotes, map: OsdMap, now: number): LeaderNotes => {
   // Most commits do not change the osdmap, and then they cost nothing here.
   if (notes.map === map) return notes
+  return {
+    ...(notes.map?.osds === map.osds ? notes : notesUnderOsds(notes, map, now)),
+    map,
+    cleanEpochs: new Map([...notes.cleanEpochs].filter(([pool]) => map.pools.has(pool))),
+    recoveringSinceMs: map.stretchMode.recovering === 0 ? undefined : (notes.recoveringSinceMs ?? now),
+  }
+}
+
+const notesUnderOsds = (notes: LeaderNotes, map: OsdMap, now: number): LeaderNotes => {
   const downSinceMs = new Map<number, number>()
   map.osds.forEach((_, osd) => {
     if (osdExists(map, osd) && osdIsDown(map, osd) && osdIsIn(map, osd))
@@ -61,7 +72,6 @@ export const notesUnderMap = (notes: LeaderNotes, map: OsdMap, now: number): Lea
   })
   return {
     ...notes,
-    map,
     failures: onlyKeys(notes.failures, (osd) => osdIsUp(map, osd)),
     beacons: onlyKeys(notes.beacons, (osd) => osdIsUp(map, osd)),
     osdEpochs: onlyKeys(
@@ -69,8 +79,6 @@ export const notesUnderMap = (notes: LeaderNotes, map: OsdMap, now: number): Lea
       (osd) => osdIsUp(map, osd) || (osdExists(map, osd) && osdIsIn(map, osd)),
     ),
     downSinceMs,
-    cleanEpochs: new Map([...notes.cleanEpochs].filter(([pool]) => map.pools.has(pool))),
-    recoveringSinceMs: map.stretchMode.recovering === 0 ? undefined : (notes.recoveringSinceMs ?? now),
   }
 }
 

@@ -3,32 +3,54 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { applyIncremental } from '../../map/osd-map/apply.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
+import { incrementalBytes } from '../../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+
+/** What makes up nearly all of a large map. Encodings and placements are remembered by these objects. */
+type LargeParts = Pick<
+  OsdMap,
+  'osds' | 'hasPrimaryAffinity' | 'pgTemp' | 'primaryTemp' | 'pgUpmap' | 'pgUpmapItems' | 'crush'
+>
 
 interface Proposed {
   /** The incremental's bytes. */
   readonly bytes: Buffer
-  readonly parts: Pick<OsdMap, LargePart>
+  /** The same without its changes of OSDs and groups. */
+  readonly rest: Buffer
+  readonly parts: LargeParts
 }
-
-/** What makes up nearly all of a large map. Encodings and placements are remembered by these objects. */
-type LargePart = 'osds' | 'crush' | 'pgTemp' | 'primaryTemp' | 'pgUpmap' | 'pgUpmapItems'
 
 const lastProposed = new WeakMap<OsdMap, Proposed>()
 
-/** Remembers what a leader's proposal for the epoch after `map` contains, for `withKnownParts`. */
-export const noteProposed = (map: OsdMap, bytes: Buffer, next: OsdMap): void => {
-  const { osds, crush, pgTemp, primaryTemp, pgUpmap, pgUpmapItems } = next
-  lastProposed.set(map, { bytes, parts: { osds, crush, pgTemp, primaryTemp, pgUpmap, pgUpmapItems } })
+const NONE = new Map<never, never>()
+
+const NO_LARGE_CHANGES: Partial<Incremental> = {
+  newWeight: NONE,
+  newState: NONE,
+  newUpClient: NONE,
+  newUpCluster: NONE,
+  newHbBackUp: NONE,
+  newHbFrontUp: NONE,
+  newUpThru: NONE,
+  newLastCleanInterval: NONE,
+  newXinfo: NONE,
+  newUuid: NONE,
+  newPgTemp: NONE,
+  newPgUpmapItems: NONE,
+  oldPgUpmapItems: new Set(),
 }
 
-/**
- * `next`, which `bytes` make of `map`, with its large parts being the same objects as in the leader's own proposal: their
- * encoding and the placements are known.
- */
-export const withKnownParts = (map: OsdMap, bytes: Buffer, next: OsdMap): OsdMap => {
+/** Remembers a leader's proposal for the epoch after `map`, for `proposedAfter`. */
+export const noteProposed = (map: OsdMap, inc: Incremental, bytes: Buffer, next: OsdMap): void => {
+  const { osds, hasPrimaryAffinity, crush, pgTemp, primaryTemp, pgUpmap, pgUpmapItems } = next
+  const parts = { osds, hasPrimaryAffinity, crush, pgTemp, primaryTemp, pgUpmap, pgUpmapItems }
+  lastProposed.set(map, { bytes, rest: incrementalBytes({ ...inc, ...NO_LARGE_CHANGES }, 0), parts })
+}
+
+/** The leader's own proposal, if `bytes` are its incremental: the large parts need not be made again. */
+export const proposedAfter = (map: OsdMap, bytes: Buffer): Proposed | undefined => {
   const proposed = lastProposed.get(map)
-  return proposed?.bytes.equals(bytes) === true ? { ...next, ...proposed.parts } : next
+  return proposed?.bytes.equals(bytes) === true ? proposed : undefined
 }
 
 /** `map` with `inc` applied; asserts success, because only monitors make these incrementals. */

@@ -18,7 +18,7 @@ import { putU64, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { decodeCreatingPgs, NO_CREATING_PGS } from './pg/creating-pgs/creating-pgs.ts'
 import type { OsdmapState } from './state.ts'
-import { projectedMap, withKnownParts } from './projected.ts'
+import { projectedMap, proposedAfter } from './projected.ts'
 import { fullMapBytes, incrementalMapBytes } from './version.ts'
 
 /** `state` updated from the store; the same object when nothing is new. */
@@ -77,7 +77,8 @@ const startingMap = (
 const nextMap = (store: StoreView, map: OsdMap): OsdMap => {
   const epoch = map.epoch + 1
   const bytes = known(incrementalMapBytes(store, epoch), `osdmap ${epoch}`)
-  const applied = projectedMap(map, ours(incrementalOf(bytes), `osdmap ${epoch}`))
-  const next = withKnownParts(map, bytes, applied)
+  const proposed = proposedAfter(map, bytes)
+  const applied = projectedMap(map, ours(incrementalOf(proposed?.rest ?? bytes), `osdmap ${epoch}`))
+  const next = { ...applied, ...proposed?.parts }
   return osdMapChecksum(next) === fullCrcOf(bytes) ? next : loadFull(store, epoch)
 }

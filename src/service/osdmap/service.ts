@@ -2,7 +2,7 @@
 import { READ_MON } from '../access.ts'
 import type { PaxosService } from '../contract.ts'
 import { ignored } from '../effects.ts'
-import { encodePending } from './encode.ts'
+import { encodePending, workAhead } from './encode.ts'
 import { createInitial } from './initial.ts'
 import { MESSAGE_HANDLERS } from './message/table.ts'
 import { createPending } from './pending.ts'
@@ -14,7 +14,6 @@ import { followSites } from './stretch/follow.ts'
 import { subscribeOsdmap } from './subscribe.ts'
 import { printOsdMapLine } from './summary.ts'
 import { tick } from './tick.ts'
-import { workAhead } from './work-ahead.ts'
 import { trimExtra, trimTo } from './trim.ts'
 
 export const osdmapService: PaxosService<'osdmap'> = {

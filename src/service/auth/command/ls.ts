@@ -2,11 +2,15 @@
 import { printCryptoKey } from '../../../auth/crypto-key.ts'
 import type { KeyEntry } from '../../../auth/entity-auth.ts'
 import { entriesInOrder } from '../../../auth/key-server-data.ts'
+import { afterwards, mapped } from '../../../base/work.ts'
 import { printEntityName } from '../../../codec/type/entity-name.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
-import { jsonOutput, output, wantsJson } from '../../reply.ts'
+import { longReply, longStructured } from '../../long-reply.ts'
+import { output, wantsJson } from '../../reply.ts'
 import { capsTexts, entityJson, remark } from '../keys.ts'
+
+const ENTRY_WORK = 1 / 2
 
 const entryText = ({ name, auth }: KeyEntry): string =>
   [
@@ -25,10 +29,18 @@ export const authLs = serviceCommand({
   perms: 'rx',
   query: (context, _request, command) => {
     const entries = entriesInOrder(context.committed.auth.keys.secrets)
-    if (wantsJson(command))
-      return jsonOutput(command, entries.length === 0 ? {} : { auth_dump: entries.map(entityJson) })
+    if (wantsJson(command)) {
+      const json = afterwards(mapped(entries, ENTRY_WORK, entityJson), (all) =>
+        all.length === 0 ? {} : { auth_dump: all },
+      )
+      return longReply(longStructured(command, json))
+    }
     const text = entries.length === 0 ? 'no installed auth entries!\n' : 'installed auth entries:\n'
-    return output(entries.map(entryText).join(''), remark(context, text))
+    return longReply(
+      afterwards(mapped(entries, ENTRY_WORK, entryText), (all) =>
+        output(all.join(''), remark(context, text)),
+      ),
+    )
   },
 })
 

@@ -2,8 +2,8 @@
 import { osdMapDump } from '../../../map/osd-map/dump.ts'
 import { printOsdMap } from '../../../map/osd-map/dump-plain.ts'
 import { serviceCommand } from '../../command.ts'
+import { longLines } from '../../long-reply.ts'
 import { oncePerMap, withMapOfEpoch } from '../epoch-map.ts'
-import { linesOutput } from '../output.ts'
 
 export const osdDump = serviceCommand({
   service: 'osdmap',
@@ -16,12 +16,7 @@ export const osdDump = serviceCommand({
       oncePerMap(
         map,
         command,
-        () =>
-          linesOutput(
-            command,
-            () => osdMapDump(map, context.release),
-            () => printOsdMap(map, context.release),
-          ),
+        () => longLines(command, osdMapDump(map, context.release), printOsdMap(map, context.release)),
         context.release,
       ),
     ),

@@ -1,9 +1,11 @@
 /** `osd info [<id>]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { osdJson } from '../../../map/osd-map/dump.ts'
-import { printOsd } from '../../../map/osd-map/dump-plain.ts'
+import { mapped } from '../../../base/work.ts'
+import { OSD_WORK, osdJson } from '../../../map/osd-map/dump.ts'
+import { printOsd, printOsds } from '../../../map/osd-map/dump-plain.ts'
 import { osdExists, osdIds } from '../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
+import { longLines } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
 import { linesOutput } from '../output.ts'
 
@@ -17,13 +19,10 @@ export const osdInfo = serviceCommand({
     const { id } = command.args
     const { map } = context.committed.osdmap
     if (id === undefined)
-      return linesOutput(
+      return longLines(
         command,
-        () => osdIds(map).map((osd) => osdJson(map, osd)),
-        () =>
-          osdIds(map)
-            .map((osd) => printOsd(map, osd))
-            .join('\n'),
+        mapped(osdIds(map), OSD_WORK, (osd) => osdJson(map, osd)),
+        printOsds(map),
       )
     return osdExists(map, id)
       ? linesOutput(

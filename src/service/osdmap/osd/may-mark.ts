@@ -34,11 +34,16 @@ const isBanned = (map: OsdMap, osd: number, ban: Ban): boolean => {
 export const canMarkUp = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOUP')
 export const canMarkIn = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOIN')
 
+// Once no more OSDs may go down, every further report asks about the same pending states.
+const counted = new WeakMap<Incremental['newState'], number>()
+
 /** How many OSDs fewer will be up after `inc`. A caller that asks about many OSDs counts once, and then adds its own. */
 export const countGoingDown = (map: OsdMap, { newState, newUpClient }: Incremental): number => {
-  let count = -newUpClient.size
-  for (const [id, bits] of newState) if ((bits & OSD_STATE.UP) !== 0 && osdIsUp(map, id)) count++
-  return count
+  const count =
+    counted.get(newState) ??
+    [...newState].filter(([id, bits]) => (bits & OSD_STATE.UP) !== 0 && osdIsUp(map, id)).length
+  counted.set(newState, count)
+  return count - newUpClient.size
 }
 
 /** How many OSDs fewer will be in after `inc`. */

@@ -5,7 +5,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { Json } from '../../../base/json.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { decodeFrom } from '../../../codec/reader.ts'
+import { mapped, type Work } from '../../../base/work.ts'
+import { decodeFrom, Reader } from '../../../codec/reader.ts'
 import { releaseOfName } from '../../../codec/type/release.ts'
 import { decodeStringMap, type StringMap } from '../../../codec/type/string-map.ts'
 import { osdIds } from '../../../map/osd-map/osd-map.ts'
@@ -24,30 +25,49 @@ export const metadataOfOsd = (context: Context, osd: number): StringMap | undefi
   return bytes && fieldsOf(bytes)
 }
 
-/** What is stored from `key` on, in order of the keys. The fields are decoded when asked for. */
+/** What is stored from `key` on, in order of the keys. The named fields are decoded when asked for. */
 export function* storedMetadata(
   { store }: Context,
   key: string,
+  names: readonly string[],
 ): Generator<readonly [key: string, fields: () => StringMap | undefined]> {
-  for (const [osd, bytes] of store.range(PREFIX, key)) yield [osd, () => fieldsOf(bytes)]
+  for (const [osd, bytes] of store.range(PREFIX, key)) yield [osd, () => someFieldsOf(bytes, names)]
 }
 
-/** OSD → metadata, for all existing OSDs that have any, lowest id first. One range read is faster than many single reads. */
-export const metadataOfOsds = (context: Context): ReadonlyMap<number, StringMap> => {
+// Skipping a field is much faster than decoding it.
+const someFieldsOf = (bytes: Buffer, names: readonly string[]): StringMap | undefined => {
+  const fields = new Map<string, string>()
+  const r = new Reader(bytes)
+  for (let left = r.count(); left > 0; left--) {
+    const name = r.oneOf(names)
+    if (name === undefined) r.skip(r.u32())
+    else fields.set(name, r.string())
+  }
+  return r.failed ? undefined : fields
+}
+
+/**
+ * OSD → these fields of its metadata, for all existing OSDs that have any, lowest id first. One range read is faster than many
+ * single reads.
+ */
+export const metadataOfOsds = (
+  context: Context,
+  ...names: readonly string[]
+): ReadonlyMap<number, StringMap> => {
   const stored = new Map(context.store.range(PREFIX))
-  return new Map(
-    osdIds(context.committed.osdmap.map).flatMap((osd) => {
-      const bytes = stored.get(osd.toString())
-      const fields = bytes && fieldsOf(bytes)
-      return fields === undefined ? [] : [[osd, fields] as const]
-    }),
-  )
+  const found = new Map<number, StringMap>()
+  for (const osd of osdIds(context.committed.osdmap.map)) {
+    const bytes = stored.get(osd.toString())
+    const fields = bytes && someFieldsOf(bytes, names)
+    if (fields !== undefined) found.set(osd, fields)
+  }
+  return found
 }
 
 /** OSD → its release, for OSDs whose metadata names one. */
 export const releaseOfOsds = (context: Context): ReadonlyMap<number, number> =>
   new Map(
-    [...metadataOfOsds(context)].flatMap(([osd, fields]) => {
+    [...metadataOfOsds(context, 'ceph_release')].flatMap(([osd, fields]) => {
       const release = releaseOfMetadata(fields)
       return release === undefined ? [] : [[osd, release] as const]
     }),
@@ -57,10 +77,18 @@ export const releaseOfOsds = (context: Context): ReadonlyMap<number, number> =>
 export const releaseOfMetadata = (fields: StringMap): number | undefined =>
   releaseOfName(fields.get('ceph_release') ?? '')
 
-/** All existing OSDs with their metadata. */
-export const osdMetadataList = (context: Context): readonly Json[] => {
-  const known = metadataOfOsds(context)
-  return osdIds(context.committed.osdmap.map).map((osd) => osdMetadataJson(osd, known.get(osd)))
+const DECODING_WORK = 3
+
+/** What `show` makes of each existing OSD and all of its metadata. The store is read at once. */
+export const withAllMetadata = <A>(
+  context: Context,
+  show: (osd: number, fields: StringMap | undefined) => A,
+): Work<A[]> => {
+  const stored = new Map(context.store.range(PREFIX))
+  return mapped(osdIds(context.committed.osdmap.map), DECODING_WORK, (osd) => {
+    const bytes = stored.get(osd.toString())
+    return show(osd, bytes && fieldsOf(bytes))
+  })
 }
 
 export const osdMetadataJson = (id: number, fields: StringMap | undefined): Json =>

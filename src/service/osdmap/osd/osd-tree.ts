@@ -3,7 +3,8 @@
  * Source: ceph src/osd/OSDMap.cc OSDMap::print_tree, src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import { type Json, jsonFloat } from '../../../base/json.ts'
-import { printTable } from '../../../base/text-table.ts'
+import { longTable } from '../../../base/text-table.ts'
+import { mapped, type Work } from '../../../base/work.ts'
 import { itemIdOfName } from '../../../map/crush/location.ts'
 import {
   crushTree,
@@ -27,9 +28,11 @@ import {
 } from '../../../map/osd-map/osd-map.ts'
 import type { Command, CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
+import { longLines } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
 import {
   ITEM_COLUMNS,
+  ITEM_WORK,
   itemCells,
   itemName,
   NAME_COLUMN,
@@ -37,7 +40,6 @@ import {
   treeColumn,
 } from '../crush/tree-table.ts'
 import { oncePerMap, withMapOfEpoch } from '../epoch-map.ts'
-import { linesOutput } from '../output.ts'
 
 interface TreeArgs {
   readonly epoch: number | undefined
@@ -92,20 +94,16 @@ const showTree = (
   const shown = new Set(items.map((item) => item.id))
   const strayIds = osdIds(map).filter((osd) => !shown.has(osd) && (wanted.size === 0 || showDevice(osd)))
   const stray = root === undefined ? strayItems(strayIds) : []
-  const json = (item: TreeItem): Json => itemJson(map, item)
-  return linesOutput(
-    command,
-    () => ({ nodes: items.map(json), ...(root === undefined ? { stray: stray.map(json) } : {}) }),
-    () =>
-      printTable(
-        [...ITEM_COLUMNS, NAME_COLUMN, ...OSD_COLUMNS],
-        [...items, ...stray].map((item) => [
-          ...itemCells(map.crush, item),
-          itemName(map.crush, item),
-          ...osdCells(map, item),
-        ]),
-      ),
-  )
+  function* json(): Work<Json> {
+    const nodes = yield* mapped(items, ITEM_WORK, (item) => itemJson(map, item))
+    return { nodes, ...(root === undefined ? { stray: stray.map((item) => itemJson(map, item)) } : {}) }
+  }
+  const rows = mapped([...items, ...stray], ITEM_WORK, (item) => [
+    ...itemCells(map.crush, item),
+    itemName(map.crush, item),
+    ...osdCells(map, item),
+  ])
+  return longLines(command, json(), longTable([...ITEM_COLUMNS, NAME_COLUMN, ...OSD_COLUMNS], rows))
 }
 
 const OSD_COLUMNS = ['STATUS', 'REWEIGHT', 'PRI-AFF'].map(treeColumn)

@@ -1,10 +1,10 @@
 /** Removes temporary mappings that are no longer needed. Source: ceph src/osd/OSDMap.cc OSDMap::clean_temps. */
-import { withEntry, withoutEntry } from '../../../base/ordered.ts'
+import type { Work } from '../../../base/work.ts'
 import type { PgKey } from '../../../codec/type/pg-key.ts'
 import { pgOfKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { placementOf } from '../../../map/osd-map/placement.ts'
+import { crushWork, placementOf } from '../../../map/osd-map/placement.ts'
 
 type Verdict = 'keep' | 'clear' | 'forget'
 
@@ -30,39 +30,39 @@ const judgePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Ve
   return upPrimary === actingPrimary ? redundant(old.primaryTemp.has(pg)) : 'keep'
 }
 
-const corrected = <V>(
+/** Units of work to judge a group whose place is known. CRUSH counts its own. */
+const JUDGE_WORK = 1 / 8
+
+function* corrected<V>(
   changes: ReadonlyMap<PgKey, V>,
   next: ReadonlyMap<PgKey, V>,
   none: V,
   judge: (pg: PgKey, value: V) => Verdict,
-): ReadonlyMap<PgKey, V> => {
-  let result = changes
+): Work<ReadonlyMap<PgKey, V>> {
+  let result: Map<PgKey, V> | undefined
   for (const [pg, value] of next) {
+    const before = crushWork.done
     const verdict = judge(pg, value)
-    if (verdict === 'clear') result = withEntry(result, pg, none)
-    if (verdict === 'forget') result = withoutEntry(result, pg)
+    if (verdict !== 'keep') result ??= new Map(changes)
+    if (verdict === 'clear') result?.set(pg, none)
+    if (verdict === 'forget') result?.delete(pg)
+    yield JUDGE_WORK + crushWork.done - before
   }
-  return result
+  return result ?? changes
 }
 
 const NOBODY: readonly number[] = []
 const NO_PRIMARY = -1
 
-/** Places the groups that `withCleanTemps` will place, one at a time: the results are remembered. */
-export function* placeAhead(next: OsdMap): Generator<undefined, undefined> {
-  for (const temps of [next.pgTemp, next.primaryTemp])
-    for (const pg of temps.keys()) {
-      placementOf(next, pg)
-      yield undefined
-    }
-  return undefined
-}
-
 /** `inc`, which turns `old` into `next`, changed to neither add nor keep temporary mappings that are not needed. */
-export const withCleanTemps = (old: OsdMap, next: OsdMap, inc: Incremental): Incremental => ({
-  ...inc,
-  newPgTemp: corrected(inc.newPgTemp, next.pgTemp, NOBODY, (pg, osds) => judgePgTemp(old, next, pg, osds)),
-  newPrimaryTemp: corrected(inc.newPrimaryTemp, next.primaryTemp, NO_PRIMARY, (pg, osd) =>
-    judgePrimaryTemp(old, next, pg, osd),
-  ),
-})
+export function* withCleanTemps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
+  return {
+    ...inc,
+    newPgTemp: yield* corrected(inc.newPgTemp, next.pgTemp, NOBODY, (pg, osds) =>
+      judgePgTemp(old, next, pg, osds),
+    ),
+    newPrimaryTemp: yield* corrected(inc.newPrimaryTemp, next.primaryTemp, NO_PRIMARY, (pg, osd) =>
+      judgePrimaryTemp(old, next, pg, osd),
+    ),
+  }
+}

@@ -1,7 +1,7 @@
 /** `osd crush dump`: the whole CRUSH map as JSON. */
 import { crushMapJson } from '../../../../map/crush/dump.ts'
 import { serviceCommand } from '../../../command.ts'
-import { alwaysJson } from '../../output.ts'
+import { longReply, longStructured } from '../../../long-reply.ts'
 
 export const crushDump = serviceCommand({
   service: 'osdmap',
@@ -10,5 +10,5 @@ export const crushDump = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: ({ committed, release }, _request, command) =>
-    alwaysJson(command, crushMapJson(committed.osdmap.map.crush, release), '\n'),
+    longReply(longStructured(command, crushMapJson(committed.osdmap.map.crush, release), '\n')),
 })

@@ -1,7 +1,8 @@
 /** `osd crush tree [--show-shadow]`: buckets and devices with their weights. Source: ceph src/crush/CrushWrapper.cc dump_tree. */
 import type { Json } from '../../../../base/json.ts'
 import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
-import { printTable } from '../../../../base/text-table.ts'
+import { longTable } from '../../../../base/text-table.ts'
+import { afterwards, mapped } from '../../../../base/work.ts'
 import type { CrushMap } from '../../../../map/crush/crush-map.ts'
 import {
   crushTree as treeOf,
@@ -13,8 +14,16 @@ import {
   weightSetsOf,
 } from '../../../../map/crush/tree.ts'
 import { serviceCommand } from '../../../command.ts'
-import { formatted } from '../../../reply.ts'
-import { ITEM_COLUMNS, itemCells, itemName, NAME_COLUMN, strayItems, treeColumn } from '../tree-table.ts'
+import { longFormatted } from '../../../long-reply.ts'
+import {
+  ITEM_COLUMNS,
+  ITEM_WORK,
+  itemCells,
+  itemName,
+  NAME_COLUMN,
+  strayItems,
+  treeColumn,
+} from '../tree-table.ts'
 
 export const crushTree = serviceCommand({
   service: 'osdmap',
@@ -33,18 +42,17 @@ export const crushTree = serviceCommand({
     const strayIds = [...crush.itemNames.keys()].filter((id) => id >= 0 && !shown.has(id))
     const stray = strayItems(strayIds.sort((a, b) => a - b))
     const sets = sortedEntries(crush.chooseArgs, byBigint).map(([set]) => set)
-    return formatted(
+    return longFormatted(
       command,
-      () => ({ nodes: items.map(json), stray: stray.map(json) }),
-      () =>
-        printTable(
-          [...ITEM_COLUMNS, ...sets.map((set) => treeColumn(weightSetName(set, poolNames))), NAME_COLUMN],
-          items.map((item) => [
-            ...itemCells(crush, item),
-            ...weightSetCells(crush, item, sets),
-            itemName(crush, item),
-          ]),
-        ),
+      afterwards(mapped(items, ITEM_WORK, json), (nodes) => ({ nodes, stray: stray.map(json) })),
+      longTable(
+        [...ITEM_COLUMNS, ...sets.map((set) => treeColumn(weightSetName(set, poolNames))), NAME_COLUMN],
+        mapped(items, ITEM_WORK, (item) => [
+          ...itemCells(crush, item),
+          ...weightSetCells(crush, item, sets),
+          itemName(crush, item),
+        ]),
+      ),
     )
   },
 })

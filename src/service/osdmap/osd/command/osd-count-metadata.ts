@@ -11,5 +11,8 @@ export const osdCountMetadata = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: (context, _request, command) =>
-    alwaysJson(command, new Map(countMetadata(metadataOfOsds(context).values(), command.args.property))),
+    alwaysJson(
+      command,
+      new Map(countMetadata(metadataOfOsds(context, command.args.property).values(), command.args.property)),
+    ),
 })

@@ -1,9 +1,10 @@
 /** `osd numa-status`: which NUMA node serves each OSD's network and storage. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import type { Json } from '../../../../base/json.ts'
-import { type Column, printTable } from '../../../../base/text-table.ts'
+import { type Column, longTable } from '../../../../base/text-table.ts'
+import { mapped } from '../../../../base/work.ts'
 import type { StringMap } from '../../../../codec/type/string-map.ts'
 import { serviceCommand } from '../../../command.ts'
-import { formatted } from '../../../reply.ts'
+import { longFormatted } from '../../../long-reply.ts'
 import { metadataOfOsds } from '../metadata.ts'
 
 export const osdNumaStatus = serviceCommand({
@@ -13,18 +14,19 @@ export const osdNumaStatus = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: (context, _request, command) => {
-    const osds = [...metadataOfOsds(context)]
-    return formatted(
+    const osds = metadataOfOsds(context, 'hostname', 'numa_node_cpus', ...NUMA_NUMBERS, ...NUMA_LISTS)
+    return longFormatted(
       command,
-      () => osds.map(([osd, fields]) => numaJson(osd, fields)),
-      () =>
-        printTable(
-          NUMA_COLUMNS,
-          osds.map(([osd, fields]) => numaCells(osd, fields)),
-        ),
+      mapped(osds, ROW_WORK, ([osd, fields]) => numaJson(osd, fields)),
+      longTable(
+        NUMA_COLUMNS,
+        mapped(osds, ROW_WORK, ([osd, fields]) => numaCells(osd, fields)),
+      ),
     )
   },
 })
+
+const ROW_WORK = 1 / 4
 
 const right = (heading: string): Column => ({ heading, align: 'right' })
 const left = (heading: string): Column => ({ heading, align: 'left' })

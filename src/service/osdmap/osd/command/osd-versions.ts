@@ -11,5 +11,8 @@ export const osdVersions = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: (context, _request, command) =>
-    alwaysJson(command, new Map(countMetadata(metadataOfOsds(context).values(), 'ceph_version'))),
+    alwaysJson(
+      command,
+      new Map(countMetadata(metadataOfOsds(context, 'ceph_version').values(), 'ceph_version')),
+    ),
 })

@@ -1,0 +1,17 @@
+/** 64-bit integers, little endian. Buffer's own methods compute with bigints, which takes several times as long. */
+const scratch = new DataView(new ArrayBuffer(8))
+
+export const readU64 = (bytes: Buffer, at: number): bigint => {
+  scratch.setInt32(0, bytes.readInt32LE(at), true)
+  scratch.setInt32(4, bytes.readInt32LE(at + 4), true)
+  return scratch.getBigUint64(0, true)
+}
+
+const U64_MAX = 2n ** 64n - 1n
+
+/** Errors: throws a RangeError for a number that does not fit. */
+export const writeU64 = (bytes: Buffer, at: number, n: bigint): void => {
+  if (n < 0n || n > U64_MAX) throw new RangeError(`${n} is out of range for an unsigned 64-bit integer`)
+  scratch.setBigUint64(0, n, true)
+  for (let i = 0; i < 8; i++) bytes[at + i] = scratch.getUint8(i)
+}

@@ -21,7 +21,7 @@ const PURE_PATHS = [
   '^src/store/(changes|disk|key|transaction|unread|view)[.]ts$',
 ]
 
-// What each folder may import besides itself and base/; node/, cli/ and library/ may import everything.
+// What each folder may import besides itself and base/; node/ and the folders after it may import all of these.
 const MAY_IMPORT = {
   base: [],
   codec: [],
@@ -82,6 +82,24 @@ module.exports = {
     },
     ...Object.entries(MAY_IMPORT).map(folderRule),
     {
+      name: 'commit-knows-no-requests',
+      severity: 'error',
+      comment: 'What follows from a commit for requests is a task: see src/monitor/task.ts.',
+      from: { path: '^src/monitor/commit/' },
+      to: { path: '^src/monitor/(request|command|leader)/' },
+    },
+    ...[
+      ['node', 'client|launch|cli'],
+      ['client', 'launch|cli'],
+      ['launch', 'cli'],
+      ['library', 'cli'],
+    ].map(([folder, later]) => ({
+      name: `${folder}-imports`,
+      severity: 'error',
+      from: { path: `^src/${folder}/` },
+      to: { path: `^src/(${later})/` },
+    })),
+    {
       name: 'library-is-for-others',
       severity: 'error',
       comment: 'library/ is for other programs. Code that the monitor also needs belongs in another folder.',
@@ -102,7 +120,7 @@ module.exports = {
     {
       name: 'sockets-only-in-net',
       severity: 'error',
-      from: { path: PURE_PATHS, pathNot: '^src/(codec/type/entity-addr|auth/cap-network)[.]ts$' },
+      from: { path: PURE_PATHS, pathNot: '^src/(codec/type/entity-addr|auth/cap/cap-network)[.]ts$' },
       to: { dependencyTypes: ['core'], path: '^(node:)?net$' },
     },
     {

@@ -51,7 +51,7 @@ export default tseslint.config(
       'regexp/no-super-linear-move': ['error', { report: 'potential' }],
     },
   },
-  { files: ['src/node/clock.ts'], rules: { 'no-restricted-properties': 'off' } },
+  { files: ['src/node/os/clock.ts'], rules: { 'no-restricted-properties': 'off' } },
   {
     files: ['test/**', 'conformance/**'],
     rules: {

@@ -16,10 +16,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../src/base/assert.ts'
-import { createCluster, portsOf, type LocalCluster, type LocalMonitor } from '../src/cli/local-cluster.ts'
-import { cephCommand } from '../src/cli/ceph-command.ts'
-import { stopProcess } from '../src/cli/child-process.ts'
-import { portProblem, statusOf } from '../src/cli/monitor-process.ts'
+import { createCluster, portsOf, type LocalCluster, type LocalMonitor } from '../src/launch/local-cluster.ts'
+import { cephCommand } from '../src/client/ceph-command.ts'
+import { stopProcess } from '../src/launch/child-process.ts'
+import { portProblem, statusOf } from '../src/launch/monitor-process.ts'
 
 const run = promisify(execFile)
 

@@ -145,6 +145,13 @@ AcceptFits ==
 \* A LAST arrives only while the leader is recovering, even a LAST for an earlier proposal number.
 LastFits == \A m, n \in Ranks : Arriving(m, n, "LAST") => mon[n].mode = "leader.recovering"
 
+\* Between Monclave's monitors, the COMMIT that ends a round travels without its value: the peon has accepted that very value.
+CommitIsAccepted ==
+  \A m, n \in Ranks : (Arriving(m, n, "COMMIT") /\ Head(net[m][n]).pn # 0) =>
+    LET msg == Head(net[m][n])
+    IN  /\ msg.last = Last(mon[n].store) + 1
+        /\ mon[n].store.accepted = [pn |-> msg.pn, value |-> msg.values[1]]
+
 \* S10: the values of a COMMIT leave no gap after the peon's last version.
 CommitFits ==
   \A m, n \in Ranks : Arriving(m, n, "COMMIT") => Head(net[m][n]).start <= Last(mon[n].store) + 1

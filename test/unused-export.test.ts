@@ -5,14 +5,18 @@ import { projectFiles } from './project-files.ts'
 
 const IMPORT = /(?:import|export)\s+(?:type\s+)?(\*\s+as\s+\w+|\{[^}]*\})\s+from\s+'(\.[^']+)'/g
 const DYNAMIC_IMPORT = /\bimport\('(\.[^']+)'\)/g
-const EXPORT = /^export (?:async )?(?:const|function|class|interface|type) (\w+)/gm
+const EXPORT = /^export (?:async )?(?:const|function\*?|class|interface|type) (\w+)/gm
 
 const files = projectFiles().filter((path) => /^(src|test|conformance|spec)\/.*\.ts$/.test(path))
 const texts = new Map(files.map((path) => [path, readFileSync(path, 'utf8')]))
 
 const used = new Set<string>()
+const usedBySource = new Set<string>()
 for (const [path, text] of texts) {
-  const use = (file: string, name: string): unknown => used.add(`${join(dirname(path), file)} ${name}`)
+  const use = (file: string, name: string): void => {
+    for (const uses of path.startsWith('src/') ? [used, usedBySource] : [used])
+      uses.add(`${join(dirname(path), file)} ${name}`)
+  }
   for (const [, what = '', file = ''] of text.matchAll(IMPORT))
     if (what.startsWith('*')) use(file, '*')
     else
@@ -21,6 +25,20 @@ for (const [path, text] of texts) {
   for (const [, file = ''] of text.matchAll(DYNAMIC_IMPORT)) use(file, '*')
 }
 
+const FOR_TESTS = [
+  // The peer's half of a codec or protocol, which stays beside ours.
+  'decodeChallengeBlob',
+  'decodeMonCap',
+  'encodeMonCap',
+  'encodeOsdInfo',
+  'encodeServiceTicketRequest',
+  'entityNoneClient',
+  // Defaults and names, for pure code that runs without a monitor.
+  'DEFAULT_AUTH_OPTIONS',
+  'PAXOS_OPTIONS',
+  'PROFILE_NAMES',
+]
+
 describe('every export of a module of src', () => {
   it('is imported somewhere', () => {
     const unused = [...texts]
@@ -28,5 +46,19 @@ describe('every export of a module of src', () => {
       .flatMap(([path, text]) => [...text.matchAll(EXPORT)].map(([, name = '']) => `${path} ${name}`))
       .filter((name) => !used.has(name))
     assert.deepEqual(unused, [])
+  })
+
+  it('is used by the program or offered by the library, not only by tests', () => {
+    const forTests = [...texts]
+      .filter(([path]) => /^src\/(?!library\/map)/.test(path) && !usedBySource.has(`${path} *`))
+      .flatMap(([path, text]) =>
+        [...text.matchAll(EXPORT)]
+          .map(([, name = '']) => name)
+          .filter(
+            (name) =>
+              !usedBySource.has(`${path} ${name}`) && text.split(new RegExp(`\\b${name}\\b`)).length === 2,
+          ),
+      )
+    assert.deepEqual(forTests.sort(), FOR_TESTS.toSorted())
   })
 })

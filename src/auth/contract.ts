@@ -5,7 +5,7 @@
 import type * as E from 'fp-ts/lib/Either.js'
 import type { EntityName } from '../codec/type/entity-name.ts'
 import type { EntityAuth } from './entity-auth.ts'
-import type { MonCap } from './mon-cap.ts'
+import type { MonCap } from './cap/mon-cap.ts'
 
 /** Methods: none 1, cephx 2. Modes: crc 1, secure 2. Source: ceph src/include/ceph_fs.h CEPH_AUTH_*, CEPH_CON_MODE_*. */
 export const AUTH_METHOD = { none: 1, cephx: 2 } as const

@@ -17,7 +17,7 @@ import { Reader } from '../codec/reader.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { encoded, type Writer } from '../codec/writer.ts'
 import { decryptAes256k, encryptAes256k } from './aes256k.ts'
-import { type CephxChallengeBlob, encodeChallengeBlob } from './cephx-protocol.ts'
+import { type CephxChallengeBlob, encodeChallengeBlob } from './cephx/protocol.ts'
 import { AES_KEY_BYTES, type CryptoKey, isUsableKey } from './crypto-key.ts'
 
 const AES_CIPHER = 'aes-128-cbc'

@@ -17,7 +17,6 @@ import {
   parseEntityName,
   printEntityName,
 } from '../codec/type/entity-name.ts'
-import { encoded } from '../codec/writer.ts'
 import { sortedEntries, byBytes } from '../base/ordered.ts'
 import { fileText, indexOfUnescaped } from '../base/text.ts'
 import { type CryptoKey, NO_KEY, parseCryptoKey, printCryptoKey } from './crypto-key.ts'
@@ -30,7 +29,7 @@ import {
   keyMapOf,
   pendingKeyOf,
 } from './entity-auth.ts'
-import { decodeKeyMap, encodeKeyMap, entriesInOrder } from './key-server-data.ts'
+import { decodeKeyMap, entriesInOrder } from './key-server-data.ts'
 
 /** What is wrong with a keyring, in Ceph's words. */
 interface KeyringError {
@@ -69,13 +68,6 @@ const printCaps = (auth: EntityAuth): string =>
   sortedEntries(auth.caps, byBytes)
     .map(([service, caps]) => `\tcaps ${service} = "${(capsText(caps) ?? '').replaceAll('"', '\\"')}"\n`)
     .join('')
-
-/** The binary form. */
-export const keyringBytes = (keyring: KeyMap): Buffer =>
-  encoded((w) => {
-    w.u8(1)
-    encodeKeyMap(w, keyring)
-  })
 
 // ── text ──
 

@@ -19,8 +19,7 @@ import {
 } from './auth-server.ts'
 import { AUTH_METHOD, NO_CON_MODE, type AuthIdentity } from './contract.ts'
 import { methodsForType } from './options.ts'
-import { refusal, type Refusal } from './refusal.ts'
-import { RESULT } from './result.ts'
+import { refusal, type Refusal, RESULT } from './refusal.ts'
 
 /** The content of an MAuthReply. */
 interface LoginAnswer {

@@ -13,7 +13,7 @@ import { Reader } from '../codec/reader.ts'
 import { ENTITY_TYPE, entityNameKey, entityTypeName, printEntityName } from '../codec/type/entity-name.ts'
 import type { Utime } from '../codec/type/utime.ts'
 import { encoded } from '../codec/writer.ts'
-import { openAuthorizer } from './authorizer.ts'
+import { openAuthorizer } from './cephx/authorizer.ts'
 import {
   CEPHX_GET_AUTH_SESSION_KEY,
   CEPHX_GET_PRINCIPAL_SESSION_KEY,
@@ -21,8 +21,8 @@ import {
   decodeRequestHeader,
   decodeServiceTicketRequest,
   encodeResponseHeader,
-} from './cephx-protocol.ts'
-import { authenticateClient, serviceTickets } from './cephx-server.ts'
+} from './cephx/protocol.ts'
+import { authenticateClient, serviceTickets } from './cephx/server.ts'
 import { AUTH_METHOD, type AuthIdentity } from './contract.ts'
 import { USAGE, writeSealedBlob } from './crypto.ts'
 import { type CryptoKey, isUsableKey } from './crypto-key.ts'
@@ -30,9 +30,8 @@ import { entryOf, isKeyOf } from './entity-auth.ts'
 import { type KeyServer, serviceSecretById } from './key-server.ts'
 import type { AuthOptions } from './options.ts'
 import { encodeRotatingSecrets } from './rotating-secrets.ts'
-import { type Refusal, refusal } from './refusal.ts'
-import { RESULT } from './result.ts'
-import { writeTicketReply } from './service-ticket.ts'
+import { type Refusal, refusal, RESULT } from './refusal.ts'
+import { writeTicketReply } from './cephx/service-ticket.ts'
 
 interface MAuthContext {
   readonly keys: KeyServer

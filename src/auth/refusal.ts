@@ -24,3 +24,12 @@ export interface Refusal {
 }
 
 export const refusal = (kind: RefusalKind, result: number, why: string): Refusal => ({ kind, result, why })
+
+/** The negative errno values that authentication answers with. */
+export const RESULT = {
+  EPERM: -1,
+  EIO: -5,
+  EACCES: -13,
+  EINVAL: -22,
+  EOPNOTSUPP: -95,
+} as const

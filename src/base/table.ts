@@ -82,6 +82,6 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
   }
 
   forEach(visit: (value: V, key: K, map: ReadonlyMap<K, V>) => void): void {
-    for (const [key, value] of this.entries()) visit(value, key, this)
+    this.tree.forEachPair((key, value) => void visit(value, key, this))
   }
 }

@@ -8,9 +8,9 @@ import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import * as E from 'fp-ts/lib/Either.js'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
-import { systemError } from '../node/system-error.ts'
-import { missingIn, runnerOf } from './run-file.ts'
-import { screenOn, type Screen } from './screen.ts'
+import { systemError } from '../node/os/system-error.ts'
+import { missingIn, runnerOf } from '../client/run-file.ts'
+import { screenOn, type Screen } from '../launch/screen.ts'
 
 /** The descriptor on which the process in the background speaks until it is ready. */
 const VOICE = 3

@@ -1,7 +1,7 @@
 /** What `bin/ceph-mon` runs. It is built as a script in CommonJS, which Node.js starts sooner than a module. */
-import { reportEnd } from '../node/daemonize.ts'
+import { reportEnd } from '../node/os/daemonize.ts'
 import { keepWhenQuiet } from '../node/compiled-script.ts'
-import { nameProcess } from '../node/process-name.ts'
+import { nameProcess } from '../node/os/process-name.ts'
 import { loadProgram } from './load-program.ts'
 import { openLastPorts } from './open-last-ports.ts'
 

@@ -10,14 +10,14 @@ import { OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { factsOfRelease, printVersion } from '../map/release.ts'
-import { giveBack, isBackground } from '../node/daemonize.ts'
-import { keepFilesPrivate } from '../node/file-mode.ts'
-import { loggerOf } from '../node/logger.ts'
+import { giveBack, isBackground } from '../node/os/daemonize.ts'
+import { keepFilesPrivate } from '../node/os/file-mode.ts'
+import { loggerOf } from '../node/log/logger.ts'
 import { orUnread } from '../store/unread.ts'
 import { failed, problem } from './check-folder.ts'
-import { argumentsOf, type Environment } from './find-conf.ts'
-import { loadOptions, type LoadedOptions } from './load-options.ts'
-import { parseMonArguments, type MonArguments } from './mon-arguments.ts'
+import { argumentsOf, type Environment } from '../client/find-conf.ts'
+import { loadOptions, type LoadedOptions } from '../client/load-options.ts'
+import { parseMonArguments, type MonArguments } from '../client/mon-arguments.ts'
 import { hasStore, mkfs } from './mkfs.ts'
 import { locationOf, runMonitor, type ProcessContext } from './run-monitor.ts'
 import { runMonmapTool } from './run-monmap-tool.ts'
@@ -103,7 +103,7 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
 // Loaded only when needed: it starts a program to look up the name.
 const becomeUser = async (options: Options): Promise<E.Either<string, readonly string[]>> => {
   if (options.string('setuser') === '' && options.string('setgroup') === '') return E.right([])
-  const { dropPrivileges } = await import('../node/privileges.ts')
+  const { dropPrivileges } = await import('../node/os/privileges.ts')
   return dropPrivileges(options)
 }
 

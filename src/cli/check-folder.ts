@@ -2,8 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, readdirSync, statfsSync } from 'node:fs'
 import type { Options } from '../config/options.ts'
-import type { Logger } from '../node/logger.ts'
-import { systemError } from '../node/system-error.ts'
+import type { Logger } from '../node/log/logger.ts'
+import { systemError } from '../node/os/system-error.ts'
 
 /** Why a monitor cannot start: exit code and message. */
 export interface StartProblem {

@@ -15,11 +15,11 @@ import type { Options } from '../config/options.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import { monOfAddrs } from '../map/mon-map/rank.ts'
 import { nameMon, withMembers } from '../map/mon-map/seed.ts'
-import { now } from '../node/clock.ts'
+import { now } from '../node/os/clock.ts'
 import type { StoreView } from '../store/view.ts'
-import { buildMonMap } from './initial-monmap.ts'
+import { buildMonMap } from '../client/initial-monmap.ts'
 import { neighbours } from './neighbour.ts'
-import { systemLookup, type Lookup } from './resolve-hosts.ts'
+import { systemLookup, type Lookup } from '../client/resolve-hosts.ts'
 
 interface KnownCluster {
   readonly monmap: MonMap

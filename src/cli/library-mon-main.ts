@@ -5,10 +5,10 @@
  * It is built as a CommonJS script, which Node.js starts faster than a module.
  */
 import { rmSync } from 'node:fs'
-import { endAtOnce } from '../node/end-at-once.ts'
-import { redirectStderr } from '../node/redirect-stderr.ts'
-import { wakeWhenLeft } from '../node/wake-when-left.ts'
-import { IS_FREE, LOG_MODE, type MonitorOrder } from './monitor-order.ts'
+import { endAtOnce } from '../node/os/end-at-once.ts'
+import { redirectStderr } from '../node/os/redirect-stderr.ts'
+import { wakeWhenLeft } from '../node/os/wake-when-left.ts'
+import { IS_FREE, LOG_MODE, type MonitorOrder } from '../launch/monitor-order.ts'
 import { runOrder } from './run-order.ts'
 
 /** The other monitors end at the same time and may still write to the folder. */

@@ -3,7 +3,7 @@
  * orders see MonitorThread.
  */
 import { parentPort, workerData } from 'node:worker_threads'
-import { GATE, type Gate, IS_FREE, type ThreadOrder } from './monitor-order.ts'
+import { GATE, type Gate, IS_FREE, type ThreadOrder } from '../launch/monitor-order.ts'
 import { runOrder } from './run-order.ts'
 
 // Only MonitorThread starts this thread, and it passes the gate.

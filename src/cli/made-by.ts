@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { RELEASE } from '../codec/type/release.ts'
 import { printUtimeZ, utimeOfMs } from '../codec/type/utime.ts'
 import { printVersion, type ReleaseFacts } from '../map/release.ts'
-import { systemError } from '../node/system-error.ts'
+import { systemError } from '../node/os/system-error.ts'
 
 export const MADE_BY_FILES = ['ceph_version_when_created', 'created_at'] as const
 

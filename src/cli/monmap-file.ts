@@ -11,12 +11,12 @@ import { decodeFrom } from '../codec/reader.ts'
 import { encoded } from '../codec/writer.ts'
 import { decodeMonMap, type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../monitor/start.ts'
-import { openShared } from '../node/file-mode.ts'
+import { openShared } from '../node/os/file-mode.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { type Op, put, putU64, transactionOf, type Transaction } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 import type { OpenStore } from './open-monitor.ts'
-import { systemError } from '../node/system-error.ts'
+import { systemError } from '../node/os/system-error.ts'
 
 /** Writes the monmap that the monitor would start with to `path`. Errors: a sentence. */
 export const extractMonMap = (store: StoreView, path: string): E.Either<string, void> =>

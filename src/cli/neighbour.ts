@@ -14,7 +14,7 @@ import type { MonMap } from '../map/mon-map/mon-map.ts'
 import { UNNAMED } from '../map/mon-map/seed.ts'
 import { loadMonmap } from '../monitor/start.ts'
 import { openKv } from '../node/open-kv.ts'
-import { systemError } from '../node/system-error.ts'
+import { systemError } from '../node/os/system-error.ts'
 import { StoreView } from '../store/view.ts'
 
 const NEIGHBOURS_MAX = 32

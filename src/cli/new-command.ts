@@ -16,10 +16,10 @@ import { parseAddr, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { monMapBytes, type MonInfo } from '../map/mon-map/mon-map.ts'
-import { now } from '../node/clock.ts'
-import { systemError } from '../node/system-error.ts'
-import { monAddrs } from './initial-monmap.ts'
-import { MONITORS_MAX, newKeyring } from './local-cluster.ts'
+import { now } from '../node/os/clock.ts'
+import { systemError } from '../node/os/system-error.ts'
+import { monAddrs } from '../client/initial-monmap.ts'
+import { MONITORS_MAX, newKeyring } from '../launch/local-cluster.ts'
 
 const SECRET_MODE = 0o600
 const MONITOR = /^([A-Za-z0-9][\w.-]*)=(\S+)$/

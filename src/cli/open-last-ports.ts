@@ -13,7 +13,13 @@ import { confValues } from '../config/conf-file.ts'
 import { expand } from '../config/expand.ts'
 import { EarlyPort } from '../net/early-port.ts'
 import { readLastPorts } from '../node/last-ports.ts'
-import { argumentsOf, clusterOfConf, defaultDataFolder, findConf, type Environment } from './find-conf.ts'
+import {
+  argumentsOf,
+  clusterOfConf,
+  defaultDataFolder,
+  findConf,
+  type Environment,
+} from '../client/find-conf.ts'
 
 /** Options of commands that exit by themselves and need no ports. */
 const ERRAND = /^(-[hv]|--(help|version|mkfs|show_config|show_config_value|inject_monmap|extract_monmap))$/

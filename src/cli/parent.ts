@@ -6,7 +6,7 @@
  * Source: npm @npmcli/run-script lib/signal-manager.js; dash src/eval.c, which starts the last command in a new process.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { commandOf } from './process-table.ts'
+import { commandOf } from '../client/process-table.ts'
 
 const POLL_MS = 500
 const SHELL_WITH_TEXT = /^(?:\S*\/)?(?:sh|dash|bash|zsh|ksh|ash|busybox sh) (?:-\S+ )*-\w*c (?<text>.*)$/s

@@ -2,7 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { describeSystemError } from '../node/system-error.ts'
+import { describeSystemError } from '../node/os/system-error.ts'
 import { parseTraceLines, type TraceLine } from '../trace/line.ts'
 
 export const TRACE_SUFFIX = '.trace.ndjson'

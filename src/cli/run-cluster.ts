@@ -3,12 +3,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { portOf } from '../codec/type/entity-addr.ts'
-import { now } from '../node/clock.ts'
+import { now } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
-import { systemError } from '../node/system-error.ts'
-import type { DaemonPlan } from './bring-up.ts'
-import { findPrograms } from './ceph-programs.ts'
-import { badPlace, takenPort } from './cluster-place.ts'
+import { systemError } from '../node/os/system-error.ts'
+import type { DaemonPlan } from '../launch/bring-up.ts'
+import { findPrograms } from '../launch/ceph-programs.ts'
+import { badPlace, takenPort } from '../launch/cluster-place.ts'
 import {
   createCluster,
   creationOptions,
@@ -18,12 +18,12 @@ import {
   type ClusterKind,
   type LocalCluster,
   type LocalMonitor,
-} from './local-cluster.ts'
-import { plannedDaemons, type DaemonCounts, type LocalDaemon } from './local-daemons.ts'
-import type { OsdStore } from './make-daemons.ts'
-import { freePorts, statusOf } from './monitor-process.ts'
-import { runnerOf } from './run-file.ts'
-import type { Screen } from './screen.ts'
+} from '../launch/local-cluster.ts'
+import { plannedDaemons, type DaemonCounts, type LocalDaemon } from '../launch/local-daemons.ts'
+import type { OsdStore } from '../launch/make-daemons.ts'
+import { freePorts, statusOf } from '../launch/monitor-process.ts'
+import { runnerOf } from '../client/run-file.ts'
+import type { Screen } from '../launch/screen.ts'
 import { supervise, type Supervision } from './supervise.ts'
 
 interface RunOptions {

@@ -9,12 +9,12 @@ import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { parseSize } from '../config/parse-number.ts'
 import { RELEASE_NAMES } from '../map/release.ts'
 import { backgroundScreen, runInBackground } from './background.ts'
-import { DEFAULT_FOLDER } from './ceph-command.ts'
-import { freePort } from './cluster-place.ts'
-import { MONITORS_MAX, type ClusterKind } from './local-cluster.ts'
-import type { OsdStore } from './make-daemons.ts'
+import { DEFAULT_FOLDER } from '../client/ceph-command.ts'
+import { freePort } from '../launch/cluster-place.ts'
+import { MONITORS_MAX, type ClusterKind } from '../launch/local-cluster.ts'
+import type { OsdStore } from '../launch/make-daemons.ts'
 import { runCluster } from './run-cluster.ts'
-import { screenOn } from './screen.ts'
+import { screenOn } from '../launch/screen.ts'
 
 const STDOUT = 1
 const STDERR = 2

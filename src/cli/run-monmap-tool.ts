@@ -1,9 +1,9 @@
 /** Extracts or replaces the monmap of a stopped monitor. */
 import * as E from 'fp-ts/lib/Either.js'
-import { loggerOf, type Logger } from '../node/logger.ts'
+import { loggerOf, type Logger } from '../node/log/logger.ts'
 import { checkFolder, failed } from './check-folder.ts'
-import type { LoadedOptions } from './load-options.ts'
-import type { MonArguments } from './mon-arguments.ts'
+import type { LoadedOptions } from '../client/load-options.ts'
+import type { MonArguments } from '../client/mon-arguments.ts'
 import { extractMonMap, injectMonMap } from './monmap-file.ts'
 import { openStore, type OpenStore } from './open-monitor.ts'
 

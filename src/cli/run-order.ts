@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { keepCompiled, keepWhenQuiet } from '../node/compiled-script.ts'
 import { loadProgram } from './load-program.ts'
-import type { MonitorOrder } from './monitor-order.ts'
+import type { MonitorOrder } from '../launch/monitor-order.ts'
 
 const { cephMon } = loadProgram()
 

@@ -1,7 +1,7 @@
 /** `monclave wait` and `monclave stop`, for a cluster that `monclave run` runs in the background or in another terminal. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { now } from '../node/clock.ts'
-import { missingIn, runnerOf } from './run-file.ts'
+import { now } from '../node/os/clock.ts'
+import { missingIn, runnerOf } from '../client/run-file.ts'
 
 const POLL_MS = 100
 /** Each kind of daemon has ten seconds to stop: process-group.ts. */

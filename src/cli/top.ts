@@ -9,10 +9,10 @@ import * as t from 'io-ts'
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import { askAdminSocket } from '../admin/client.ts'
-import { now } from '../node/clock.ts'
-import { askQuorum } from './ceph-command.ts'
-import type { LocalCluster, LocalMonitor } from './local-cluster.ts'
-import { statusOf, type MonitorStatus } from './monitor-process.ts'
+import { now } from '../node/os/clock.ts'
+import { askQuorum } from '../client/ceph-command.ts'
+import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
+import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
 
 const STDIN = 0
 const STDOUT = 1

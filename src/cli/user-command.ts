@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { describeSystemError } from '../node/system-error.ts'
+import { describeSystemError } from '../node/os/system-error.ts'
 
 interface UserCommand {
   /** Its exit code, as a shell gives it. */

@@ -131,7 +131,9 @@ export class Writer {
   /** What was written; nothing may be written after it. */
   done(): Buffer {
     const written = this.bytes.subarray(0, this.at)
-    return written.buffer.byteLength - this.at <= this.at * SLACK_MAX ? written : Buffer.from(written)
+    // A small buffer is a part of Node's pool, and so would its copy be.
+    const slack = this.bytes.length - this.at
+    return slack <= Math.max(this.at * SLACK_MAX, BYTES_INITIAL) ? written : Buffer.from(written)
   }
 }
 

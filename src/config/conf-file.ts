@@ -15,7 +15,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { byBytes } from '../base/ordered.ts'
 import { indexOfUnescaped } from '../base/text.ts'
-import { optionNameOf } from './option-name.ts'
+import { optionNameOf } from './option.ts'
 
 /** section → key → value, as written; nothing is expanded or checked. */
 export type ConfFile = ReadonlyMap<string, ReadonlyMap<string, string>>

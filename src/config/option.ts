@@ -195,6 +195,13 @@ const OWN_OPTIONS: readonly Option[] = [
     max: '60',
   },
   {
+    name: 'monclave_memory_limit',
+    type: 'size',
+    level: 'advanced',
+    default: '0',
+    desc: 'The monitor exits when its private memory stays above this size; 0 for no limit. Read only from ceph.conf or the command line.',
+  },
+  {
     name: 'monclave_clock_drift',
     type: 'float',
     level: 'advanced',
@@ -320,3 +327,6 @@ export const optionsIn = (release: number): ReadonlyMap<string, Option> => {
 
 /** The option that the caller knows to exist. */
 export const optionNamed = (name: string): Option => known(OPTIONS.get(name), `an option named ${name}`)
+
+/** The option's name as in the schema, with underscores for blanks. Source: ceph src/common/ConfUtils.cc normalize_key_name. */
+export const optionNameOf = (text: string): string => text.trim().replace(/\s+/g, '_')

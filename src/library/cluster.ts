@@ -3,16 +3,16 @@ import { rm } from 'node:fs/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { known } from '../base/assert.ts'
-import type { LocalCluster, LocalMonitor } from '../cli/local-cluster.ts'
-import { statusOf } from '../cli/monitor-process.ts'
-import { lastWords, ProcessGroup } from '../cli/process-group.ts'
+import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
+import { statusOf } from '../launch/monitor-process.ts'
+import { lastWords, ProcessGroup } from '../launch/process-group.ts'
 import { printAddrvec } from '../codec/type/entity-addr.ts'
-import { describeSystemError } from '../node/system-error.ts'
+import { describeSystemError } from '../node/os/system-error.ts'
 import { connect, settled, type Client } from './client.ts'
 import { eventsOf, type ClusterEvent } from './cluster-event.ts'
 import { Member } from './member.ts'
-import { removeWhenLeft } from './left-folder.ts'
 import { comesTrue, quorumOf, type Quorum } from './quorum.ts'
+import { spawn, type ChildProcess } from 'node:child_process'
 
 /** Ceph's own daemons, which must be installed. */
 export interface DaemonWishes {
@@ -237,3 +237,10 @@ class RunningCluster implements Cluster {
     return known(found, `a monitor called ${name}, one of ${this.monitors.join()}`)
   }
 }
+
+// The script's input ends when this process ends. Daemons end at the same time and may still write to the folder.
+const SCRIPT = 'read -r _; rm -rf -- "$0" || { sleep 1; rm -rf -- "$0"; }'
+
+/** Starts a process that deletes `folder` when this process has ended, even by a crash. */
+export const removeWhenLeft = (folder: string): ChildProcess =>
+  spawn('sh', ['-c', SCRIPT, folder], { stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', detached: true })

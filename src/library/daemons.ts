@@ -1,11 +1,11 @@
 /** Ceph's own daemons beside the monitors of a test. */
 import * as E from 'fp-ts/lib/Either.js'
-import { bringUpDaemons } from '../cli/bring-up.ts'
-import { findPrograms } from '../cli/ceph-programs.ts'
-import type { LocalCluster } from '../cli/local-cluster.ts'
-import { plannedDaemons } from '../cli/local-daemons.ts'
-import type { ProcessGroup } from '../cli/process-group.ts'
-import { now } from '../node/clock.ts'
+import { bringUpDaemons } from '../launch/bring-up.ts'
+import { findPrograms } from '../launch/ceph-programs.ts'
+import type { LocalCluster } from '../launch/local-cluster.ts'
+import { plannedDaemons } from '../launch/local-daemons.ts'
+import type { ProcessGroup } from '../launch/process-group.ts'
+import { now } from '../node/os/clock.ts'
 import type { DaemonWishes } from './cluster.ts'
 
 /** In memory: folders for temporary files are often on file systems without direct I/O. */

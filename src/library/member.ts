@@ -4,11 +4,11 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { askAdminSocket } from '../admin/client.ts'
-import { hasEnded, type Child } from '../cli/child-process.ts'
-import { creationOptions, type LocalCluster, type LocalMonitor } from '../cli/local-cluster.ts'
-import { MonitorThread } from '../cli/monitor-thread.ts'
-import type { ProcessGroup } from '../cli/process-group.ts'
-import { ReusedProcess } from '../cli/reused-process.ts'
+import { hasEnded, type Child } from '../launch/child-process.ts'
+import { creationOptions, type LocalCluster, type LocalMonitor } from '../launch/local-cluster.ts'
+import { MonitorThread } from '../launch/monitor-thread.ts'
+import type { ProcessGroup } from '../launch/process-group.ts'
+import { ReusedProcess } from '../launch/reused-process.ts'
 import { CUT_OFF } from '../node/cut-off.ts'
 
 const OPTIONS = ['--monclave-allow-cut-off', '--err-to-stderr=false']

@@ -8,12 +8,12 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import { known } from '../base/assert.ts'
-import { clientMessenger, type MonTarget } from '../cli/mon-client.ts'
+import { clientMessenger, type MonTarget } from '../client/mon-client.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
 import type { ConnectionId, NetEvent } from '../net/contract.ts'
 import type { Messenger } from '../net/messenger.ts'
-import { now } from '../node/clock.ts'
+import { now } from '../node/os/clock.ts'
 
 interface Request<A> {
   readonly message: (tid: bigint) => Message

@@ -1,8 +1,8 @@
 /** Finds the quorum of a cluster on this machine, from the status of its monitors. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LocalMonitor } from '../cli/local-cluster.ts'
-import { statusOf, type MonitorStatus } from '../cli/monitor-process.ts'
-import { now } from '../node/clock.ts'
+import type { LocalMonitor } from '../launch/local-cluster.ts'
+import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
+import { now } from '../node/os/clock.ts'
 
 export interface Quorum {
   readonly leader: string

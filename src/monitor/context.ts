@@ -2,9 +2,9 @@
 import { releaseOfCluster } from '../map/release.ts'
 import { optionsOfRelease } from '../config/release-defaults.ts'
 import type { OptionsView } from '../config/view.ts'
-import type { Context } from '../service/contract.ts'
+import type { Context, Session } from '../service/contract.ts'
 import type { MonitorState } from './state.ts'
-import { osdsAheadOf } from './request/osds-ahead.ts'
+import { osdsAheadOf } from './osds-ahead.ts'
 import type { Turn } from './turn.ts'
 import { allowedSkew } from './quorum/skew.ts'
 
@@ -18,6 +18,38 @@ export const optionsOf = (state: MonitorState): OptionsView =>
 /** The cluster's Ceph release. */
 export const releaseOf = ({ config, monmap }: MonitorState): number =>
   releaseOfCluster(monmap, config.options)
+
+// A context is made several times for each request. An object literal with a getter or an iterator takes longer to make than all
+// the rest of it, and an instance of a class does not.
+
+/** Iterated on demand, not copied: few services read the sessions, and there may be thousands. */
+class Sessions implements Iterable<Session> {
+  private readonly state: MonitorState
+
+  constructor(state: MonitorState) {
+    this.state = state
+  }
+
+  [Symbol.iterator](): Iterator<Session> {
+    return this.state.sessions.values()
+  }
+}
+
+class Clocks {
+  readonly skews: Context['clocks']['skews']
+  readonly latencies: Context['clocks']['latencies']
+  private readonly state: MonitorState
+
+  constructor(state: MonitorState) {
+    this.skews = state.timecheck.skews
+    this.latencies = state.timecheck.latencies
+    this.state = state
+  }
+
+  get allowed(): number {
+    return allowedSkew(this.state.lease.rule, this.state.config.options)
+  }
+}
 
 export const contextOf = (turn: Turn): Context => {
   const { state } = turn
@@ -37,19 +69,11 @@ export const contextOf = (turn: Turn): Context => {
     monKeyring: config.keyring,
     globalIds: state.globalIds,
     usedPendingKeys: state.usedPendingKeys,
-    // Iterated on demand, not copied: few services read the sessions, and there may be thousands.
-    sessions: { [Symbol.iterator]: () => state.sessions.values() },
+    sessions: new Sessions(state),
     disk: state.disk,
     backup: state.backup,
     connections: state.tracker,
-    clocks: {
-      skews: state.timecheck.skews,
-      latencies: state.timecheck.latencies,
-      // Computed on demand: only two answers need it, and a context is made for every request.
-      get allowed() {
-        return allowedSkew(state.lease.rule, config.options)
-      },
-    },
+    clocks: new Clocks(state),
     osdsAhead: osdsAheadOf(state),
   }
 }

@@ -5,9 +5,10 @@
 import type { LoseElection, WinElection } from '../election/effect.ts'
 import type { ServiceName } from '../service/contract.ts'
 import { scheduleBackups } from './backup/backup.ts'
+import { sendOwedAck } from './commit/packing.ts'
 import { beginTerm, runPaxos } from './commit/paxos.ts'
 import { endProposals, isWriteable } from './commit/proposal.ts'
-import { tickServices } from './commit/tick-services.ts'
+import { tickServices } from './leader/tick-services.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
 import { tickRefusals } from './log/refusal-log.ts'
@@ -19,9 +20,9 @@ import { noteJoined, noteLocation } from './quorum/joined.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
 import { noteStoreFeatures } from './quorum/store-features.ts'
 import { startTimecheck } from './quorum/timecheck.ts'
+import { answerInPortions } from './request/answers-due.ts'
 import { resendRouted } from './request/forward.ts'
 import { endedReports } from './request/held-report.ts'
-import { endWithoutReply } from './request/service-effect.ts'
 import { dropRequests, restartWaiters } from './request/waiter.ts'
 import { forgetScrub, scheduleScrub } from './scrub/scrub.ts'
 import { noteMaxGlobalId } from './session/handshake.ts'
@@ -81,10 +82,13 @@ const SESSION_CLOSED: readonly Reaction<number>[] = [dropRequests, dropCommands]
 const TICK: readonly Reaction[] = [
   logDelayedHealth,
   tickServices,
-  (turn) => {
-    for (const request of endedReports(turn)) endWithoutReply(turn, request)
-  },
+  (turn) =>
+    answerInPortions(
+      turn,
+      endedReports(turn).map((request) => ({ _tag: 'NoReply', request })),
+    ),
   tickPeon,
+  sendOwedAck,
   expireSessions,
   sendClientsElsewhere,
   expireCommands,

@@ -29,11 +29,11 @@ import { NO_HEALTH_LOG } from './log/health-log.ts'
 import { NO_MGR_CLIENT } from './mgr-client/state.ts'
 import { NO_REFUSALS } from './log/refusal-log.ts'
 import { NO_BACKUPS } from './backup/state.ts'
-import { NO_PINGS } from './quorum/ping-state.ts'
+import { NO_PINGS } from './quorum/state.ts'
 import { enterPhase } from './quorum/phase.ts'
 import { NO_QUORUM } from './quorum/quorum.ts'
 import { SELF_SESSION } from './log/cluster-log.ts'
-import { storedAnswers } from './request/answer-memory.ts'
+import { storedAnswers } from './commit/answer-memory.ts'
 import { NO_OP_HISTORY } from './request/op-history.ts'
 import type { RequestState } from './request/state.ts'
 import { RequestTable } from './request/request-table.ts'
@@ -83,7 +83,7 @@ const storedTracker = (config: MonitorConfig, store: StoreView, monmap: MonMap):
     : newConnectionTracker(Math.max(rank, 0), halfLife)
 }
 
-const NO_REQUESTS: Omit<RequestState, 'answers'> = {
+const NO_REQUESTS: RequestState = {
   waiters: WaiterTable.empty,
   wakingCount: 0,
   answersDue: EMPTY_FIFO,

@@ -18,11 +18,14 @@ import { timerEvent } from '../paxos/event.ts'
 import type { Peer } from '../net/contract.ts'
 import type { Request } from '../service/contract.ts'
 import { backupEnded } from './backup/backup.ts'
+import { packed } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
 import { isReadable, isWriteable, maybePropose, proposeTimeout } from './commit/proposal.ts'
 import { refresh } from './commit/refresh.ts'
 import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent, TimerName } from './event.ts'
+import { becomeActive } from './leader/active.ts'
+import { proposalCommitted, proposalFailed } from './leader/proposal-ended.ts'
 import { leaseRound, leaseWanted } from './lease/lease.ts'
 import { peerHeard, peerLost } from './lease/presence.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
@@ -45,8 +48,9 @@ import { timecheckRound } from './quorum/timecheck.ts'
 import { continueLongAnswers, sendAnswersDue } from './request/answers-due.ts'
 import { contained } from './request/contain.ts'
 import { dispatch } from './request/dispatch.ts'
+import { runServiceEffects } from './request/service-effect.ts'
 import { isBatchOpen, wakeWaiters } from './request/waiter.ts'
-import { whyNoOsdmap } from './request/osds-ahead.ts'
+import { whyNoOsdmap } from './osds-ahead.ts'
 import { scrubTimeout, startScrub } from './scrub/scrub.ts'
 import { closeAttempt, handleAuthRequest, handleAuthRequestMore } from './session/handshake.ts'
 import { handleLoginMessage } from './session/login.ts'
@@ -78,7 +82,7 @@ export const step = (
   const { counters, averages } = turn.state
   if (turn.counted.length > 0) turn.update({ counters: withCounted(counters, turn.counted) })
   if (turn.amounts.length > 0) turn.update({ averages: withAmounts(averages, turn.amounts) })
-  return [turn.state, turn.effects]
+  return [turn.state, packed(turn.state, turn.effects)]
 }
 
 // While earlier requests wait for the timer `wake`, only that timer wakes more, and nothing is proposed without them.
@@ -122,7 +126,19 @@ const runTask = (turn: Whole, task: Task): void => {
       runElection(turn, task.event)
       return
     case 'Paxos':
-      runPaxos(turn, task.event)
+      runPaxos(turn, task.event, task.isPacked)
+      return
+    case 'ProposalCommitted':
+      proposalCommitted(turn)
+      return
+    case 'ProposalFailed':
+      proposalFailed(turn, task)
+      return
+    case 'Active':
+      becomeActive(turn)
+      return
+    case 'ServiceEffects':
+      runServiceEffects(turn, task.effects)
       return
     case 'Refresh':
       refresh(turn, task.then)

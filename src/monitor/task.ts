@@ -9,14 +9,23 @@ import type { LoseElection, WinElection } from '../election/effect.ts'
 import type { ElectionEvent } from '../election/event.ts'
 import type { PaxosEvent, Written } from '../paxos/event.ts'
 import type { StoreAction } from '../paxos/trace.ts'
-import type { LogLevel, Request, ServiceName, ServiceStates } from '../service/contract.ts'
+import type { LogLevel, Request, ServiceEffect, ServiceName, ServiceStates } from '../service/contract.ts'
 import type { Changes } from '../store/changes.ts'
 import type { Op } from '../store/transaction.ts'
 
 export type Task =
   // ── agreement ──
   | { readonly _tag: 'Election'; readonly event: ElectionEvent }
-  | { readonly _tag: 'Paxos'; readonly event: PaxosEvent }
+  | { readonly _tag: 'Paxos'; readonly event: PaxosEvent; readonly isPacked?: true }
+  /** Paxos has committed the leader's proposal; Paxos can take the next one. */
+  | { readonly _tag: 'ProposalCommitted' | 'Active' }
+  /** Pending values could not be encoded, and were dropped with these effects. */
+  | {
+      readonly _tag: 'ProposalFailed'
+      readonly what: string
+      readonly error: unknown
+      readonly effects: readonly ServiceEffect[]
+    }
   /** Services re-read the store; Paxos is told when it waits for that. */
   | { readonly _tag: 'Refresh'; readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined }
   /** Leave the quorum, if any, and probe. */
@@ -35,6 +44,7 @@ export type Task =
   | { readonly _tag: 'QuorumFormed'; readonly outcome: WinElection | LoseElection }
   | { readonly _tag: 'SessionClosed'; readonly connection: number }
   // ── requests and logs ──
+  | { readonly _tag: 'ServiceEffects'; readonly effects: readonly ServiceEffect[] }
   /** An OSD gets the osdmaps from `since` on that it lacks. */
   | { readonly _tag: 'SendOsdmaps'; readonly connection: number; readonly since: number }
   /** Dispatch a request that has waited or was forwarded. */

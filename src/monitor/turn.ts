@@ -44,6 +44,7 @@ export class Turn<O extends Owner = never> {
   private seenByWaiters: MonitorState
   readonly effects: MonitorEffect[] = []
   private readonly tasks: Task[] = []
+  private readonly firstTasks: Task[] = []
   /** How many of the tasks have been taken. */
   private takenCount = 0
   /** What has been counted and measured so far; step.ts adds it to the counters. */
@@ -110,8 +111,14 @@ export class Turn<O extends Owner = never> {
     this.tasks.push(task)
   }
 
+  /** The same, but before the other tasks, which may end the quorum. Not for handlers of clients' requests: see `rollback`. */
+  deferFirst(task: Task): void {
+    this.firstTasks.push(task)
+  }
+
   /** Takes the next task. */
   nextTask(): Task | undefined {
+    if (this.firstTasks.length > 0) return this.firstTasks.shift()
     const task = this.tasks[this.takenCount]
     if (task !== undefined) this.takenCount++
     return task
@@ -132,7 +139,7 @@ export class Turn<O extends Owner = never> {
   }
 
   hasTasks(): boolean {
-    return this.takenCount < this.tasks.length
+    return this.takenCount < this.tasks.length || this.firstTasks.length > 0
   }
 
   count(path: CounterPath): void {

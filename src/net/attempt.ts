@@ -3,8 +3,13 @@
  * hands the socket to a connection; on failure `host.failed` is called.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { AuthClient, AuthFailure, AuthIdentity, AuthReply } from '../auth/contract.ts'
-import { CON_MODE } from '../auth/contract.ts'
+import {
+  type AuthClient,
+  type AuthFailure,
+  type AuthIdentity,
+  type AuthReply,
+  CON_MODE,
+} from '../auth/contract.ts'
 import { known } from '../base/assert.ts'
 import type { EntityAddr } from '../codec/type/entity-addr.ts'
 import type { ConnectionId } from './contract.ts'

@@ -62,8 +62,8 @@ export const ACK_DELAY_MS = 4000
 export const ACK_MESSAGES_MAX = 32
 /** How long a message that can wait is held back, to be sent in one write with the next message to the same peer. */
 export const LATE_MS = 5
-/** Unsent bytes for a lossy peer, including those that wait for the connection to be established. */
-export const UNSENT_BYTES_MAX = 64 * 1024 * 1024
+/** Unsent bytes for a lossy peer, including those that wait for the connection to be established. `report` of 10,000 OSDs has 60 MB. */
+export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 /**
  * Bytes held by all sockets together, except those to monitors: incomplete frames and unsent data. The socket that holds the
  * most is closed. Source of the purpose: ceph mon_client_bytes, ms_dispatch_throttle_bytes.

@@ -1,8 +1,5 @@
 /** What connections share: the messenger's identity, ports and limits. Given by `messenger.ts`. */
 import type { AuthClient } from '../auth/contract.ts'
-import type { Clock } from '../base/port/clock.ts'
-import type { Logger } from '../base/port/logger.ts'
-import type { Random } from '../base/port/random.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { Attempt, AttemptHost } from './attempt.ts'
@@ -121,3 +118,21 @@ export const openingOf = (net: NetContext, peerType: number, target: EntityAddr)
   cookie: net.newCookie(),
   nextGlobalSeq: net.nextGlobalSeq,
 })
+
+/** The wall clock. Pure code gets the time as a field of the event. */
+export interface Clock {
+  /** Milliseconds since 1970. */
+  readonly now: () => number
+}
+
+/** The log of the adapters; `fields` are for programs, `message` is for people. */
+export interface Logger {
+  readonly debug: (message: string, fields?: Readonly<Record<string, unknown>>) => void
+  readonly info: (message: string, fields?: Readonly<Record<string, unknown>>) => void
+  readonly warn: (message: string, fields?: Readonly<Record<string, unknown>>) => void
+}
+
+/** A source of random bytes that are safe for keys. Pure code gets random bytes as a field of the event. */
+export interface Random {
+  readonly bytes: (count: number) => Buffer
+}

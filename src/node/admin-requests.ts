@@ -7,10 +7,10 @@ import { structuredFormat } from '../service/format.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
 import { CUT_OFF } from './cut-off.ts'
 import type { Happening } from './event-queue.ts'
-import { sharedMode } from './file-mode.ts'
+import { sharedMode } from './os/file-mode.ts'
 import { answerIntoFile } from './output-file.ts'
 import type { MonitorSetup } from './setup.ts'
-import { describeSystemError } from './system-error.ts'
+import { describeSystemError } from './os/system-error.ts'
 
 /** Before the umask is applied: every user who can write to the socket can send commands. */
 const SOCKET_MODE = 0o777

@@ -1,8 +1,8 @@
 /** Compacts the store of a running monitor, because the operator asked for it. */
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
-import { now } from './clock.ts'
-import type { DiskMeter } from './disk-usage.ts'
+import { now } from './os/clock.ts'
+import type { DiskMeter } from './os/disk-usage.ts'
 import type { MonitorSetup } from './setup.ts'
 
 export const compactStore = async (

@@ -11,10 +11,10 @@ import { randomUUID } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { hostname, machine, release, type, version } from 'node:os'
 import { join } from 'node:path'
-import { now } from './clock.ts'
+import { now } from './os/clock.ts'
 import { osRelease } from './metadata.ts'
 import type { MonitorSetup } from './setup.ts'
-import { systemError } from './system-error.ts'
+import { systemError } from './os/system-error.ts'
 
 const FOLDER_MODE = 0o700
 const FILE_MODE = 0o600

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemError } from './system-error.ts'
+import { systemError } from './os/system-error.ts'
 
 interface Place {
   readonly host: string

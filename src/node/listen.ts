@@ -14,7 +14,7 @@ import {
 import type { NetError } from '../net/contract.ts'
 import type { EarlyPort } from '../net/early-port.ts'
 import type { Messenger } from '../net/messenger.ts'
-import { describeSystemError } from './system-error.ts'
+import { describeSystemError } from './os/system-error.ts'
 
 /**
  * Errors: a sentence. A v1 address is enough for clients and daemons, but monitors talk to each other over v2, so only the

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { MonitorState } from '../monitor/state.ts'
 import type { Lookout } from '../watch/lookout.ts'
 import type { Watch } from '../watch/watch.ts'
-import { awakeMs, bootMs, now } from './clock.ts'
+import { awakeMs, bootMs, now } from './os/clock.ts'
 import type { MonitorSetup } from './setup.ts'
 
 /** How much to read ahead when a value that the page needs is not in memory. */

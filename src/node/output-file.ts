@@ -11,7 +11,7 @@ import { formatJson } from '../base/json.ts'
 import type { OptionsView } from '../config/view.ts'
 import { ERRNO } from '../service/errno.ts'
 import { failed } from '../service/reply.ts'
-import { describeSystemError } from './system-error.ts'
+import { describeSystemError } from './os/system-error.ts'
 
 /** The output may show secrets. */
 const FILE_MODE = 0o600

@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { MonitorSetup } from './setup.ts'
-import { systemError } from './system-error.ts'
+import { systemError } from './os/system-error.ts'
 
 const FILE_MODE = 0o600
 

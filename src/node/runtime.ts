@@ -32,19 +32,20 @@ import { Lookout } from '../watch/lookout.ts'
 import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
 import { backUp } from './backup/back-up.ts'
-import { awakeMs, bootMs, now } from './clock.ts'
+import { awakeMs, bootMs, now } from './os/clock.ts'
 import { reportCrash } from './crash-dump.ts'
 import { compactStore } from './compact-store.ts'
 import { cutOff } from './cut-off.ts'
-import { DiskMeter } from './disk-usage.ts'
+import { DiskMeter } from './os/disk-usage.ts'
 import { EntropyPool } from './entropy-pool.ts'
 import { EventQueue, type Happening } from './event-queue.ts'
 import { listenOn } from './listen.ts'
 import { ClusterLog } from './log/cluster-log.ts'
-import { printFields } from './logger.ts'
+import { printFields } from './log/logger.ts'
 import { Measurements, showsCounters } from './measurements.ts'
 import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
+import { limitMemory } from './os/memory-limit.ts'
 import { writeRelease } from './release-file.ts'
 import { tellReady, type ServiceManager } from './service-manager.ts'
 import type { Ending, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
@@ -137,6 +138,9 @@ class Runtime {
       )
       this.watch = await openWatch(this.setup, () => this.state, this.lookout)
       this.happen({ _tag: 'Started' })
+      void this.ended.then(
+        limitMemory(this.setup.options.int('monclave_memory_limit'), (why) => void this.stop(1, why)),
+      )
       this.manager = tellReady(process.env, this.state, (why) =>
         this.setup.logger.log('mon', 0, `cannot notify the service manager: ${why}`),
       )
@@ -205,7 +209,7 @@ class Runtime {
     if (this.isEnding) return
     const stamp: Stamp = { now: now(), bootMs: bootMs(), awakeMs: awakeMs(), entropy: this.entropy.next() }
     const before = this.state
-    const event = { ...happening, ...stamp }
+    const event = Object.assign(stamp, happening)
     const [state, effects] = step(before, event)
     const { options } = state.config
     if (options !== before.config.options) this.setup.logger.configure(options)

@@ -11,7 +11,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { oneLine } from '../base/text.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { quorumNames } from '../monitor/status/mon-status.ts'
-import { sendDatagram } from './datagram.ts'
+import { sendDatagram } from './os/datagram.ts'
 import { TIMER_MS_MAX } from './timer.ts'
 
 const STATUS_CHARS_MAX = 500

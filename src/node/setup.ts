@@ -7,7 +7,7 @@ import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { EarlyPort } from '../net/early-port.ts'
 import type { Kv } from '../store/kv.ts'
 import type { StoreView } from '../store/view.ts'
-import type { Logger } from './logger.ts'
+import type { Logger } from './log/logger.ts'
 
 export interface MonitorSetup {
   readonly options: Options

@@ -1,7 +1,7 @@
 /** The trace of a monitor: one line of JSON for each handled event, in the order in which they were handled. */
 import { closeSync, openSync, writeSync } from 'node:fs'
-import { closeToOthers } from './private-folder.ts'
-import { systemError } from './system-error.ts'
+import { closeToOthers } from './os/private-folder.ts'
+import { systemError } from './os/system-error.ts'
 import { traceLine, type TraceStep } from '../trace/record.ts'
 
 export interface TraceFile {

@@ -187,12 +187,13 @@ const transition = (mode: PaxosMode, tag: PaxosEventTag, outcome: Outcome): Paxo
 }
 
 // A cache of transitions, which depend only on the key: every Paxos message looks up two.
-const table = new Map<string, PaxosMode | undefined>()
+const table: Partial<Record<PaxosMode, Partial<Record<PaxosEventTag, Map<Outcome, PaxosMode | undefined>>>>> =
+  {}
 
 const lookUp = (mode: PaxosMode, tag: PaxosEventTag, outcome: Outcome): PaxosMode | undefined => {
-  const key = `${mode} ${tag} ${outcome}`
-  if (!table.has(key)) table.set(key, transition(mode, tag, outcome))
-  return table.get(key)
+  const known = ((table[mode] ??= {})[tag] ??= new Map<Outcome, PaxosMode | undefined>())
+  if (!known.has(outcome)) known.set(outcome, transition(mode, tag, outcome))
+  return known.get(outcome)
 }
 
 /** Whether `mode` has a transition for `tag`; events without one are late or strays. */

@@ -12,8 +12,5 @@ const OWNERS = BigInt(RANK_MAX) + 1n
 export const newProposalNumber = (last: ProposalNumber, rank: Rank): ProposalNumber =>
   proposalNumber((last / OWNERS + 1n) * OWNERS + BigInt(rank))
 
-/** The rank of the monitor that created `pn`. */
-export const ownerOf = (pn: ProposalNumber): number => Number(pn % OWNERS)
-
 export const highestPn = (...pns: readonly [ProposalNumber, ...ProposalNumber[]]): ProposalNumber =>
   pns.reduce((a, b) => (a > b ? a : b))

@@ -1,7 +1,6 @@
 /** Catching up on committed values: what a monitor sends to a peer that is behind, and what the peer stores of it. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Rank, Version } from '../base/brand.ts'
-import { version } from '../base/brand.ts'
+import { type Rank, type Version, version } from '../base/brand.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import type { Op } from '../store/transaction.ts'
 import type { PaxosEffect } from './effect.ts'

@@ -4,8 +4,15 @@
  * Every collection is sorted and every absent value is `undefined`, so equivalent states are equal field by field;
  * simulators and trace checkers rely on it.
  */
-import type { ProposalNumber, Rank, Version } from '../base/brand.ts'
-import { epoch, proposalNumber, rank, version } from '../base/brand.ts'
+import {
+  type ProposalNumber,
+  type Rank,
+  type Version,
+  epoch,
+  proposalNumber,
+  rank,
+  version,
+} from '../base/brand.ts'
 import type { StoreView } from '../store/view.ts'
 import type { Term } from './event.ts'
 import { highestPn } from './proposal-number.ts'
@@ -178,7 +185,3 @@ export const loadPaxos = (view: StoreView): PaxosState => {
     leaseAckedBy: [],
   }
 }
-
-/** The word Ceph prints for a mode (`ceph daemon mon.X mon_status`, logs). Source: ceph src/mon/Paxos.h get_statename. */
-export const paxosStateName = (mode: PaxosMode): string =>
-  mode === 'electing' ? 'recovering' : mode.replace(/^(leader|peon)\./, '')

@@ -18,13 +18,13 @@ import {
 import { PAXOS_PREFIX } from './state.ts'
 
 // A value is looked into when it is accepted, when it is committed, and when the commit is made known.
-let last: { readonly value: Buffer; readonly transaction: E.Either<DecodeError, Transaction> } | undefined
+const decoded = new WeakMap<Buffer, E.Either<DecodeError, Transaction>>()
 
 /** The transaction in a value. Errors: the decoder's error; a peer can send a malformed value. */
 export const transactionIn = (value: Buffer): E.Either<DecodeError, Transaction> => {
-  if (last === undefined || (last.value !== value && !last.value.equals(value)))
-    last = { value, transaction: decodeWhole(decodeTransaction, value) }
-  return last.transaction
+  const transaction = decoded.get(value) ?? decodeWhole(decodeTransaction, value)
+  decoded.set(value, transaction)
+  return transaction
 }
 
 /** The transaction in a value that was checked when it was accepted. Errors: asserts when it does not decode. */

@@ -115,8 +115,8 @@ export const matchMessages = (perNode: PerNode): readonly Message[] => {
       if (kind === null) continue
       const received = { monitor, at }
       const from = placeOf(line.args['from'])
-      // Connections without message numbers report 0.
-      const id = (line.received?.seq ?? '0') === '0' ? '' : JSON.stringify(line.received)
+      // Connections without message numbers report 0. Two messages of different kinds may share a frame.
+      const id = (line.received?.seq ?? '0') === '0' ? '' : JSON.stringify([kind, line.received])
       // A second message with the same number was not sent a second time.
       const number = seen.has(id)
         ? undefined

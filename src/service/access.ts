@@ -2,7 +2,7 @@
  * Checks of a session's capabilities. Messages (message-access.ts), subscriptions (`subscriptions` of each service) and
  * commands (the command table) declare the capability that they need as data; every check uses that data.
  */
-import { isCapable } from '../auth/mon-cap.ts'
+import { isCapable } from '../auth/cap/mon-cap.ts'
 import type { Need, Session } from './contract.ts'
 
 export const READ_MON: Need = { service: 'mon', perms: 'r' }

@@ -15,6 +15,7 @@
  * Source: ceph src/mon/PaxosService.h, PaxosService.cc.
  */
 import type { Job } from '../base/work.ts'
+import type { ServiceCommand } from './command.ts'
 import type { AuthIdentity } from '../auth/contract.ts'
 import type { KeyMap } from '../auth/entity-auth.ts'
 import type { GlobalIds } from '../auth/global-id.ts'
@@ -216,6 +217,8 @@ export interface Request {
   readonly tid: bigint
   /** Present when the message is a command. */
   readonly command: Command | undefined
+  /** Present once the command has been found to be a service's. */
+  readonly definition?: ServiceCommand
   /** The message as it arrived, for forwarding it. */
   readonly raw?: RawMessage
   /** When it arrived, ms since 1970. */

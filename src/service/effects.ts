@@ -1,6 +1,5 @@
 /** Effects that several services have in common, besides the answers to commands in reply.ts. */
-import { refusal } from '../auth/refusal.ts'
-import { RESULT } from '../auth/result.ts'
+import { refusal, RESULT } from '../auth/refusal.ts'
 import type { LogLevel, QueryResult, Request, ServiceEffect, UpdateResult } from './contract.ts'
 
 /** A line for the cluster log, in the name of this monitor. */

@@ -1,6 +1,6 @@
 /**
  * Output that grows with the cluster: `osd dump` has 25 MB for 10,000 OSDs, and takes a second. It is made in several steps
- * (monitor/request/answers-due.ts), from the state that the command found. So the work must not read the store.
+ * (monitor/request/answers-due.ts), from the state that the command found. So the work may read the store only before it first yields.
  */
 import { type Json, jsonPieces } from '../base/json.ts'
 import { wireBytes } from '../base/text.ts'
@@ -45,7 +45,17 @@ export function* longStructured(command: ParsedCommand, work: Work<Json>, end = 
     yield text.length / CHARS_PER_WORK
     text = ''
   }
-  return output(Buffer.concat([...chunks, wireBytes(text + end)]))
+  return output(yield* joined([...chunks, wireBytes(text + end)]))
+}
+
+function* joined(chunks: readonly Buffer[]): Work<Buffer> {
+  const all = Buffer.allocUnsafe(chunks.reduce((sum, { length }) => sum + length, 0))
+  let at = 0
+  for (const chunk of chunks) {
+    at += chunk.copy(all, at)
+    yield 1
+  }
+  return all
 }
 
 /** JSON or plain text, both passed through `lines`. Only the work for the format that is asked for is done. */

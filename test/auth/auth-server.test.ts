@@ -11,13 +11,13 @@ import {
   entityClient,
   entityNoneClient,
   monAuthorizerClient,
-} from '../../src/auth/cephx-client.ts'
-import { CEPHX_GET_AUTH_SESSION_KEY, encodeAuthenticate, NO_TICKET } from '../../src/auth/cephx-protocol.ts'
+} from '../../src/auth/cephx/client.ts'
+import { CEPHX_GET_AUTH_SESSION_KEY, encodeAuthenticate, NO_TICKET } from '../../src/auth/cephx/protocol.ts'
 import { AUTH_METHOD, CON_MODE } from '../../src/auth/contract.ts'
 import { calcClientServerChallenge } from '../../src/auth/crypto.ts'
 import { generateKey } from '../../src/auth/crypto-key.ts'
 import { MON_ENTITY, rotateServices } from '../../src/auth/key-server.ts'
-import { RESULT } from '../../src/auth/result.ts'
+import { RESULT } from '../../src/auth/refusal.ts'
 import {
   authenticate,
   CLIENT_ADMIN,

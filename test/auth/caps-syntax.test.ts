@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { capsProblem } from '../../src/auth/caps-syntax.ts'
+import { capsProblem } from '../../src/auth/cap/caps-syntax.ts'
 
 // What `ceph auth get-or-create client.x SERVICE TEXT` of 16.2.15 accepted.
 const ACCEPTED: readonly (readonly [service: string, text: string])[] = [

@@ -11,8 +11,8 @@ import {
   decodeAuthTicket,
   encodeAuthCapsInfo,
   encodeAuthTicket,
-} from '../../src/auth/auth-ticket.ts'
-import * as cephx from '../../src/auth/cephx-protocol.ts'
+} from '../../src/auth/cephx/auth-ticket.ts'
+import * as cephx from '../../src/auth/cephx/protocol.ts'
 import { decodeCryptoKey, encodeCryptoKey } from '../../src/auth/crypto-key.ts'
 import { decodeEntityAuth, encodeEntityAuth } from '../../src/auth/entity-auth.ts'
 import {
@@ -21,7 +21,7 @@ import {
   encodeKeyServerData,
   encodeKeyServerIncremental,
 } from '../../src/auth/key-server-data.ts'
-import { decodeMonCap, encodeMonCap } from '../../src/auth/mon-cap.ts'
+import { decodeMonCap, encodeMonCap } from '../../src/auth/cap/mon-cap.ts'
 import {
   decodeExpiringCryptoKey,
   decodeRotatingSecrets,

@@ -6,8 +6,8 @@ import { Reader } from '../../src/codec/reader.ts'
 import { type EntityName, ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { utimeOfMs } from '../../src/codec/type/utime.ts'
 import { encoded } from '../../src/codec/writer.ts'
-import { NO_CAPS } from '../../src/auth/auth-ticket.ts'
-import { buildAuthorizer } from '../../src/auth/authorizer.ts'
+import { NO_CAPS } from '../../src/auth/cephx/auth-ticket.ts'
+import { buildAuthorizer } from '../../src/auth/cephx/authorizer.ts'
 import {
   CEPHX_GET_AUTH_SESSION_KEY,
   CEPHX_GET_PRINCIPAL_SESSION_KEY,
@@ -17,19 +17,19 @@ import {
   encodeServiceTicketRequest,
   NO_TICKET,
   SECRET_ID_SHARED,
-} from '../../src/auth/cephx-protocol.ts'
+} from '../../src/auth/cephx/protocol.ts'
 import { AUTH_METHOD, type AuthIdentity } from '../../src/auth/contract.ts'
 import { calcClientServerChallenge, readSealedBlob, USAGE } from '../../src/auth/crypto.ts'
 import { handleMAuth, type MAuthOutcome } from '../../src/auth/mauth.ts'
-import { ALLOW_ALL } from '../../src/auth/mon-cap.ts'
-import { RESULT } from '../../src/auth/result.ts'
+import { ALLOW_ALL } from '../../src/auth/cap/mon-cap.ts'
+import { RESULT } from '../../src/auth/refusal.ts'
 import { decodeRotatingSecrets } from '../../src/auth/rotating-secrets.ts'
 import {
   buildTicketBlob,
   readTicketReply,
   type ServiceTicket,
   sessionAuthInfo,
-} from '../../src/auth/service-ticket.ts'
+} from '../../src/auth/cephx/service-ticket.ts'
 import {
   authenticate,
   CLIENT_ADMIN,

@@ -10,12 +10,11 @@ import {
   allowedFsNames,
   decodeMonCap,
   encodeMonCap,
-  isAllowAll,
   isCapable,
   isFsNameCapable,
   type MonCap,
-} from '../../src/auth/mon-cap.ts'
-import { parseMonCap } from '../../src/auth/mon-cap-grammar.ts'
+} from '../../src/auth/cap/mon-cap.ts'
+import { parseMonCap } from '../../src/auth/cap/mon-cap-grammar.ts'
 
 const OSD_123: EntityName = { type: ENTITY_TYPE.osd, id: '123' }
 
@@ -102,12 +101,10 @@ describe('monitor capabilities', () => {
       assert(E.isLeft(parseMonCap(text)))
     })
 
-  it('allow everything only with a plain "allow *" or "allow all"', () => {
-    assert(isAllowAll(cap('allow *')))
-    assert(isAllowAll(cap('allow r, allow all')))
-    assert(isAllowAll(ALLOW_ALL))
-    for (const text of ['allow rwx', 'allow service mon *', 'allow profile mon', 'allow * fsname a'])
-      assert(!isAllowAll(cap(text)), text)
+  it('allow every service with a plain "allow *" or "allow all"', () => {
+    const wish = { service: 'config-key', bits: 'rwx' }
+    for (const text of ['allow *', 'allow r, allow all', ALLOW_ALL.text]) assert(can(text, wish), text)
+    for (const text of ['allow rwx', 'allow service mon *']) assert(!can(text, wish), text)
   })
 
   it('of several grants add up', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { entityAddr } from '../../src/codec/type/entity-addr.ts'
-import { mayWritePool } from '../../src/auth/osd-cap.ts'
+import { mayWritePool } from '../../src/auth/cap/osd-cap.ts'
 
 const ADDRESS = entityAddr('msgr2', '10.1.2.3', 0)
 const writes = (cap: string, pool?: string): boolean => mayWritePool(cap, pool, ADDRESS)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { expandProfile, PROFILE_NAMES } from '../../src/auth/mon-cap-profile.ts'
-import { matchesPosixExtended, STEPS_MAX, VISITS_MAX } from '../../src/auth/posix-regex.ts'
+import { expandProfile, PROFILE_NAMES } from '../../src/auth/cap/mon-cap-profile.ts'
+import { matchesPosixExtended, STEPS_MAX, VISITS_MAX } from '../../src/auth/cap/posix-regex.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { cpuMsOf } from '../fixture/cpu-time.ts'
 

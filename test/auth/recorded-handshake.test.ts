@@ -6,8 +6,8 @@ import { known } from '../../src/base/assert.ts'
 import { decodeFrom, Reader } from '../../src/codec/reader.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { encoded } from '../../src/codec/writer.ts'
-import { buildAuthorizer, openAuthorizer, writeAuthorizeReply } from '../../src/auth/authorizer.ts'
-import { authorizerClient, entityClient } from '../../src/auth/cephx-client.ts'
+import { buildAuthorizer, openAuthorizer, writeAuthorizeReply } from '../../src/auth/cephx/authorizer.ts'
+import { authorizerClient, entityClient } from '../../src/auth/cephx/client.ts'
 import {
   AUTHENTICATE_VERSION,
   decodeAuthenticate,
@@ -17,10 +17,10 @@ import {
   encodeServerChallenge,
   encodeServiceTicketInfo,
   SECRET_ID_SHARED,
-} from '../../src/auth/cephx-protocol.ts'
+} from '../../src/auth/cephx/protocol.ts'
 import { AUTH_METHOD, type AuthClient, CON_MODE } from '../../src/auth/contract.ts'
 import { calcClientServerChallenge, readSealedBlob, seal, unseal, USAGE } from '../../src/auth/crypto.ts'
-import { openTicketBlob } from '../../src/auth/service-ticket.ts'
+import { openTicketBlob } from '../../src/auth/cephx/service-ticket.ts'
 import { transcriptSignature } from '../../src/net/msgr2/secure.ts'
 import { readWireStream, wireStreamNames } from '../net/wire-stream.ts'
 import {

@@ -12,10 +12,10 @@ import {
   entityClient,
   entityNoneClient,
   monAuthorizerClient,
-} from '../../src/auth/cephx-client.ts'
+} from '../../src/auth/cephx/client.ts'
 import { type AuthClient, CON_MODE } from '../../src/auth/contract.ts'
-import { buildAuthorizer } from '../../src/auth/authorizer.ts'
-import { CEPHX_GET_PRINCIPAL_SESSION_KEY, encodeServiceTicketRequest } from '../../src/auth/cephx-protocol.ts'
+import { buildAuthorizer } from '../../src/auth/cephx/authorizer.ts'
+import { CEPHX_GET_PRINCIPAL_SESSION_KEY, encodeServiceTicketRequest } from '../../src/auth/cephx/protocol.ts'
 import { generateKey } from '../../src/auth/crypto-key.ts'
 import { handleMAuth } from '../../src/auth/mauth.ts'
 import { MON_ENTITY, rotateServices } from '../../src/auth/key-server.ts'

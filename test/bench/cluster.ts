@@ -7,11 +7,11 @@
  */
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { bringUpDaemons } from '../../src/cli/bring-up.ts'
-import { findPrograms } from '../../src/cli/ceph-programs.ts'
-import { plannedDaemons } from '../../src/cli/local-daemons.ts'
-import { ProcessGroup } from '../../src/cli/process-group.ts'
-import { now } from '../../src/node/clock.ts'
+import { bringUpDaemons } from '../../src/launch/bring-up.ts'
+import { findPrograms } from '../../src/launch/ceph-programs.ts'
+import { plannedDaemons } from '../../src/launch/local-daemons.ts'
+import { ProcessGroup } from '../../src/launch/process-group.ts'
+import { now } from '../../src/node/os/clock.ts'
 import { type Implementation, startQuorum, waitForQuorum } from '../interop/quorum-cluster.ts'
 import { IMPLEMENTATIONS, printTable, TITLES } from './report.ts'
 

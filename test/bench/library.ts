@@ -3,7 +3,7 @@
  * have ended. The first cluster of a program needs new processes or threads; each later one reuses those of the one
  * before.
  */
-import { now } from '../../src/node/clock.ts'
+import { now } from '../../src/node/os/clock.ts'
 import { startCluster } from '../../src/library/monclave.ts'
 
 const ROUNDS = 7

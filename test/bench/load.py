@@ -3,7 +3,7 @@
 
 KIND is write (config-key set), pool (osd pool create), read (mon stat), flag (osd set and unset: an osdmap epoch each),
 find (osd find) or a command's prefix. Each client is a connection of its own with one request under way at a time, to the
-monitor with the admin socket SOCKET, or to any.
+monitor with the admin socket SOCKET, or to any. In place of SECONDS, `200x` is a number of requests for each client.
 """
 import json
 import os
@@ -14,7 +14,8 @@ import time
 sys.path.append(os.path.join(os.path.dirname(__file__), '../interop'))
 from pinned import connected  # noqa: E402
 
-conf, kind, seconds, clients = sys.argv[1], sys.argv[2], float(sys.argv[3]), int(sys.argv[4])
+conf, kind, amount, clients = sys.argv[1], sys.argv[2], sys.argv[3], int(sys.argv[4])
+seconds, requests = (float('inf'), int(amount[:-1])) if amount.endswith('x') else (float(amount), float('inf'))
 
 
 def command(client: int, i: int) -> dict:
@@ -41,7 +42,7 @@ end = time.monotonic() + seconds
 def work(client: int) -> None:
     own = []
     i = 0
-    while time.monotonic() < end:
+    while time.monotonic() < end and i < requests:
         began = time.monotonic()
         code, _, text = handles[client].mon_command(json.dumps(command(client, i)), b'')
         own.append(time.monotonic() - began)

@@ -25,10 +25,10 @@ export const load = (
   cluster: QuorumCluster,
   kind: string,
   clients: number,
-  seconds: number,
+  secondsOrCount: number | `${number}x`,
   monitor?: string,
 ): Load => {
-  const args = [LOADER, cluster.conf, kind, String(seconds), String(clients)]
+  const args = [LOADER, cluster.conf, kind, String(secondsOrCount), String(clients)]
   if (monitor !== undefined) args.push(cluster.adminSocket(monitor))
   const out = execFileSync('/usr/bin/python3', args, { encoding: 'utf8' })
   const result = Load.decode(JSON.parse(out))

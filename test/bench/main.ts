@@ -1,9 +1,9 @@
 /**
  * `make bench`: compares our monitors with real ceph-mon, in one run on one machine, through librados.
  *
- *   npx tsx test/bench/main.ts [--only ours|real] [--rows REGEXP] [--seconds N]
+ *   npx tsx test/bench/main.ts [--only ours|real] [--rows REGEXP] [--seconds N] [--runs N]
  *
- * The last table has no load: it shows how long writes stop when monitors fail. Ceph's part of it takes five minutes.
+ * With several runs, the monitors take turns, and each figure is the median. The last table has no load: it shows how long writes stop when monitors fail. Ceph's part of it takes five minutes.
  *
  * Both run with Ceph's options. `--only` measures only one of them, `--rows` only rows whose title matches (`--rows
  * writes`). N is the duration of each load in seconds, 5 by default. A complete run writes its tables for `make pages`.
@@ -18,6 +18,7 @@ import {
   type QuorumCluster,
   waitForQuorum,
 } from '../interop/quorum-cluster.ts'
+import { printCounts } from './counts.ts'
 import { FAILOVER_ROWS, measureFailover } from './failover.ts'
 import { leaveFigures, type Table } from './figures.ts'
 import { load } from './load.ts'
@@ -30,6 +31,7 @@ const { values: options } = parseArgs({
   options: {
     only: { type: 'string' },
     rows: { type: 'string', default: '' },
+    runs: { type: 'string', default: '1' },
     seconds: { type: 'string', default: '5' },
   },
 })
@@ -68,6 +70,19 @@ const writeRow = (when: string, cpuTarget: string): Row => ({
   },
 })
 
+/** The leader's processor time for each of `count` writes, which follow `earlier` more. */
+const cpuRow = (when: string, earlier: number, count: number, target: string): Row => ({
+  title: `writes, the leader's CPU for each, ${when}`,
+  target,
+  measure: (cluster) => {
+    if (earlier > 0) load(cluster, 'write', 1, `${earlier}x`, LEADER)
+    const before = cpuMsOf(cluster, LEADER)
+    load(cluster, 'write', 1, `${count}x`, LEADER)
+    const figure = (cpuMsOf(cluster, LEADER) - before) / count
+    return { text: `${figure.toFixed(2)} ms`, figure }
+  },
+})
+
 const leads = async (cluster: QuorumCluster, name: string): Promise<boolean> => {
   const status = await monStatus(cluster.adminSocket(name))
   return status?.state === 'leader' && status.quorum.length === cluster.names.length
@@ -76,7 +91,7 @@ const leads = async (cluster: QuorumCluster, name: string): Promise<boolean> => 
 /** Time from the start of all processes until one monitor leads a quorum of all. */
 const startRow: Row = {
   title: 'start until one leads all',
-  target: '<= 1.0 s',
+  target: '<= 0.5 s',
   measure: async (cluster) => {
     const began = performance.now()
     const started = cluster.names.map((name) => promisify(execFile)(...cluster.program(name)))
@@ -84,7 +99,7 @@ const startRow: Row = {
     const seconds = (performance.now() - began) / 1000
     await Promise.all(started)
     await waitForQuorum(cluster)
-    return { text: `${seconds.toFixed(1)} s`, figure: seconds }
+    return { text: `${seconds.toFixed(2)} s`, figure: seconds }
   },
 }
 
@@ -118,19 +133,21 @@ const PARTS: readonly Part[] = [
     monitors: 3,
     rows: chosenRows([
       idleRow,
-      writeRow('from the first second on', '<= 2 ms'),
+      cpuRow('the first 200', 0, 200, '<= 1 x'),
+      cpuRow('after 1,000', 800, 1000, '<= 0.5 x'),
       writeRow('warm', '<= 1 ms'),
-      rateRow('writes', 'write', 128, '>= 10 x'),
+      rateRow('writes', 'write', 128, '>= 15 x'),
       rateRow('pool creations', 'pool', 1),
       rateRow('pool creations', 'pool', 16),
       memoryRow('memory after the load, each', '<= 1 x'),
+      memoryRow('private memory after the load, each', '<= 1.5 x', 'RssAnon'),
     ]),
   },
   {
     monitors: 1,
     rows: chosenRows([
-      rateRow('reads (mon stat)', 'read', 1, '>= 1.2 x'),
-      rateRow('reads (mon stat)', 'read', 16, '>= 1.2 x'),
+      rateRow('reads (mon stat)', 'read', 1, '>= 1 x'),
+      rateRow('reads (mon stat)', 'read', 16, '>= 1.5 x'),
     ]),
   },
 ]
@@ -157,19 +174,26 @@ const measure = async (
   }
 }
 
+const medianOf = (runs: readonly (readonly Cell[])[], row: number): Cell | readonly never[] =>
+  runs.flatMap((cells) => cells[row] ?? []).sort((a, b) => a.figure - b.figure)[runs.length >> 1] ?? []
+
 const tables: Table[] = []
 const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || options.only === name)
 for (const part of PARTS) {
   if (part.rows.length === 0) continue
   const rows = [startRow, ...part.rows]
-  const measured = new Map<Implementation, readonly Cell[]>()
-  for (const name of chosen) {
-    const port = FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name)
-    measured.set(name, await measure(name, port, part.monitors, rows))
-  }
+  const runs: Record<Implementation, (readonly Cell[])[]> = { ours: [], real: [] }
+  for (let run = 0; run < Number(options.runs); run++)
+    for (const name of chosen)
+      runs[name].push(
+        await measure(name, FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name), part.monitors, rows),
+      )
+  const measured = new Map(chosen.map((name) => [name, rows.flatMap((_, i) => medianOf(runs[name], i))]))
   const heading = part.monitors === 1 ? 'one monitor' : `a quorum of ${part.monitors}`
   tables.push(printComparison(heading, rows, measured))
 }
+
+if (new RegExp(options.rows).test('counts')) tables.push(await printCounts(FIRST_PORT + 50, chosen))
 
 const failoverRows = FAILOVER_ROWS.filter(({ title }) => new RegExp(options.rows).test(title))
 if (failoverRows.length > 0) {

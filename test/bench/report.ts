@@ -26,10 +26,16 @@ export interface Row {
 export const pidOf = (cluster: QuorumCluster, name: string): string =>
   readFileSync(join(cluster.folder, `mon.${name}.pid`), 'utf8').trim()
 
-/** A monitor's resident memory, MiB. */
-export const residentMiB = (cluster: QuorumCluster, name: string): number =>
+/** A monitor's resident memory, or the part of it that it shares with no other process, MiB. */
+export const residentMiB = (
+  cluster: QuorumCluster,
+  name: string,
+  field: 'VmRSS' | 'RssAnon' = 'VmRSS',
+): number =>
   Number(
-    /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pidOf(cluster, name)}/status`, 'utf8'))?.[1] ?? 0,
+    new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(
+      readFileSync(`/proc/${pidOf(cluster, name)}/status`, 'utf8'),
+    )?.[1] ?? 0,
   ) / 1024
 
 export const residentOf = (cluster: QuorumCluster, name: string): string =>
@@ -48,11 +54,11 @@ export const cpuMsOf = (cluster: QuorumCluster, name: string): number => {
 }
 
 /** The memory of every monitor; the largest is compared. */
-export const memoryRow = (title: string, target: string): Row => ({
+export const memoryRow = (title: string, target: string, field?: 'RssAnon'): Row => ({
   title,
   target,
   measure: (cluster) => {
-    const all = cluster.names.map((name) => residentMiB(cluster, name))
+    const all = cluster.names.map((name) => residentMiB(cluster, name, field))
     return { text: `${all.map((each) => each.toFixed(0)).join(', ')} MiB`, figure: Math.max(...all) }
   },
 })

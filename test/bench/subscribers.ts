@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { entityClient } from '../../src/auth/cephx-client.ts'
+import { entityClient } from '../../src/auth/cephx/client.ts'
 import { CON_MODE } from '../../src/auth/contract.ts'
 import { type CryptoKey, parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { BLANK_ADDR, parseAddrvec } from '../../src/codec/type/entity-addr.ts'

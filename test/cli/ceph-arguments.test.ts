@@ -1,6 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { parseCephArguments, type CephArguments } from '../../src/cli/ceph-arguments.ts'
+import { parseCephArguments, type CephArguments } from '../../src/client/ceph-arguments.ts'
 
 const parsed = (line: string): CephArguments => {
   const args = parseCephArguments(line.split(' '))

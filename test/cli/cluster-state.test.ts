@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { describeStep, isDone, stepsOf, type ClusterState } from '../../src/cli/cluster-state.ts'
+import { describeStep, isDone, stepsOf, type ClusterState } from '../../src/launch/cluster-state.ts'
 
 describe('what a starting cluster waits for', () => {
   const STATE: ClusterState = {

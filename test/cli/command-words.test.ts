@@ -1,6 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { commandOfWords } from '../../src/cli/command-words.ts'
+import { commandOfWords } from '../../src/client/command-words.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { argumentsOf, type Environment } from '../../src/cli/find-conf.ts'
-import { loadOptions, type LoadedOptions } from '../../src/cli/load-options.ts'
-import { parseMonArguments } from '../../src/cli/mon-arguments.ts'
+import { argumentsOf, type Environment } from '../../src/client/find-conf.ts'
+import { loadOptions, type LoadedOptions } from '../../src/client/load-options.ts'
+import { parseMonArguments } from '../../src/client/mon-arguments.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'load-options-'))
 const confPath = join(folder, 'blue.conf')

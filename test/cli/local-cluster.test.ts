@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createCluster, findCluster, settleCluster } from '../../src/cli/local-cluster.ts'
+import { createCluster, findCluster, settleCluster } from '../../src/launch/local-cluster.ts'
 
 describe('a new cluster in a folder', () => {
   const parent = mkdtempSync(join(tmpdir(), 'cluster-'))

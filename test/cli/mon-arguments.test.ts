@@ -1,6 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { parseMonArguments, type MonArguments } from '../../src/cli/mon-arguments.ts'
+import { parseMonArguments, type MonArguments } from '../../src/client/mon-arguments.ts'
 
 const parsed = (...argv: readonly string[]): MonArguments => {
   const args = parseMonArguments(argv)

@@ -1,10 +1,16 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { movesOf, applyMove, initialWorld, successors } from '../../conformance/election-world.ts'
+import {
+  movesOf,
+  applyMove,
+  initialWorld,
+  successors,
+  type ElectionWorld,
+  type WorldBounds,
+} from '../../conformance/election-world.ts'
 import { worldText } from '../../conformance/election-text.ts'
 import { baseOf, shift } from '../../conformance/rebase.ts'
 import { simulate } from '../../conformance/simulate.ts'
 import { equalScores } from '../../src/election/scores.ts'
-import type { ElectionWorld, WorldBounds } from '../../conformance/election-world.ts'
 
 /** What the world can do: action and resulting world, epochs lowered by `base`. */
 const behaviour = (world: ElectionWorld, base: number): readonly string[] =>

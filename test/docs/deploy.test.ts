@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MON_PORT } from '../../src/map/mon-map/port.ts'
+import { MON_PORT } from '../../src/map/mon-map/mon-map.ts'
 
 const textOf = (name: string): string => readFileSync(join('docs/deploy', name), 'utf8')
 const found = (text: string, pattern: RegExp): readonly string[] =>

@@ -6,8 +6,12 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { createMachine, type AnyStateMachine } from 'xstate'
-import type { WorldBounds } from '../../conformance/election-world.ts'
-import { initialWorld, successors, type ElectionStep } from '../../conformance/election-world.ts'
+import {
+  type WorldBounds,
+  initialWorld,
+  successors,
+  type ElectionStep,
+} from '../../conformance/election-world.ts'
 import { worldText } from '../../conformance/election-text.ts'
 import { electionGraph } from '../../conformance/election-graph.ts'
 import { edgeCountOf, enumerate, graphDifference, type TextGraph } from '../../conformance/graph.ts'

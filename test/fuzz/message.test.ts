@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { parseMonCap } from '../../src/auth/mon-cap-grammar.ts'
+import { parseMonCap } from '../../src/auth/cap/mon-cap-grammar.ts'
 import { ENTITY_TYPE, type EntityTypeName } from '../../src/codec/type/entity-name.ts'
 import { decodeMessage, encodeMessage } from '../../src/message/message.ts'
 import type { RawMessage } from '../../src/message/raw.ts'

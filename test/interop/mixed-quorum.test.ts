@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { entityClient } from '../../src/auth/cephx-client.ts'
+import { entityClient } from '../../src/auth/cephx/client.ts'
 import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { known } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'

@@ -7,10 +7,10 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes, randomInt } from 'node:crypto'
-import { entityClient } from '../../src/auth/cephx-client.ts'
+import { entityClient } from '../../src/auth/cephx/client.ts'
 import { type AuthClient, CON_MODE } from '../../src/auth/contract.ts'
 import type { CryptoKey } from '../../src/auth/crypto-key.ts'
-import type { ServiceTicket } from '../../src/auth/service-ticket.ts'
+import type { ServiceTicket } from '../../src/auth/cephx/service-ticket.ts'
 import { decodeFrom } from '../../src/codec/reader.ts'
 import { BLANK_ADDR, type EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE, type EntityName } from '../../src/codec/type/entity-name.ts'

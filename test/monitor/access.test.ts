@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { type EntityAuth, entryOf } from '../../src/auth/entity-auth.ts'
-import { parseMonCap } from '../../src/auth/mon-cap-grammar.ts'
+import { parseMonCap } from '../../src/auth/cap/mon-cap-grammar.ts'
 import { known } from '../../src/base/assert.ts'
 import { type EntityName, ENTITY_TYPE, parseEntityName } from '../../src/codec/type/entity-name.ts'
 import { CLOG, type LogEntry } from '../../src/codec/type/log-entry.ts'

@@ -1,7 +1,7 @@
 /** Lines as operators type them, and what monitors of a simulated cluster answer. */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
-import { commandOfWords } from '../../src/cli/command-words.ts'
+import { commandOfWords } from '../../src/client/command-words.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { FEATURES_20 } from '../../src/codec/type/feature.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'

@@ -4,11 +4,11 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { encodeAuthenticate, encodeRequestHeader, NO_TICKET } from '../../src/auth/cephx-protocol.ts'
+import { encodeAuthenticate, encodeRequestHeader, NO_TICKET } from '../../src/auth/cephx/protocol.ts'
 import { calcClientServerChallenge } from '../../src/auth/crypto.ts'
 import { CRYPTO_TYPE } from '../../src/codec/type/crypto-type.ts'
 import { capsMapOf, keyMapOf } from '../../src/auth/entity-auth.ts'
-import { keyringBytes } from '../../src/auth/keyring.ts'
+import { keyringBytes } from '../auth/keyring-bytes.ts'
 import { known } from '../../src/base/assert.ts'
 import { ENTITY_TYPE, encodeEntityName } from '../../src/codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../src/codec/type/feature.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
-import { parseMonCap } from '../../src/auth/mon-cap-grammar.ts'
+import { parseMonCap } from '../../src/auth/cap/mon-cap-grammar.ts'
 import { FSID } from '../service/context.ts'
 import { adminPeer } from './simulated-peer.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'

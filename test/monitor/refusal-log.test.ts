@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { entityClient } from '../../src/auth/cephx-client.ts'
+import { entityClient } from '../../src/auth/cephx/client.ts'
 import { CON_MODE } from '../../src/auth/contract.ts'
 import { generateKey } from '../../src/auth/crypto-key.ts'
 import { UTIME_ZERO } from '../../src/codec/type/utime.ts'

@@ -1,7 +1,7 @@
 /** No log contains a secret from the text, the input or the answer of a command, whatever the command's name. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { parseMonCap } from '../../src/auth/mon-cap-grammar.ts'
+import { parseMonCap } from '../../src/auth/cap/mon-cap-grammar.ts'
 import { encodeMessage } from '../../src/message/message.ts'
 import { LoneMonitor } from '../fuzz/lone-monitor.ts'
 import { FSID } from '../service/context.ts'

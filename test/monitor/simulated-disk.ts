@@ -3,7 +3,7 @@
  * writes durable too; of the writes after it, a crash keeps a random prefix.
  */
 import { known } from '../../src/base/assert.ts'
-import { memoryKv } from '../../src/store/memory-kv.ts'
+import { memoryKv } from '../store/memory-kv.ts'
 import type { Transaction } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
 import type { Random } from '../paxos/random.ts'

@@ -1,5 +1,5 @@
 /** The peer at the other end of a simulated connection. */
-import { ALLOW_ALL } from '../../src/auth/mon-cap.ts'
+import { ALLOW_ALL } from '../../src/auth/cap/mon-cap.ts'
 import { known } from '../../src/base/assert.ts'
 import { entityAddr, type EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'

@@ -1,6 +1,6 @@
 /** The legacy protocol on a socket: what the monitor serves, and how it treats hostile or faulty peers. */
 import assert from 'node:assert/strict'
-import { ALLOW_ALL } from '../../src/auth/mon-cap.ts'
+import { ALLOW_ALL } from '../../src/auth/cap/mon-cap.ts'
 import { crc32c } from '../../src/codec/crc32c.ts'
 import { entityAddr, portOf, printAddr, printAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'

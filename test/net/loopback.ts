@@ -8,7 +8,7 @@ import type { RawMessage } from '../../src/message/raw.ts'
 import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
 import { Messenger } from '../../src/net/messenger.ts'
 import type { NetLimits } from '../../src/net/net-context.ts'
-import { ALLOW_ALL } from '../../src/auth/mon-cap.ts'
+import { ALLOW_ALL } from '../../src/auth/cap/mon-cap.ts'
 
 export type Mode = 'crc' | 'secure'
 

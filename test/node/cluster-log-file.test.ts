@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Options } from '../../src/config/options.ts'
-import { ClusterLogFile } from '../../src/node/cluster-log-file.ts'
+import { ClusterLogFile } from '../../src/node/log/cluster-log-file.ts'
 
 const optionsWith = (entries: Readonly<Record<string, string>>): Options =>
   Object.entries(entries).reduce(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import * as inMonitor from '../../src/node/daemonize.ts'
+import * as inMonitor from '../../src/node/os/daemonize.ts'
 
 const { writePidFile } = inMonitor
 
@@ -39,7 +39,7 @@ describe('the status that a daemon sends to its start script', () => {
 
   it('is sent only once, although two scripts load the module and the descriptor is reused', async () => {
     // As in the built program: one copy is in the script that is started, another in the monitor's script.
-    const again = '../../src/node/daemonize.ts?again'
+    const again = '../../src/node/os/daemonize.ts?again'
     const inMain = (await import(again)) as typeof inMonitor
     assert.notEqual(inMain.reportEnd, inMonitor.reportEnd)
     const word = openSync(join(folder, 'word'), 'w')

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DiskMeter } from '../../src/node/disk-usage.ts'
+import { DiskMeter } from '../../src/node/os/disk-usage.ts'
 import type { DiskUsage } from '../../src/service/health/disk.ts'
 
 describe('DiskMeter', () => {

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Options } from '../../src/config/options.ts'
-import { loggerOf, logTime } from '../../src/node/logger.ts'
+import { loggerOf, logTime } from '../../src/node/log/logger.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'logger-'))
 const path = join(folder, 'mon.log')

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { closeFolder } from '../../src/node/private-folder.ts'
+import { closeFolder } from '../../src/node/os/private-folder.ts'
 
 const modeOf = (path: string): number => statSync(path).mode & 0o7777
 

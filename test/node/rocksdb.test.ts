@@ -9,7 +9,7 @@ import { deflateRawSync } from 'node:zlib'
 import { cached } from '../../src/node/cache-folder.ts'
 import { keep, sha256Of } from '../../src/node/download.ts'
 import { fetchJarFile } from '../../src/node/fetch-rocksdb.ts'
-import { keepFilesPrivate } from '../../src/node/file-mode.ts'
+import { keepFilesPrivate } from '../../src/node/os/file-mode.ts'
 import { rocksdbLibrary } from '../../src/node/rocksdb.ts'
 
 const ARTIFACT = { group: 'org.example', name: 'thing', version: '1.2' }

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 /** A process with a call in libuv's pool that never ends: it reads from a pipe that stays empty. */
 const PROGRAM = `
   import koffi from 'koffi'
-  import { handleSignals } from './src/node/signals.ts'
+  import { handleSignals } from './src/node/os/signals.ts'
   handleSignals({ onShutdown: () => console.log('stopping'), onReopen: () => undefined })
   const byte = Buffer.alloc(1)
   koffi.load(null).func('read', 'long', ['int', 'void *', 'size_t']).async(0, byte, 1, () => byte)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { proposalNumber, rank } from '../../src/base/brand.ts'
-import { highestPn, newProposalNumber, ownerOf } from '../../src/paxos/proposal-number.ts'
+import { highestPn, newProposalNumber } from '../../src/paxos/proposal-number.ts'
 
 describe('proposal numbers', () => {
   it('are the next multiple of 100 plus the monitor’s rank', () => {
@@ -15,7 +15,7 @@ describe('proposal numbers', () => {
       fc.property(fc.bigInt(0n, 1n << 60n), fc.integer({ min: 0, max: 99 }), (last, owner) => {
         const made = newProposalNumber(proposalNumber(last), rank(owner))
         assert.ok(made > last)
-        assert.equal(ownerOf(made), owner)
+        assert.equal(Number(made % 100n), owner)
       }),
     )
   })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { epoch } from '../../src/base/brand.ts'
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
-import { loadPaxos, paxosStateName } from '../../src/paxos/state.ts'
+import { loadPaxos } from '../../src/paxos/state.ts'
 import type { PaxosEvent } from '../../src/paxos/event.ts'
 import { putU64 } from '../../src/store/transaction.ts'
 import {
@@ -126,11 +126,5 @@ describe('a term', () => {
     assert.equal(state.mode, 'shutdown')
     assert.deepEqual(effects, [{ _tag: 'StopTimer', timer: 'collect' }])
     assert.equal(steps(view, [{ _tag: 'Shutdown', now: NOW }, RESTART])[0].mode, 'shutdown')
-  })
-
-  it('has Ceph’s names for its states', () => {
-    assert.equal(paxosStateName('electing'), 'recovering')
-    assert.equal(paxosStateName('leader.updating-previous'), 'updating-previous')
-    assert.equal(paxosStateName('peon.active'), 'active')
   })
 })

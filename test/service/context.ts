@@ -4,9 +4,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { ALLOW_ALL } from '../../src/auth/mon-cap.ts'
-import type { EntityAddr } from '../../src/codec/type/entity-addr.ts'
-import { entityAddr } from '../../src/codec/type/entity-addr.ts'
+import { ALLOW_ALL } from '../../src/auth/cap/mon-cap.ts'
+import { type EntityAddr, entityAddr } from '../../src/codec/type/entity-addr.ts'
 import { Options } from '../../src/config/options.ts'
 import { EMPTY_MON_MAP } from '../../src/map/mon-map/mon-map.ts'
 import type { Message } from '../../src/message/message.ts'

@@ -5,8 +5,8 @@ import {
   SERVICE_ORDER,
   type ServiceName,
   type ServiceStates,
+  type ServicePendings,
 } from '../../src/service/contract.ts'
-import type { ServicePendings } from '../../src/service/contract.ts'
 import { SERVICES } from '../../src/service/registry.ts'
 
 /** State that a monitor remembers from earlier and that is not in the store. */

@@ -4,7 +4,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { ALLOW_ALL } from '../../src/auth/mon-cap.ts'
+import { ALLOW_ALL } from '../../src/auth/cap/mon-cap.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { entityAddr } from '../../src/codec/type/entity-addr.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'

@@ -1,4 +1,4 @@
-import { memoryKv } from '../../src/store/memory-kv.ts'
+import { memoryKv } from './memory-kv.ts'
 import { kvContract } from './kv-contract.ts'
 import { viewContract } from './view-contract.ts'
 

@@ -4,8 +4,11 @@
  * Simpler than a real cluster in three things: a write is on disk at once, monitors do not probe (a story's `elect` says
  * that they have found each other), and time passes only when the story says so.
  */
-import { messageEvent as electionMessageEvent, outgoing } from '../../conformance/election-world.ts'
-import type { ElectionMessage } from '../../conformance/election-world.ts'
+import {
+  messageEvent as electionMessageEvent,
+  outgoing,
+  type ElectionMessage,
+} from '../../conformance/election-world.ts'
 import { invariant, known } from '../../src/base/assert.ts'
 import { epoch, rank, type Rank } from '../../src/base/brand.ts'
 import type { ElectionEvent } from '../../src/election/event.ts'

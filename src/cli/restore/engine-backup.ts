@@ -6,7 +6,7 @@ import { chownSync, copyFileSync, existsSync, mkdirSync, rmSync, statSync, write
 import { join } from 'node:path'
 import { MANIFEST, type Manifest } from '../../node/backup/back-up.ts'
 import { rocksdbLibrary } from '../../node/rocksdb.ts'
-import { systemError } from '../../node/system-error.ts'
+import { systemError } from '../../node/os/system-error.ts'
 import { extractNewest } from '../../store/backup-engine.ts'
 import { STORE } from '../mkfs.ts'
 

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { describeDecodeError } from '../../codec/error.ts'
 import { osdMapOf } from '../../map/osd-map/codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import { systemError } from '../../node/system-error.ts'
+import { systemError } from '../../node/os/system-error.ts'
 import type { FullOsdmap } from './renew.ts'
 
 const TOOL = 'ceph-objectstore-tool'

@@ -2,7 +2,8 @@
  * What Monclave's monitors tell each other about leases. It is sent in fields that are empty in Ceph's own messages:
  * `latestValue` of LEASE and LEASE_ACK, and `sharing` of an election's ACK. Ceph's monitors ignore it.
  *
- * Grammar: LeaseNote = versioned 1/1 { u32 number, u32 heard, u32 left, u32 length, u32 caution, u32 next, bool wanted }
+ * Grammar: LeaseNote = versioned 2/1 { u32 number, u32 heard, u32 left, u32 length, u32 caution, u32 next, bool wanted,
+ *          since 2: bool unpacks }
  */
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
@@ -26,10 +27,12 @@ export interface LeaseNote {
   readonly isWanted: boolean
   /** For how much longer Ceph's timers apply, because a monitor that follows Ceph's rule was in the quorum recently. */
   readonly cautionMs: number
+  /** In a vote: the sender understands a COMMIT that carries a LEASE. */
+  readonly unpacks: boolean
 }
 
 export const decodeLeaseNote = (r: Reader): LeaseNote =>
-  r.versioned(1, () => ({
+  r.versioned(2, (structV) => ({
     number: r.u32(),
     heard: r.u32(),
     leftMs: r.u32(),
@@ -37,10 +40,11 @@ export const decodeLeaseNote = (r: Reader): LeaseNote =>
     cautionMs: r.u32(),
     nextMs: r.u32(),
     isWanted: r.bool(),
+    unpacks: structV >= 2 && r.bool(),
   }))
 
 export const encodeLeaseNote = (w: Writer, note: LeaseNote): void =>
-  w.versioned(1, 1, () => {
+  w.versioned(2, 1, () => {
     w.u32(note.number)
     w.u32(note.heard)
     w.u32(note.leftMs)
@@ -48,4 +52,5 @@ export const encodeLeaseNote = (w: Writer, note: LeaseNote): void =>
     w.u32(note.cautionMs)
     w.u32(note.nextMs)
     w.bool(note.isWanted)
+    w.bool(note.unpacks)
   })

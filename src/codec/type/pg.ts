@@ -47,7 +47,3 @@ export const encodeShardPgId = (w: Writer, pg: ShardPgId): void =>
 
 /** `3.1f`: pool in decimal, seed in hexadecimal. */
 export const printPgId = (pg: PgId): string => `${pg.pool}.${pg.seed.toString(16)}`
-
-/** Order of std::map keyed by pg_t: pool, then seed. */
-export const comparePgId = (a: PgId, b: PgId): number =>
-  a.pool < b.pool ? -1 : a.pool > b.pool ? 1 : a.seed - b.seed

@@ -61,3 +61,11 @@ export const replacementFor = (map: FsMap, fs: Filesystem, rank: number): MdsInf
   if (follower === undefined) return availableStandby(map, fs)
   return isFrozen(follower) ? undefined : follower
 }
+
+/** Pools that file systems live in. Source: ceph src/mds/FSMap.cc FSMap::pool_in_use. */
+
+/** Whether a file system keeps its metadata or data in the pool. */
+export const isPoolInUse = (map: FsMap, pool: bigint): boolean =>
+  [...map.filesystems.values()].some(
+    ({ mdsMap }) => mdsMap.metadataPool === pool || mdsMap.dataPools.includes(pool),
+  )

@@ -194,3 +194,6 @@ export const monMapBytes = encodedOnce(encodeMonMap)
 /** The map for a peer with these features. */
 export const monMapBytesFor = (map: MonMap, features: bigint): Buffer =>
   readsOldMaps(features) ? oldMonMapBytes(map) : monMapBytes(map)
+
+/** Default ports of monitors. Source: ceph src/msg/msg_types.h CEPH_MON_PORT_IANA, CEPH_MON_PORT_LEGACY. */
+export const MON_PORT = { msgr2: 3300, legacy: 6789 } as const

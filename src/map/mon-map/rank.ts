@@ -50,3 +50,6 @@ export const ranksByAddr = (mons: ReadonlyMap<string, MonInfo>): readonly string
   [...mons.values()]
     .sort((a, b) => compareAddr(rankAddr(a), rankAddr(b)) || byBytes(a.name, b.name))
     .map((mon) => mon.name)
+
+/** How many of `size` monitors make a quorum. */
+export const minQuorum = (size: number): number => Math.floor(size / 2) + 1

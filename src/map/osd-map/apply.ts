@@ -14,6 +14,7 @@ import {
   subtractSnaps,
   unionSnaps,
 } from '../../codec/type/snap-intervals.ts'
+import type { PgKey } from '../../codec/type/pg-key.ts'
 import type { StringMap } from '../../codec/type/string-map.ts'
 import { type Utime } from '../../codec/type/utime.ts'
 import { decodeCrushMap } from '../crush/codec.ts'
@@ -22,6 +23,7 @@ import { RELEASE } from '../../codec/type/release.ts'
 import { applyOsdChanges } from './apply-osd.ts'
 import { osdMapOf } from './codec.ts'
 import { OSDMAP_FLAG, OSDMAP_LEGACY_REQUIRE_FLAGS } from './constant.ts'
+import { noteChangedGroups } from './exception-bytes.ts'
 import type { Incremental } from './incremental.ts'
 import type { OsdMap } from './osd-map.ts'
 
@@ -120,19 +122,29 @@ const nextSnapsQueue = (map: OsdMap, inc: Incremental): ReadonlyMap<bigint, Snap
   return queue
 }
 
+const updatedGroups = <V>(
+  map: ReadonlyMap<PgKey, V>,
+  changes: ReadonlyMap<PgKey, V>,
+  removed: Iterable<PgKey>,
+): ReadonlyMap<PgKey, V> => {
+  const next = updated(map, changes, removed)
+  noteChangedGroups(map, next, [...changes.keys(), ...removed])
+  return next
+}
+
 const applyPlacement = (map: OsdMap, inc: Incremental) => ({
-  pgTemp: updated(
+  pgTemp: updatedGroups(
     map.pgTemp,
     inc.newPgTemp,
     keysWhere(inc.newPgTemp, (osds) => osds.length === 0),
   ),
-  primaryTemp: updated(
+  primaryTemp: updatedGroups(
     map.primaryTemp,
     inc.newPrimaryTemp,
     keysWhere(inc.newPrimaryTemp, (osd) => osd === -1),
   ),
-  pgUpmap: updated(map.pgUpmap, inc.newPgUpmap, inc.oldPgUpmap),
-  pgUpmapItems: updated(map.pgUpmapItems, inc.newPgUpmapItems, inc.oldPgUpmapItems),
+  pgUpmap: updatedGroups(map.pgUpmap, inc.newPgUpmap, inc.oldPgUpmap),
+  pgUpmapItems: updatedGroups(map.pgUpmapItems, inc.newPgUpmapItems, inc.oldPgUpmapItems),
   pgUpmapPrimaries: updated(map.pgUpmapPrimaries, inc.newPgUpmapPrimaries, inc.oldPgUpmapPrimaries),
 })
 

@@ -19,6 +19,7 @@ import { decodeCrushMap, crushMapBytes } from '../crush/codec.ts'
 import type { CrushMap } from '../crush/crush-map.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { OSDMAP_FLAG, OSDMAP_LEGACY_REQUIRE_FLAGS } from './constant.ts'
+import { exceptionBytes } from './exception-bytes.ts'
 import * as field from './field-codec.ts'
 import { formOfFeatures, type MapForm, mapFeaturesOf } from './map-form.ts'
 import { type ColumnBytes, type ColumnName, osdColumns } from './osd-column.ts'
@@ -109,15 +110,15 @@ const clientSection = (map: OsdMap, columns: Columns, form: MapForm): readonly B
   ...vector(map, columns, 'state'),
   ...vector(map, columns, 'weight'),
   ...vector(map, columns, 'clientAddrs'),
-  onceEncoded(map.pgTemp, field.encodePgOsds),
-  onceEncoded(map.primaryTemp, field.encodePgOsd),
+  exceptionBytes(map.pgTemp, field.encodeOsdList),
+  exceptionBytes(map.primaryTemp, field.putI32),
   ...(map.hasPrimaryAffinity ? vector(map, columns, 'primaryAffinity') : [NO_ELEMENTS]),
   ...crushPieces(map.crush),
   encoded((w) => {
     field.encodeProfiles(w, map.erasureCodeProfiles)
   }),
-  onceEncoded(map.pgUpmap, field.encodePgOsds),
-  onceEncoded(map.pgUpmapItems, field.encodePgItems),
+  exceptionBytes(map.pgUpmap, field.encodeOsdList),
+  exceptionBytes(map.pgUpmapItems, field.encodeItems),
   encoded((w) => {
     w.u32(map.crushVersion)
     field.encodePoolSnaps(w, map.newRemovedSnaps)
@@ -167,19 +168,6 @@ const encodeStretchMode = (w: Writer, stretch: StretchMode): void => {
   w.u32(stretch.degraded)
   w.u32(stretch.recovering)
   w.i32(stretch.bucket)
-}
-
-// A balanced cluster has tens of thousands of exceptions to CRUSH's placement, and most epochs change none of them.
-const exceptionBytes = new WeakMap<object, Buffer>()
-
-const onceEncoded = <M extends object>(map: M, encode: (w: Writer, map: M) => void): Buffer => {
-  const known = exceptionBytes.get(map)
-  if (known !== undefined) return known
-  const bytes = encoded((w) => {
-    encode(w, map)
-  })
-  exceptionBytes.set(map, bytes)
-  return bytes
 }
 
 // Length and bytes of encoded CRUSH maps, cached because a CRUSH map changes rarely and is part of every full map.

@@ -1,6 +1,5 @@
 /** A pool as `ceph osd dump` shows it, in JSON and in a line. Source: ceph src/osd/osd_types.cc pg_pool_t::dump, operator<<. */
-import type { Json, JsonRecord } from '../../base/json.ts'
-import { printGeneral } from '../../base/json.ts'
+import { type Json, type JsonRecord, printGeneral } from '../../base/json.ts'
 import { byBigint, byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printSnapIntervals } from '../../codec/type/snap-intervals.ts'
 import { RELEASE } from '../../codec/type/release.ts'

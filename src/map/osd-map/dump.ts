@@ -1,6 +1,5 @@
 /** The OSDMap as `ceph osd dump -f json` shows it. Source: ceph src/osd/OSDMap.cc OSDMap::dump, dump_osd. */
-import type { Json, JsonRecord } from '../../base/json.ts'
-import { jsonFloat } from '../../base/json.ts'
+import { type Json, type JsonRecord, jsonFloat } from '../../base/json.ts'
 import { byBigint, byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { mapped, type Work } from '../../base/work.ts'
 import { type AddrKey, addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts'

@@ -69,13 +69,13 @@ export const encodePgOsd = (w: Writer, map: ReadonlyMap<PgKey, number>): void =>
 
 export const decodePgItems = (r: Reader): Map<PgKey, UpmapItems> =>
   r.map(decodePgKey, (items) => items.array((item) => [item.i32(), item.i32()] as const))
+export const encodeItems = (w: Writer, items: UpmapItems): void =>
+  w.array(items, (item, [from, to]) => {
+    item.i32(from)
+    item.i32(to)
+  })
 export const encodePgItems = (w: Writer, map: ReadonlyMap<PgKey, UpmapItems>): void =>
-  encodeByPg(w, map, (out, items) =>
-    out.array(items, (item, [from, to]) => {
-      item.i32(from)
-      item.i32(to)
-    }),
-  )
+  encodeByPg(w, map, encodeItems)
 
 export const decodePgSet = (r: Reader): Set<PgKey> => r.set(decodePgKey)
 export const encodePgSet = (w: Writer, pgs: ReadonlySet<PgKey>): void => w.set(pgs, byPgKey, encodePgKey)

@@ -6,11 +6,7 @@ import type { Utime } from '../../codec/type/utime.ts'
 import { defaultCrushMap } from '../crush/default-map.ts'
 import { ANY_SIZE } from '../crush/rule-edit.ts'
 import { RELEASE } from '../../codec/type/release.ts'
-import { osdMapBytes, osdMapCrc } from './codec.ts'
 import { OSDMAP_FLAG } from './constant.ts'
-import { emptyIncremental, type Incremental } from './incremental.ts'
-import { incrementalBytes } from './incremental-codec.ts'
-import { mapFeaturesOf } from './map-form.ts'
 import { emptyOsdMap, type OsdMap } from './osd-map.ts'
 
 /** Options that affect the first map; the defaults are Ceph's. */
@@ -71,23 +67,3 @@ export const initialOsdMap = (
   requireMinCompatClient: RELEASE.luminous,
   requireOsdRelease: options.release,
 })
-
-/**
- * The first incremental, which contains all of `map` and repeats its ratios, and the bytes of both. `modified` is the time
- * of the proposal, shortly after the map was created.
- */
-export const initialIncremental = (
-  map: OsdMap,
-  modified: Utime = map.modified,
-): { readonly incremental: Incremental; readonly bytes: Buffer; readonly fullBytes: Buffer } => {
-  const fullBytes = osdMapBytes(map)
-  const incremental = {
-    ...emptyIncremental(map.fsid, 1, modified),
-    encodeFeatures: mapFeaturesOf(map.requireOsdRelease),
-    fullmap: fullBytes,
-    newNearfullRatio: map.nearfullRatio,
-    newFullRatio: map.fullRatio,
-    newBackfillfullRatio: map.backfillfullRatio,
-  }
-  return { incremental, bytes: incrementalBytes(incremental, osdMapCrc(fullBytes)), fullBytes }
-}

@@ -5,8 +5,7 @@
  *          type 0 string, 1 i64, 2 double.
  * Source: ceph src/osd/osd_types.cc pool_opts_t.
  */
-import type { Json } from '../../base/json.ts'
-import { jsonFloat } from '../../base/json.ts'
+import { type Json, jsonFloat } from '../../base/json.ts'
 import { byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
 import type { Writer } from '../../codec/writer.ts'
@@ -126,3 +125,15 @@ export const printPoolOptions = (options: PoolOptions, printDouble: (value: numb
     if (option === undefined) return ''
     return ` ${name} ${option.type === 'double' ? printDouble(option.value) : option.value}`
   }).join('')
+
+/** Checksums that BlueStore can keep, by number. Source: ceph src/common/Checksummer.h Checksummer::CSumType. */
+const NAMES = ['', 'none', 'xxhash32', 'xxhash64', 'crc32c', 'crc32c_16', 'crc32c_8'] as const
+
+/** `???` for an unknown number. */
+export const csumTypeName = (type: number): string => (type > 0 ? (NAMES[type] ?? '???') : '???')
+
+/** Inverse of `csumTypeName`; undefined for an unknown name. */
+export const csumTypeOfName = (name: string): number | undefined => {
+  const type = (NAMES as readonly string[]).indexOf(name)
+  return type < 1 ? undefined : type
+}

@@ -24,8 +24,7 @@ import { forwardToLeader } from '../request/forward.ts'
 import { dispatchToService } from '../request/service-dispatch.ts'
 import { runServiceEffects } from '../request/service-effect.ts'
 import { wait } from '../request/waiter.ts'
-import { isToldByOldClient } from '../tell/old-client.ts'
-import { answerOldClient } from '../tell/tell.ts'
+import { isToldByOldClient, answerOldClient } from '../tell/tell.ts'
 import type { ToldOwner } from '../tell/tell-command.ts'
 import type { Turn } from '../turn.ts'
 import { findCommand, withSignedFields } from './command-table.ts'
@@ -66,10 +65,10 @@ const descriptions = (turn: Turn, { session }: Request): CommandReply => {
   return described.reply
 }
 
-/** `request` with `command`, whose arguments are not decoded yet. */
+/** `request` with `command`, whose arguments are not decoded yet. A spread that adds fields is several times slower. */
 const withCommand = (request: Request, command: ParsedCommand, signature = command.prefix): Request => ({
   ...request,
-  command: { ...command, signature, args: undefined },
+  command: Object.assign({ signature, args: undefined }, command),
 })
 
 const lookUp = (
@@ -153,12 +152,17 @@ const begin = (
   if (definition === undefined) return
   const command = withArguments(definition, parsed)
   if (E.isLeft(command)) finish(turn, bare, command.left)
-  else carryOut(turn, { ...bare, command: command.right }, definition)
+  else
+    carryOut(
+      turn,
+      Object.assign(definition.service === undefined ? {} : { definition }, bare, { command: command.right }),
+      definition,
+    )
 }
 
 /** Resumes a command that has waited. */
 export const resumeCommand = (turn: Turn<'request' | 'commit' | 'mgrClient'>, request: Request): void => {
-  const definition = request.command === undefined ? undefined : knownOf(request.command)
+  const definition = request.definition ?? (request.command && knownOf(request.command))
   if (definition !== undefined) carryOut(turn, request, definition)
 }
 

@@ -3,7 +3,7 @@ import { RELEASE } from '../../codec/type/release.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { done, failed } from '../../service/reply.ts'
 import { quorumNames } from '../status/mon-status.ts'
-import { minQuorum } from '../quorum/min-quorum.ts'
+import { minQuorum } from '../../map/mon-map/rank.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const monOkToStop = monitorCommand({

@@ -7,13 +7,11 @@
  * release.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../base/assert.ts'
 import { AUTH_COMMANDS } from '../../service/auth/commands.ts'
 import { CONFIG_COMMANDS } from '../../service/config/commands.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import type { ServiceCommand } from '../../service/command.ts'
-import { decodeArguments } from '../../service/command-args.ts'
-import { parseSignature, prefixOf, signatureAt, type Parameter } from '../../service/command-signature.ts'
+import { CommandRegistry } from '../../service/command-registry.ts'
 import type { Command, CommandReply, ParsedCommand } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { HEALTH_COMMANDS } from '../../service/health/commands.ts'
@@ -30,7 +28,6 @@ import { PG_COMMANDS } from '../../service/osdmap/pg/commands.ts'
 import { MDSMAP_COMMANDS } from '../../service/mdsmap/commands.ts'
 import { MGR_COMMANDS } from '../../service/mgr/commands.ts'
 import { NVMEOFGW_COMMANDS } from '../../service/nvmeofgw/commands.ts'
-import { isOffered } from '../../service/offered.ts'
 import { failed } from '../../service/reply.ts'
 import { df } from './df.ts'
 import { features } from './features.ts'
@@ -98,114 +95,30 @@ export const ALL_COMMANDS: readonly KnownCommand[] = [
   ...UNRECOGNIZED,
 ]
 
-/** A command as defined by the releases that have this signature. */
-interface Entry {
-  readonly prefix: string
-  readonly command: KnownCommand
-  /** The command as our sources define it, with the parameters of all releases. */
-  readonly source: KnownCommand
-}
+const REGISTRY = new CommandRegistry(ALL_COMMANDS, ORDER)
 
-const isRequired = (parameter: Parameter): boolean =>
-  !parameter.has('n') && (parameter.get('req') ?? 'true') === 'true'
-
-const nameOf = (parameter: Parameter): string => parameter.get('name') ?? ''
-
-/** Entries by signature, only for the releases in use: making those of all releases would slow down the start. */
-const entries = new Map<string, Entry>()
-
-const entryOf = (source: KnownCommand, release: number): Entry => {
-  const signature = signatureAt(source.signature, release)
-  const made = entries.get(signature)
-  if (made?.source === source) return made
-  const entry = { prefix: prefixOf(signature), command: { ...source, signature }, source }
-  entries.set(signature, entry)
-  return entry
-}
-
-interface Arguments {
-  /** Includes the parameters of other releases: a handler sees them as omitted arguments. */
-  readonly parameters: readonly Parameter[]
-  readonly names: ReadonlySet<string>
-}
-
-/** Parsed when a command is first used: parsing hundreds of signatures would slow down the start. */
-const argumentsOfEntries = new Map<Entry, Arguments>()
-
-const argumentsOf = (entry: Entry): Arguments => {
-  const earlier = argumentsOfEntries.get(entry)
-  if (earlier !== undefined) return earlier
-  const { parameters } = parseSignature(entry.command.signature)
-  const names = new Set(parameters.map(nameOf))
-  const others = parseSignature(entry.source.signature).parameters.filter(
-    (parameter) => !names.has(nameOf(parameter)),
-  )
-  const made = { parameters: [...parameters, ...others], names }
-  argumentsOfEntries.set(entry, made)
-  return made
-}
-
-interface Table {
-  readonly commands: readonly KnownCommand[]
-  readonly byPrefix: ReadonlyMap<string, readonly Entry[]>
-}
-
-const tableAt = (release: number): Table => {
-  const byPrefix = new Map<string, readonly Entry[]>()
-  for (const command of ALL_COMMANDS.filter((one) => isOffered(one, release))) {
-    const entry = entryOf(command, release)
-    byPrefix.set(entry.prefix, [...(byPrefix.get(entry.prefix) ?? []), entry])
-  }
-  // When several commands share a prefix, its nth place in ORDER belongs to the nth of them.
-  const counts = new Map<string, number>()
-  const commands = ORDER.flatMap((prefix) => {
-    const earlier = counts.get(prefix) ?? 0
-    counts.set(prefix, earlier + 1)
-    return byPrefix.get(prefix)?.[earlier]?.command ?? []
-  })
-  return { commands, byPrefix }
-}
-
-/** Tables by release, made on first use: a monitor needs only one or two of them. */
-const tables = new Map<number, Table>()
-
-/** The table of `release`, or of the nearest known release. */
-const tableOf = (release: number): Table => {
-  const nearest = Math.min(Math.max(release, RELEASE.pacific), RELEASE.tentacle)
-  const table = tables.get(nearest) ?? tableAt(nearest)
-  tables.set(nearest, table)
-  return table
-}
+const nearestKnown = (release: number): number =>
+  Math.min(Math.max(release, RELEASE.pacific), RELEASE.tentacle)
 
 /** The commands of a release in the order of Ceph's table, as clients, managers and peers see it. */
-export const monCommands = (release: number): readonly KnownCommand[] => tableOf(release).commands
+export const monCommands = (release: number): readonly KnownCommand[] =>
+  REGISTRY.commandsOf(nearestKnown(release))
 
-/**
- * The command of `release` that a client means; undefined for an unknown command. `osd crush set` has two signatures: the
- * first with all the given fields is used.
- */
-export const findKnown = ({ prefix, fields }: ParsedCommand, release: number): KnownCommand | undefined => {
-  const entries = tableOf(release).byPrefix.get(prefix) ?? []
-  const fitting = entries.find((entry) =>
-    [...fields.keys()].every((name) => argumentsOf(entry).names.has(name)),
-  )
-  return (fitting ?? entries.at(-1))?.command
-}
+/** The command of `release` that a client means; undefined for an unknown command. */
+export const findKnown = (parsed: ParsedCommand, release: number): KnownCommand | undefined =>
+  REGISTRY.find(parsed, nearestKnown(release))
 
 /** The command of a signature that `findKnown` has found. */
 export const knownOf = ({ signature }: Pick<Command, 'signature'>): KnownCommand | undefined =>
-  entries.get(signature)?.command
+  REGISTRY.get(signature)
 
 /** `parsed` with its arguments decoded by its signature, or the error reply when they do not fit. */
 export const withArguments = (
   definition: KnownCommand,
   parsed: ParsedCommand,
 ): E.Either<CommandReply, Command> => {
-  const { signature } = definition
-  const { parameters } = argumentsOf(known(entries.get(signature), `the command ${signature}`))
   const absent = definition.service === undefined ? undefined : definition.absent
-  if (absent !== undefined && parameters.some((one) => isRequired(one) && !parsed.fields.has(nameOf(one))))
-    return E.left(failed(ERRNO.EINVAL, absent))
-  const args = decodeArguments(parameters, parsed.fields)
-  return E.isRight(args) ? E.right({ ...parsed, signature, args: args.right }) : args
+  return absent !== undefined && REGISTRY.lacksArgument(definition, parsed)
+    ? E.left(failed(ERRNO.EINVAL, absent))
+    : REGISTRY.withArguments(definition, parsed)
 }

@@ -15,7 +15,7 @@ import { digestJson } from '../../map/pg-map-digest/dump.ts'
 import type { ServiceStates } from '../../service/contract.ts'
 import { fsMapJson } from '../../service/mdsmap/fs-map-text.ts'
 import { serviceMapJson } from '../../service/mgrstat/service-summary.ts'
-import { osdMetadataJson, withAllMetadata } from '../../service/osdmap/osd/metadata.ts'
+import { osdMetadataList } from '../../service/osdmap/osd/metadata.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson } from '../../service/health/status.ts'
 import { type CleanEpochs, lowestCleanEpoch } from '../../service/osdmap/clean-epochs.ts'
@@ -87,7 +87,7 @@ export const report = monitorCommand({
     const { release } = context
     const { version, commit } = ownRelease(state)
     const health = healthOf(context)
-    const metadata = withAllMetadata(context, osdMetadataJson)
+    const metadata = osdMetadataList(context)
     const pinned = pinnedEpochs(context.store)
     function* all(): Work<JsonRecord> {
       return {

@@ -1,5 +1,5 @@
 /** `versions`: how many daemons of each kind run each release. */
-import { prettyOutput } from '../../service/reply.ts'
+import { longReply, longStructured } from '../../service/long-reply.ts'
 import { versionsJson } from '../status/versions.ts'
 import { monitorCommand } from './monitor-command.ts'
 
@@ -8,5 +8,5 @@ export const versions = monitorCommand({
   help: 'check running versions of ceph daemons',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) => prettyOutput(command, versionsJson(context)),
+  answer: (_state, context, command) => longReply(longStructured(command, versionsJson(context))),
 })

@@ -11,29 +11,28 @@ import { encodeMonMetadata } from '../../codec/type/mon-metadata.ts'
 import { PAXOS_OP, type MMonPaxos } from '../../message/mon-paxos.ts'
 import type { PaxosEffect, StoreEffect } from '../../paxos/effect.ts'
 import { messageEvent, type PaxosEvent } from '../../paxos/event.ts'
-import { isPaxosMessage } from '../../paxos/message.ts'
-import { loadPaxos, type PaxosContext, paxosLog } from '../../paxos/state.ts'
+import { isPaxosMessage, type PaxosMessage } from '../../paxos/message.ts'
+import { loadPaxos, type PaxosContext, paxosLog, type PaxosState } from '../../paxos/state.ts'
 import { stepPaxos } from '../../paxos/step.ts'
 import type { StoreAction } from '../../paxos/trace.ts'
 import { INITIAL_SERVICES } from '../../service/registry.ts'
 import { withChanges } from '../../store/changes.ts'
-import { put } from '../../store/transaction.ts'
-import { proposalCommitted } from './proposal-committed.ts'
-import { withAnswersIn } from '../request/answer-memory.ts'
-import { becomeActive } from './active.ts'
+import { type Op, put } from '../../store/transaction.ts'
+import { withAnswersIn } from './answer-memory.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { paxosLeaseNote, takeLeaseNote } from '../lease/lease.ts'
-import { holdAccept } from '../lease/reader.ts'
-import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
+import { sendPaxos, unpacked } from './packing.ts'
+import { rankOfConnection } from '../quorum/peer.ts'
 import { allowedSkew } from '../quorum/skew.ts'
 import type { AveragePath } from '../tell/counter-table.ts'
 import { countPaxos, latencyOf } from '../tell/paxos-counter.ts'
 import { tracePaxos, traceStore } from '../log/trace.ts'
+import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { optionsOf } from '../context.ts'
 
 /** One event of Paxos, and what follows from it. */
-export const runPaxos = (turn: Turn<'commit' | 'request' | 'lease'>, event: PaxosEvent): void => {
+export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPacked = false): void => {
   const { paxos: before, store, config, lease } = turn.state
   const context: PaxosContext = {
     log: paxosLog(store),
@@ -46,19 +45,27 @@ export const runPaxos = (turn: Turn<'commit' | 'request' | 'lease'>, event: Paxo
   turn.log(10, () => `${event._tag}: ${before.mode} -> ${after.mode}`, 'paxos')
 
   for (const effect of effects)
-    if (effect._tag === 'Store') write(turn, effect, latencyOf(event, effect))
+    if (effect._tag === 'Store') write(turn, withoutKnownValue(before, effect), latencyOf(event, effect))
+    else if (effect._tag === 'Send') sendPaxos(turn, effect.to, effect.message, isPacked)
     else runEffect(turn, effect)
 }
 
+/** A committed value that is the accepted one is in the store already, under the same key. */
+const withoutKnownValue = (
+  { stored: { accepted, lastCommitted } }: PaxosState,
+  effect: StoreEffect,
+): StoreEffect => {
+  if (effect.durable || accepted === undefined) return effect
+  const isKnown = (op: Op): boolean =>
+    op.type === 'put' && op.value === accepted.value && op.key === `${lastCommitted + 1n}`
+  return { ...effect, ops: effect.ops.filter((op) => !isKnown(op)) }
+}
+
 const runEffect = (
-  turn: Turn<'commit' | 'request' | 'lease'>,
-  effect: Exclude<PaxosEffect, StoreEffect>,
+  turn: Turn<'commit' | 'lease'>,
+  effect: Exclude<PaxosEffect, { _tag: 'Store' | 'Send' }>,
 ): void => {
   switch (effect._tag) {
-    case 'Send':
-      if (effect.message.op === PAXOS_OP.ACCEPT && holdAccept(turn, effect.to, effect.message)) return
-      sendToRank(turn, effect.to, effect.message)
-      return
     case 'StartTimer':
       turn.emit({ _tag: 'StartTimer', timer: effect.timer, ms: effect.ms })
       return
@@ -69,10 +76,8 @@ const runEffect = (
       turn.defer({ _tag: 'Refresh', then: effect.then })
       return
     case 'ProposalCommitted':
-      proposalCommitted(turn)
-      return
     case 'Active':
-      becomeActive(turn)
+      turn.deferFirst({ _tag: effect._tag })
       return
     case 'PeerFeatures':
       turn.update({
@@ -102,7 +107,7 @@ const BYTES_PER_WORK = 10_000
  * alone it forgets values that were accepted but not committed.
  */
 const write = (
-  turn: Turn<'commit' | 'request'>,
+  turn: Turn<'commit'>,
   { ops, durable: isNeeded, then }: StoreEffect,
   latency: AveragePath,
 ): void => {
@@ -119,10 +124,7 @@ const write = (
 }
 
 /** Begins a Paxos term in a new quorum. The leader proposes the metadata that its members reported. */
-export const beginTerm = (
-  turn: Turn<'commit' | 'request' | 'lease'>,
-  outcome: WinElection | LoseElection,
-): void => {
+export const beginTerm = (turn: Turn<'commit' | 'lease'>, outcome: WinElection | LoseElection): void => {
   const { rank: own, monmap, services } = turn.state
   const isLeader = outcome._tag === 'WinElection'
   const leader = isLeader ? own : outcome.leader
@@ -173,11 +175,7 @@ const isPlausible = (m: MMonPaxos): boolean =>
  * A message of a later epoch means that this monitor missed an election; one of an earlier epoch comes from a stale leader.
  * Source: ceph src/mon/Monitor.cc Monitor::dispatch_op, MSG_MON_PAXOS.
  */
-export const handlePaxos = (
-  turn: Turn<'commit' | 'request' | 'lease'>,
-  connection: number,
-  m: MMonPaxos,
-): void => {
+export const handlePaxos = (turn: Turn<'commit' | 'lease'>, connection: number, m: MMonPaxos): void => {
   const { state } = turn
   if (state.phase === 'synchronizing') return
   if (m.epoch > state.election.epoch) {
@@ -194,15 +192,27 @@ export const handlePaxos = (
     return
   }
   if (state.phase !== 'leader' && state.phase !== 'peon') return
-  if (takeLeaseNote(turn, from, m)) return
-  // Only the acknowledgement of a lease carries the features.
-  const features = m.op === PAXOS_OP.LEASE ? featureMapBytes(turn) : NOTHING
-  runPaxos(turn, messageEvent(rank(from), m, features, turn.now))
+  const eventOf = (message: PaxosMessage): PaxosEvent =>
+    // Only the acknowledgement of a lease carries the features.
+    messageEvent(
+      rank(from),
+      message,
+      message.op === PAXOS_OP.LEASE ? featureMapBytes(state.features) : NOTHING,
+      turn.now,
+    )
+  const [first, second] = unpacked(m, state.paxos.stored) ?? [m]
+  if (!takeLeaseNote(turn, from, first)) runPaxos(turn, eventOf(first))
+  // As a task, so that the services read a commit before its lease lets clients read.
+  if (second !== undefined && !takeLeaseNote(turn, from, second))
+    turn.defer({ _tag: 'Paxos', event: eventOf(second), isPacked: true })
 }
 
 const NOTHING = Buffer.alloc(0)
 
-const featureMapBytes = (turn: Turn): Buffer => {
-  const { features } = turn.state
-  return encoded((w) => encodeFeatureMap(w, features))
+const featureBytes = new WeakMap<MonitorState['features'], Buffer>()
+
+const featureMapBytes = (features: MonitorState['features']): Buffer => {
+  const bytes = featureBytes.get(features) ?? encoded((w) => encodeFeatureMap(w, features))
+  featureBytes.set(features, bytes)
+  return bytes
 }

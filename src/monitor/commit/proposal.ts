@@ -11,6 +11,7 @@
 import { known } from '../../base/assert.ts'
 import { EMPTY_FIFO, itemsOf, pushed } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
+import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
 import {
   isProposable,
   isReadable as paxosReadable,
@@ -28,11 +29,8 @@ import { SERVICES } from '../../service/registry.ts'
 import { transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import { passMiss } from '../../store/unread.ts'
 import { readClockMs, writeClockMs } from '../lease/lease.ts'
-import { excuse, logInternalError } from '../request/contain.ts'
 import { paxosOptions } from './paxos-options.ts'
-import { answersIn, preparedAnswerOps } from '../request/once.ts'
-import { runServiceEffects } from '../request/service-effect.ts'
-import { requestsIn } from '../request/under-way.ts'
+import { answerOps } from './answer-memory.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
@@ -54,6 +52,7 @@ export const markDirty = (
   turn: Turn<'commit'>,
   pendings: Partial<ServicePendings>,
   afterCommit: readonly ServiceEffect[],
+  answers: readonly KeptAnswer[] = [],
 ): void => {
   const { state } = turn
   const changed = SERVICE_ORDER.filter((service) => pendings[service] !== undefined)
@@ -61,12 +60,12 @@ export const markDirty = (
     pendings: { ...known(state.pendings, 'pending values of an active leader'), ...pendings },
     dirty: new Set([...state.dirty, ...changed]),
     afterCommit: afterCommit.reduce(pushed, state.afterCommit),
-    prepared: answersIn(afterCommit).reduce((all, answer) => all.with(answer.id, answer), state.prepared),
+    prepared: answers.reduce((all, answer) => all.with(answer.id, answer), state.prepared),
   })
 }
 
 /** Proposes what is pending, or starts the timer after which that happens. Called at the end of every step. */
-export const maybePropose = (turn: Turn<'commit' | 'request'>): void => {
+export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
   if ((state.dirty.size === 0 && !state.mustPropose) || !isWriteable(turn) || !isProposable(state.paxos))
     return
@@ -91,7 +90,7 @@ const proposeDelayMs = (turn: Turn): number => {
 }
 
 /** The propose timer has fired: the leader has waited long enough for more changes. */
-export const proposeTimeout = (turn: Turn<'commit' | 'request'>): void => {
+export const proposeTimeout = (turn: Turn<'commit'>): void => {
   turn.update({ proposeTimerRunning: false, isEncoding: false })
   if (isWriteable(turn)) propose(turn)
 }
@@ -100,7 +99,7 @@ export const proposeTimeout = (turn: Turn<'commit' | 'request'>): void => {
  * Encodes every changed service and hands the transaction to Paxos. Pending values that cannot be encoded are a bug in this
  * program. They are dropped, and their requests fail; otherwise they would crash every leader in turn.
  */
-const propose = (turn: Turn<'commit' | 'request'>): void => {
+const propose = (turn: Turn<'commit'>): void => {
   const { state } = turn
   const services = SERVICE_ORDER.filter((service) => state.dirty.has(service))
   turn.log(10, () => `propose ${services.join(',')}`)
@@ -114,15 +113,17 @@ const propose = (turn: Turn<'commit' | 'request'>): void => {
     encodedOps = encodeServices(turn, services)
   } catch (error) {
     passMiss(error)
-    logInternalError(turn, `encoding pending ${services.join(',')}`, error)
-    giveUpPending(turn)
+    turn.update({ dirty: new Set(), afterCommit: EMPTY_FIFO, prepared: Table.empty() })
+    createPendings(turn)
+    const what = `encoding pending ${services.join(',')}`
+    turn.defer({ _tag: 'ProposalFailed', what, error, effects: itemsOf(state.afterCommit) })
     return
   }
   turn.defer({ _tag: 'HealthProposed', ops: encodedOps })
   const ops = [
     ...state.extraOps,
     ...encodedOps,
-    ...preparedAnswerOps(turn),
+    ...answerOps(state.answers, state.paxos.stored.lastCommitted + 1n, [...state.prepared.values()]),
     ...paxosTrimOps(state.paxos, paxosOptions(state.config.options)),
   ]
   turn.update({
@@ -165,13 +166,6 @@ const encodeServices = (turn: Turn, services: readonly ServiceName[]): readonly 
     turn.log(10, () => `encode ${service}: ${serviceOps.length} operations`)
     return serviceOps
   })
-}
-
-const giveUpPending = (turn: Turn<'commit' | 'request'>): void => {
-  const { afterCommit } = turn.state
-  turn.update({ dirty: new Set(), afterCommit: EMPTY_FIFO, prepared: Table.empty() })
-  createPendings(turn)
-  runServiceEffects(turn, requestsIn(itemsOf(afterCommit)).map(excuse))
 }
 
 const encodeService = <N extends ServiceName>(

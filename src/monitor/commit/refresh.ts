@@ -14,14 +14,13 @@ import {
 import { SERVICES } from '../../service/registry.ts'
 import { type Changes, NO_CHANGES, touches } from '../../store/changes.ts'
 import { contextOf } from '../context.ts'
-import { runServiceEffects } from '../request/service-effect.ts'
 import { isFirstOfSame } from '../quorum/first-monmap.ts'
 import { beginPings } from '../quorum/ping.ts'
 import type { Turn } from '../turn.ts'
 
 /** A new monmap ends the quorum: all monitors probe again under it, unless it changes nothing for them. */
 export const refresh = (
-  turn: Turn<'commit' | 'quorum' | 'request'>,
+  turn: Turn<'commit' | 'quorum'>,
   then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined,
 ): void => {
   const { services: before, monmap, unread: changes } = turn.state
@@ -37,11 +36,7 @@ export const refresh = (
 }
 
 /** Returns whether the service had anything new. */
-const refreshService = (
-  turn: Turn<'commit' | 'quorum' | 'request'>,
-  name: ServiceName,
-  changes: Changes,
-): boolean => {
+const refreshService = (turn: Turn<'commit' | 'quorum'>, name: ServiceName, changes: Changes): boolean => {
   if (!SERVICES[name].reads.some((prefix) => touches(changes, prefix))) return false
   const { services } = turn.state
   const before = services[name]
@@ -55,7 +50,8 @@ const refreshService = (
   // written again.
   const ops = SERVICES[name].localOps?.(contextOf(turn)) ?? []
   if (ops.length > 0) turn.write(ops, false)
-  runServiceEffects(turn, effectsOf(contextOf(turn), name, before))
+  const effects = effectsOf(contextOf(turn), name, before)
+  if (effects.length > 0) turn.deferFirst({ _tag: 'ServiceEffects', effects })
   return true
 }
 

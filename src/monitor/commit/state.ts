@@ -6,6 +6,7 @@ import type { PaxosState } from '../../paxos/state.ts'
 import type { ServiceEffect, ServiceName, ServicePendings, ServiceStates } from '../../service/contract.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
+import type { AnswerMemory } from './answer-memory.ts'
 
 interface Proposal {
   readonly services: ReadonlySet<ServiceName>
@@ -26,6 +27,8 @@ export interface CommitState {
   readonly afterCommit: Fifo<ServiceEffect>
   /** Answers to clients' writes that are prepared or being proposed, by the identity of the request; see request/once.ts. */
   readonly prepared: Table<bigint, KeptAnswer>
+  /** Those of committed writes. */
+  readonly answers: AnswerMemory
   /** Operations beside the services' own that go into the next proposal (metadata, trims). */
   readonly extraOps: readonly Op[]
   /** Whether the extra operations are reason enough to propose. */

@@ -9,6 +9,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Epoch } from '../../base/brand.ts'
+import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { decodeLeaseNote, encodeLeaseNote, type LeaseNote } from '../../codec/type/lease-note.ts'
 import { encoded } from '../../codec/writer.ts'
@@ -35,6 +36,7 @@ const NOTE: LeaseNote = {
   nextMs: 0,
   isWanted: false,
   cautionMs: 0,
+  unpacks: true,
 }
 
 const noteBytes = (note: LeaseNote): Buffer => encoded((w) => encodeLeaseNote(w, note))
@@ -76,7 +78,10 @@ export const noteVoter = (turn: Turn<'lease'>, rank: number, epoch: Epoch, bytes
   if (note === undefined) return
   const { lease } = turn.state
   const able = new Map(lease.able).set(rank, epoch)
-  turn.update({ lease: { ...withCaution(turn, lease, note), able } })
+  const unpacking = note.unpacks
+    ? withEntry(lease.unpacking, rank, epoch)
+    : withoutEntry(lease.unpacking, rank)
+  turn.update({ lease: { ...withCaution(turn, lease, note), able, unpacking } })
 }
 
 const readNote = (bytes: Buffer): LeaseNote | undefined => {
@@ -115,13 +120,14 @@ const followStrictRule = (turn: Turn<'lease'>): void => {
 /** The quorum has ended. `readers` stays, because other monitors may still read. */
 export const endLeases = (turn: Turn<'lease'>): void => {
   const { lease } = turn.state
-  const { readers, unknownReadersUntilMs, able, away, stumbles, wantedMs } = lease
+  const { readers, unknownReadersUntilMs, able, unpacking, away, stumbles, wantedMs } = lease
   turn.emit({ _tag: 'StopTimer', timer: 'strictLease' })
   turn.emit({ _tag: 'StopTimer', timer: 'readers' })
   turn.update({
     lease: {
       ...NO_LEASES,
       able,
+      unpacking,
       away,
       stumbles,
       wantedMs,

@@ -27,6 +27,12 @@ export interface LeaseState {
   readonly rule: 'strict' | 'ceph' | 'none'
   /** Monitors whose vote for this one said that they follow the strict rule: rank → the epoch of the vote. */
   readonly able: ReadonlyMap<number, Epoch>
+  /** The same for votes that said that the voter unpacks; see commit/packing.ts. */
+  readonly unpacking: ReadonlyMap<number, Epoch>
+  /** For a peon: the acknowledgement of a lease of Paxos that waits for the next ACCEPT. */
+  readonly owedAck: PaxosMessage | undefined
+  /** The features of its sessions in the last acknowledgement that did not wait. */
+  readonly toldFeatures: Buffer | undefined
   /** `bootMs` until which this monitor may read. */
   readonly readUntilMs: number
   /** By `bootMs`, ascending: a leader's last LEASEs, or a peon's last acknowledgements. */
@@ -64,6 +70,9 @@ export const NOTHING_HELD: Held = { accepts: [], written: undefined }
 export const NO_LEASES: LeaseState = {
   rule: 'none',
   able: new Map(),
+  unpacking: new Map(),
+  owedAck: undefined,
+  toldFeatures: undefined,
   readUntilMs: 0,
   sent: [],
   ackedBy: new Map(),

@@ -8,7 +8,6 @@ import { RELEASE } from '../../codec/type/release.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'
 import type { Command, ParsedCommand, Request } from '../../service/contract.ts'
-import { knownOf } from '../command/registry.ts'
 import { isSecretCommand, mayHoldSecret } from './secret-argument.ts'
 
 const AUDIT_TEXT_MAX = 4096
@@ -56,7 +55,7 @@ export const describeRequest = ({ message, command }: Pick<Request, 'message' | 
  * client sent.
  */
 export const replyForLog = (command: Command, text: string): string =>
-  mayHoldSecret(command) || command.input.length > 0 || knownOf(command)?.service === 'auth' ? '' : text
+  mayHoldSecret(command) || command.input.length > 0 || command.prefix.startsWith('auth') ? '' : text
 
 /** Commands that take secrets have no line in the audit log before they are carried out, as in Ceph. */
 export const isAudited = (prefix: string): boolean => !isSecretCommand(prefix)

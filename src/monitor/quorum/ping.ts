@@ -15,7 +15,7 @@ import { put } from '../../store/transaction.ts'
 import { isLive, newConnectionTracker, reportDead, reportLive, withEpoch } from './connection-tracker.ts'
 import { rankOfConnection, sendToRank } from './peer.ts'
 import { learnScores, trackerBytes } from './peer-scores.ts'
-import { NO_PINGS } from './ping-state.ts'
+import { NO_PINGS } from './state.ts'
 import type { Turn } from '../turn.ts'
 
 /**

@@ -6,7 +6,6 @@ import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import type { QuorumView } from '../../service/contract.ts'
 import type { Phase } from './phase.ts'
-import type { PingState } from './ping-state.ts'
 import type { TimecheckState } from './timecheck-state.ts'
 
 /** A monitor that was told to leave calls one last election, so that its peers notice, and ignores all later ones. */
@@ -43,3 +42,15 @@ export interface QuorumState {
   readonly pings: PingState
   readonly timecheck: TimecheckState
 }
+
+/** The peers that this monitor pings, and when they answered. */
+export interface PingState {
+  /** Monitor names by rank, from the monmap to which the ranks below belong. */
+  readonly ranks: readonly string[]
+  /** Peers that we ping: rank → when the last answer came, ms since 1970. */
+  readonly lastAckMs: ReadonlyMap<number, number>
+  /** When each score was last updated, by rank. */
+  readonly scoredMs: ReadonlyMap<number, number>
+}
+
+export const NO_PINGS: PingState = { ranks: [], lastAckMs: new Map(), scoredMs: new Map() }

@@ -24,7 +24,14 @@ export const afterCommit = (turn: Turn<'request'>, effects: readonly ServiceEffe
     turn,
     effects.filter(({ _tag }) => !ANSWERS.has(_tag)),
   )
-  const answers = effects.filter(({ _tag }) => ANSWERS.has(_tag))
+  answerInPortions(
+    turn,
+    effects.filter(({ _tag }) => ANSWERS.has(_tag)),
+  )
+}
+
+export const answerInPortions = (turn: Turn<'request'>, answers: readonly ServiceEffect[]): void => {
+  if (answers.length === 0) return
   turn.update({ answersDue: answers.reduce(pushed, turn.state.answersDue) })
   sendAnswersDue(turn)
 }
@@ -40,17 +47,19 @@ export const sendAnswersDue = (turn: Turn<'request'>): void => {
   if (rest.length > 0) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
 }
 
-/** Works on the oldest long output; when it is complete, its answers are due. See service/long-reply.ts. */
+/**
+ * Works on a long output; when it is complete, its answers are due. The two oldest take turns, so that one does not hold up all
+ * others, and few are in memory at once. See service/long-reply.ts.
+ */
 export const continueLongAnswers = (turn: Turn<'request'>): void => {
   const [first, ...others] = turn.state.longAnswers
   if (first === undefined) return
   const [job, askers] = first
   turn.spend(job.advance(turn.room))
   if (job.isDone) {
-    const answersDue = itemsOf(askers).map(answerOf(turn, job)).reduce(pushed, turn.state.answersDue)
-    turn.update({ longAnswers: new Map(others), answersDue })
-    sendAnswersDue(turn)
-  }
+    turn.update({ longAnswers: new Map(others) })
+    answerInPortions(turn, itemsOf(askers).map(answerOf(turn, job)))
+  } else turn.update({ longAnswers: new Map(others.toSpliced(1, 0, first)) })
   if (turn.state.longAnswers.size > 0) turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
 }
 

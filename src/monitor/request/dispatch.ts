@@ -5,8 +5,7 @@
  *
  * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op, waitlist_or_zap_client.
  */
-import { refusal } from '../../auth/refusal.ts'
-import { RESULT } from '../../auth/result.ts'
+import { refusal, RESULT } from '../../auth/refusal.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import { SYNC_OP } from '../../message/mon-sync.ts'

@@ -10,7 +10,7 @@
  * Source: ceph src/mon/Monitor.cc forward_request_leader, handle_forward, handle_route, resend_routed_requests.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { parseMonCap } from '../../auth/mon-cap-grammar.ts'
+import { parseMonCap } from '../../auth/cap/mon-cap-grammar.ts'
 import { describeDecodeError } from '../../codec/error.ts'
 import { ENTITY_TYPE, type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../codec/type/feature.ts'

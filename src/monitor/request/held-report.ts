@@ -12,8 +12,9 @@ import type { Turn } from '../turn.ts'
 
 const HELD_MAX = 50_000
 
-const OSD_BITS = 32n
-const keyOf = (target: number, reporter: number): bigint => (BigInt(target) << OSD_BITS) | BigInt(reporter)
+/** More OSDs than a map can have: its bytes must fit into a frame. */
+const OSDS_MAX = 2 ** 24
+const keyOf = (target: number, reporter: number): number => target * OSDS_MAX + reporter
 
 /**
  * Keeps the report that `target` has failed. Returns a request that no longer needs to stay unanswered: an earlier report of the
@@ -33,9 +34,13 @@ export const endedReports = (turn: Turn<'request'>): readonly Request[] => {
   const { heldReports, pendings } = turn.state
   const failures = pendings?.osdmap.notes.failures
   if (failures === undefined) return []
-  const ended = [...heldReports].filter(
-    ([key, request]) => failures.get(Number(key >> OSD_BITS))?.has(osdOfRequest(request)) !== true,
-  )
-  turn.update({ heldReports: ended.reduce((all, [key]) => all.without(key), heldReports) })
-  return ended.map(([, request]) => request)
+  const keys: number[] = []
+  const ended: Request[] = []
+  heldReports.forEach((request, key) => {
+    if (failures.get(Math.floor(key / OSDS_MAX))?.has(key % OSDS_MAX) === true) return
+    keys.push(key)
+    ended.push(request)
+  })
+  turn.update({ heldReports: heldReports.withoutAll(keys) })
+  return ended
 }

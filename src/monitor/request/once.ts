@@ -14,11 +14,8 @@
 import { fingerprint } from '../../auth/fingerprint.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
-import type { Op } from '../../store/transaction.ts'
-import type { Command, Request, ServiceEffect, Session } from '../../service/contract.ts'
-import { knownOf } from '../command/registry.ts'
+import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
 import type { Turn } from '../turn.ts'
-import { answerOps } from './answer-memory.ts'
 
 // A write is looked up when it arrives, and named when it is prepared.
 const identities = new WeakMap<Request, bigint>()
@@ -37,12 +34,12 @@ const identityOf = (request: Request): bigint | undefined => {
 }
 
 /** What a request asks to change; undefined when it changes nothing. */
-const writeIn = ({ message, command }: Request): readonly (string | Buffer)[] | undefined => {
+const writeIn = ({ message, definition }: Request): readonly (string | Buffer)[] | undefined => {
   if (message._tag === 'MPoolOp') {
     const { pool, op, snapId, name, crushRule } = message
     return [`${pool} ${op} ${snapId} ${crushRule}`, name]
   }
-  return message._tag === 'MMonCommand' && command !== undefined && isWrite(command)
+  return message._tag === 'MMonCommand' && definition?.update !== undefined
     ? [...message.cmd, message.data]
     : undefined
 }
@@ -51,11 +48,6 @@ const senderOf = ({ peerType, addrs, identity }: Session): string | undefined =>
   if (peerType !== ENTITY_TYPE.client) return identity.globalId === 0n ? undefined : `id ${identity.globalId}`
   const nonce = addrs.find((addr) => addr.nonce !== 0)?.nonce
   return nonce === undefined ? undefined : `nonce ${nonce}`
-}
-
-const isWrite = (command: Command): boolean => {
-  const known = knownOf(command)
-  return known?.service !== undefined && known.update !== undefined
 }
 
 /**
@@ -104,10 +96,4 @@ const outcomeOf = (effect: ServiceEffect): Outcome | undefined => {
   if (effect._tag !== 'Reply' || effect.message._tag !== 'MPoolOpReply') return undefined
   const { code, response } = effect.message
   return { request: effect.request, answer: { code, text: '', data: response ?? NOTHING } }
-}
-
-/** The operations that name the prepared requests and their answers in the next value. */
-export const preparedAnswerOps = (turn: Turn): readonly Op[] => {
-  const { answers, prepared, paxos } = turn.state
-  return answerOps(answers, paxos.stored.lastCommitted + 1n, [...prepared.values()])
 }

@@ -6,7 +6,6 @@
  * Source: ceph src/mon/PaxosService.cc PaxosService::dispatch.
  */
 import { SERVICES } from '../../service/registry.ts'
-import { knownOf } from '../command/registry.ts'
 import type {
   QueryResult,
   Request,
@@ -19,10 +18,10 @@ import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { answer, answered, failed } from '../../service/reply.ts'
 import { forwardToLeader } from './forward.ts'
-import { noteNewerMap } from './osds-ahead.ts'
+import { noteNewerMap } from '../osds-ahead.ts'
 import { earlierOutcome } from './once.ts'
 import { isWriteable } from '../commit/proposal.ts'
-import { applyUpdate } from '../commit/update.ts'
+import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
 import { mayRead } from './may-read.ts'
@@ -32,8 +31,7 @@ import { contextOf } from '../context.ts'
 const queryOf = (context: Context, service: ServiceName, request: Request): QueryResult => {
   const { command } = request
   if (command === undefined) return SERVICES[service].preprocessQuery(context, request)
-  const known = knownOf(command)
-  const reply = known?.service === undefined ? undefined : known.query?.(context, request, command)
+  const reply = request.definition?.query?.(context, request, command)
   return reply === undefined
     ? { _tag: 'NeedsUpdate' }
     : { _tag: 'Answered', effects: [answer(request, reply)] }
@@ -47,9 +45,7 @@ const updateOf = (
 ): UpdateResult => {
   const { command } = request
   if (command === undefined) return SERVICES[service].prepareUpdate(context, pendings, request)
-  const known = knownOf(command)
-  const update =
-    known?.service === undefined ? undefined : known.update?.(context, pendings, request, command)
+  const update = request.definition?.update?.(context, pendings, request, command)
   return update ?? answered(request, failed(ERRNO.EINVAL, 'unrecognized command'))
 }
 

@@ -7,7 +7,6 @@ import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
 import { auditFinished, replyForLog } from '../log/audit.ts'
 import { releaseOf } from '../context.ts'
-import { knownOf } from '../command/registry.ts'
 import type { Turn } from '../turn.ts'
 import { holdReport } from './held-report.ts'
 import { noteEnd } from './op-history.ts'
@@ -17,7 +16,7 @@ export const runServiceEffects = (turn: Turn<'request'>, effects: readonly Servi
 }
 
 /** A peon that has forwarded the request forgets it. */
-export const endWithoutReply = (turn: Turn<'request'>, request: Request): void => {
+const endWithoutReply = (turn: Turn<'request'>, request: Request): void => {
   noteEnd(turn, request)
   route(turn, request, undefined, 0)
 }
@@ -91,7 +90,7 @@ const answerCommand = (
   effect: Extract<ServiceEffect, { _tag: 'CommandAnswer' }>,
 ): void => {
   const { request, reply: outcome } = effect
-  const { message, command } = request
+  const { message, command, definition } = request
   if (message._tag === 'MCommand') {
     reply(turn, request, {
       _tag: 'MCommandReply',
@@ -102,17 +101,12 @@ const answerCommand = (
     return
   }
   turn.log(10, () => {
-    const text = command === undefined ? '' : replyForLog(command, outcome.text)
+    const text =
+      command === undefined || definition?.service === 'auth' ? '' : replyForLog(command, outcome.text)
     return `reply to ${command?.prefix ?? 'a command'}: ${outcome.code} ${text}`.trimEnd()
   })
-  const known = command === undefined ? undefined : knownOf(command)
-  const service = known?.service
-  if (
-    service !== undefined &&
-    known?.update !== undefined &&
-    outcome.code === 0 &&
-    turn.state.phase === 'leader'
-  )
+  const service = definition?.service
+  if (definition?.update !== undefined && outcome.code === 0 && turn.state.phase === 'leader')
     turn.clusterLog('audit', 'info', auditFinished(request, releaseOf(turn.state)))
   reply(turn, request, {
     _tag: 'MMonCommandAck',

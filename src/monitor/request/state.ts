@@ -4,7 +4,6 @@ import type { Table } from '../../base/table.ts'
 import type { Job } from '../../base/work.ts'
 import type { CommandReply, Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
 import type { OsdsAhead } from '../../service/health/older-osdmap.ts'
-import type { AnswerMemory } from './answer-memory.ts'
 import type { OpHistory } from './op-history.ts'
 import type { RequestTable } from './request-table.ts'
 import type { WaiterTable } from './waiter-table.ts'
@@ -54,10 +53,9 @@ export interface RequestState {
   readonly nextRoutedTid: bigint
   readonly routeBack: Table<number, RouteBack>
   /** On the leader: unanswered reports of failed OSDs, by both OSDs; see held-report.ts. */
-  readonly heldReports: Table<bigint, Request>
+  readonly heldReports: Table<number, Request>
   /** On the leader: OSDs that have sent a newer osdmap epoch than it had; see osds-ahead.ts. */
   readonly osdsAhead: OsdsAhead
   readonly nextRoutedSession: number
   readonly opHistory: OpHistory
-  readonly answers: AnswerMemory
 }

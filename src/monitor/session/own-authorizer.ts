@@ -8,7 +8,7 @@ import {
   authorizerNoneClient,
   monAuthorizerClient,
   serviceAuthorizerClient,
-} from '../../auth/cephx-client.ts'
+} from '../../auth/cephx/client.ts'
 import { AUTH_METHOD, type AuthClient } from '../../auth/contract.ts'
 import { entryOf } from '../../auth/entity-auth.ts'
 import { entropyU64 } from '../../auth/entropy.ts'

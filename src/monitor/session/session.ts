@@ -7,7 +7,7 @@
 import type { AuthIdentity } from '../../auth/contract.ts'
 import { isKeyOf } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
-import { ALLOW_ALL } from '../../auth/mon-cap.ts'
+import { ALLOW_ALL } from '../../auth/cap/mon-cap.ts'
 import { known } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'

@@ -5,8 +5,7 @@
  * Limits: SUBSCRIPTIONS_MAX subscriptions of a session, NAME_CHARS_MAX characters of a name.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_subscribe; check_sub of each service.
  */
-import { refusal } from '../../auth/refusal.ts'
-import { RESULT } from '../../auth/result.ts'
+import { refusal, RESULT } from '../../auth/refusal.ts'
 import type { Table } from '../../base/table.ts'
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
 import { mayDo } from '../../service/access.ts'

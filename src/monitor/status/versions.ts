@@ -1,12 +1,13 @@
 /** `versions`, `node ls`, `mon metadata`, and counts of metadata values. Source: ceph src/mon/Monitor.cc handle_command. */
 import type { Json, JsonRecord } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
+import type { Work } from '../../base/work.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
 import type { Context } from '../../service/contract.ts'
 import { countMetadata } from '../../service/count-metadata.ts'
 import { hasMdsMetadata } from '../../service/mdsmap/reports.ts'
-import { metadataOfOsds } from '../../service/osdmap/osd/metadata.ts'
+import { countOsdMetadata, metadataOfOsds } from '../../service/osdmap/osd/metadata.ts'
 
 export const monMetadataOf = (
   context: Context,
@@ -29,11 +30,11 @@ export const countMons = (context: Context, property: string): ReadonlyMap<strin
     ),
   )
 
-export const versionsJson = (context: Context): JsonRecord => {
+export function* versionsJson(context: Context): Work<JsonRecord> {
   const property = 'ceph_version'
   const mon = countMons(context, property)
   const mgr = new Map(countMetadata(context.committed.mgr.metadata.values(), property))
-  const osd = new Map(countMetadata(metadataOfOsds(context, property).values(), property))
+  const osd = yield* countOsdMetadata(context, property)
   const mds = new Map(countMetadata(context.committed.mdsmap.metadata.values(), property))
   const overall = new Map<string, number>()
   for (const counts of [mon, mgr, osd, mds])
@@ -59,10 +60,11 @@ const byHost = (
 }
 
 /** `type`: mon, osd, mds, mgr or all. Undefined for metadata servers before the first one has registered. */
-export const nodesJson = (context: Context, type: string): Json | undefined => {
+export function* nodesJson(context: Context, type: string): Work<Json | undefined> {
+  const hasMds = hasMdsMetadata(context.store)
   const mon = byHost(monMetadataOf(context))
   const osdNames = byHost(
-    [...metadataOfOsds(context, 'hostname')].map(([id, fields]) => [String(id), fields] as const),
+    [...(yield* metadataOfOsds(context, 'hostname'))].map(([id, fields]) => [String(id), fields] as const),
   )
   const osd = new Map([...osdNames].map(([host, ids]) => [host, ids.map(Number)]))
   const mgr = byHost(context.committed.mgr.metadata)
@@ -80,8 +82,8 @@ export const nodesJson = (context: Context, type: string): Json | undefined => {
     case 'mgr':
       return mgr
     case 'mds':
-      return hasMdsMetadata(context.store) ? mds : undefined
+      return hasMds ? mds : undefined
     default:
-      return { mon, osd, ...(hasMdsMetadata(context.store) ? { mds } : {}), mgr }
+      return { mon, osd, ...(hasMds ? { mds } : {}), mgr }
   }
 }

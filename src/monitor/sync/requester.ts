@@ -9,8 +9,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom } from '../../codec/reader.ts'
-import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
-import { printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
+import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'

@@ -3,11 +3,9 @@
  * project's `ceph` program and docs/access.md are made from this table.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeArguments } from '../../service/command-args.ts'
-import { parseSignature, signatureAt, type Parameter } from '../../service/command-signature.ts'
+import { CommandRegistry } from '../../service/command-registry.ts'
 import type { Command, CommandReply, ParsedCommand } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { isOffered } from '../../service/offered.ts'
 import { failed } from '../../service/reply.ts'
 import { commandProblem } from '../../service/validate-command.ts'
 import { abort, assert } from './command/abort.ts'
@@ -55,11 +53,7 @@ import { version } from './command/version.ts'
 import type { TellCommand } from './tell-command.ts'
 
 /** The commands of a release. */
-export const tellCommands = (release: number): readonly TellCommand[] =>
-  TELL_COMMANDS.filter((command) => isOffered(command, release)).map((command) => ({
-    ...command,
-    signature: signatureAt(command.signature, release),
-  }))
+export const tellCommands = (release: number): readonly TellCommand[] => REGISTRY.commandsOf(release)
 
 export const TELL_COMMANDS: readonly TellCommand[] = [
   protocolVersion,
@@ -114,17 +108,7 @@ export const TELL_COMMANDS: readonly TellCommand[] = [
   version,
 ]
 
-interface Entry {
-  readonly command: TellCommand
-  readonly parameters: readonly Parameter[]
-}
-
-const BY_PREFIX = new Map(
-  TELL_COMMANDS.map((command): readonly [string, Entry] => {
-    const { prefix, parameters } = parseSignature(command.signature)
-    return [prefix, { command, parameters }]
-  }),
-)
+const REGISTRY = new CommandRegistry(TELL_COMMANDS)
 
 /**
  * The command that a client has sent, with its decoded arguments, or an error reply.
@@ -135,13 +119,10 @@ export const findTell = (
   parsed: ParsedCommand,
   release: number,
 ): E.Either<CommandReply, { readonly known: TellCommand; readonly command: Command }> => {
-  const found = BY_PREFIX.get(parsed.prefix)
-  if (found === undefined || !isOffered(found.command, release))
-    return E.left(failed(ERRNO.EINVAL, `unknown command prefix ${parsed.prefix}`))
-  const { command: known, parameters } = found
-  const { signature } = known
-  const args = decodeArguments(parameters, parsed.fields)
-  return E.isLeft(args) || commandProblem(signature, parsed.fields) !== undefined
+  const known = REGISTRY.find(parsed, release)
+  if (known === undefined) return E.left(failed(ERRNO.EINVAL, `unknown command prefix ${parsed.prefix}`))
+  const command = REGISTRY.withArguments(known, parsed)
+  return E.isLeft(command) || commandProblem(known.signature, parsed.fields) !== undefined
     ? E.left(failed(ERRNO.EINVAL, 'invalid command json'))
-    : E.right({ known, command: { ...parsed, signature, args: args.right } })
+    : E.right({ known, command: command.right })
 }

@@ -2,7 +2,6 @@
 import type { JsonRecord } from '../../base/json.ts'
 import type { Request } from '../../service/contract.ts'
 import { MESSAGE_RULES } from '../../service/message-access.ts'
-import { knownOf } from '../command/registry.ts'
 import { opOf } from '../request/op-history.ts'
 import type { Condition } from '../request/state.ts'
 import { requestsUnderWay } from '../request/under-way.ts'
@@ -50,8 +49,8 @@ export const opsInFlight = (state: MonitorState, now: number): readonly JsonReco
     )
 }
 
-const serviceOf = ({ command, message }: Request): string =>
-  (command === undefined ? MESSAGE_RULES[message._tag]?.service : knownOf(command)?.service) ?? 'mon'
+const serviceOf = ({ command, message, definition }: Request): string =>
+  (command === undefined ? MESSAGE_RULES[message._tag]?.service : definition?.service) ?? 'mon'
 
 const eventOf = (until: Condition, request: Request): string => {
   switch (until._tag) {

@@ -24,6 +24,7 @@ import { auditLines } from './audit.ts'
 import { findTell, TELL_COMMANDS } from './commands.ts'
 import { refuseTold } from './refuse-told.ts'
 import type { TellCommand, TellTurn, Told, ToldOwner } from './tell-command.ts'
+import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
 
 const answerTell = (turn: TellTurn, { audit, answer }: TellCommand, command: Command): Told => {
   if (audit === undefined) return answer(turn, command)
@@ -95,3 +96,11 @@ export const handleAdminRequest = (
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'AdminSocket', id })
   else turn.emit({ _tag: 'AdminReply', id, ...outcome })
 }
+
+/** Clients older than Octopus send commands to a single monitor as ordinary commands. */
+
+/** Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
+const TOLD: ReadonlySet<string> = new Set(['injectargs', 'smart', 'mon_status', 'heap'])
+
+export const isToldByOldClient = ({ features }: Session, { prefix }: ParsedCommand): boolean =>
+  TOLD.has(prefix) && !hasFeature(features, FEATURE.SERVER_OCTOPUS)

@@ -8,6 +8,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { DecodeError } from '../../codec/error.ts'
+import { readU64, writeU64 } from '../../codec/int64.ts'
 import type { RawMessage } from '../../message/raw.ts'
 
 const HEADER_BYTES = 41
@@ -30,8 +31,8 @@ export const decodeMessageFrame = (segments: readonly Buffer[]): E.Either<Decode
   if (header.length < HEADER_BYTES)
     return E.left({ _tag: 'Truncated', at: 0, need: HEADER_BYTES, have: header.length })
   const message: RawMessage = {
-    seq: header.readBigUInt64LE(0),
-    tid: header.readBigUInt64LE(8),
+    seq: readU64(header, 0),
+    tid: readU64(header, 8),
     type: header.readUInt16LE(16),
     priority: header.readUInt16LE(18),
     version: header.readUInt16LE(20),
@@ -43,7 +44,7 @@ export const decodeMessageFrame = (segments: readonly Buffer[]): E.Either<Decode
   return E.right({
     _tag: 'MESSAGE',
     message,
-    ackSeq: header.readBigUInt64LE(28),
+    ackSeq: readU64(header, 28),
     flags: header.readUInt8(36),
   })
 }
@@ -51,14 +52,14 @@ export const decodeMessageFrame = (segments: readonly Buffer[]): E.Either<Decode
 /** The four segments of the frame; the framer drops empty ones at the end. */
 export const messageSegments = ({ message, ackSeq, flags }: MessageFrame): readonly Buffer[] => {
   const header = Buffer.allocUnsafe(HEADER_BYTES)
-  header.writeBigUInt64LE(message.seq, 0)
-  header.writeBigUInt64LE(message.tid, 8)
+  writeU64(header, 0, message.seq)
+  writeU64(header, 8, message.tid)
   header.writeUInt16LE(message.type, 16)
   header.writeUInt16LE(message.priority, 18)
   header.writeUInt16LE(message.version, 20)
   header.writeUInt32LE(0, 22)
   header.writeUInt16LE(0, 26)
-  header.writeBigUInt64LE(ackSeq, 28)
+  writeU64(header, 28, ackSeq)
   header.writeUInt8(flags, 36)
   header.writeUInt16LE(message.compat, 37)
   header.writeUInt16LE(0, 39)

@@ -38,7 +38,6 @@ export const SIGNATURE_BYTES = 32
 export const CONNECTION_SECRET_BYTES = 64
 
 const EMPTY = Buffer.alloc(0)
-const ZEROS = Buffer.alloc(INLINE_BYTES)
 const COMPLETE = Buffer.from([LATE_STATUS_COMPLETE, ...Buffer.alloc(EPILOGUE_BYTES - 1)])
 const COMPLETE_REVISION_0 = Buffer.alloc(EPILOGUE_BYTES)
 const RIGHT_VOID: E.Either<never, void> = E.right(undefined)
@@ -83,9 +82,11 @@ export const sameSignature = (a: Buffer, b: Buffer): boolean => a.length === b.l
  * u64 counter, little-endian; revision 0 counts in the u32.
  */
 export const advanceNonce = (nonce: Buffer, first: Buffer, revision: Revision): boolean => {
-  if (revision === 1) nonce.writeBigUInt64LE(BigInt.asUintN(64, nonce.readBigUInt64LE(4) + 1n), 4)
-  else nonce.writeUInt32LE((nonce.readUInt32LE(0) + 1) >>> 0, 0)
-  return !nonce.equals(first)
+  const at = revision === 1 ? 4 : 0
+  const low = (nonce.readUInt32LE(at) + 1) >>> 0
+  nonce.writeUInt32LE(low, at)
+  if (low === 0 && revision === 1) nonce.writeUInt32LE((nonce.readUInt32LE(8) + 1) >>> 0, 8)
+  return low !== first.readUInt32LE(at) || !nonce.equals(first)
 }
 
 class NonceSequence {
@@ -109,7 +110,8 @@ class NonceSequence {
 }
 
 const roundUp = (bytes: number): number => Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES
-const paddingOf = (bytes: number): Buffer => ZEROS.subarray(0, roundUp(bytes) - bytes)
+const PADDINGS = Array.from({ length: BLOCK_BYTES }, (_, bytes) => Buffer.alloc(bytes))
+const paddingOf = (bytes: number): Buffer => PADDINGS[roundUp(bytes) - bytes] ?? EMPTY
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
 
 /** Writes frames of one direction. Errors: NonceExhausted. */
@@ -138,10 +140,11 @@ const joinedWhenSmall = (parts: readonly Buffer[]): readonly Buffer[] =>
     ? [Buffer.concat(parts)]
     : parts.filter((part) => part.length > 0)
 
-// The plaintext of each seal, in parts.
-const partsRevision1 = (tag: number, segments: readonly Buffer[]): readonly (readonly Buffer[])[] => {
+/** The plaintext of each seal, in parts. */
+export const partsRevision1 = (tag: number, segments: readonly Buffer[]): readonly (readonly Buffer[])[] => {
   const first = segments[0] ?? EMPTY
-  const head = Buffer.alloc(HEAD_BYTES)
+  // From the pool: memory of its own for each frame is work for the garbage collector.
+  const head = Buffer.allocUnsafe(HEAD_BYTES).fill(0)
   writePreamble(head, tag, segments)
   first.copy(head, PREAMBLE_BYTES, 0, INLINE_BYTES)
   const parts: (readonly Buffer[])[] = [[head]]
@@ -156,8 +159,11 @@ const partsRevision0 = (tag: number, segments: readonly Buffer[]): readonly (rea
   return [[head, ...padded(segments), COMPLETE_REVISION_0]]
 }
 
-const padded = (segments: readonly Buffer[]): readonly Buffer[] =>
-  segments.flatMap((segment) => [segment, paddingOf(segment.length)])
+const padded = (segments: readonly Buffer[]): readonly Buffer[] => {
+  const parts: Buffer[] = []
+  for (const segment of segments) if (segment.length > 0) parts.push(segment, paddingOf(segment.length))
+  return parts
+}
 
 /** Reads frames of one direction. Errors: BadAuthTag, NonceExhausted, those of the preamble, BadLateStatus. */
 export const secureDeframer = (streamKey: StreamKey, revision: Revision): Deframer =>

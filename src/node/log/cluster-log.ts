@@ -16,9 +16,9 @@ import type { LogLevel } from '../../service/contract.ts'
 import { channelSetting, isLevelWritten, SEVERITY } from '../../service/log/channel-setting.ts'
 import { LEVEL_NAMES } from '../../service/log/level.ts'
 import { printLogEntry } from '../../service/log/print.ts'
-import { ClusterLogFile } from '../cluster-log-file.ts'
-import { LINE_CHARS_MAX } from '../logger.ts'
-import { systemError } from '../system-error.ts'
+import { ClusterLogFile } from './cluster-log-file.ts'
+import { LINE_CHARS_MAX } from './logger.ts'
+import { systemError } from '../os/system-error.ts'
 import { Receivers, type PLACES } from './receivers.ts'
 
 const STDERR = 2

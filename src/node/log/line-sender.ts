@@ -6,8 +6,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { ERRNO, printErrno } from '../../service/errno.ts'
-import { awakeMs } from '../clock.ts'
-import { sendTo } from '../datagram.ts'
+import { awakeMs } from '../os/clock.ts'
+import { sendTo } from '../os/datagram.ts'
 
 const WAITING_BYTES_MAX = 4 << 20
 const AGAIN_MS = 2

@@ -11,8 +11,8 @@ import { lookup } from 'node:dns'
 import { isIP } from 'node:net'
 import { deflateSync } from 'node:zlib'
 import { entityAddr } from '../../codec/type/entity-addr.ts'
-import { unixAddress } from '../datagram.ts'
-import { describeSystemError } from '../system-error.ts'
+import { unixAddress } from '../os/datagram.ts'
+import { describeSystemError } from '../os/system-error.ts'
 import { LineSender } from './line-sender.ts'
 
 /** Where Linux has them. Tests use other places. */

@@ -4,7 +4,7 @@
  * Source: ceph src/mon/AuthMonitor.cc preprocess_command, prepare_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { capsProblem } from '../../auth/caps-syntax.ts'
+import { capsProblem } from '../../auth/cap/caps-syntax.ts'
 import type { CapsMap } from '../../auth/entity-auth.ts'
 import { type EntityName, parseEntityName } from '../../codec/type/entity-name.ts'
 import type { CommandReply, Context } from '../contract.ts'

@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/AuthMonitor.cc encode_pending; src/mon/HealthMonitor.cc check_member_health.
  */
-import { capsProblem } from '../../auth/caps-syntax.ts'
+import { capsProblem } from '../../auth/cap/caps-syntax.ts'
 import { capsText } from '../../auth/entity-auth.ts'
 import { applyKeyServerIncrementals, entriesInOrder, type KeyServerData } from '../../auth/key-server-data.ts'
 import { byBytes } from '../../base/ordered.ts'

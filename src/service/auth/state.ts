@@ -3,8 +3,7 @@ import type { AuthChange } from '../../auth/auth-incremental.ts'
 import { type AuthVersion, NO_AUTH_VERSION } from '../../auth/auth-version.ts'
 import type { KeyEntry } from '../../auth/entity-auth.ts'
 import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
-import type { EntityName } from '../../codec/type/entity-name.ts'
-import { entityNameKey } from '../../codec/type/entity-name.ts'
+import { type EntityName, entityNameKey } from '../../codec/type/entity-name.ts'
 import type { Committed } from '../committed.ts'
 
 /** All keys, and the maximum of the global ids, as of `lastCommitted`. */

@@ -1,6 +1,5 @@
 /** Committed state and pending change of the health service. */
-import type { HealthCheckMap, HealthMute } from '../../codec/type/health.ts'
-import { NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
+import { type HealthCheckMap, type HealthMute, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
 import type { Committed } from '../committed.ts'
 import type { Netsplits } from './netsplit.ts'
 import type { Versions } from './old-version.ts'

@@ -1,9 +1,10 @@
 /** The config-key entries in the store. */
 import type { StoreView } from '../../store/view.ts'
-import type { CommandReply } from '../contract.ts'
+import type { CommandReply, Command } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { failed } from '../reply.ts'
+import { failed, output, structured } from '../reply.ts'
 import { KV_PREFIX } from './state.ts'
+import type { Json } from '../../base/json.ts'
 
 /** The error for a change without a key; an empty key is valid. */
 export const NO_KEY: CommandReply = failed(ERRNO.EINVAL, 'must specify a key')
@@ -45,3 +46,10 @@ export const answerFrom = <A>(
   }
   return answer
 }
+
+/** Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. */
+export const listOutput = (command: Command, value: Json): CommandReply =>
+  output(
+    structured(command, value, { unasked: 'json-pretty' }) +
+      (/^(json|xml)$/.test(command.format) ? '\n' : ''),
+  )

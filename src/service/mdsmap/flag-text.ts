@@ -4,6 +4,8 @@
  * Source: ceph src/mds/MDSMap.cc dump_flags_state, print_flags.
  */
 import { MDSMAP_FLAG } from '../../map/fs-map/mds-map.ts'
+import * as E from 'fp-ts/lib/Either.js'
+import { parseInteger } from '../../config/parse-number.ts'
 
 /** Name → whether the flag holds. */
 export const flagsState = (flags: number): Readonly<Record<string, boolean>> => {
@@ -24,3 +26,12 @@ export const printFlags = (flags: number): string =>
   Object.entries(flagsState(flags))
     .map(([name, isSet]) => (isSet ? ` ${name}` : ''))
     .join('')
+
+/** Parses a boolean as `fs set` accepts it. Source: ceph src/mon/CommandHandler.cc CommandHandler::parse_bool. */
+export const parseBool = (text: string): E.Either<string, boolean> => {
+  const number = parseInteger(text)
+  const n = E.isRight(number) ? number.right : undefined
+  if (text === 'false' || text === 'no' || n === 0n) return E.right(false)
+  if (text === 'true' || text === 'yes' || n === 1n) return E.right(true)
+  return E.left('value must be false|no|0 or true|yes|1')
+}

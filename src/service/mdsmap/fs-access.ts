@@ -5,8 +5,8 @@
  *          names the hidden one, and the client waits for it in vain.
  * Source: ceph src/mds/FSMap.h FSMap::filter; src/mon/Session.h get_allowed_fs_names, fs_name_capable.
  */
-import { CAP_BITS } from '../../auth/cap-grammar.ts'
-import { allowedFsNames, isFsNameCapable } from '../../auth/mon-cap.ts'
+import { CAP_BITS } from '../../auth/cap/cap-grammar.ts'
+import { allowedFsNames, isFsNameCapable } from '../../auth/cap/mon-cap.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { FSCID_NONE } from '../../map/fs-map/mds-info.ts'
 import type { Session } from '../contract.ts'

@@ -15,7 +15,7 @@ import { ERRNO } from '../errno.ts'
 import { withDaemonsFailed } from './remove-daemon.ts'
 import { type Change, withFields } from './fs-command.ts'
 import { changed, type Outcome, refused, unchanged } from './outcome.ts'
-import { parseBool } from './parse-bool.ts'
+import { parseBool } from './flag-text.ts'
 
 interface VariableInput extends Change {
   readonly fs: Filesystem

@@ -4,6 +4,8 @@ import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printTimespan } from '../../base/timespan.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
 import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
+import type { StringMap } from '../../codec/type/string-map.ts'
+import type { Context } from '../contract.ts'
 
 export const mgrSummaryJson = (map: MgrMap): JsonRecord => ({
   available: map.available,
@@ -23,4 +25,12 @@ export const printMgrSummary = (map: MgrMap, now: number): string => {
       : `${map.activeName}(active${map.available ? '' : ', starting'}${changed === undefined ? '' : `, ${changed}`})`
   const standbys = [...map.standbys.values()].map((s) => s.name)
   return active + (standbys.length === 0 ? '' : `, standbys: ${standbys.join(', ')}`)
+}
+
+/** The metadata that managers reported, sorted by name. Source: ceph src/mon/MgrMonitor.cc MgrMonitor::count_metadata. */
+export const daemonMetadata = ({ committed }: Context): ReadonlyMap<string, StringMap> => {
+  const { map, metadata } = committed.mgr
+  const standbys = [...map.standbys.values()].map(({ name }) => name)
+  const names = map.activeName === '' ? standbys : [map.activeName, ...standbys]
+  return new Map(names.sort(byBytes).map((name) => [name, metadata.get(name) ?? new Map<string, string>()]))
 }

@@ -1,6 +1,5 @@
 /** Committed state and pending change of the monmap service. */
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
-import { EMPTY_MON_MAP } from '../../map/mon-map/mon-map.ts'
+import { type MonMap, EMPTY_MON_MAP } from '../../map/mon-map/mon-map.ts'
 import type { MonMetadata } from '../../codec/type/mon-metadata.ts'
 import type { Committed } from '../committed.ts'
 

@@ -12,7 +12,6 @@ import {
   printAddrvec,
 } from '../../../src/codec/type/entity-addr.ts'
 import { byPgKey, parsePgKey, pgKey, pgOfKey, printPgKey } from '../../../src/codec/type/pg-key.ts'
-import { comparePgId } from '../../../src/codec/type/pg.ts'
 
 const U32_MAX = 0xffffffff
 
@@ -43,7 +42,10 @@ describe('keys of JavaScript maps', () => {
       fc.property(somePg, somePg, (a, b) => {
         assert.deepEqual(pgOfKey(pgKey(a)), a)
         assert.equal(parsePgKey(printPgKey(pgKey(a))), pgKey(a))
-        assert.equal(Math.sign(byPgKey(pgKey(a), pgKey(b))), Math.sign(comparePgId(a, b)))
+        assert.equal(
+          Math.sign(byPgKey(pgKey(a), pgKey(b))),
+          Math.sign(Number(a.pool - b.pool) || a.seed - b.seed),
+        )
       }),
     )
   })

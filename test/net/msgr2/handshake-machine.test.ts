@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import type { AuthReply } from '../../../src/auth/contract.ts'
-import { ALLOW_ALL } from '../../../src/auth/mon-cap.ts'
+import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
 import type { ClientIdent, ControlFrame } from '../../../src/net/msgr2/frame.ts'
 import {
   authRepliedEvent,

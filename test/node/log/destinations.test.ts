@@ -9,7 +9,7 @@ import { inflateSync } from 'node:zlib'
 import { CLOG, type LogEntry } from '../../../src/codec/type/log-entry.ts'
 import { Options } from '../../../src/config/options.ts'
 import { ClusterLog } from '../../../src/node/log/cluster-log.ts'
-import { loggerOf } from '../../../src/node/logger.ts'
+import { loggerOf } from '../../../src/node/log/logger.ts'
 import { until } from '../../net/loopback.ts'
 import { UnixReceiver } from './unix-receiver.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { parseMonCap } from '../../../src/auth/mon-cap-grammar.ts'
+import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
 import type { Session } from '../../../src/service/contract.ts'
 import type { CommandJson } from '../command-of.ts'
 import { SESSION, SmallMonitor } from '../small-monitor.ts'

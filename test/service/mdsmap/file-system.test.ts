@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { parseMonCap } from '../../../src/auth/mon-cap-grammar.ts'
+import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
 import { known } from '../../../src/base/assert.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'

@@ -8,7 +8,7 @@ import {
   withPort,
   withType,
 } from '../../../codec/type/entity-addr.ts'
-import { MON_PORT } from '../../../map/mon-map/port.ts'
+import { MON_PORT } from '../../../map/mon-map/mon-map.ts'
 import { output } from '../../../service/reply.ts'
 import { addPeerHint, whyNoHint } from '../peer-hint.ts'
 import { tellCommand } from '../tell-command.ts'

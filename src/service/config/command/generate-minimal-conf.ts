@@ -11,11 +11,10 @@ import {
   printAddrvec,
   type EntityAddrvec,
 } from '../../../codec/type/entity-addr.ts'
-import { MON_PORT } from '../../../map/mon-map/port.ts'
+import { MON_PORT } from '../../../map/mon-map/mon-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { output } from '../../reply.ts'
-import type { Section } from '../config-map.ts'
-import { printMask } from '../config-map.ts'
+import { type Section, printMask } from '../config-map.ts'
 
 // Options that clients need before they can request options from a monitor.
 const MINIMAL_OPTIONS: ReadonlySet<string> = new Set(['auth_client_required'])

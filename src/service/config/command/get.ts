@@ -1,8 +1,7 @@
 /** `config get <who> [name]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
 import { parseEntityName, ENTITY_TYPE, type EntityName } from '../../../codec/type/entity-name.ts'
 import { defaultValue, printOptionValue } from '../../../config/option-value.ts'
-import type { Option } from '../../../config/option.ts'
-import { optionNameOf } from '../../../config/option-name.ts'
+import { type Option, optionNameOf } from '../../../config/option.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'

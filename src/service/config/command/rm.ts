@@ -1,5 +1,5 @@
 /** `config rm <who> <name>`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
-import { optionNameOf } from '../../../config/option-name.ts'
+import { optionNameOf } from '../../../config/option.ts'
 import { serviceCommand } from '../../command.ts'
 import { answered, done } from '../../reply.ts'
 import {

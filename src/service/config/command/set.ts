@@ -1,7 +1,7 @@
 /** `config set <who> <name> <value> [--force]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
 import * as E from 'fp-ts/lib/Either.js'
 import { MONITOR_PATH_OPTIONS, OWN_PATH_REMEDY } from '../../../config/guarded-option.ts'
-import { optionNameOf } from '../../../config/option-name.ts'
+import { optionNameOf } from '../../../config/option.ts'
 import { OUT_OF_RANGE, parseOptionValue, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'

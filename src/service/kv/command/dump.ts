@@ -8,8 +8,7 @@ import { textOf } from '../../../base/text.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
-import { answerFrom } from '../keys.ts'
-import { listOutput } from '../output.ts'
+import { answerFrom, listOutput } from '../keys.ts'
 
 // Printable ASCII, tab and line end; everything else is not shown.
 const isText = (value: Buffer): boolean => /^[\t\n\x20-\x7e]*$/.test(value.toString('latin1'))

@@ -5,7 +5,7 @@ import type { ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { withFsMap } from '../fs-command.ts'
 import { changed, concluded, type Outcome, refused } from '../outcome.ts'
-import { parseBool } from '../parse-bool.ts'
+import { parseBool } from '../flag-text.ts'
 
 export const fsFlagSet = serviceCommand({
   service: 'mdsmap',

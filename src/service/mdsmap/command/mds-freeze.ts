@@ -12,7 +12,7 @@ import { daemonOfArg } from '../daemon-arg.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
 import { withFsMap } from '../fs-command.ts'
 import { changed, refused } from '../outcome.ts'
-import { parseBool } from '../parse-bool.ts'
+import { parseBool } from '../flag-text.ts'
 
 export const mdsFreeze = daemonCommand({
   signature: 'mds freeze name=role_or_gid,type=CephString name=val,type=CephString',

@@ -5,7 +5,7 @@ import type { StringMap } from '../../../codec/type/string-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed, prettyOutput } from '../../reply.ts'
-import { daemonMetadata } from '../daemon-metadata.ts'
+import { daemonMetadata } from '../summary.ts'
 
 export const mgrMetadata = serviceCommand({
   service: 'mgr',

@@ -2,7 +2,7 @@
 import { serviceCommand } from '../../command.ts'
 import { countMetadata } from '../../count-metadata.ts'
 import { prettyOutput } from '../../reply.ts'
-import { daemonMetadata } from '../daemon-metadata.ts'
+import { daemonMetadata } from '../summary.ts'
 
 export const mgrVersions = serviceCommand({
   service: 'mgr',

@@ -5,10 +5,12 @@
  * Source: ceph src/osd/OSDMap.cc OSDMap::summarize_mapping_stats.
  */
 import { jsonFloat, printGeneral } from '../../../base/json.ts'
+import { afterwards, type Work } from '../../../base/work.ts'
 import { pgKey } from '../../../codec/type/pg-key.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { placementOf } from '../../../map/osd-map/placement.ts'
+import { crushWork, placementOf } from '../../../map/osd-map/placement.ts'
 import { serviceCommand } from '../../command.ts'
+import { longReply } from '../../long-reply.ts'
 import { formatted, output } from '../../reply.ts'
 import { oncePerMap } from '../epoch-map.ts'
 
@@ -20,30 +22,34 @@ export const osdUtilization = serviceCommand({
   perms: 'r',
   query: ({ committed }, _request, command) => {
     const { map } = committed.osdmap
-    return oncePerMap(map, command, () => {
-      const found = utilizationOf(map)
-      if (found === undefined) return output('')
-      const { average, deviation, expected, least, most } = found
-      const line = (name: string, { osd, pgs }: Load): string =>
-        `${name} osd.${osd} with ${pgs} pgs (${printShare(pgs, average)} * mean)\n`
-      return formatted(
-        command,
-        () => ({
-          avg_pgs: jsonFloat(average),
-          std_dev: jsonFloat(deviation),
-          expected_baseline_std_dev: jsonFloat(expected),
-          min_osd: least.osd,
-          min_osd_pgs: least.pgs,
-          max_osd: most.osd,
-          max_osd_pgs: most.pgs,
+    return oncePerMap(map, command, () =>
+      longReply(
+        afterwards(pgsByOsd(map), (counts) => {
+          const found = utilizationOf(map, counts)
+          if (found === undefined) return output('')
+          const { average, deviation, expected, least, most } = found
+          const line = (name: string, { osd, pgs }: Load): string =>
+            `${name} osd.${osd} with ${pgs} pgs (${printShare(pgs, average)} * mean)\n`
+          return formatted(
+            command,
+            () => ({
+              avg_pgs: jsonFloat(average),
+              std_dev: jsonFloat(deviation),
+              expected_baseline_std_dev: jsonFloat(expected),
+              min_osd: least.osd,
+              min_osd_pgs: least.pgs,
+              max_osd: most.osd,
+              max_osd_pgs: most.pgs,
+            }),
+            () =>
+              `avg ${printGeneral(average)}\n` +
+              `stddev ${printGeneral(deviation)} (expected baseline ${printGeneral(expected)})\n` +
+              line('min', least) +
+              line('max', most),
+          )
         }),
-        () =>
-          `avg ${printGeneral(average)}\n` +
-          `stddev ${printGeneral(deviation)} (expected baseline ${printGeneral(expected)})\n` +
-          line('min', least) +
-          line('max', most),
-      )
-    })
+      ),
+    )
   },
 })
 
@@ -62,8 +68,7 @@ interface Utilization {
 }
 
 /** Undefined when no OSD is up and in. */
-const utilizationOf = (map: OsdMap): Utilization | undefined => {
-  const counts = pgsByOsd(map)
+const utilizationOf = (map: OsdMap, counts: ReadonlyMap<number, number>): Utilization | undefined => {
   const loads = osdIds(map)
     .filter((osd) => osdIsUp(map, osd) && osdIsIn(map, osd))
     .map((osd): Load => ({ osd, pgs: counts.get(osd) ?? 0 }))
@@ -84,12 +89,18 @@ const utilizationOf = (map: OsdMap): Utilization | undefined => {
   }
 }
 
-const pgsByOsd = (map: OsdMap): ReadonlyMap<number, number> => {
+/** Units of work for a group whose place is known. CRUSH counts its own. */
+const GROUP_WORK = 1 / 8
+
+function* pgsByOsd(map: OsdMap): Work<ReadonlyMap<number, number>> {
   const counts = new Map<number, number>()
   for (const [pool, { pgNum }] of map.pools)
-    for (let seed = 0; seed < pgNum; seed++)
+    for (let seed = 0; seed < pgNum; seed++) {
+      const before = crushWork.done
       for (const osd of placementOf(map, pgKey({ pool, seed })).up)
         counts.set(osd, (counts.get(osd) ?? 0) + 1)
+      yield GROUP_WORK + crushWork.done - before
+    }
   return counts
 }
 

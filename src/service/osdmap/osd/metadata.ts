@@ -5,12 +5,13 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { Json } from '../../../base/json.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { mapped, type Work } from '../../../base/work.ts'
+import { afterwards, finished, mapped, type Work } from '../../../base/work.ts'
 import { decodeFrom, Reader } from '../../../codec/reader.ts'
 import { releaseOfName } from '../../../codec/type/release.ts'
 import { decodeStringMap, type StringMap } from '../../../codec/type/string-map.ts'
 import { osdIds } from '../../../map/osd-map/osd-map.ts'
 import type { Context } from '../../contract.ts'
+import { countMetadata } from '../../count-metadata.ts'
 
 const PREFIX = 'osd_metadata'
 
@@ -46,28 +47,41 @@ const someFieldsOf = (bytes: Buffer, names: readonly string[]): StringMap | unde
   return r.failed ? undefined : fields
 }
 
-/**
- * OSD → these fields of its metadata, for all existing OSDs that have any, lowest id first. One range read is faster than many
- * single reads.
- */
+/** Units of work to read some fields of an OSD, and all. */
+const SKIMMING_WORK = 1 / 4
+const DECODING_WORK = 4
+
+/** What `read` makes of each existing OSD, lowest id first. The store is read at once: a range is faster than many keys. */
+const eachStored = <A>(
+  context: Context,
+  units: number,
+  read: (osd: number, bytes: Buffer | undefined) => A,
+): Work<A[]> => {
+  const stored = new Map(context.store.range(PREFIX))
+  return mapped(osdIds(context.committed.osdmap.map), units, (osd) => read(osd, stored.get(osd.toString())))
+}
+
+/** OSD → these fields of its metadata, for all that have any. */
 export const metadataOfOsds = (
   context: Context,
   ...names: readonly string[]
-): ReadonlyMap<number, StringMap> => {
-  const stored = new Map(context.store.range(PREFIX))
+): Work<ReadonlyMap<number, StringMap>> => {
   const found = new Map<number, StringMap>()
-  for (const osd of osdIds(context.committed.osdmap.map)) {
-    const bytes = stored.get(osd.toString())
+  const reading = eachStored(context, SKIMMING_WORK, (osd, bytes) => {
     const fields = bytes && someFieldsOf(bytes, names)
     if (fields !== undefined) found.set(osd, fields)
-  }
-  return found
+  })
+  return afterwards(reading, () => found)
 }
+
+/** Value → how many OSDs have it as this property. */
+export const countOsdMetadata = (context: Context, property: string): Work<ReadonlyMap<string, number>> =>
+  afterwards(metadataOfOsds(context, property), (osds) => new Map(countMetadata(osds.values(), property)))
 
 /** OSD → its release, for OSDs whose metadata names one. */
 export const releaseOfOsds = (context: Context): ReadonlyMap<number, number> =>
   new Map(
-    [...metadataOfOsds(context, 'ceph_release')].flatMap(([osd, fields]) => {
+    [...finished(metadataOfOsds(context, 'ceph_release'))].flatMap(([osd, fields]) => {
       const release = releaseOfMetadata(fields)
       return release === undefined ? [] : [[osd, release] as const]
     }),
@@ -77,19 +91,9 @@ export const releaseOfOsds = (context: Context): ReadonlyMap<number, number> =>
 export const releaseOfMetadata = (fields: StringMap): number | undefined =>
   releaseOfName(fields.get('ceph_release') ?? '')
 
-const DECODING_WORK = 3
-
-/** What `show` makes of each existing OSD and all of its metadata. The store is read at once. */
-export const withAllMetadata = <A>(
-  context: Context,
-  show: (osd: number, fields: StringMap | undefined) => A,
-): Work<A[]> => {
-  const stored = new Map(context.store.range(PREFIX))
-  return mapped(osdIds(context.committed.osdmap.map), DECODING_WORK, (osd) => {
-    const bytes = stored.get(osd.toString())
-    return show(osd, bytes && fieldsOf(bytes))
-  })
-}
+/** All existing OSDs with their metadata. */
+export const osdMetadataList = (context: Context): Work<readonly Json[]> =>
+  eachStored(context, DECODING_WORK, (osd, bytes) => osdMetadataJson(osd, bytes && fieldsOf(bytes)))
 
 export const osdMetadataJson = (id: number, fields: StringMap | undefined): Json =>
   new Map<string, Json>([['id', id], ...sortedEntries(fields ?? new Map(), byBytes)])

@@ -1,7 +1,6 @@
 /** Removes temporary mappings that are no longer needed. Source: ceph src/osd/OSDMap.cc OSDMap::clean_temps. */
 import type { Work } from '../../../base/work.ts'
-import type { PgKey } from '../../../codec/type/pg-key.ts'
-import { pgOfKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
+import { type PgKey, pgOfKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import { crushWork, placementOf } from '../../../map/osd-map/placement.ts'

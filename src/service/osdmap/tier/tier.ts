@@ -4,7 +4,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_check_become_tier, _check_remove_tier.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { isPoolInUse } from '../../../map/fs-map/pool-in-use.ts'
+import { isPoolInUse } from '../../../map/fs-map/fs-map-query.ts'
 import { CACHE_MODES, POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'

@@ -1,8 +1,7 @@
 /** `osd count-metadata <property>`: the number of OSDs for each value of the property. */
 import { serviceCommand } from '../../../command.ts'
-import { countMetadata } from '../../../count-metadata.ts'
-import { alwaysJson } from '../../output.ts'
-import { metadataOfOsds } from '../metadata.ts'
+import { longReply, longStructured } from '../../../long-reply.ts'
+import { countOsdMetadata } from '../metadata.ts'
 
 export const osdCountMetadata = serviceCommand({
   service: 'osdmap',
@@ -11,8 +10,5 @@ export const osdCountMetadata = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: (context, _request, command) =>
-    alwaysJson(
-      command,
-      new Map(countMetadata(metadataOfOsds(context, command.args.property).values(), command.args.property)),
-    ),
+    longReply(longStructured(command, countOsdMetadata(context, command.args.property))),
 })

@@ -8,7 +8,7 @@ import { ERRNO } from '../../../errno.ts'
 import { longReply, longStructured } from '../../../long-reply.ts'
 import { failed } from '../../../reply.ts'
 import { alwaysJson } from '../../output.ts'
-import { metadataOfOsd, osdMetadataJson, withAllMetadata } from '../metadata.ts'
+import { metadataOfOsd, osdMetadataJson, osdMetadataList } from '../metadata.ts'
 
 export const osdMetadata = serviceCommand({
   service: 'osdmap',
@@ -19,8 +19,7 @@ export const osdMetadata = serviceCommand({
   query: (context, _request, command) => {
     const { map } = context.committed.osdmap
     const { id } = command.args
-    if (id === undefined || id < 0)
-      return longReply(longStructured(command, withAllMetadata(context, osdMetadataJson)))
+    if (id === undefined || id < 0) return longReply(longStructured(command, osdMetadataList(context)))
     if (!osdExists(map, id)) return failed(ERRNO.ENOENT, `osd.${id} does not exist`)
     const fields = metadataOfOsd(context, id)
     return fields === undefined ? failed(ERRNO.ENOENT, '') : alwaysJson(command, osdMetadataJson(id, fields))

@@ -1,7 +1,7 @@
 /** `osd numa-status`: which NUMA node serves each OSD's network and storage. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import type { Json } from '../../../../base/json.ts'
 import { type Column, longTable } from '../../../../base/text-table.ts'
-import { mapped } from '../../../../base/work.ts'
+import { mapped, type Work } from '../../../../base/work.ts'
 import type { StringMap } from '../../../../codec/type/string-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { longFormatted } from '../../../long-reply.ts'
@@ -15,14 +15,10 @@ export const osdNumaStatus = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     const osds = metadataOfOsds(context, 'hostname', 'numa_node_cpus', ...NUMA_NUMBERS, ...NUMA_LISTS)
-    return longFormatted(
-      command,
-      mapped(osds, ROW_WORK, ([osd, fields]) => numaJson(osd, fields)),
-      longTable(
-        NUMA_COLUMNS,
-        mapped(osds, ROW_WORK, ([osd, fields]) => numaCells(osd, fields)),
-      ),
-    )
+    function* rows<A>(show: (osd: number, fields: StringMap) => A): Work<A[]> {
+      return yield* mapped(yield* osds, ROW_WORK, ([osd, fields]) => show(osd, fields))
+    }
+    return longFormatted(command, rows(numaJson), longTable(NUMA_COLUMNS, rows(numaCells)))
   },
 })
 

@@ -1,8 +1,7 @@
 /** `osd versions`: the number of OSDs that run each version. */
 import { serviceCommand } from '../../../command.ts'
-import { countMetadata } from '../../../count-metadata.ts'
-import { alwaysJson } from '../../output.ts'
-import { metadataOfOsds } from '../metadata.ts'
+import { longReply, longStructured } from '../../../long-reply.ts'
+import { countOsdMetadata } from '../metadata.ts'
 
 export const osdVersions = serviceCommand({
   service: 'osdmap',
@@ -11,8 +10,5 @@ export const osdVersions = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: (context, _request, command) =>
-    alwaysJson(
-      command,
-      new Map(countMetadata(metadataOfOsds(context, 'ceph_version').values(), 'ceph_version')),
-    ),
+    longReply(longStructured(command, countOsdMetadata(context, 'ceph_version'))),
 })

@@ -14,7 +14,7 @@ import { answered, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { bucketsOfType } from '../../stretch/enable.ts'
 import { poolNamed } from '../pool-name.ts'
-import { poolShape } from '../pool-shape.ts'
+import { poolShape } from '../pool-stretch.ts'
 
 export const poolStretchSet = serviceCommand({
   service: 'osdmap',

@@ -8,7 +8,7 @@ import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { poolNamed } from '../pool-name.ts'
-import { poolShape } from '../pool-shape.ts'
+import { poolShape } from '../pool-stretch.ts'
 
 export const poolStretchUnset = serviceCommand({
   service: 'osdmap',

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { capsText } from '../../../../auth/entity-auth.ts'
 import { capsOf } from '../../../../auth/key-server.ts'
-import { mayWritePool } from '../../../../auth/osd-cap.ts'
+import { mayWritePool } from '../../../../auth/cap/osd-cap.ts'
 import { withEntry } from '../../../../base/ordered.ts'
 import { hasSnap, NO_SNAPS } from '../../../../codec/type/snap-intervals.ts'
 import { utimeOfMs } from '../../../../codec/type/utime.ts'

@@ -1,0 +1,139 @@
+/**
+ * MonCap: what an entity may ask of the monitors.
+ *
+ * Grammar: MonCap = versioned 4/4 { string text }
+ * Source:  ceph src/mon/MonCap.h, MonCap.cc.
+ */
+import type { Reader } from '../../codec/reader.ts'
+import type { EntityAddr } from '../../codec/type/entity-addr.ts'
+import type { EntityName } from '../../codec/type/entity-name.ts'
+import type { Writer } from '../../codec/writer.ts'
+import { CAP_ALL, CAP_ANY, CAP_BITS, type Constraints, type StringConstraint } from './cap-grammar.ts'
+import { networkContains } from './cap-network.ts'
+import { parseMonCap } from './mon-cap-grammar.ts'
+import type { MonCap, MonCapGrant } from './mon-cap-grant.ts'
+import { expandProfile } from './mon-cap-profile.ts'
+import { matchesPosixExtended } from './posix-regex.ts'
+import { isRbdProfiles } from './rbd-profile-caps.ts'
+
+export type { MonCap, MonCapGrant }
+
+/** Allows everything: for peer monitors, and for every peer with auth method none. */
+export const ALLOW_ALL: MonCap = { text: 'allow *', grants: [{ allow: CAP_ANY }] }
+
+/** Allows nothing. */
+const ALLOW_NOTHING: MonCap = { text: '', grants: [] }
+
+const isAllowAllGrant = (grant: MonCapGrant): boolean =>
+  grant.allow === CAP_ANY &&
+  grant.service === undefined &&
+  grant.profile === undefined &&
+  grant.command === undefined &&
+  grant.fsName === undefined
+
+interface Capability {
+  /** `osd`, `mon`, `config-key`, … */
+  readonly service: string
+  /** The command's prefix; absent for a request that is not a command. */
+  readonly command?: string
+  /** The command's arguments, as text. */
+  readonly args?: ReadonlyMap<string, string>
+  readonly opR?: boolean
+  readonly opW?: boolean
+  readonly opX?: boolean
+  readonly entity: EntityName
+  /** The address that the peer connects from. */
+  readonly address: EntityAddr
+}
+
+/**
+ * Whether `cap` allows what `wanted` describes. The bits of all matching grants are combined.
+ *
+ * Source: ceph src/mon/MonCap.cc MonCap::is_capable.
+ */
+export const isCapable = (cap: MonCap, wanted: Capability): boolean => {
+  const need =
+    (wanted.opR === true ? CAP_BITS.r : 0) |
+    (wanted.opW === true ? CAP_BITS.w : 0) |
+    (wanted.opX === true ? CAP_BITS.x : 0)
+  let allowed = 0
+  for (const grant of cap.grants) {
+    if (grant.network !== undefined && !networkContains(grant.network, wanted.address)) continue
+    if (isAllowAllGrant(grant)) return true
+    allowed |= allowedBy(grant, wanted)
+    if ((allowed & need) === need) return true
+  }
+  return false
+}
+
+// Grants inside a profile have no networks; the network of the profile's own grant was already checked.
+const allowedBy = (grant: MonCapGrant, wanted: Capability): number => {
+  if (grant.profile !== undefined)
+    return expandProfile(grant.profile, wanted.entity).reduce((bits, g) => bits | allowedBy(g, wanted), 0)
+  if (grant.service !== undefined) return grant.service === wanted.service ? grant.allow : 0
+  if (grant.command !== undefined) return commandAllowed(grant, wanted) ? CAP_ALL : 0
+  // The config-key store holds secrets: it opens only to `*` and to grants that name it.
+  return wanted.service === 'config-key' ? 0 : grant.allow
+}
+
+const commandAllowed = (grant: MonCapGrant, { command, args = NO_ARGS }: Capability): boolean =>
+  grant.command === command &&
+  [...(grant.constraints ?? [])].every(([name, constraint]) => {
+    const value = args.get(name)
+    return value !== undefined && satisfies(constraint, value)
+  }) &&
+  (grant.optionalArgs === undefined || hasNoOthers(grant, grant.optionalArgs, args))
+
+const NO_ARGS: ReadonlyMap<string, string> = new Map()
+
+const hasNoOthers = (
+  { constraints }: MonCapGrant,
+  optional: Constraints,
+  args: ReadonlyMap<string, string>,
+): boolean =>
+  [...args].every(([name, value]) => {
+    const constraint = optional.get(name)
+    return constraints?.has(name) === true || (constraint !== undefined && satisfies(constraint, value))
+  })
+
+const satisfies = (constraint: StringConstraint, value: string): boolean => {
+  switch (constraint.match) {
+    case 'equal':
+      return value === constraint.value
+    case 'prefix':
+      return value.startsWith(constraint.value)
+    case 'regex':
+      return matchesPosixExtended(constraint.value, value)
+    case 'rbdProfiles':
+      return isRbdProfiles(value)
+  }
+}
+
+/** File systems that `cap` is limited to; empty if any grant has no `fsName`. Source: ceph src/mon/MonCap.h allowed_fs_names. */
+export const allowedFsNames = (cap: MonCap): readonly string[] => {
+  const names = cap.grants.flatMap((grant) => grant.fsName ?? [])
+  return names.length === cap.grants.length ? names : []
+}
+
+/** Whether `cap` allows any of `bits` on the file system `fsName`. Source: ceph src/mon/MonCap.h fs_name_capable. */
+export const isFsNameCapable = (cap: MonCap, entity: EntityName, fsName: string, bits: number): boolean => {
+  const named = (grant: MonCapGrant): boolean => grant.fsName === undefined || grant.fsName === fsName
+  return cap.grants.some(
+    (grant) =>
+      isAllowAllGrant(grant) ||
+      (named(grant) && (bits & grant.allow) !== 0) ||
+      (grant.profile !== undefined &&
+        expandProfile(grant.profile, entity).some(
+          (g) => (g.service === 'fs' || g.service === 'mds') && named(g) && (g.allow & bits) !== 0,
+        )),
+  )
+}
+
+export const encodeMonCap = (w: Writer, cap: MonCap): void => w.versioned(4, 4, () => w.string(cap.text))
+
+/** A text that does not parse gives an empty capability, as in Ceph. */
+export const decodeMonCap = (r: Reader): MonCap =>
+  r.versioned(4, () => {
+    const parsed = parseMonCap(r.string())
+    return parsed._tag === 'Right' ? parsed.right : ALLOW_NOTHING
+  })

@@ -1,0 +1,23 @@
+/** Which pools an OSD capability allows its owner to write: the only part of it that monitors use. */
+import * as E from 'fp-ts/lib/Either.js'
+import type { EntityAddr } from '../../codec/type/entity-addr.ts'
+import { networkContains } from './cap-network.ts'
+import { parseOsdCap } from './osd-cap-grammar.ts'
+
+/**
+ * Whether `cap` allows its owner to write to `pool` from `address`; for an undefined `pool`, whether to all pools.
+ *
+ * Source: ceph src/mon/OSDMonitor.cc is_osd_writable.
+ */
+export const mayWritePool = (cap: string, pool: string | undefined, address: EntityAddr): boolean => {
+  const grants = parseOsdCap(cap)
+  return (
+    E.isRight(grants) &&
+    grants.right.some(
+      ({ writes, match, network }) =>
+        writes &&
+        (match.isAll || (pool !== undefined && match.pool === pool)) &&
+        (network === undefined || networkContains(network, address)),
+    )
+  )
+}

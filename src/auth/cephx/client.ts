@@ -1,0 +1,273 @@
+/**
+ * The connecting side: an entity that proves its key to a monitor, and the holder of a ticket that opens a
+ * connection to the ticket's service.
+ *
+ * Source: ceph src/auth/cephx/CephxClientHandler.cc, src/mon/MonClient.cc MonConnection, CephxProtocol.cc.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { decodeFrom, Reader } from '../../codec/reader.ts'
+import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
+import { encodeEntityName, ENTITY_TYPE, type EntityName } from '../../codec/type/entity-name.ts'
+import { utimeOfMs } from '../../codec/type/utime.ts'
+import { encoded } from '../../codec/writer.ts'
+import { NO_CAPS } from './auth-ticket.ts'
+import { buildAuthorizer } from './authorizer.ts'
+import {
+  AUTH_MODE,
+  AUTHENTICATE_VERSION,
+  CEPHX_GET_AUTH_SESSION_KEY,
+  decodeAuthorizeReply,
+  decodeResponseHeader,
+  decodeServerChallenge,
+  encodeAuthenticate,
+  encodeRequestHeader,
+  NO_TICKET,
+  plusOne,
+  SECRET_ID_SHARED,
+} from './protocol.ts'
+import { AUTH_METHOD, type AuthClient, type AuthFailure, type AuthSecrets, CON_MODE } from '../contract.ts'
+import { calcClientServerChallenge, readBoxedBlob, readSealedBlob, unseal, USAGE } from '../crypto.ts'
+import type { CryptoKey } from '../crypto-key.ts'
+import { entropyU64 } from '../entropy.ts'
+import { type KeyServer, MON_ENTITY } from '../key-server.ts'
+import type { AuthOptions } from '../options.ts'
+import {
+  buildSessionAuthInfo,
+  buildTicketBlob,
+  readTicketReply,
+  type ServiceTicket,
+  sessionAuthInfo,
+} from './service-ticket.ts'
+
+const CONNECTION_SECRET_BYTES = 64
+
+const malformed = (what: string): E.Either<AuthFailure, never> => E.left({ _tag: 'AuthMalformed', what })
+const unexpectedMore = (): E.Either<AuthFailure, never> => malformed('unexpected AUTH_REPLY_MORE')
+const unexpectedDone = (): E.Either<AuthFailure, never> => malformed('unexpected AUTH_DONE')
+
+/** Whether the connection secret has the length that the mode requires: 64 bytes in secure mode, 0 in crc mode. */
+const isSecretFor = (mode: number, secret: Buffer): boolean =>
+  secret.length === (mode === CON_MODE.secure ? CONNECTION_SECRET_BYTES : 0)
+
+// ── an entity connects to a monitor ──
+
+export interface EntityCredentials {
+  readonly entityName: EntityName
+  readonly key: CryptoKey
+  /** From an earlier connection; 0 to request a new one. */
+  readonly globalId: bigint
+  /** The auth service's ticket of that connection, which proves that the id is ours. */
+  readonly oldTicket: ServiceTicket | undefined
+  /** Bits of the services to get tickets for at once; 0x20, the auth service, for the auth ticket only. */
+  readonly wantedServices: number
+}
+
+/** What an authenticated entity holds besides the connection's secrets. */
+export interface EntitySecrets extends AuthSecrets {
+  /** By service, including the auth service. */
+  readonly tickets: ReadonlyMap<number, ServiceTicket>
+}
+
+/** An `AuthClient` whose result includes tickets. */
+interface EntityClient extends AuthClient {
+  readonly more: (
+    payload: Buffer,
+  ) => E.Either<AuthFailure, { readonly payload: Buffer; readonly next: EntityClient }>
+  readonly done: (done: Parameters<AuthClient['done']>[0]) => E.Either<AuthFailure, EntitySecrets>
+}
+
+/** Authenticates an entity to a monitor. `modes` in order of preference; `entropy` is 32 fresh random bytes. */
+export const entityClient = (
+  credentials: EntityCredentials,
+  modes: readonly number[],
+  entropy: Buffer,
+): EntityClient => {
+  const request = {
+    method: AUTH_METHOD.cephx,
+    modes,
+    payload: monRequest(credentials.entityName, credentials.globalId),
+  }
+  const authenticated: EntityClient = {
+    request,
+    more: unexpectedMore,
+    done: (done) => readAuthenticated(credentials, done),
+  }
+  return {
+    request,
+    done: unexpectedDone,
+    more: (payload) => {
+      const challenge = decodeFrom(decodeServerChallenge, payload)
+      if (E.isLeft(challenge)) return malformed('invalid server challenge')
+      return E.right({ payload: proof(credentials, challenge.right, entropy), next: authenticated })
+    },
+  }
+}
+
+const monRequest = (entityName: EntityName, globalId: bigint): Buffer =>
+  encoded((w) => {
+    w.u8(AUTH_MODE.mon)
+    encodeEntityName(w, entityName)
+    w.u64(globalId)
+  })
+
+const proof = (credentials: EntityCredentials, serverChallenge: bigint, entropy: Buffer): Buffer => {
+  const clientChallenge = entropyU64(entropy, 'client challenge')
+  return encoded((w) => {
+    encodeRequestHeader(w, CEPHX_GET_AUTH_SESSION_KEY)
+    encodeAuthenticate(w, {
+      structV: AUTHENTICATE_VERSION,
+      clientChallenge,
+      key: calcClientServerChallenge(credentials.key, serverChallenge, clientChallenge),
+      oldTicket: credentials.oldTicket?.ticket ?? NO_TICKET,
+      otherKeys: credentials.wantedServices,
+    })
+  })
+}
+
+const readAuthenticated = (
+  credentials: EntityCredentials,
+  { globalId, mode, payload }: Parameters<AuthClient['done']>[0],
+): E.Either<AuthFailure, EntitySecrets> => {
+  const r = new Reader(payload)
+  const { status } = decodeResponseHeader(r)
+  if (status !== 0) return E.left({ _tag: 'AuthRefused', result: status, method: AUTH_METHOD.cephx })
+  const old = credentials.oldTicket
+  const oldKeys = new Map(old === undefined ? [] : [[ENTITY_TYPE.auth, old.sessionKey] as const])
+  const reply = readTicketReply(r, credentials.key, oldKeys)
+  const auth = E.isRight(reply) ? reply.right.find((t) => t.serviceId === ENTITY_TYPE.auth) : undefined
+  if (E.isLeft(reply) || auth === undefined) return malformed('invalid auth ticket')
+  const secret = readBoxedBlob(r, auth.sessionKey, USAGE.connectionSecret, (body) => body.blob())
+  if (E.isLeft(secret) || !isSecretFor(mode, secret.right)) return malformed('invalid connection secret')
+  const extra = r.blob()
+  const more =
+    extra.length === 0 ? E.right([]) : readTicketReply(new Reader(extra), auth.sessionKey, new Map())
+  if (r.failed || E.isLeft(more)) return malformed('invalid service tickets')
+  return E.right({
+    globalId,
+    sessionKey: auth.sessionKey.secret,
+    connectionSecret: secret.right,
+    tickets: new Map([auth, ...more.right].map((ticket) => [ticket.serviceId, ticket])),
+  })
+}
+
+// ── the holder of a ticket connects to its service ──
+
+/** Opens a connection to the service of `ticket`. The service answers with a challenge first. */
+export const authorizerClient = (
+  ticket: Pick<ServiceTicket, 'serviceId' | 'sessionKey' | 'ticket'>,
+  globalId: bigint,
+  modes: readonly number[],
+  entropy: Buffer,
+): AuthClient => {
+  const nonce = entropyU64(entropy, 'authorizer nonce')
+  const request = {
+    method: AUTH_METHOD.cephx,
+    modes,
+    payload: buildAuthorizer(ticket, globalId, nonce, undefined),
+  }
+  const done: AuthClient['done'] = (frame) => readAuthorized(ticket.sessionKey, nonce, frame)
+  return {
+    request,
+    done: unexpectedDone,
+    more: (payload) => {
+      const challenge = unseal(ticket.sessionKey, USAGE.authorizeChallenge, payload, decodeServerChallenge)
+      if (E.isLeft(challenge)) return malformed('invalid authorizer challenge')
+      return E.right({
+        payload: buildAuthorizer(ticket, globalId, nonce, challenge.right),
+        next: { request, more: unexpectedMore, done },
+      })
+    },
+  }
+}
+
+const readAuthorized = (
+  sessionKey: CryptoKey,
+  nonce: bigint,
+  { globalId, mode, payload }: Parameters<AuthClient['done']>[0],
+): E.Either<AuthFailure, AuthSecrets> => {
+  const reply = readSealedBlob(new Reader(payload), sessionKey, USAGE.authorizeReply, decodeAuthorizeReply)
+  if (E.isLeft(reply) || reply.right.noncePlusOne !== plusOne(nonce))
+    return malformed('invalid authorizer reply')
+  const { connectionSecret } = reply.right
+  if (!isSecretFor(mode, connectionSecret)) return malformed('invalid connection secret')
+  return E.right({ globalId, sessionKey: sessionKey.secret, connectionSecret })
+}
+
+/**
+ * Authenticates a monitor to a peer monitor, with a ticket that it makes itself and seals under the key that all
+ * monitors share.
+ *
+ * Source: ceph src/mon/Monitor.cc get_authorizer.
+ */
+export const monAuthorizerClient = (
+  monKey: CryptoKey,
+  modes: readonly number[],
+  serviceTicketTtlSeconds: number,
+  event: { readonly now: number; readonly entropy: Buffer },
+): AuthClient => {
+  const info = sessionAuthInfo(
+    ENTITY_TYPE.mon,
+    { id: SECRET_ID_SHARED, secret: monKey, ttlSeconds: serviceTicketTtlSeconds },
+    { name: MON_ENTITY, globalId: 0n, caps: NO_CAPS },
+    { now: utimeOfMs(event.now), entropy: event.entropy, label: 'mon authorizer', keyType: monKey.type },
+  )
+  return authorizerClient({ ...info, ticket: buildTicketBlob(info) }, 0n, modes, event.entropy)
+}
+
+/**
+ * Authenticates a monitor to a daemon of another service, with a ticket that it makes itself and seals under that
+ * service's current key. Undefined while the service has no key.
+ */
+export const serviceAuthorizerClient = (
+  server: KeyServer,
+  options: AuthOptions,
+  serviceId: number,
+  event: { readonly now: number; readonly entropy: Buffer },
+): AuthClient | undefined => {
+  const info = buildSessionAuthInfo(
+    server,
+    options,
+    serviceId,
+    { name: MON_ENTITY, globalId: 0n },
+    {
+      now: utimeOfMs(event.now),
+      entropy: event.entropy,
+      label: 'service authorizer',
+      // This monitor supports all key types, so the service's key decides.
+      keyType: CRYPTO_TYPE.aes256k,
+    },
+  )
+  return info === undefined
+    ? undefined
+    : authorizerClient({ ...info, ticket: buildTicketBlob(info) }, 0n, options.monClusterModes, event.entropy)
+}
+
+// ── without keys ──
+
+const noneClient = (modes: readonly number[], payload: Buffer): AuthClient => ({
+  request: { method: AUTH_METHOD.none, modes: modes.filter((mode) => mode === CON_MODE.crc), payload },
+  more: unexpectedMore,
+  done: ({ globalId }) => E.right({ globalId, sessionKey: undefined, connectionSecret: Buffer.alloc(0) }),
+})
+
+/** Authenticates an entity to a monitor with method none. */
+export const entityNoneClient = (
+  entityName: EntityName,
+  globalId: bigint,
+  modes: readonly number[],
+): AuthClient => noneClient(modes, monRequest(entityName, globalId))
+
+/** Authenticates a daemon to a daemon with method none. */
+export const authorizerNoneClient = (
+  entityName: EntityName,
+  globalId: bigint,
+  modes: readonly number[],
+): AuthClient =>
+  noneClient(
+    modes,
+    encoded((w) => {
+      w.u8(AUTH_MODE.authorizer)
+      encodeEntityName(w, entityName)
+      w.u64(globalId)
+    }),
+  )

@@ -1,0 +1,141 @@
+/**
+ * The monmap that a monitor generates when it is given none: from `mon_host`, else from the `[mon.*]` sections of the
+ * configuration file.
+ *
+ * Differs (refuses): This monitor does not look up DNS SRV records when neither `mon_host` nor the configuration file names a
+ * monitor.
+ * Source: ceph src/mon/MonMap.cc MonMap::build_initial, init_with_addrs, init_with_config_file,
+ * _add_ambiguous_addr; src/ceph_mon.cc main (own name).
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import { networkInterfaces } from 'node:os'
+import {
+  ADDR_TYPE,
+  entityAddr,
+  ipOf,
+  parseAddr,
+  parseAddrvec,
+  portOf,
+  sameAddr,
+  type EntityAddr,
+  type EntityAddrvec,
+} from '../codec/type/entity-addr.ts'
+import type { Utime } from '../codec/type/utime.ts'
+import { confValues, type ConfFile } from '../config/conf-file.ts'
+import type { Options } from '../config/options.ts'
+import { monInfo, renameMon, initialMonMap } from '../map/mon-map/edit.ts'
+import { type MonInfo, type MonMap, MON_PORT } from '../map/mon-map/mon-map.ts'
+import { monOfAddr, monOfAddrs } from '../map/mon-map/rank.ts'
+import { UNNAMED } from '../map/mon-map/seed.ts'
+import { resolveHosts, type Lookup } from './resolve-hosts.ts'
+
+/**
+ * The monmap of `options`, in which this monitor has no name yet; `lookup` resolves host names.
+ *
+ * Errors: a sentence.
+ */
+export const buildMonMap = (
+  options: Options,
+  conf: ConfFile,
+  now: Utime,
+  lookup?: Lookup,
+): TE.TaskEither<string, MonMap> => {
+  const hosts = options.string('mon_host')
+  const mons =
+    hosts === ''
+      ? TE.right(monsOfSections(conf))
+      : TE.flatMapEither((parts: readonly string[]) => monsOfHosts(parts, hosts))(resolveHosts(hosts, lookup))
+  return TE.map((found: readonly MonInfo[]) => monMapOf(options, found, now))(mons)
+}
+
+/** The monmap of `options` with these monitors. */
+export const monMapOf = (options: Options, mons: readonly MonInfo[], now: Utime): MonMap => ({
+  ...initialMonMap(options.string('fsid'), mons, now),
+  strategy: options.int('mon_election_default_strategy'),
+})
+
+/**
+ * Gives this monitor's name to the entry with its address: the address in the options, else one of this machine's that is
+ * not in `taken`.
+ *
+ * Differs (safe): A new monitor without an address takes one of this machine's from `mon_host`, unless a data folder beside its
+ *          own shows that it is another monitor's. Ceph takes the first one in any case.
+ */
+export const withOwnName = (map: MonMap, options: Options, taken: EntityAddrvec = []): MonMap => {
+  const name = options.identity.id
+  if (map.mons.has(name)) return map
+  const own = ownAddrs(options)
+  const mon = own.length > 0 ? monOfAddrs(map, own) : localMon(map, taken)
+  return mon === undefined || (own.length === 0 && !mon.name.startsWith(UNNAMED))
+    ? map
+    : renameMon(map, mon.name, name)
+}
+
+/** This monitor's configured addresses: public_addrv, else public_addr; empty when neither is set. */
+export const ownAddrs = (options: Options): EntityAddrvec => {
+  const vector = parseAddrvec(options.string('public_addrv'), 'any')
+  if (options.string('public_addrv') !== '' && vector !== undefined) return vector
+  const addr = parseAddr(options.string('public_addr'), 'any')
+  return addr === undefined ? [] : ownMonAddrs(addr)
+}
+
+/**
+ * What an address in a monitor's own options means. One without a port means both standard ports, even when it has a type: the
+ * options show `10.0.0.1` as `v2:10.0.0.1:0/0`. Source: ceph src/ceph_mon.cc make_mon_addrs.
+ */
+export const ownMonAddrs = (addr: EntityAddr): EntityAddrvec => {
+  const port = portOf(addr)
+  const isAmbiguous = port === 0 || port === MON_PORT.legacy
+  return monAddrs(isAmbiguous ? entityAddr('any', ipOf(addr), port) : addr)
+}
+
+/** What an address without type or port means in `mon_host`. Source: ceph src/mon/MonMap.cc MonMap::_add_ambiguous_addr. */
+export const monAddrs = (addr: EntityAddr): EntityAddrvec => {
+  const ip = ipOf(addr)
+  const port = portOf(addr)
+  if (addr.type !== ADDR_TYPE.any) {
+    const standard = addr.type === ADDR_TYPE.msgr2 ? MON_PORT.msgr2 : MON_PORT.legacy
+    return [entityAddr(addr.type === ADDR_TYPE.msgr2 ? 'msgr2' : 'legacy', ip, port === 0 ? standard : port)]
+  }
+  if (port === 0) return [entityAddr('msgr2', ip, MON_PORT.msgr2), entityAddr('legacy', ip, MON_PORT.legacy)]
+  return [entityAddr(port === MON_PORT.legacy ? 'legacy' : 'msgr2', ip, port)]
+}
+
+const localMon = (map: MonMap, taken: EntityAddrvec): MonInfo | undefined => {
+  const local = new Set(
+    Object.values(networkInterfaces()).flatMap((addrs) => (addrs ?? []).map((a) => a.address)),
+  )
+  const addrs = map.ranks.flatMap((name) => map.mons.get(name)?.publicAddrs ?? [])
+  const own = addrs.find((addr) => local.has(ipOf(addr)) && !taken.some((other) => isSamePort(addr, other)))
+  return own === undefined ? undefined : monOfAddr(map, own)
+}
+
+const isSamePort = (a: EntityAddr, b: EntityAddr): boolean => ipOf(a) === ipOf(b) && portOf(a) === portOf(b)
+
+const monsOfHosts = (parts: readonly string[], text: string): E.Either<string, readonly MonInfo[]> => {
+  const vectors = parts.map((part) => parseAddrvec(part, 'any'))
+  const mons: MonInfo[] = []
+  for (const [i, vector] of vectors.entries()) {
+    const [first] = vector ?? []
+    if (vector === undefined || first === undefined) return E.left(`unable to parse addrs in '${text}'`)
+    const addrs = vector.length === 1 ? monAddrs(first) : vector
+    // A monitor may be named twice: by its name and its address, or with and without a port.
+    if (addrs.some((addr) => mons.some((mon) => mon.publicAddrs.some((other) => sameAddr(addr, other)))))
+      continue
+    mons.push(monInfo(`${UNNAMED}${String.fromCharCode('a'.charCodeAt(0) + i)}`, addrs))
+  }
+  return E.right(mons)
+}
+
+// `mon addr` dates from before msgr v2: without a type, it is an old address.
+const monsOfSections = (conf: ConfFile): readonly MonInfo[] =>
+  [...conf.keys()].flatMap((section): readonly MonInfo[] => {
+    if (!section.startsWith('mon.') || section.length === 'mon.'.length) return []
+    const values = confValues(conf, [section, 'mon', 'global'])
+    const addr = parseAddr(values.get('mon_addr') ?? '', 'legacy')
+    if (addr === undefined) return []
+    const priority = Number(values.get('mon_priority') ?? 0)
+    const weight = Number(values.get('mon_weight') ?? 0)
+    return [{ ...monInfo(section.slice('mon.'.length), monAddrs(addr)), priority, weight }]
+  })

@@ -1,0 +1,117 @@
+/**
+ * The options of a starting monitor: defaults, configuration file, environment, command line.
+ *
+ * Source: ceph src/global/global_init.cc, src/common/config.cc md_config_t::parse_config_files.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { readFileSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { confValues, type ConfFile } from '../config/conf-file.ts'
+import { Options, type OptionError } from '../config/options.ts'
+import {
+  clusterOfConf,
+  defaultDataFolder,
+  findConf,
+  NO_FILE,
+  type Environment,
+  type FoundConf,
+} from './find-conf.ts'
+import type { MonArguments } from './mon-arguments.ts'
+import { systemError } from '../node/os/system-error.ts'
+
+const STDIN = 0
+
+export interface LoadedOptions {
+  readonly options: Options
+  /** The file that was read; undefined when none was found. */
+  readonly confPath: string | undefined
+  readonly conf: ConfFile
+  /** Shown to the user; none of them stops the monitor. */
+  readonly warnings: readonly string[]
+}
+
+// Defaults that differ from those of other daemons. Source: ceph src/ceph_mon.cc main; the features of an RBD
+// image are shown as their number.
+const MON_DEFAULTS: ReadonlyMap<string, string> = new Map([
+  ['keyring', '$mon_data/keyring'],
+  ['leveldb_write_buffer_size', '33554432'],
+  ['leveldb_cache_size', '536870912'],
+  ['leveldb_block_size', '65536'],
+  ['leveldb_compression', 'false'],
+  ['leveldb_log', ''],
+  ['rbd_default_features', '61'],
+])
+
+/** The command line arguments that affect the options. */
+export type ConfArguments = Pick<MonArguments, 'conf' | 'cluster' | 'id' | 'settings' | 'problems'> &
+  Partial<Pick<MonArguments, 'defaults'>>
+
+/** Errors: a text for the user, when the named configuration file cannot be read, or one has bad syntax. */
+export const loadOptions = (
+  args: ConfArguments,
+  env: Environment,
+  type: 'mon' | 'client' = 'mon',
+): E.Either<string, LoadedOptions> => {
+  const given = (option: string): string | undefined =>
+    args.settings.findLast(([name]) => name === option)?.[1]
+  const isUnwanted = given('no_config_file') === 'true'
+  const dataFolder = given('mon_data') ?? defaultDataFolder(args.cluster, args.id)
+  const place = { conf: args.conf, cluster: args.cluster, ...(type === 'mon' ? { dataFolder } : {}) }
+  return E.map((found: FoundConf): LoadedOptions => {
+    const cluster = args.cluster ?? clusterOfConf(found.path)
+    const identity = {
+      cluster,
+      type,
+      id: args.id ?? 'admin',
+      host: hostname().split('.', 1)[0] ?? '',
+      pid: process.pid,
+      home: env['HOME'] ?? '',
+    }
+    const keyring = env['CEPH_KEYRING']
+    const steps = [
+      ['default', type === 'mon' ? MON_DEFAULTS : []],
+      ['default', args.defaults ?? []],
+      ['file', confValues(found.conf, [`${type}.${identity.id}`, type, 'global'])],
+      ['env', keyring === undefined ? [] : [['keyring', keyring] as const]],
+      ['cmdline', args.settings.map(withKeyRead)],
+    ] as const
+    let options = Options.of(identity)
+    const warnings = [...found.warnings, ...args.problems]
+    for (const [level, entries] of steps) {
+      const next = options.withAll(level, entries)
+      options = next.options
+      warnings.push(
+        ...next.errors.filter((error) => level !== 'file' || isBadValue(error)).map(settingProblem),
+      )
+    }
+    const host = options.string('host')
+    return {
+      options: host === '' ? options : options.withIdentity({ ...identity, host }),
+      confPath: found.path,
+      conf: found.conf,
+      warnings,
+    }
+  })(isUnwanted ? E.right(NO_FILE) : findConf(place, env))
+}
+
+/** `--keyfile FILE` sets `key` to what the file has. Source: ceph src/common/config.cc md_config_t::parse_argv. */
+const withKeyRead = (setting: readonly [string, string]): readonly [string, string] => {
+  const [name, path] = setting
+  if (name !== 'keyfile') return setting
+  const key = systemError(() => readFileSync(path === '-' ? STDIN : path, 'utf8'))
+  return E.isLeft(key) ? setting : ['key', key.right.trim()]
+}
+
+// A file may name options of other programs and of other releases.
+const isBadValue = (error: OptionError): boolean => error._tag === 'InvalidValue'
+
+const settingProblem = (error: OptionError): string => {
+  switch (error._tag) {
+    case 'InvalidValue':
+      return `parse error setting '${error.name}' to '${error.text}'${error.why === '' ? '' : ` (${error.why})`}\n`
+    case 'UnknownOption':
+      return `unknown option '${error.name}'\n`
+    case 'NotAtRuntime':
+      return `Configuration option '${error.name}' may not be modified at runtime\n`
+  }
+}

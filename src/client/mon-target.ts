@@ -1,0 +1,61 @@
+/** The monitors' addresses and the client's key, from the client's configuration. */
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import { readFileSync } from 'node:fs'
+import { entryOf } from '../auth/entity-auth.ts'
+import { parseKeyring } from '../auth/keyring.ts'
+import { msgr2Addr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
+import { utimeOfMs } from '../codec/type/utime.ts'
+import type { Options } from '../config/options.ts'
+import { now } from '../node/os/clock.ts'
+import { systemError } from '../node/os/system-error.ts'
+import { buildMonMap } from './initial-monmap.ts'
+import type { LoadedOptions } from './load-options.ts'
+import { keyringPath } from './keyring-path.ts'
+import type { MonTarget } from './mon-client.ts'
+
+/** The monitors that a client can ask, at least one; it waits `timeoutMs` for each. Errors: a sentence. */
+export const targetsOf = (
+  { options, conf }: Pick<LoadedOptions, 'options' | 'conf'>,
+  timeoutMs: number,
+): TE.TaskEither<string, readonly MonTarget[]> =>
+  pipe(
+    TE.Do,
+    TE.bind('key', () => TE.fromEither(ownKey(options))),
+    TE.bind('map', () => buildMonMap(options, conf, utimeOfMs(now()))),
+    TE.flatMapEither(({ key, map }): E.Either<string, readonly MonTarget[]> => {
+      const targets = map.ranks.flatMap((name) => {
+        const addrs = v2Only(map.mons.get(name)?.publicAddrs ?? [])
+        return addrs === undefined ? [] : [{ addrs, entityName: clientName(options), key, timeoutMs }]
+      })
+      return targets.length > 0
+        ? E.right(targets)
+        : E.left(
+            'no monitors specified to connect to: is there a ceph.conf with mon_host? (-c FILE, -d FOLDER)',
+          )
+    }),
+  )
+
+export const v2Only = (addrs: EntityAddrvec): EntityAddrvec | undefined => {
+  const addr = msgr2Addr(addrs)
+  return addr === undefined ? undefined : [addr]
+}
+
+const clientName = (options: Options): MonTarget['entityName'] => ({
+  type: ENTITY_TYPE.client,
+  id: options.identity.id,
+})
+
+const ownKey = (options: Options): E.Either<string, MonTarget['key']> => {
+  const path = keyringPath(options)
+  if (path === undefined) return E.left(`unable to find a keyring on ${options.string('keyring')}`)
+  const bytes = systemError(() => readFileSync(path))
+  if (E.isLeft(bytes)) return E.left(`${path}: ${bytes.left}`)
+  const keyring = parseKeyring(bytes.right)
+  const entry = E.isRight(keyring) ? entryOf(keyring.right, clientName(options)) : undefined
+  return entry === undefined
+    ? E.left(`${path} has no key for client.${options.identity.id}`)
+    : E.right(entry.key)
+}

@@ -1,0 +1,18 @@
+/** The command line of a process on this machine. */
+import * as E from 'fp-ts/lib/Either.js'
+import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { systemError } from '../node/os/system-error.ts'
+
+/** Its words, separated by spaces; undefined when there is no such process. */
+export const commandOf = (pid: number): string | undefined => {
+  const file =
+    process.platform === 'linux' ? systemError(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) : undefined
+  const text =
+    file === undefined
+      ? spawnSync('ps', ['-o', 'args=', '-p', String(pid)], { encoding: 'utf8' }).stdout
+      : E.isRight(file)
+        ? file.right.replaceAll('\0', ' ')
+        : ''
+  return text.trim() === '' ? undefined : text.trim()
+}

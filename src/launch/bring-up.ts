@@ -1,0 +1,125 @@
+/** Brings up Ceph's own daemons beside a quorum: creates the new ones, starts all of them, and waits until they are ready. */
+import * as E from 'fp-ts/lib/Either.js'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { now } from '../node/os/clock.ts'
+import { askQuorum } from '../client/ceph-command.ts'
+import { startDaemon, type CephPrograms } from './ceph-programs.ts'
+import { describeStep, HEALTHY, isDone, stateOf, stepsOf } from './cluster-state.ts'
+import type { ClusterFiles } from './local-cluster.ts'
+import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
+import {
+  isComplete,
+  lastingOptions,
+  makeStore,
+  registerDaemon,
+  setPoolSize,
+  type OsdStore,
+} from './make-daemons.ts'
+import type { ProcessGroup } from './process-group.ts'
+import type { Screen } from './screen.ts'
+
+/** The planned daemons of a cluster. */
+export interface DaemonPlan {
+  readonly programs: CephPrograms
+  readonly daemons: readonly LocalDaemon[]
+  /** Of new OSDs. */
+  readonly store: OsdStore
+}
+
+interface BringUp {
+  readonly cluster: ClusterFiles
+  readonly group: ProcessGroup
+  readonly screen: Screen
+  /** Start time of the command, in milliseconds. */
+  readonly began: number
+}
+
+const POLL_MS = 300
+/** After this time the wait ends with a report of what is missing. */
+const WAIT_MS = 180_000
+/** Warnings that remain this long after everything else is done may be permanent. */
+const WARNING_WAIT_MS = 30_000
+const FILE_SYSTEM = 'cephfs'
+const PGS = '16'
+
+/**
+ * Starts with the work that needs no monitors. The returned function does the rest, once there is a quorum.
+ * Errors: what is missing, in a text for the user.
+ */
+export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.Either<string, void>>) => {
+  const { cluster, group, screen } = up
+  const { programs, daemons, store } = plan
+  const osds = daemons.filter(({ kind }) => kind === 'osd')
+  const stores = new Map(osds.map((osd) => [osd, makeStore(programs, cluster, group, osd, store)]))
+  const start = async (daemon: LocalDaemon): Promise<E.Either<string, void>> => {
+    const made = await stores.get(daemon)
+    if (made !== undefined && E.isLeft(made)) return made
+    const registered = await registerDaemon(cluster, daemon)
+    if (E.isLeft(registered) || group.isStopping()) return registered
+    const child = startDaemon(programs, cluster, daemon, lastingOptions(daemon))
+    group.add({ name: daemon.name, log: daemon.log, child })
+    return registered
+  }
+  return async () => {
+    screen.show('making and starting the daemons')
+    const isNew = osds.some((osd) => !isComplete(osd))
+    const sized = isNew ? await setPoolSize(cluster, osds.length) : E.right(undefined)
+    const started = E.isLeft(sized) ? [sized] : await Promise.all(daemons.map(start))
+    const served = started.find(E.isLeft) ?? (await makeFileSystem(cluster, daemons))
+    if (group.isStopping()) return E.right(undefined)
+    return E.isLeft(served) ? served : awaitHealth(up, daemons)
+  }
+}
+
+/** Creates a file system for the metadata servers when the cluster has none. */
+const makeFileSystem = async (
+  { folder }: ClusterFiles,
+  daemons: readonly LocalDaemon[],
+): Promise<E.Either<string, unknown>> => {
+  if (!daemons.some(({ kind }) => kind === 'mds')) return E.right(undefined)
+  const found = await askQuorum(folder, ['fs', 'ls'], { format: 'json' })
+  if (E.isLeft(found) || found.right.trim() !== '[]') return found
+  const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
+  const made = await Promise.all(pools.map((pool) => askQuorum(folder, ['osd', 'pool', 'create', pool, PGS])))
+  return made.find(E.isLeft) ?? askQuorum(folder, ['fs', 'new', FILE_SYSTEM, ...pools])
+}
+
+const awaitHealth = async (
+  { cluster, group, screen, began }: BringUp,
+  daemons: readonly LocalDaemon[],
+): Promise<E.Either<string, void>> => {
+  const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
+  const counts = { mgr: countOf('mgr'), osd: countOf('osd'), mds: countOf('mds') }
+  const said = new Set<string>()
+  const seconds = (): string => `${((now() - began) / 1000).toFixed(1)} s`
+  const end = now() + WAIT_MS
+  let completeSince: number | undefined
+  let missing = 'an answer of the monitors'
+  while (!group.isStopping() && now() < end) {
+    const state = await stateOf(cluster.folder, daemons)
+    if (state !== undefined) {
+      const steps = stepsOf(state, counts)
+      for (const step of steps)
+        if (isDone(step) && !said.has(step.what)) {
+          said.add(step.what)
+          screen.say(`${describeStep(step)} after ${seconds()}`)
+        }
+      const rest = steps.filter((step) => !isDone(step))
+      // Health counts only when all steps are done: until then the monitors' report may be outdated.
+      if (rest.length === 0 && state.health === HEALTHY) {
+        screen.say(`${HEALTHY} after ${seconds()}`)
+        return E.right(undefined)
+      }
+      missing = rest.length === 0 ? state.health : rest.map(describeStep).join(', ')
+      completeSince = rest.length === 0 ? (completeSince ?? now()) : undefined
+      if (now() - (completeSince ?? now()) > WARNING_WAIT_MS) break
+    }
+    screen.show(`${seconds()}: ${missing}`)
+    await sleep(POLL_MS)
+  }
+  if (group.isStopping()) return E.right(undefined)
+  const how = `after ${seconds()}: ${missing}`
+  if (completeSince === undefined) return E.left(how)
+  screen.say(how)
+  return E.right(undefined)
+}

@@ -1,0 +1,82 @@
+/**
+ * Ceph's own programs: those of this system, or those of another system whose files are in a folder (`CEPH_ROOT`). The
+ * latter run with that system's /usr in place of this one's; all other folders stay the same.
+ */
+import { execFile, type ChildProcess } from 'node:child_process'
+import { closeSync, existsSync, openSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { systemError } from '../node/os/system-error.ts'
+import { startProcess } from './child-process.ts'
+import type { ClusterFiles } from './local-cluster.ts'
+import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
+
+export interface CephPrograms {
+  /** The folder of the other system; undefined for this one. */
+  readonly root: string | undefined
+  /** `16.2.15` */
+  readonly release: string
+}
+
+// The mount is visible only to the new process and ends with it.
+const WITH_OTHER_USR = 'mount --bind "$0/usr" /usr && exec "$@"'
+
+/** The programs of `kinds`. Errors: a sentence that says what is missing and how to get it. */
+export const findPrograms = async (
+  root: string | undefined,
+  kinds: readonly DaemonKind[],
+): Promise<E.Either<string, CephPrograms>> => {
+  const answers = await Promise.all(
+    kinds.map((kind) => output(commandFrom(root, [`ceph-${kind}`, '--version']))),
+  )
+  const missing = kinds.filter((_, i) => E.isLeft(answers[i] ?? E.left('')))
+  if (missing.length === 0) {
+    const [first = E.right('')] = answers
+    const version = E.isRight(first) ? /version (\S+)/.exec(first.right)?.[1] : undefined
+    return E.right({ root, release: version ?? 'of an unknown release' })
+  }
+  const programs = missing.map((kind) => `ceph-${kind}`)
+  if (root === undefined) return E.left(`${listed(programs)} not installed: ${installHint(programs)}`)
+  const [why] = answers.filter(E.isLeft)
+  return E.left(`${listed(programs)} not usable from ${root}: ${why?.left ?? ''}`)
+}
+
+/** Whether a shell would find `program`. */
+export const isInstalled = (program: string): boolean =>
+  (process.env['PATH'] ?? '').split(delimiter).some((folder) => existsSync(join(folder, program)))
+
+const listed = (programs: readonly string[]): string =>
+  `${programs.join(', ')} ${programs.length === 1 ? 'is' : 'are'}`
+
+const installHint = (programs: readonly string[]): string => {
+  if (existsSync('/usr/bin/apt-get')) return `sudo apt-get install ${programs.join(' ')}`
+  if (existsSync('/usr/bin/dnf')) return `sudo dnf install ${programs.join(' ')}`
+  return 'https://docs.ceph.com/en/latest/install/'
+}
+
+const commandFrom = (root: string | undefined, command: readonly string[]): readonly string[] =>
+  root === undefined ? command : ['unshare', '--mount', 'sh', '-c', WITH_OTHER_USR, root, ...command]
+
+const output = ([program = '', ...args]: readonly string[]): Promise<E.Either<string, string>> =>
+  new Promise((resolve) => {
+    execFile(program, args, (error, stdout, stderr) => {
+      resolve(error === null ? E.right(stdout) : E.left(stderr.trim() || error.message))
+    })
+  })
+
+/** Starts a daemon's program with `options`. Its output is appended to the daemon's log. */
+export const startDaemon = (
+  { root }: CephPrograms,
+  cluster: ClusterFiles,
+  { kind, id, keyring, log }: LocalDaemon,
+  options: readonly string[],
+): ChildProcess => {
+  const fd = systemError(() => openSync(log, 'a'))
+  // Errors would otherwise appear twice in the log.
+  const common = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--err-to-stderr=false']
+  const command = commandFrom(root, [`ceph-${kind}`, ...common, ...options])
+  // Debian's daemons look for their plugins in lib/…, as seen from /.
+  const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], '/')
+  if (E.isRight(fd)) closeSync(fd.right)
+  return child
+}

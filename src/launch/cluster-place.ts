@@ -1,0 +1,54 @@
+/** Checks the folder and the ports for a new cluster. */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomInt } from 'node:crypto'
+import { existsSync, readdirSync } from 'node:fs'
+import { describeSystemError, systemError } from '../node/os/system-error.ts'
+import { MONITORS_MAX, PORT_END, portsOf } from './local-cluster.ts'
+import { portProblem } from './monitor-process.ts'
+
+/** Of the ports that are chosen for a temporary cluster. */
+export const PORT_MIN = 10_000
+const PORT_TRIES = 100
+
+/** Why `folder`, or the ports from `port` on, cannot be used for a new cluster of `count` monitors, in a sentence. */
+export const badPlace = (folder: string, count: number, port: number): string | undefined =>
+  badNumbers(count, port) ?? badFolder(folder)
+
+const badNumbers = (count: number, port: number): string | undefined => {
+  if (!Number.isInteger(count) || count < 1 || count > MONITORS_MAX)
+    return `the number of monitors must be from 1 to ${MONITORS_MAX}`
+  if (!Number.isInteger(port) || port < 1 || port + 2 * count > PORT_END)
+    return `ports must be below ${PORT_END}: the system uses higher ones for outgoing connections`
+  return undefined
+}
+
+const badFolder = (folder: string): string | undefined => {
+  // These characters have a special meaning in ceph.conf and in lists of files.
+  if (/[,;#$"\\\n]/.test(folder))
+    return `${folder}: the name of a cluster's folder must not contain any of , ; # $ " \\`
+  if (!existsSync(folder)) return undefined
+  const names = systemError(() => readdirSync(folder))
+  if (E.isLeft(names)) return `${folder}: ${names.left}`
+  return names.right.length === 0
+    ? undefined
+    : `${folder} is not empty and does not contain a cluster; choose another folder`
+}
+
+/** The first of `ports` that cannot be listened on now, and why. */
+export const takenPort = async (ports: readonly number[]): Promise<string | undefined> => {
+  for (const port of ports) {
+    const problem = await portProblem(port)
+    if (problem !== undefined) return `port ${port} is not available: ${describeSystemError(problem)}`
+  }
+  return undefined
+}
+
+/** The first port for a temporary cluster, chosen at random, so that clusters started at the same time rarely conflict. */
+export const freePort = async (monitors: number): Promise<number> => {
+  let port = PORT_MIN
+  for (let tries = 0; tries < PORT_TRIES; tries++) {
+    port = randomInt(PORT_MIN, PORT_END - 2 * monitors)
+    if ((await takenPort(portsOf(monitors, port).flat())) === undefined) break
+  }
+  return port
+}

@@ -1,0 +1,127 @@
+/**
+ * The progress of a cluster with daemons. The monitors' data may date from before the cluster was last stopped, so each
+ * daemon is asked directly, at its admin socket, and the manager is asked for the placement groups.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { askAdminSocket } from '../admin/client.ts'
+import { askQuorum } from '../client/ceph-command.ts'
+import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
+
+export interface ClusterState {
+  /** Number of active and standby daemons of each kind. */
+  readonly ready: Readonly<Record<DaemonKind, number>>
+  readonly hasFileSystem: boolean
+  /** Placement groups, and those of them that are active and clean; undefined while no manager knows. */
+  readonly pgs: { readonly total: number; readonly clean: number } | undefined
+  /** `HEALTH_OK`, or why not. */
+  readonly health: string
+}
+
+/** A condition to wait for. */
+interface Step {
+  /** Such as `OSDs up and in`. */
+  readonly what: string
+  readonly count: number
+  /** While this is 0, the step is not done. */
+  readonly wanted: number
+}
+
+export const HEALTHY = 'HEALTH_OK'
+
+const CLEAN = 'active+clean'
+const MANAGER_ANSWER_S = 5
+
+const Health = t.type({
+  status: t.string,
+  checks: t.record(t.string, t.type({ summary: t.type({ message: t.string }) })),
+})
+const Status = t.type({
+  health: Health,
+  mgrmap: t.type({ available: t.boolean, num_standbys: t.number }),
+  osdmap: t.type({ num_in_osds: t.number }),
+})
+const PgStat = t.type({
+  pg_ready: t.boolean,
+  pg_summary: t.type({
+    num_pgs: t.number,
+    num_pg_by_state: t.array(t.type({ name: t.string, num: t.number })),
+  }),
+})
+const Daemon = t.type({ state: t.string })
+
+const decoded = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined => {
+  const json = E.tryCatch((): unknown => JSON.parse(text), String)
+  const value = E.flatMap(json, (found) => E.mapLeft(String)(codec.decode(found)))
+  return E.isRight(value) ? value.right : undefined
+}
+
+/** Asks monitors and daemons; undefined while there is no quorum. */
+export const stateOf = async (
+  folder: string,
+  daemons: readonly LocalDaemon[],
+): Promise<ClusterState | undefined> => {
+  const [said, states] = await Promise.all([
+    askQuorum(folder, ['status'], { format: 'json' }),
+    Promise.all(daemons.map(daemonState)),
+  ])
+  const status = E.isRight(said) ? decoded(Status, said.right) : undefined
+  if (status === undefined) return undefined
+  const inState = (kind: DaemonKind, isReady: (state: string) => boolean): number =>
+    daemons.filter((daemon, i) => daemon.kind === kind && isReady(states[i] ?? '')).length
+  const isActive = (state: string): boolean => state === 'active'
+  const hasManager = status.mgrmap.available && inState('mgr', isActive) > 0
+  return {
+    ready: {
+      mgr: hasManager ? 1 + status.mgrmap.num_standbys : 0,
+      osd: Math.min(inState('osd', isActive), status.osdmap.num_in_osds),
+      mds: inState('mds', (state) => state === 'up:active' || state.startsWith('up:standby')),
+    },
+    hasFileSystem: inState('mds', (state) => state === 'up:active') > 0,
+    pgs: hasManager ? await pgsOf(folder) : undefined,
+    health: healthOf(status.health),
+  }
+}
+
+// Asks the manager: the monitors' copy may come from the previous one.
+const pgsOf = async (folder: string): Promise<ClusterState['pgs']> => {
+  const options = { format: 'json', connectTimeoutS: MANAGER_ANSWER_S }
+  const said = await askQuorum(folder, ['pg', 'stat'], options)
+  const stat = E.isRight(said) ? decoded(PgStat, said.right) : undefined
+  if (stat?.pg_ready !== true) return undefined
+  const { num_pgs: total, num_pg_by_state: states } = stat.pg_summary
+  return { total, clean: states.find(({ name }) => name === CLEAN)?.num ?? 0 }
+}
+
+const healthOf = ({ status, checks }: t.TypeOf<typeof Health>): string => {
+  const messages = Object.values(checks).map(({ summary }) => summary.message)
+  return messages.length === 0 ? status : `${status}: ${messages.join('; ')}`
+}
+
+/** The state that a daemon reports. Only the active manager has the command `mgr_status`. */
+const daemonState = async ({ kind, adminSocket }: LocalDaemon): Promise<string | undefined> => {
+  const prefix = kind === 'mgr' ? 'help' : 'status'
+  const answer = await askAdminSocket(adminSocket, { prefix, format: 'json' })()
+  if (E.isLeft(answer)) return undefined
+  const text = answer.right.toString()
+  if (kind === 'mgr') return text.includes('mgr_status') ? 'active' : 'standby'
+  return decoded(Daemon, text)?.state
+}
+
+/** The steps that a cluster with `counts` daemons waits for, in the order in which they usually complete. */
+export const stepsOf = (state: ClusterState, counts: ClusterState['ready']): readonly Step[] => {
+  const { ready, hasFileSystem, pgs } = state
+  const steps = [
+    { what: 'managers', count: ready.mgr, wanted: counts.mgr },
+    { what: 'OSDs up and in', count: ready.osd, wanted: counts.osd },
+    { what: 'metadata servers', count: ready.mds, wanted: counts.mds },
+    { what: 'file systems active', count: hasFileSystem ? 1 : 0, wanted: Math.min(counts.mds, 1) },
+  ].filter(({ wanted }) => wanted > 0)
+  if (counts.osd === 0) return steps
+  return [...steps, { what: `PGs ${CLEAN}`, count: pgs?.clean ?? 0, wanted: pgs?.total ?? 0 }]
+}
+
+export const isDone = ({ count, wanted }: Step): boolean => wanted > 0 && count >= wanted
+
+export const describeStep = ({ what, count, wanted }: Step): string =>
+  `${count} of ${wanted === 0 ? '?' : wanted} ${what}`

@@ -1,0 +1,116 @@
+/**
+ * Ceph's own daemons beside the monitors of a cluster on this machine: those that exist, and those to be created. Each has
+ * a folder in the cluster's folder, like a monitor:
+ *
+ *   mgr.x, mgr.y, …   managers          osd.0, osd.1, …   OSDs          mds.a, mds.b, …   metadata servers
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { systemError } from '../node/os/system-error.ts'
+import type { ClusterFiles } from './local-cluster.ts'
+
+export type DaemonKind = 'mgr' | 'osd' | 'mds'
+
+export interface LocalDaemon {
+  readonly kind: DaemonKind
+  /** `osd.0` */
+  readonly name: string
+  /** `0` */
+  readonly id: string
+  /** Its data folder. */
+  readonly folder: string
+  readonly keyring: string
+  readonly adminSocket: string
+  readonly log: string
+}
+
+/** Wanted number of daemons of each kind; undefined: as many as exist. */
+export interface DaemonCounts {
+  readonly mgr: number | undefined
+  readonly osd: number | undefined
+  readonly mds: number | undefined
+}
+
+interface Kind {
+  readonly what: string
+  /** Of `monclave run`; in parentheses that of `make run`. */
+  readonly option: string
+  readonly ids: readonly string[]
+}
+
+const OSDS_MAX = 100
+
+const KINDS: Readonly<Record<DaemonKind, Kind>> = {
+  mgr: { what: 'managers', option: '--managers (MGR)', ids: ['x', 'y', 'z'] },
+  osd: { what: 'OSDs', option: '--osds (OSD)', ids: Array.from({ length: OSDS_MAX }, (_, i) => String(i)) },
+  mds: {
+    what: 'metadata servers',
+    option: '--metadata-servers (MDS)',
+    ids: ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'],
+  },
+}
+
+/** In the order in which they are started. */
+const ORDER: readonly DaemonKind[] = ['mgr', 'osd', 'mds']
+
+/**
+ * The planned daemons of `cluster`: those in its folder, and new ones up to `counts`. A kind without a count gets one daemon
+ * when another kind needs it: a manager for OSDs, an OSD for metadata servers. Errors: a sentence.
+ */
+export const plannedDaemons = (
+  cluster: ClusterFiles,
+  counts: DaemonCounts,
+): E.Either<string, readonly LocalDaemon[]> => {
+  const names = systemError(() => readdirSync(cluster.folder))
+  if (E.isLeft(names)) return E.left(`${cluster.folder}: ${names.left}`)
+  const ids = plannedIds(names.right, counts)
+  return E.map((planned: DaemonIds) =>
+    ORDER.flatMap((kind) => planned[kind].map((id) => daemonIn(cluster.folder, kind, id))),
+  )(E.mapLeft((why: string) => `${cluster.folder} ${why}`)(ids))
+}
+
+type DaemonIds = Readonly<Record<DaemonKind, readonly string[]>>
+
+/** Like `plannedDaemons`, but from the names in the cluster's folder. */
+export const plannedIds = (names: readonly string[], counts: DaemonCounts): E.Either<string, DaemonIds> => {
+  const found = (kind: DaemonKind): readonly string[] =>
+    KINDS[kind].ids.filter((id) => names.includes(`${kind}.${id}`))
+  const wrong = ORDER.map((kind) => countProblem(kind, found(kind).length, counts[kind])).find(
+    (problem) => problem !== undefined,
+  )
+  if (wrong !== undefined) return E.left(wrong)
+  const planned = (kind: DaemonKind, leastCount: number): readonly string[] => {
+    const there = found(kind)
+    const count = counts[kind] ?? Math.max(there.length, leastCount)
+    const free = KINDS[kind].ids.filter((id) => !there.includes(id))
+    return [...there, ...free.slice(0, count - there.length)]
+  }
+  const mds = planned('mds', 0)
+  const osd = planned('osd', Math.min(mds.length, 1))
+  const mgr = planned('mgr', Math.min(osd.length, 1))
+  if (mds.length > 0 && osd.length === 0) return E.left('metadata servers need at least one OSD')
+  return E.right({ mgr, osd, mds })
+}
+
+const countProblem = (kind: DaemonKind, found: number, wanted = found): string | undefined => {
+  const { what, option, ids } = KINDS[kind]
+  if (!Number.isInteger(wanted) || wanted < 0 || wanted > ids.length)
+    return `the number of ${what} must be from 0 to ${ids.length}, not ${wanted}`
+  return wanted < found
+    ? `already has ${found} ${what}; start it without ${option}, or create another cluster in a different folder`
+    : undefined
+}
+
+const daemonIn = (folder: string, kind: DaemonKind, id: string): LocalDaemon => {
+  const name = `${kind}.${id}`
+  return {
+    kind,
+    name,
+    id,
+    folder: join(folder, name),
+    keyring: join(folder, name, 'keyring'),
+    adminSocket: join(folder, `ceph-${name}.asok`),
+    log: join(folder, `${name}.log`),
+  }
+}

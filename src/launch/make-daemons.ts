@@ -1,0 +1,113 @@
+/**
+ * Prepares new daemons: an OSD needs a store and an entry in the osdmap, and every daemon needs a key. The key's file is
+ * written last, so a folder that has one is complete. The next start finishes the work of an interrupted one.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomUUID } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { systemError } from '../node/os/system-error.ts'
+import { askQuorum } from '../client/ceph-command.ts'
+import { startDaemon, type CephPrograms } from './ceph-programs.ts'
+import type { ClusterFiles } from './local-cluster.ts'
+import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
+import { lastWords, type ProcessGroup } from './process-group.ts'
+
+/** How an OSD keeps its data. */
+export interface OsdStore {
+  readonly kind: 'bluestore' | 'memstore'
+  /** It grows up to this size as it fills. */
+  readonly bytes: bigint
+}
+
+const SECRET_MODE = 0o600
+const FOLDER_MODE = 0o700
+/** Copies of each object, when there are enough OSDs. */
+const POOL_SIZE = 3
+
+const CAPS: Readonly<Record<DaemonKind, readonly string[]>> = {
+  mgr: ['mon', 'allow profile mgr', 'osd', 'allow *', 'mds', 'allow *'],
+  osd: ['mon', 'allow profile osd', 'mgr', 'allow profile osd', 'osd', 'allow *'],
+  mds: ['mon', 'allow profile mds', 'mgr', 'allow profile mds', 'osd', 'allow *', 'mds', 'allow *'],
+}
+
+export const isComplete = ({ keyring }: LocalDaemon): boolean => existsSync(keyring)
+
+/** Creates the store of an OSD that has none; this does not need the monitors. Errors: a text for the user. */
+export const makeStore = async (
+  programs: CephPrograms,
+  cluster: ClusterFiles,
+  group: ProcessGroup,
+  osd: LocalDaemon,
+  { kind, bytes }: OsdStore,
+): Promise<E.Either<string, void>> => {
+  if (existsSync(join(osd.folder, 'ready'))) return E.right(undefined)
+  const uuid = systemError(() => {
+    // Keeps the UUID, as the monitors may already know the OSD by it.
+    const known = uuidOf(osd)
+    rmSync(osd.folder, { recursive: true, force: true })
+    mkdirSync(osd.folder, { mode: FOLDER_MODE })
+    writeFileSync(uuidFile(osd), `${known}\n`)
+    return known
+  })
+  if (E.isLeft(uuid)) return E.left(`${osd.folder}: ${uuid.left}`)
+  const size = kind === 'bluestore' ? '--bluestore-block-size' : '--memstore-device-bytes'
+  const child = startDaemon(programs, cluster, osd, [
+    ...['--mkfs', '--no-mon-config', '--osd-uuid', uuid.right, '--osd-objectstore', kind],
+    ...[size, String(bytes), '--bluestore-fsck-on-mkfs=false'],
+  ])
+  if (await group.run({ name: osd.name, log: osd.log, child })) return E.right(undefined)
+  return E.left(
+    [
+      `${osd.name} could not be created; from ${osd.log}:`,
+      ...lastWords(osd.log).map((line) => `  ${line}`),
+      'Its folder must be on a file system with direct and asynchronous I/O: choose another with --dir (DIR of make), or',
+      'keep the data in memory with --osd-store memstore (OSD_STORE).',
+    ].join('\n'),
+  )
+}
+
+const uuidFile = ({ folder }: LocalDaemon): string => join(folder, 'fsid')
+
+const uuidOf = (osd: LocalDaemon): string =>
+  existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
+
+/** Options of a daemon that keeps running. An OSD writes its memstore to its folder only when it does not shut down fast. */
+export const lastingOptions = ({ folder }: LocalDaemon): readonly string[] => {
+  const kind = systemError(() => readFileSync(join(folder, 'type'), 'utf8').trim())
+  return E.isRight(kind) && kind.right === 'memstore' ? ['-f', '--osd-fast-shutdown=false'] : ['-f']
+}
+
+/** Sets the number of copies in new pools: POOL_SIZE, or fewer when there are fewer OSDs. Errors: a text for the user. */
+export const setPoolSize = async (
+  { folder }: ClusterFiles,
+  osdCount: number,
+): Promise<E.Either<string, void>> => {
+  const size = Math.min(osdCount, POOL_SIZE)
+  const settings = [['global', 'osd_pool_default_size', String(size)]]
+  if (size === 1)
+    settings.push(
+      ['mon', 'mon_allow_pool_size_one', 'true'],
+      ['mon', 'mon_warn_on_pool_no_redundancy', 'false'],
+    )
+  const said = await Promise.all(settings.map((words) => askQuorum(folder, ['config', 'set', ...words])))
+  return said.find(E.isLeft) ?? E.right(undefined)
+}
+
+/** Registers a new daemon with the monitors. Errors: a text for the user. */
+export const registerDaemon = async (
+  cluster: ClusterFiles,
+  daemon: LocalDaemon,
+): Promise<E.Either<string, void>> => {
+  if (isComplete(daemon)) return E.right(undefined)
+  if (daemon.kind === 'osd') {
+    const added = await askQuorum(cluster.folder, ['osd', 'new', uuidOf(daemon), daemon.id])
+    if (E.isLeft(added)) return added
+  }
+  const key = await askQuorum(cluster.folder, ['auth', 'get-or-create', daemon.name, ...CAPS[daemon.kind]])
+  if (E.isLeft(key)) return key
+  return systemError(() => {
+    mkdirSync(daemon.folder, { recursive: true, mode: FOLDER_MODE })
+    writeFileSync(daemon.keyring, key.right, { mode: SECRET_MODE })
+  })
+}

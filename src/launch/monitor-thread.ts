@@ -1,0 +1,118 @@
+/**
+ * A monitor in a thread of this process. It accepts the same signals as a monitor process: SIGSTOP pauses its thread,
+ * SIGCONT resumes it, any other signal ends the monitor. The thread then runs the next monitor, which starts faster.
+ *
+ * Unlike a process, it always shuts down cleanly, because RocksDB cannot reopen a store that this process has not closed.
+ * Its pending writes are therefore completed.
+ */
+import { EventEmitter } from 'node:events'
+import { appendFileSync } from 'node:fs'
+import { Worker } from 'node:worker_threads'
+import { systemError } from '../node/os/system-error.ts'
+import type { Child } from './child-process.ts'
+import { IdlePool } from './idle-pool.ts'
+import { GATE, type Gate, type MonitorOrder, type ThreadOrder } from './monitor-order.ts'
+
+const PROGRAM = new URL('../../dist/cli/library-mon-thread.cjs', import.meta.url)
+/** A monitor that has not ended by then is terminated, and its store stays open. */
+const PATIENCE_MS = 10_000
+/** No pid file: the process is the program's, and must not be killed to end a monitor. */
+const OWN_OPTIONS = ['--pid-file=']
+
+interface Thread {
+  readonly worker: Worker
+  readonly gate: Gate
+}
+
+const idle = new IdlePool<Thread>()
+
+/** Starts threads in advance, which load their code at once, until `count` threads are idle. */
+export const prepareThreads = (count: number): void => {
+  while (idle.size < count) rest(startThread())
+}
+
+export class MonitorThread extends EventEmitter implements Child {
+  readonly pid = process.pid
+  readonly signalCode = null
+  private readonly thread = takeThread()
+  private readonly log: string
+  private code: number | null = null
+  private last: NodeJS.Timeout | undefined
+
+  constructor(order: MonitorOrder) {
+    super()
+    this.log = order.log
+    const { worker } = this.thread
+    worker.once('error', this.onError)
+    worker.once('exit', this.onExit)
+    worker.once('message', this.onFree)
+    this.order({ ...order, options: [...order.options, ...OWN_OPTIONS] })
+  }
+
+  get exitCode(): number | null {
+    return this.code
+  }
+
+  readonly kill = (signal: NodeJS.Signals): boolean => {
+    if (this.code !== null) return false
+    const { gate } = this.thread
+    const waits = signal === 'SIGSTOP'
+    Atomics.store(gate, 0, waits ? GATE.closed : GATE.open)
+    Atomics.notify(gate, 0)
+    if (waits) this.order('wait')
+    else if (signal !== 'SIGCONT') this.end()
+    return true
+  }
+
+  private end(): void {
+    if (this.last !== undefined) return
+    this.order('end')
+    this.last = setTimeout(() => void this.thread.worker.terminate(), PATIENCE_MS)
+  }
+
+  private order(order: ThreadOrder): void {
+    this.thread.worker.postMessage(order)
+  }
+
+  private readonly onError = (error: Error): void => {
+    systemError(() => appendFileSync(this.log, `${error.stack ?? error.message}\n`))
+  }
+
+  private readonly onExit = (code: number): void => {
+    clearTimeout(this.last)
+    this.code = code
+    this.emit('exit', code, null)
+  }
+
+  /** The thread sends no other message. */
+  private readonly onFree = (): void => {
+    const { worker } = this.thread
+    worker.off('error', this.onError)
+    worker.off('exit', this.onExit)
+    rest(this.thread)
+    this.onExit(0)
+  }
+}
+
+const rest = (thread: Thread): void => {
+  const { worker } = thread
+  worker.unref()
+  idle.keep(thread, () => void worker.terminate())
+}
+
+const takeThread = (): Thread => {
+  const taken = idle.take()
+  if (taken !== undefined) {
+    taken.worker.ref()
+    return taken
+  }
+  return startThread()
+}
+
+const startThread = (): Thread => {
+  const gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
+  // The program's own Node.js options, such as modules to load first, do not apply to the monitor.
+  const thread = { worker: new Worker(PROGRAM, { workerData: gate, execArgv: [] }), gate }
+  thread.worker.once('exit', () => idle.forget(thread))
+  return thread
+}

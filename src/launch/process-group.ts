@@ -1,0 +1,115 @@
+/**
+ * Watches the processes of one cluster and stops them together, in order. When a process ends unexpectedly, the end of its
+ * log is shown and the other processes continue.
+ */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import * as E from 'fp-ts/lib/Either.js'
+import { systemError } from '../node/os/system-error.ts'
+import { hasEnded, stopProcess, type Child } from './child-process.ts'
+
+interface Member {
+  /** `mon.a` */
+  readonly name: string
+  readonly log: string
+  readonly child: Child
+}
+
+/**
+ * The order in which the kinds of daemons stop, and how long each may take: a daemon stops before those that it needs. A
+ * metadata server tells the monitors at once that it stops and then waits five seconds for one of its own threads;
+ * everything that it has acknowledged is in its journal.
+ */
+const STOP_ORDER = [
+  ['mds', 3000],
+  ['osd', 10_000],
+  ['mgr', 10_000],
+  ['mon', 10_000],
+] as const
+/** Lines to show from the log of a process that has ended. */
+const WORDS_LINES = 5
+const TAIL_BYTES = 65_536
+/**
+ * After such a line, Ceph's daemons log thousands of lines about earlier events. The first pattern is the most informative.
+ */
+const CRASHES = [/FAILED ceph_assert/, /\*\*\* Caught signal/]
+
+export class ProcessGroup {
+  private readonly say: (text: string) => void
+  private readonly members: Member[] = []
+  private stopping = false
+
+  constructor(say: (text: string) => void) {
+    this.say = say
+  }
+
+  isStopping(): boolean {
+    return this.stopping
+  }
+
+  /** Adds a process that ends by itself; gives whether it succeeded. */
+  run(member: Member): Promise<boolean> {
+    this.hold(member)
+    return new Promise((resolve) => {
+      member.child.once('error', () => resolve(false))
+      member.child.once('exit', (code) => resolve(code === 0))
+    })
+  }
+
+  /** Adds a process that is expected to keep running. */
+  add(member: Member): void {
+    const { name, log, child } = member
+    this.hold(member)
+    child.once('error', (error) => this.say(`${name} cannot be started: ${error.message}`))
+    child.once('exit', (code, signal) => {
+      if (this.stopping) return
+      this.say(`${name} has ended (${signal ?? `exit code ${code ?? ''}`}); from ${log}:`)
+      for (const line of lastWords(log)) this.say(`  ${line}`)
+      this.say(`The others continue. To restart ${name}: press Ctrl-C and run the same command again.`)
+    })
+  }
+
+  private hold(member: Member): void {
+    this.members.push(member)
+    // The process was being started when the group was stopped.
+    if (this.stopping) member.child.kill('SIGKILL')
+  }
+
+  /** The running processes of a kind, such as `mon`. */
+  running(kind: string): readonly Member[] {
+    return this.members.filter(({ name, child }) => kindOf(name) === kind && !hasEnded(child))
+  }
+
+  async stop(): Promise<void> {
+    this.stopping = true
+    for (const [kind, patienceMs] of STOP_ORDER)
+      await Promise.all(this.running(kind).map(({ child }) => stopProcess(child, patienceMs)))
+  }
+
+  /** Kills all processes except those of the kind `spared`. */
+  killAll(spared?: string): void {
+    for (const { name, child } of this.members) if (kindOf(name) !== spared) child.kill('SIGKILL')
+  }
+}
+
+const kindOf = (name: string): string => name.split('.', 1)[0] ?? ''
+
+/** The lines of a log that say why its process ended: those from the crash message on, else the last ones. */
+export const lastWords = (path: string): readonly string[] => {
+  const text = systemError(() => {
+    const fd = openSync(path, 'r')
+    try {
+      const { size } = fstatSync(fd)
+      const bytes = Buffer.alloc(Math.min(size, TAIL_BYTES))
+      readSync(fd, bytes, 0, bytes.length, size - bytes.length)
+      return bytes.toString()
+    } finally {
+      closeSync(fd)
+    }
+  })
+  if (E.isLeft(text)) return [text.left]
+  const lines = text.right.split('\n').filter((line) => line !== '')
+  const crash = CRASHES.map((pattern) => lines.findLastIndex((line) => pattern.test(line))).find(
+    (at) => at >= 0,
+  )
+  return crash === undefined ? lines.slice(-WORDS_LINES) : lines.slice(crash, crash + WORDS_LINES)
+}

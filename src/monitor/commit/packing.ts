@@ -1,0 +1,131 @@
+/**
+ * Among Monclave's monitors, a round of Paxos takes three messages with each peon instead of five, and the value travels once.
+ *
+ * | on the wire                             | stands for                                                          |
+ * | --------------------------------------- | ------------------------------------------------------------------- |
+ * | COMMIT with leaseTimestamp and no value | COMMIT of the value that the peon has accepted, then LEASE          |
+ * | ACCEPT with leaseTimestamp              | the LEASE_ACK of the round before, which has waited; then ACCEPT    |
+ *
+ * Paxos and its traces see all five, in their order. A leader packs only under the strict rule, and only for peons whose vote
+ * said that they unpack; a peon packs only its answer to a packed LEASE.
+ *
+ * Source: spec/MonPaxos.tla; spec/MCMonPaxos.tla CommitIsAccepted.
+ */
+import { type Rank, version } from '../../base/brand.ts'
+import { UTIME_ZERO } from '../../codec/type/utime.ts'
+import { rankOfAddrs } from '../../map/mon-map/rank.ts'
+import { PAXOS_OP, type PaxosOp } from '../../message/mon-paxos.ts'
+import { isPaxosMessage, NO_PN, type PaxosMessage } from '../../paxos/message.ts'
+import type { Stored } from '../../paxos/state.ts'
+import type { MonitorEffect } from '../effect.ts'
+import { holdAccept } from '../lease/reader.ts'
+import { sendToRank } from '../quorum/peer.ts'
+import type { MonitorState } from '../state.ts'
+import type { Turn } from '../turn.ts'
+
+const NO_VALUES: PaxosMessage['values'] = new Map()
+const NO_LEASE = { firstCommitted: version(0n), leaseTimestamp: UTIME_ZERO, latestValue: Buffer.alloc(0) }
+
+const carrying = (
+  m: PaxosMessage,
+  { firstCommitted, leaseTimestamp, latestValue }: PaxosMessage,
+): PaxosMessage => ({
+  ...m,
+  values: NO_VALUES,
+  firstCommitted,
+  leaseTimestamp,
+  latestValue,
+})
+
+/** The two messages that `m` stands for; undefined when it is an ordinary one. */
+export const unpacked = (
+  m: PaxosMessage,
+  { accepted, lastCommitted }: Stored,
+): readonly [PaxosMessage, PaxosMessage] | undefined => {
+  if (m.leaseTimestamp.sec === 0) return undefined
+  if (m.op === PAXOS_OP.ACCEPT)
+    return [
+      { ...m, op: PAXOS_OP.LEASE_ACK, pn: NO_PN },
+      { ...m, ...NO_LEASE },
+    ]
+  if (m.op !== PAXOS_OP.COMMIT) return undefined
+  // Otherwise it has come again after a connection was reset, and has nothing new.
+  const isAccepted = accepted?.pn === m.pn && m.lastCommitted === lastCommitted + 1n
+  const values = isAccepted ? new Map([[m.lastCommitted, accepted.value]]) : NO_VALUES
+  return [
+    { ...m, ...NO_LEASE, values },
+    { ...m, op: PAXOS_OP.LEASE, pn: NO_PN },
+  ]
+}
+
+type Sending = Extract<MonitorEffect, { _tag: 'SendToMon' }> & { readonly message: PaxosMessage }
+
+/** The messages of the strict rule are not those of Paxos. */
+const sendsPaxos = (effect: MonitorEffect): effect is Sending =>
+  effect._tag === 'SendToMon' &&
+  effect.overtakes === undefined &&
+  effect.message._tag === 'MMonPaxos' &&
+  isPaxosMessage(effect.message)
+
+const sends = (effect: MonitorEffect | undefined, op: PaxosOp): effect is Sending =>
+  effect !== undefined && sendsPaxos(effect) && effect.message.op === op
+
+/** The effects of a leader's step, in which a round's COMMIT carries the LEASE that follows it. */
+export const packed = (
+  { lease, monmap, quorum }: MonitorState,
+  effects: readonly MonitorEffect[],
+): readonly MonitorEffect[] => {
+  if (lease.rule !== 'strict' || !effects.some((effect) => sends(effect, PAXOS_OP.COMMIT))) return effects
+  const result: MonitorEffect[] = []
+  /** Rank → the place of the last message of Paxos to it. */
+  const lastTo = new Map<number, number>()
+  /** All peons get the same object, which is encoded once. */
+  const carriers = new Map<PaxosMessage, PaxosMessage>()
+  for (const effect of effects) {
+    if (sendsPaxos(effect)) {
+      const rank = rankOfAddrs(monmap, effect.addrs)
+      const at = lastTo.get(rank) ?? result.length
+      const commit = result[at]
+      const mayPack = effect.message.op === PAXOS_OP.LEASE && lease.unpacking.get(rank) === quorum.epoch - 1
+      if (mayPack && sends(commit, PAXOS_OP.COMMIT) && commit.message.pn !== NO_PN) {
+        const message = carriers.get(commit.message) ?? carrying(commit.message, effect.message)
+        carriers.set(commit.message, message)
+        result[at] = { ...commit, message }
+        lastTo.delete(rank)
+        continue
+      }
+      lastTo.set(rank, result.length)
+    }
+    result.push(effect)
+  }
+  return result
+}
+
+/** Sends a message of Paxos, after or with an acknowledgement that has waited. `mayWait`: it answers a packed LEASE. */
+export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, mayWait: boolean): void => {
+  const isHeld = message.op === PAXOS_OP.ACCEPT && holdAccept(turn, to, message)
+  const { lease } = turn.state
+  if (message.op === PAXOS_OP.ACCEPT && !isHeld && lease.owedAck?.lastCommitted === message.lastCommitted) {
+    turn.update({ lease: { ...lease, owedAck: undefined } })
+    sendToRank(turn, to, carrying(message, lease.owedAck))
+    return
+  }
+  sendOwedAck(turn)
+  if (message.op === PAXOS_OP.LEASE_ACK) {
+    // `ceph features` shows what the acknowledgements say, so news does not wait.
+    const waits = mayWait && lease.toldFeatures?.equals(message.featureMap) === true
+    turn.update({
+      lease: { ...lease, owedAck: waits ? message : undefined, toldFeatures: message.featureMap },
+    })
+    if (waits) return
+  }
+  if (!isHeld) sendToRank(turn, to, message)
+}
+
+/** Without a further round, it leaves with the next tick or renewal of the lease, long before the leader misses it. */
+export const sendOwedAck = (turn: Turn<'lease'>): void => {
+  const { lease, quorum } = turn.state
+  if (lease.owedAck === undefined) return
+  turn.update({ lease: { ...lease, owedAck: undefined } })
+  sendToRank(turn, quorum.leader, lease.owedAck)
+}

@@ -1,0 +1,51 @@
+/**
+ * Activates the services of a leader whose Paxos is active. Services get their pending values. In a new cluster they create
+ * their first content: the monmap alone, then, once that is committed, all the others. When all services have content, they
+ * are told that this monitor leads.
+ *
+ * Source: ceph src/mon/PaxosService.cc PaxosService::_active; src/mon/Monitor.cc win_election.
+ */
+import {
+  SERVICE_ORDER,
+  servicesOf,
+  type Context,
+  type ServiceName,
+  type ServicePendings,
+} from '../../service/contract.ts'
+import { SERVICES } from '../../service/registry.ts'
+import { contextOf } from '../context.ts'
+import { logMaps } from '../log/map-log.ts'
+import type { Turn } from '../turn.ts'
+import { createPendings, markDirty } from '../commit/proposal.ts'
+import { applyUpdate } from '../request/update.ts'
+
+export const becomeActive = (turn: Turn<'commit' | 'request'>): void => {
+  if (turn.state.phase !== 'leader' || turn.state.areServicesActive) return
+  if (turn.state.pendings === undefined) createPendings(turn)
+  const context = contextOf(turn)
+  const missing = servicesOf(context.release).filter((name) => context.committed[name].lastCommitted === 0n)
+  const first = missing.includes('monmap') ? (['monmap'] as const) : missing
+  for (const name of first) markDirty(turn, initialPending(context, name), [])
+  if (first.length === 0) activateServices(turn)
+}
+
+const activateServices = (turn: Turn<'commit' | 'request'>): void => {
+  turn.update({ areServicesActive: true })
+  logMaps(turn, ACTIVATION_ORDER)
+  for (const name of SERVICE_ORDER) {
+    const { pendings } = turn.state
+    const result = pendings === undefined ? undefined : SERVICES[name].onActive?.(contextOf(turn), pendings)
+    if (result !== undefined) applyUpdate(turn, undefined, result)
+  }
+  if (turn.state.extraOps.length > 0) turn.update({ mustPropose: true })
+}
+
+// The monmap is logged first.
+const ACTIVATION_ORDER: readonly ServiceName[] = [
+  'monmap',
+  ...SERVICE_ORDER.filter((name) => name !== 'monmap'),
+]
+
+const initialPending = <N extends ServiceName>(context: Context, name: N): Partial<ServicePendings> => ({
+  [name]: SERVICES[name].createInitial(context),
+})

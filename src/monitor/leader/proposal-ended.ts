@@ -1,0 +1,40 @@
+/** The end of a proposal on the leader: clients get their answers, and the next proposal can be prepared. */
+import { Table } from '../../base/table.ts'
+import { SERVICES } from '../../service/registry.ts'
+import { logMaps } from '../log/map-log.ts'
+import { renewProposed } from '../commit/proposal.ts'
+import { applyUpdate } from '../request/update.ts'
+import { afterCommit } from '../request/answers-due.ts'
+import { excuse, logInternalError } from '../request/contain.ts'
+import { requestsIn } from '../request/under-way.ts'
+import type { Task } from '../task.ts'
+import type { Turn } from '../turn.ts'
+import { contextOf } from '../context.ts'
+
+/**
+ * The proposal is committed and every service has read it. The end of a recovery looks the same to Paxos, but then this
+ * leader has proposed nothing yet, and becomeActive creates the pending values.
+ */
+export const proposalCommitted = (turn: Turn<'commit' | 'request'>): void => {
+  const { proposal } = turn.state
+  if (proposal === undefined) return
+  turn.update({ proposal: undefined, prepared: Table.empty(), lastCommitMs: turn.now })
+  renewProposed(turn, proposal.services)
+  afterCommit(turn, proposal.afterCommit)
+  if (!turn.state.areServicesActive) return
+  logMaps(turn, proposal.services)
+  for (const name of proposal.services) {
+    const { pendings } = turn.state
+    const next = pendings === undefined ? undefined : SERVICES[name].onCommit?.(contextOf(turn), pendings)
+    if (next !== undefined) applyUpdate(turn, undefined, next)
+  }
+}
+
+/** The proposal could not be encoded: its requests fail. */
+export const proposalFailed = (
+  turn: Turn<'request'>,
+  { what, error, effects }: Extract<Task, { _tag: 'ProposalFailed' }>,
+): void => {
+  logInternalError(turn, what, error)
+  afterCommit(turn, requestsIn(effects).map(excuse))
+}

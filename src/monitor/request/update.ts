@@ -1,0 +1,73 @@
+/** Stores the result of an update in the pending values, which become the next proposal. */
+import type { Request, ServiceEffect, ServicePendings, UpdateResult } from '../../service/contract.ts'
+import { mayBeLost } from '../../service/message-repeat.ts'
+import { ERRNO } from '../../service/errno.ts'
+import { answer, failed } from '../../service/reply.ts'
+import { answersIn } from './once.ts'
+import { whyNoOsdmap } from '../osds-ahead.ts'
+import { runServiceEffects } from './service-effect.ts'
+import { wait } from './waiter.ts'
+import type { Turn } from '../turn.ts'
+import { markDirty } from '../commit/proposal.ts'
+
+// Values that the leader only keeps in memory do not cause a proposal.
+const keepPendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> | undefined): void => {
+  const now = turn.state.pendings
+  if (now !== undefined && pendings !== undefined) turn.update({ pendings: { ...now, ...pendings } })
+}
+
+const changesOsdmap = (result: UpdateResult): boolean =>
+  result._tag !== 'Answered' && result.pendings?.osdmap !== undefined
+
+/** A command is refused, a message waits, and a tick comes again. Nothing of the update is kept. */
+const holdBack = (turn: Turn<'request'>, request: Request | undefined, why: string): void => {
+  if (request?.command !== undefined) runServiceEffects(turn, [answer(request, failed(ERRNO.EBUSY, why))])
+  else if (request !== undefined) wait(turn, { _tag: 'OsdmapFree' }, request)
+}
+
+/** Keeps what an update prepared. `request` is undefined for a service's own ticks. */
+export const applyUpdate = (
+  turn: Turn<'commit' | 'request'>,
+  request: Request | undefined,
+  result: UpdateResult,
+): void => {
+  const held = changesOsdmap(result) ? whyNoOsdmap(turn.state) : undefined
+  if (held !== undefined) {
+    holdBack(turn, request, held)
+    return
+  }
+  switch (result._tag) {
+    case 'Answered':
+      keepPendings(turn, result.pendings)
+      runServiceEffects(turn, result.effects)
+      return
+    case 'RetryAfterCommit':
+      if (result.pendings !== undefined) markDirty(turn, result.pendings, [])
+      if (result.effects !== undefined) runServiceEffects(turn, result.effects)
+      if (request !== undefined)
+        wait(turn, { _tag: 'Committed', version: turn.state.paxos.stored.lastCommitted }, request)
+      return
+    case 'Prepared': {
+      const { now, later } = endedByCommit(request, result)
+      markDirty(turn, result.pendings, later, answersIn(later))
+      runServiceEffects(turn, now)
+    }
+  }
+}
+
+/**
+ * A prepared message ends only with the commit: until then an election may undo the change, and then the message must be
+ * handled again, because its sender may never repeat it (service/message-repeat.ts). Commands may answer earlier.
+ */
+const endedByCommit = (
+  request: Request | undefined,
+  { effects, afterCommit }: Extract<UpdateResult, { readonly _tag: 'Prepared' }>,
+): { readonly now: readonly ServiceEffect[]; readonly later: readonly ServiceEffect[] } => {
+  if (request === undefined || mayBeLost(request.message._tag)) return { now: effects, later: afterCommit }
+  const now = effects.filter((effect) => !ENDING.has(effect._tag))
+  const later = [...afterCommit, ...effects.filter((effect) => ENDING.has(effect._tag))]
+  const isEnded = request.command !== undefined || later.some((effect) => ENDING.has(effect._tag))
+  return { now, later: isEnded ? later : [...later, { _tag: 'NoReply', request }] }
+}
+
+const ENDING: ReadonlySet<ServiceEffect['_tag']> = new Set(['Reply', 'NoReply', 'SendOsdmaps'])

@@ -1,0 +1,90 @@
+/**
+ * Sockets that clients and daemons open on a port of the legacy protocol. Each becomes a lossy connection, as over
+ * msgr v2, once the node has admitted its peer.
+ */
+import type { Socket } from 'node:net'
+import type { AuthIdentity } from '../../auth/contract.ts'
+import type { EntityAddr } from '../../codec/type/entity-addr.ts'
+import type { RawMessage } from '../../message/raw.ts'
+import type { AcceptorHost } from '../acceptor.ts'
+import type { ConnectionId } from '../contract.ts'
+import type { Handshakes } from '../handshakes.ts'
+import { LegacyAttempt, type LegacyAttemptHost } from './legacy-attempt.ts'
+import { LegacyLink } from './legacy-link.ts'
+import type { NetContext } from '../net-context.ts'
+
+export class LegacyAcceptor {
+  private readonly net: NetContext
+  private readonly host: AcceptorHost
+  private readonly handshakes: Handshakes
+
+  constructor(net: NetContext, host: AcceptorHost, handshakes: Handshakes) {
+    this.net = net
+    this.host = host
+    this.handshakes = handshakes
+  }
+
+  /** `addr` is the address that the peer dialled; the peer checks that we name it. */
+  accept(socket: Socket, addr: EntityAddr): void {
+    const { counts, limits, socketOptions, own, nextGlobalSeq } = this.net
+    const { ownType, newId } = this.host
+    const server = {
+      addr,
+      globalSeq: nextGlobalSeq(),
+      featuresSupported: own(ownType).featuresSupported,
+      featuresRequired: (peerType: number) => own(peerType).featuresRequired,
+    }
+    const src = () => ({ type: ownType, num: own(ownType).num })
+    this.handshakes.add(
+      new LegacyAttempt({
+        id: newId(),
+        host: this.attemptHost,
+        timeoutMs: limits.readyTimeoutMs,
+        timedOut: () => (counts.readyTimeouts += 1),
+        makeLink: (handler) => new LegacyLink(socket, { ...socketOptions, handler, server, src }),
+      }),
+    )
+  }
+
+  /** Sends to a peer that has not logged in; false if `id` names no such peer. */
+  send(id: ConnectionId, message: RawMessage): boolean {
+    const attempt = this.find(id)
+    attempt?.send(message)
+    return attempt !== undefined
+  }
+
+  admit(id: ConnectionId, identity: AuthIdentity): void {
+    this.find(id)?.admit(identity)
+  }
+
+  refuse(id: ConnectionId, reason: string): void {
+    this.find(id)?.fail(reason)
+  }
+
+  private find(id: ConnectionId): LegacyAttempt | undefined {
+    const attempt = this.handshakes.get(id)
+    return attempt instanceof LegacyAttempt ? attempt : undefined
+  }
+
+  private readonly attemptHost: LegacyAttemptHost = {
+    progressed: (attempt) => this.handshakes.progressed(attempt),
+    loginMessage: ({ id, link }, { type: peerType, features }, message) =>
+      this.net.emit({
+        _tag: 'LoginMessageReceived',
+        attempt: id,
+        peerType,
+        features,
+        socketAddr: link.peerAddr,
+        message,
+      }),
+    adopt: (attempt, peer, numbering) => {
+      if (this.host.lossyCount() >= this.net.limits.connectionsMax) {
+        attempt.fail('too many connections')
+        return
+      }
+      this.handshakes.succeeded(attempt)
+      this.host.addLossy(attempt.id, peer.type).stand(attempt.link, peer, numbering)
+    },
+    failed: (attempt, reason) => this.handshakes.failed(attempt, reason),
+  }
+}

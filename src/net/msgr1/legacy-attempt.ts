@@ -1,0 +1,124 @@
+/**
+ * A peer of the legacy protocol until it has logged in. The legacy protocol opens a connection without authentication, so
+ * this class takes the place of msgr v2's handshake, with the same limits. The peer's messages are passed to the node as
+ * LoginMessageReceived, and the node admits or refuses the peer.
+ *
+ * Limits: LOGIN_MESSAGES_MAX messages; their size; the time for all of it.
+ */
+import type { AuthIdentity } from '../../auth/contract.ts'
+import type { RawMessage } from '../../message/raw.ts'
+import type { ConnectionId, Peer } from '../contract.ts'
+import type { LegacyLink, LoginHandler } from './legacy-link.ts'
+import { LOGIN_MESSAGES_MAX } from '../limit.ts'
+import type { LegacyPeer } from './accept.ts'
+import type { Unit } from './unit.ts'
+import { messageFrame } from '../ready-frame.ts'
+
+/** Numbers of the last messages: the peer expects the next ones without a gap. */
+export interface Numbering {
+  readonly inSeq: bigint
+  readonly outSeq: bigint
+}
+
+export interface LegacyAttemptHost {
+  /** The peer has sent a valid request to connect, or a frame. */
+  readonly progressed: (attempt: LegacyAttempt) => void
+  readonly loginMessage: (attempt: LegacyAttempt, peer: LegacyPeer, message: RawMessage) => void
+  readonly adopt: (attempt: LegacyAttempt, peer: Peer, numbering: Numbering) => void
+  readonly failed: (attempt: LegacyAttempt, reason: string) => void
+}
+
+export class LegacyAttempt implements LoginHandler {
+  readonly id: ConnectionId
+  readonly link: LegacyLink
+  /** The node was asked to authenticate the peer, and must be told when the attempt ends. */
+  asked = false
+  private readonly host: LegacyAttemptHost
+  private readonly timer: NodeJS.Timeout
+  private peer: LegacyPeer | undefined
+  /** The number in the peer's entity name; -1 while it has none. */
+  private num = -1n
+  private messageCount = 0
+  private inSeq = 0n
+  private outSeq = 0n
+
+  constructor(options: {
+    readonly id: ConnectionId
+    readonly host: LegacyAttemptHost
+    readonly timeoutMs: number
+    readonly timedOut: () => void
+    readonly makeLink: (handler: LoginHandler) => LegacyLink
+  }) {
+    this.id = options.id
+    this.host = options.host
+    this.link = options.makeLink(this)
+    this.timer = setTimeout(() => {
+      options.timedOut()
+      this.fail('login timed out')
+    }, options.timeoutMs)
+  }
+
+  send(message: RawMessage): void {
+    this.link.send(messageFrame({ ...message, seq: ++this.outSeq }, 0n))
+  }
+
+  /** The peer has authenticated. */
+  admit(identity: AuthIdentity): void {
+    const { peer, num, inSeq, outSeq } = this
+    if (peer === undefined) return
+    clearTimeout(this.timer)
+    const { type, addr, features } = peer
+    const { peerAddr: socketAddr } = this.link
+    this.host.adopt(
+      this,
+      { type, num, addrs: [addr], socketAddr, features, lossy: true, incoming: true, identity },
+      { inSeq, outSeq },
+    )
+  }
+
+  /** Ends the attempt without telling the host. */
+  abandon(): void {
+    clearTimeout(this.timer)
+    this.link.abandon()
+  }
+
+  /** Closes the socket, but still sends what was written, which tells the peer the reason. */
+  fail(reason: string): void {
+    clearTimeout(this.timer)
+    this.link.close()
+    this.host.failed(this, reason)
+  }
+
+  opened(peer: LegacyPeer): void {
+    this.host.progressed(this)
+    this.peer = peer
+  }
+
+  refused(reason: string): void {
+    this.fail(reason)
+  }
+
+  frameReceived(unit: Unit): void {
+    this.host.progressed(this)
+    if (unit._tag === 'KEEPALIVE2') this.link.send({ _tag: 'KEEPALIVE2_ACK', stamp: unit.stamp })
+    if (unit._tag !== 'MESSAGE' || this.peer === undefined) return
+    const { message, src } = unit
+    if (message.seq <= this.inSeq) return
+    this.inSeq = message.seq
+    this.num = src.num
+    if (++this.messageCount > LOGIN_MESSAGES_MAX) {
+      this.fail('too many messages before login')
+      return
+    }
+    this.asked = true
+    this.host.loginMessage(this, this.peer, message)
+  }
+
+  chunkDone(): void {
+    // Only a lossless connection acts after a chunk.
+  }
+
+  linkLost(reason: string): void {
+    this.fail(reason)
+  }
+}

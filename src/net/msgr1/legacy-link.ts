@@ -1,0 +1,98 @@
+/** One accepted socket, read and written as units of the legacy protocol. */
+import type { Socket } from 'node:net'
+import * as E from 'fp-ts/lib/Either.js'
+import type { EntityNumber } from '../../codec/type/entity-name.ts'
+import { ByteQueue } from '../byte-queue.ts'
+import { FRAME_BYTES_MAX, FRAME_BYTES_MAX_BEFORE_READY } from '../limit.ts'
+import { accept, serverBanner, type Accepting, type LegacyPeer, type LegacyServer } from './accept.ts'
+import { describeStreamError } from './stream-error.ts'
+import { unitReader, writeUnit, type Unit } from './unit.ts'
+import type { ReadyFrame } from '../ready-frame.ts'
+import { SocketLink, type ChunkHandler, type LinkOptions } from '../socket-link.ts'
+
+interface LegacyHandler extends ChunkHandler {
+  readonly frameReceived: (frame: Unit) => void
+}
+
+/** Handles the link until the peer has logged in. */
+export interface LoginHandler extends LegacyHandler {
+  readonly opened: (peer: LegacyPeer) => void
+  readonly refused: (reason: string) => void
+}
+
+interface LegacyLinkOptions extends LinkOptions<LoginHandler> {
+  readonly server: Omit<LegacyServer, 'peerAddr'>
+  /** The sender named in our messages. */
+  readonly src: () => EntityNumber
+}
+
+export class LegacyLink extends SocketLink<LegacyHandler> {
+  /** Logged when the connection is established. */
+  readonly negotiated = { mode: 'legacy' }
+  private readonly bytes = new ByteQueue()
+  private readonly server: LegacyServer
+  private readonly login: LoginHandler
+  private readonly src: () => EntityNumber
+  private accepting: Accepting = { phase: 'BANNER' }
+  private readonly nextUnit = unitReader()
+  private messageBytesMax = FRAME_BYTES_MAX_BEFORE_READY
+
+  constructor(socket: Socket, options: LegacyLinkOptions) {
+    super(socket, 'legacy', options)
+    this.login = options.handler
+    this.src = options.src
+    this.server = { ...options.server, peerAddr: this.peerAddr }
+    // Both sides send a banner at once; Ceph's clients learn their own address from ours before they continue.
+    this.write(serverBanner(this.server))
+  }
+
+  /** The peer has logged in: `handler` takes over, and large messages are accepted. */
+  handOver(handler: LegacyHandler): void {
+    this.handler = handler
+    this.messageBytesMax = FRAME_BYTES_MAX
+  }
+
+  send(frame: ReadyFrame): void {
+    // Linux treats a keepalive that it did not ask for as an error.
+    if (this.isClosed || frame._tag === 'KEEPALIVE2') return
+    writeUnit(frame, this.src(), this.out)
+    this.scheduleFlush()
+  }
+
+  private write(bytes: Buffer): void {
+    this.out.push(bytes)
+    this.scheduleFlush()
+  }
+
+  protected push(chunk: Buffer): void {
+    this.bytes.push(chunk)
+  }
+
+  protected get pendingBytes(): number {
+    return this.bytes.length
+  }
+
+  protected readOne(): boolean {
+    return this.accepting.phase === 'OPEN' ? this.readUnit() : this.acceptOn()
+  }
+
+  private acceptOn(): boolean {
+    const progress = accept(this.accepting, this.bytes, this.server)
+    if (E.isLeft(progress)) this.lose(describeStreamError(progress.left))
+    if (E.isLeft(progress) || progress.right === undefined) return false
+    const { next, answer } = progress.right
+    this.accepting = next
+    if (answer !== undefined) this.write(answer)
+    if (next.phase === 'OPEN') this.login.opened(next.peer)
+    if (next.phase === 'REFUSED') this.login.refused(next.reason)
+    return true
+  }
+
+  private readUnit(): boolean {
+    const unit = this.nextUnit(this.bytes, this.messageBytesMax)
+    if (E.isLeft(unit)) this.lose(describeStreamError(unit.left))
+    if (E.isLeft(unit) || unit.right === undefined) return false
+    this.handler.frameReceived(unit.right)
+    return true
+  }
+}

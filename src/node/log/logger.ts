@@ -1,0 +1,239 @@
+/**
+ * The monitor's own log, in the format of Ceph's daemons: each line with time, thread and level, to each of its outputs that
+ * the options name: the log file, stderr, syslog, journald and Graylog. Lines that are not written may still be gathered: the last lines up to a subsystem's second debug
+ * level are kept in memory, for `log dump` and for the log of a process that ends with a failed assertion.
+ *
+ * Levels: -1 is an error, and shown to the user who started the daemon; 0 is always written; N is written when the first
+ * number of debug_<subsystem> is at least N, and gathered when the second is.
+ *
+ * Limits: Lines are cut after LINE_CHARS_MAX. Control characters are written as `\x0a`.
+ * Source: ceph src/log/Log.cc, src/log/SubsystemMap.h.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { closeSync, writeSync } from 'node:fs'
+import { inspect } from 'node:util'
+import { oneLine } from '../../base/text.ts'
+import type { Options } from '../../config/options.ts'
+import { now } from '../os/clock.ts'
+import { openShared } from '../os/file-mode.ts'
+import { PLACES, Receivers } from './receivers.ts'
+import { describeSystemError, systemError } from '../os/system-error.ts'
+
+export interface Logger {
+  /** Whether a line of this level is written or gathered; if not, its text need not be built. */
+  readonly takes: (subsystem: string, level: number) => boolean
+  readonly log: (subsystem: string, level: number, text: string) => void
+  /** Logs at level -1; each line of the text becomes one line of the log. */
+  readonly error: (text: string) => void
+  /** Applies new options; reopens the file when its path has changed. */
+  readonly configure: (options: Options) => void
+  /** Reopens the file after logrotate has moved it away. */
+  readonly reopen: () => void
+  /** Writes the gathered lines into the log, and returns them. */
+  readonly dump: () => string
+  /** Stops writing to stderr, as the daemon is now in the background. */
+  readonly detach: () => void
+  readonly close: () => void
+}
+
+interface Entry {
+  readonly time: number
+  readonly subsystem: string
+  readonly level: number
+  readonly text: string
+}
+
+export const LINE_CHARS_MAX = 4096
+
+const STDERR = 2
+const MODE = 0o644
+// Width of a thread id in Ceph's lines; this monitor has one thread, with the process id as its name.
+const THREAD_DIGITS = 12
+
+/** `2026-11-23T00:00:00.000+0000` of milliseconds since 1970. */
+export const logTime = (ms: number): string => new Date(ms).toISOString().replace('Z', '+0000')
+
+/** `peer=mon.1 seq=5n`: facts that belong to a line. */
+export const printFields = (fields: Readonly<Record<string, unknown>>): string =>
+  Object.entries(fields)
+    .map(
+      ([name, value]) =>
+        `${name}=${typeof value === 'string' ? value : inspect(value, { breakLength: Infinity })}`,
+    )
+    .join(' ')
+
+/** A logger that follows `options`. If the file cannot be opened, stderr says so and the monitor continues. */
+export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
+  const thread = process.pid.toString(16).padStart(THREAD_DIGITS, '0')
+  const sink = sinkOf(initial)
+  const receivers = new Receivers((text) => sink.toStderr(`${text}\n`), places)
+  const recent: Entry[] = []
+  let options = initial
+  let levels = new Map<string, readonly [written: number, gathered: number]>()
+
+  const levelsOf = (subsystem: string): readonly [number, number] => {
+    const known = levels.get(subsystem)
+    if (known !== undefined) return known
+    const [written = 0, gathered = written] = options.string(`debug_${subsystem}`).split('/').map(Number)
+    levels.set(subsystem, [written, gathered])
+    return [written, gathered]
+  }
+
+  const print = ({ time, level, text }: Entry): string =>
+    `${logTime(time)} ${thread} ${String(level).padStart(2)} ${text}`
+
+  const write = (entry: Entry): void => {
+    const line = print(entry)
+    sink.write(`${line}\n`, entry.level < 0)
+    sendElsewhere(receivers, options, entry, line)
+  }
+
+  const takes = (subsystem: string, level: number): boolean => level <= Math.max(...levelsOf(subsystem))
+
+  const log = (subsystem: string, level: number, text: string): void => {
+    if (!takes(subsystem, level)) return
+    const entry = { time: now(), subsystem, level, text: oneLine(text, LINE_CHARS_MAX) }
+    if (level <= levelsOf(subsystem)[0]) write(entry)
+    recent.push(entry)
+    const max = options.int('log_max_recent')
+    // Removed in bulk: removing one at a time would copy the array for each line.
+    if (recent.length > 2 * max) recent.splice(0, recent.length - max)
+  }
+
+  const error = (text: string): void => {
+    const isEnded = text.endsWith('\n')
+    for (const line of (isEnded ? text.slice(0, -1) : text).split('\n')) log('none', -1, line)
+    // As in Ceph, an empty line follows a text that ends with a newline; it is not an entry of its own.
+    if (isEnded) sink.write('\n', true)
+  }
+
+  return {
+    takes,
+    log,
+    error,
+    configure: (next) => {
+      options = next
+      levels = new Map()
+      sink.configure(next)
+    },
+    reopen: sink.reopen,
+    dump: () => {
+      const entries = recent.slice(-options.int('log_max_recent'))
+      error('--- begin dump of recent events ---')
+      for (const entry of entries) write(entry)
+      error('--- end dump of recent events ---')
+      return entries.map((entry) => `${print(entry)}\n`).join('')
+    },
+    detach: sink.detach,
+    close: () => {
+      receivers.close()
+      sink.close()
+    },
+  }
+}
+
+const SYSLOG_USER_INFO = (1 << 3) | 6
+
+/** Journald's severity of a level. */
+const severityOf = (level: number): number =>
+  level < 0 ? 3 : level === 0 ? 4 : level < 5 ? 5 : level < 10 ? 6 : 7
+
+/** To the programs that the options name. Source: ceph src/log/Log.cc Log::_flush, src/common/Journald.cc, Graylog.cc. */
+const sendElsewhere = (receivers: Receivers, options: Options, entry: Entry, line: string): void => {
+  const { time, subsystem, level, text } = entry
+  const goesTo = (output: string): boolean =>
+    options.bool(`log_to_${output}`) || (level < 0 && options.bool(`err_to_${output}`))
+  if (goesTo('syslog')) receivers.syslog(SYSLOG_USER_INFO, line)
+  if (goesTo('journald'))
+    receivers.journal(severityOf(level), {
+      CEPH_SUBSYS: subsystem,
+      TIMESTAMP: BigInt(Math.round(time * 1000)) * 1000n,
+      CEPH_PRIO: level,
+      THREAD: process.pid.toString(16).padStart(16, '0'),
+      MESSAGE: text,
+    })
+  if (goesTo('graylog'))
+    receivers.graylog(options.string('log_graylog_host'), options.int('log_graylog_port'), {
+      host: options.string('host'),
+      short_message: text,
+      timestamp: time / 1000,
+      _thread: process.pid,
+      _level: level,
+      _subsys_name: subsystem,
+      _fsid: options.string('fsid'),
+      _logger: 'dlog',
+    })
+}
+
+/** The log's file and stderr. */
+interface Sink extends Pick<Logger, 'configure' | 'reopen' | 'detach' | 'close'> {
+  readonly toStderr: (text: string) => void
+  readonly write: (line: string, isError: boolean) => void
+}
+
+const sinkOf = (initial: Options): Sink => {
+  let options = initial
+  let attached = true
+  let file: { readonly path: string; readonly fd: number } | undefined
+  /** Why the last line is not in the file; empty when it is. */
+  let problem = ''
+
+  const toStderr = (line: string): void => {
+    if (!attached) return
+    try {
+      writeSync(STDERR, line)
+    } catch {
+      // The reader of stderr has closed it.
+      attached = false
+    }
+  }
+
+  // A full log disk does not stop the monitor. Source: ceph src/log/Log.cc Log::_flush_logbuf.
+  const toFile = (line: string): void => {
+    if (file === undefined) return
+    const { path, fd } = file
+    const written = systemError(() => writeSync(fd, line))
+    const why = E.isLeft(written) ? written.left : ''
+    if (why !== '' && why !== problem) toStderr(`problem writing to ${path}: ${why}\n`)
+    problem = why
+  }
+
+  const pathOf = (): string => (options.bool('log_to_file') ? options.string('log_file') : '')
+
+  const close = (): void => {
+    if (file !== undefined) closeSync(file.fd)
+    file = undefined
+  }
+
+  const reopen = (): void => {
+    close()
+    const path = pathOf()
+    if (path === '') return
+    try {
+      file = { path, fd: openShared(path, 'a', MODE) }
+    } catch (error) {
+      toStderr(`failed to open log file '${path}': ${describeSystemError(error)}\n`)
+    }
+  }
+
+  reopen()
+  return {
+    toStderr,
+    write: (line, isError) => {
+      toFile(line)
+      // An empty line ends the entry before it.
+      const prefix = line === '\n' ? '' : options.string('log_stderr_prefix')
+      if (options.bool('log_to_stderr') || (isError && options.bool('err_to_stderr')))
+        toStderr(`${prefix}${line}`)
+    },
+    configure: (next) => {
+      options = next
+      if (pathOf() !== (file?.path ?? '')) reopen()
+    },
+    reopen,
+    detach: () => {
+      attached = false
+    },
+    close,
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * Sends datagrams at once, to another program's UNIX socket or by UDP. Node.js does not support such sockets, and sends by UDP
+ * only later, so libc is called.
+ *
+ * Source: unix(7), ip(7), sendto(2) of Linux.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import koffi from 'koffi'
+import { printErrno } from '../../service/errno.ts'
+
+const AF_UNIX = 1
+const SOCK_DGRAM_CLOEXEC = 0o2_000_002
+/** A reader that hangs must not block the sender, and one that has closed its socket must not kill it by a signal. */
+const DONTWAIT_NOSIGNAL = 0x40 | 0x4000
+/** Path length in sockaddr_un, without the final 0. */
+const PATH_BYTES_MAX = 107
+
+interface Sockets {
+  readonly socket: (family: number, type: number, protocol: number) => number
+  readonly sendto: (
+    fd: number,
+    bytes: Buffer,
+    length: number,
+    flags: number,
+    addr: Buffer,
+    addrLength: number,
+  ) => number
+  readonly close: (fd: number) => number
+}
+
+/** Loaded on first use: the store configures koffi, which is impossible once koffi has loaded a library. */
+let sockets: Sockets | undefined
+
+const load = (): Sockets => {
+  const libc = koffi.load(null)
+  return {
+    socket: libc.func('socket', 'int', ['int', 'int', 'int']),
+    sendto: libc.func('sendto', 'int64_t', ['int', 'void *', 'size_t', 'int', 'void *', 'uint32_t']),
+    close: libc.func('close', 'int', ['int']),
+  }
+}
+
+/** The address of the socket at `path`, as Linux takes it. A path that begins with `@` is an abstract name, not a file. */
+export const unixAddress = (path: string): E.Either<string, Buffer> => {
+  const name = Buffer.from(path.replace(/^@/, '\0'))
+  if (!/^[/@]./.test(path) || name.length > PATH_BYTES_MAX)
+    return E.left(`${path} is not a valid address of a socket`)
+  const family = Buffer.alloc(2)
+  family.writeUInt16LE(AF_UNIX)
+  return E.right(Buffer.concat([family, name]))
+}
+
+/** Sends one datagram to an address as Linux takes it. Errors: the errno with which it was not delivered. */
+export const sendTo = (address: Buffer, bytes: Buffer): E.Either<number, void> => {
+  sockets ??= load()
+  const fd = sockets.socket(address.readUInt16LE(), SOCK_DGRAM_CLOEXEC, 0)
+  if (fd < 0) return E.left(koffi.errno())
+  const sent = sockets.sendto(fd, bytes, bytes.length, DONTWAIT_NOSIGNAL, address, address.length)
+  const errno = koffi.errno()
+  sockets.close(fd)
+  return sent < 0 ? E.left(errno) : E.right(undefined)
+}
+
+/** Sends `text` as one datagram to the UNIX socket at `path`. Errors: why it was not delivered. */
+export const sendDatagram = (path: string, text: string): E.Either<string, void> =>
+  E.flatMap(unixAddress(path), (address) => E.mapLeft(printErrno)(sendTo(address, Buffer.from(text))))

@@ -1,0 +1,57 @@
+/** How full the disk of the data folder is. Source: ceph src/kv/RocksDBStore.cc RocksDBStore::get_estimated_size. */
+import * as fs from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import type { DiskUsage } from '../../service/health/disk.ts'
+
+// `node:fs/promises` takes 4 ms of every start to load.
+const [readdir, stat, statfs] = [promisify(fs.readdir), promisify(fs.stat), promisify(fs.statfs)]
+
+/** Measures the store's files only after the store has changed, as an idle monitor also asks every few seconds. */
+export class DiskMeter {
+  private readonly monData: string
+  private changes = 0
+  private known: { readonly changes: number; readonly storeBytes: number } | undefined
+
+  constructor(monData: string) {
+    this.monData = monData
+  }
+
+  storeChanged(): void {
+    this.changes++
+  }
+
+  /** Errors: why the folder cannot be read. */
+  readonly measure: TE.TaskEither<string, DiskUsage> = TE.tryCatch(
+    async () => {
+      const { blocks, bavail, bsize } = await statfs(this.monData)
+      const storeBytes = await this.storeBytes()
+      return { totalBytes: blocks * bsize, availableBytes: bavail * bsize, storeBytes }
+    },
+    (error) => (error instanceof Error ? error.message : String(error)),
+  )
+
+  private async storeBytes(): Promise<number> {
+    const { changes, known } = this
+    if (known?.changes === changes) return known.storeBytes
+    const storeBytes = await folderBytes(join(this.monData, 'store.db'))
+    this.known = { changes, storeBytes }
+    return storeBytes
+  }
+}
+
+const folderBytes = async (folder: string): Promise<number> => {
+  const names = await readdir(folder)
+  const sizes = await Promise.all(names.map((name) => fileBytes(join(folder, name))))
+  return sizes.reduce((sum, bytes) => sum + bytes, 0)
+}
+
+// The store may have removed the file meanwhile.
+const fileBytes = async (path: string): Promise<number> => {
+  try {
+    return (await stat(path)).size
+  } catch {
+    return 0
+  }
+}

@@ -1,0 +1,122 @@
+/** Finds the commands of a list, as each release defines them, and decodes their arguments. */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../base/assert.ts'
+import { decodeArguments } from './command-args.ts'
+import { parseSignature, prefixOf, signatureAt, type Parameter } from './command-signature.ts'
+import type { Command, CommandReply, ParsedCommand } from './contract.ts'
+import { isOffered, type Offered } from './offered.ts'
+
+interface Signed extends Offered {
+  readonly signature: string
+}
+
+interface Arguments {
+  /** Includes the parameters of other releases: a handler sees them as omitted arguments. */
+  readonly parameters: readonly Parameter[]
+  readonly names: ReadonlySet<string>
+}
+
+/** A command as defined by the releases that have this signature. */
+interface Entry<C> {
+  readonly prefix: string
+  readonly command: C
+  /** The command as our sources define it, with the parameters of all releases. */
+  readonly source: C
+  /** Parsed when the command is first used: parsing hundreds of signatures would slow down the start. */
+  arguments?: Arguments
+}
+
+interface Table<C> {
+  readonly commands: readonly C[]
+  readonly byPrefix: ReadonlyMap<string, readonly Entry<C>[]>
+}
+
+const isRequired = (parameter: Parameter): boolean =>
+  !parameter.has('n') && (parameter.get('req') ?? 'true') === 'true'
+
+const nameOf = (parameter: Parameter): string => parameter.get('name') ?? ''
+
+const argumentsOf = (entry: Entry<Signed>): Arguments => {
+  if (entry.arguments !== undefined) return entry.arguments
+  const { parameters } = parseSignature(entry.command.signature)
+  const names = new Set(parameters.map(nameOf))
+  const others = parseSignature(entry.source.signature).parameters.filter((one) => !names.has(nameOf(one)))
+  entry.arguments = { parameters: [...parameters, ...others], names }
+  return entry.arguments
+}
+
+export class CommandRegistry<C extends Signed> {
+  private readonly sources: readonly C[]
+  private readonly order: readonly string[]
+  /** By signature, and by release; made on first use, as a monitor needs only one or two releases. */
+  private readonly entries = new Map<string, Entry<C>>()
+  private readonly tables = new Map<number, Table<C>>()
+
+  /** `order` has the prefixes in the order of Ceph's table. */
+  constructor(sources: readonly C[], order = sources.map(({ signature }) => prefixOf(signature))) {
+    this.sources = sources
+    this.order = order
+  }
+
+  commandsOf(release: number): readonly C[] {
+    return this.tableOf(release).commands
+  }
+
+  /** The command that a client means. `osd crush set` has two signatures: the first with all the given fields is used. */
+  find({ prefix, fields }: ParsedCommand, release: number): C | undefined {
+    const entries = this.tableOf(release).byPrefix.get(prefix) ?? []
+    const fits = (entry: Entry<C>): boolean =>
+      [...fields.keys()].every((name) => argumentsOf(entry).names.has(name))
+    return ((entries.length > 1 ? entries.find(fits) : undefined) ?? entries.at(-1))?.command
+  }
+
+  /** The command of a signature that `find` has found. */
+  get(signature: string): C | undefined {
+    return this.entries.get(signature)?.command
+  }
+
+  lacksArgument(command: C, { fields }: ParsedCommand): boolean {
+    return this.parametersOf(command).some((one) => isRequired(one) && !fields.has(nameOf(one)))
+  }
+
+  /** `parsed` with its arguments decoded by the command's signature, or the error reply when they do not fit. */
+  withArguments(command: C, parsed: ParsedCommand): E.Either<CommandReply, Command> {
+    const args = decodeArguments(this.parametersOf(command), parsed.fields)
+    return E.isRight(args)
+      ? E.right(Object.assign({}, parsed, { signature: command.signature, args: args.right }))
+      : args
+  }
+
+  private parametersOf({ signature }: C): readonly Parameter[] {
+    return argumentsOf(known(this.entries.get(signature), 'a command that was found')).parameters
+  }
+
+  private entryOf(source: C, release: number): Entry<C> {
+    const signature = signatureAt(source.signature, release)
+    const made = this.entries.get(signature)
+    if (made?.source === source) return made
+    const entry = { prefix: prefixOf(signature), command: { ...source, signature }, source }
+    this.entries.set(signature, entry)
+    return entry
+  }
+
+  private tableOf(release: number): Table<C> {
+    const made = this.tables.get(release)
+    if (made !== undefined) return made
+    const byPrefix = new Map<string, readonly Entry<C>[]>()
+    for (const source of this.sources.filter((one) => isOffered(one, release))) {
+      const entry = this.entryOf(source, release)
+      byPrefix.set(entry.prefix, [...(byPrefix.get(entry.prefix) ?? []), entry])
+    }
+    // When several commands share a prefix, its nth place in the order belongs to the nth of them.
+    const counts = new Map<string, number>()
+    const commands = this.order.flatMap((prefix) => {
+      const earlier = counts.get(prefix) ?? 0
+      counts.set(prefix, earlier + 1)
+      return byPrefix.get(prefix)?.[earlier]?.command ?? []
+    })
+    const table = { commands, byPrefix }
+    this.tables.set(release, table)
+    return table
+  }
+}

@@ -1,0 +1,26 @@
+/**
+ * `osd ls [<epoch>]`: OSD ids. As in Ceph, they always come from the newest map, but `epoch` must exist.
+ *
+ * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
+ */
+import { osdIds } from '../../../../map/osd-map/osd-map.ts'
+import { serviceCommand } from '../../../command.ts'
+import { withMapOfEpoch } from '../../epoch-map.ts'
+import { linesOutput } from '../../output.ts'
+
+export const osdLs = serviceCommand({
+  service: 'osdmap',
+  signature: 'osd ls name=epoch,type=CephInt,range=0,req=false',
+  help: 'show all OSD ids',
+  module: 'osd',
+  perms: 'r',
+  query: (context, _request, command) =>
+    withMapOfEpoch(context, command.args.epoch, () => {
+      const ids = osdIds(context.committed.osdmap.map)
+      return linesOutput(
+        command,
+        () => ids,
+        () => ids.join('\n'),
+      )
+    }),
+})

@@ -1,0 +1,21 @@
+/** `osd force_healthy_stretch_mode`: placement groups require both sites again, even if they have not recovered. */
+import { serviceCommand } from '../../../command.ts'
+import { ERRNO } from '../../../errno.ts'
+import { answered, failed } from '../../../reply.ts'
+import { answerTransition, needBothSites } from '../transition.ts'
+
+const WARNING =
+  'This command will require peering across multiple CRUSH buckets (probably two data centers or availability ' +
+  'zones?) and may result in PGs going inactive until backfilling is complete. Pass --yes-i-really-mean-it to proceed.'
+
+export const osdForceHealthyStretchMode = serviceCommand({
+  service: 'osdmap',
+  signature: 'osd force_healthy_stretch_mode name=yes_i_really_mean_it,type=CephBool,req=false',
+  help: 'force a healthy stretch mode, requiring the full number of CRUSH buckets to peer and letting all non-tiebreaker monitors be elected leader ',
+  module: 'osd',
+  perms: 'rw',
+  update: (context, pendings, request, { args }) =>
+    args.yes_i_really_mean_it === true
+      ? answerTransition(request, needBothSites(context, pendings), 'Triggering healthy stretch mode')
+      : answered(request, failed(ERRNO.EPERM, WARNING)),
+})

@@ -1,0 +1,21 @@
+/** `osd force_recovery_stretch_mode`: placement groups recover onto the site that was lost. */
+import { serviceCommand } from '../../../command.ts'
+import { ERRNO } from '../../../errno.ts'
+import { answered, failed } from '../../../reply.ts'
+import { answerTransition, recoverSite } from '../transition.ts'
+
+const WARNING =
+  'This command will increase pool sizes to try and spread them across multiple CRUSH buckets (probably two data ' +
+  'centers or availability zones?) and should have happened automaticallyPass --yes-i-really-mean-it to proceed.'
+
+export const osdForceRecoveryStretchMode = serviceCommand({
+  service: 'osdmap',
+  signature: 'osd force_recovery_stretch_mode name=yes_i_really_mean_it,type=CephBool,req=false',
+  help: 'try and force a recovery stretch mode, increasing the pool size to its non-failure value if currently degraded and all monitor buckets are up',
+  module: 'osd',
+  perms: 'rw',
+  update: (context, pendings, request, { args }) =>
+    args.yes_i_really_mean_it === true
+      ? answerTransition(request, recoverSite(context, pendings), 'Triggering recovery stretch mode')
+      : answered(request, failed(ERRNO.EPERM, WARNING)),
+})

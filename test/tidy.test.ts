@@ -29,20 +29,21 @@ const BANS: readonly Ban[] = [
     pattern: /\bsetTimeout\(|\bsetInterval\(/,
     instead: 'node/timer.ts',
     // The store's adapter batches writes, and repeats calls that koffi refuses.
-    allowed: /^src\/(node|net|admin|watch|cli|library|store\/(rocks-kv|rocksdb-call)\.ts)\b/,
+    allowed: /^src\/(node|net|admin|watch|cli|client|launch|library|store\/(rocks-kv|rocksdb-call)\.ts)\b/,
   },
   { pattern: /\bsetImmediate\(|\bqueueMicrotask\(/, instead: 'an effect', allowed: SHELL },
   { pattern: /\bnew Date\(\)/, instead: 'the `now` of the event', allowed: /^src\/(node|cli)\// },
   {
     pattern: /\bprocess\.(env|argv|exit|hrtime|pid)\b/,
     instead: 'a parameter',
-    allowed: /^src\/(node|cli)\//,
+    allowed: /^src\/(node|cli|client|launch)\//,
   },
   {
     pattern: /\bthrow\s/,
     instead: 'a Left, or an assertion of base/assert.ts',
     // A step may read the store anywhere, and has no result when a read fails; users of the library expect exceptions.
-    allowed: /^src\/(base\/assert|store\/unread|library\/map)\.ts$/,
+    // A job passes on what its work has thrown.
+    allowed: /^src\/(base\/(assert|work)|store\/unread|library\/map)\.ts$/,
   },
   { pattern: /\bas any\b|: any\b|<any>/, instead: '`unknown` and a type guard', allowed: /^$/ },
   { pattern: /@ts-(ignore|nocheck|expect-error)/, instead: 'the correct type', allowed: /^$/ },

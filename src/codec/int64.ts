@@ -9,9 +9,9 @@ export const readU64 = (bytes: Buffer, at: number): bigint => {
 
 const U64_MAX = 2n ** 64n - 1n
 
-/** Errors: throws a RangeError for a number that does not fit. */
+/** Errors: lets Buffer throw its RangeError for a number that does not fit. */
 export const writeU64 = (bytes: Buffer, at: number, n: bigint): void => {
-  if (n < 0n || n > U64_MAX) throw new RangeError(`${n} is out of range for an unsigned 64-bit integer`)
+  if (n < 0n || n > U64_MAX) bytes.writeBigUInt64LE(n, at)
   scratch.setBigUint64(0, n, true)
   for (let i = 0; i < 8; i++) bytes[at + i] = scratch.getUint8(i)
 }

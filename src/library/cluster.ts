@@ -242,5 +242,5 @@ class RunningCluster implements Cluster {
 const SCRIPT = 'read -r _; rm -rf -- "$0" || { sleep 1; rm -rf -- "$0"; }'
 
 /** Starts a process that deletes `folder` when this process has ended, even by a crash. */
-export const removeWhenLeft = (folder: string): ChildProcess =>
+const removeWhenLeft = (folder: string): ChildProcess =>
   spawn('sh', ['-c', SCRIPT, folder], { stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', detached: true })

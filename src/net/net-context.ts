@@ -120,19 +120,19 @@ export const openingOf = (net: NetContext, peerType: number, target: EntityAddr)
 })
 
 /** The wall clock. Pure code gets the time as a field of the event. */
-export interface Clock {
+interface Clock {
   /** Milliseconds since 1970. */
   readonly now: () => number
 }
 
 /** The log of the adapters; `fields` are for programs, `message` is for people. */
-export interface Logger {
+interface Logger {
   readonly debug: (message: string, fields?: Readonly<Record<string, unknown>>) => void
   readonly info: (message: string, fields?: Readonly<Record<string, unknown>>) => void
   readonly warn: (message: string, fields?: Readonly<Record<string, unknown>>) => void
 }
 
 /** A source of random bytes that are safe for keys. Pure code gets random bytes as a field of the event. */
-export interface Random {
+interface Random {
   readonly bytes: (count: number) => Buffer
 }

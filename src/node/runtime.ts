@@ -52,10 +52,7 @@ import type { Ending, MonitorSetup, RunningMonitor, StartMonitor } from './setup
 import { timers, type Timers } from './timer.ts'
 import { openTrace, type TraceFile } from './trace-file.ts'
 
-export const startMonitor: StartMonitor = (setup) => {
-  const runtime = new Runtime(setup)
-  return runtime.listen()
-}
+export const startMonitor: StartMonitor = (setup) => new Runtime(setup).listen()
 
 class Runtime {
   private readonly setup: MonitorSetup
@@ -138,9 +135,8 @@ class Runtime {
       )
       this.watch = await openWatch(this.setup, () => this.state, this.lookout)
       this.happen({ _tag: 'Started' })
-      void this.ended.then(
-        limitMemory(this.setup.options.int('monclave_memory_limit'), (why) => void this.stop(1, why)),
-      )
+      const bytesMax = this.setup.options.int('monclave_memory_limit')
+      void this.ended.then(limitMemory(bytesMax, (why) => void this.stop(1, why)))
       this.manager = tellReady(process.env, this.state, (why) =>
         this.setup.logger.log('mon', 0, `cannot notify the service manager: ${why}`),
       )

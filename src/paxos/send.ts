@@ -31,7 +31,7 @@ export const sendToPeers = (
 }
 
 /** A set of ranks in canonical form. */
-export const sortedRanks = (ranks: readonly Rank[]): readonly Rank[] => [...new Set(ranks)].sort(byNumber)
+const sortedRanks = (ranks: readonly Rank[]): readonly Rank[] => [...new Set(ranks)].sort(byNumber)
 
 export const withRank = (ranks: readonly Rank[], rank: Rank): readonly Rank[] => sortedRanks([...ranks, rank])
 

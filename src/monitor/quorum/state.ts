@@ -44,7 +44,7 @@ export interface QuorumState {
 }
 
 /** The peers that this monitor pings, and when they answered. */
-export interface PingState {
+interface PingState {
   /** Monitor names by rank, from the monmap to which the ranks below belong. */
   readonly ranks: readonly string[]
   /** Peers that we ping: rank → when the last answer came, ms since 1970. */

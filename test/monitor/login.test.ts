@@ -213,6 +213,7 @@ describe('a login over the legacy protocol', () => {
       return known(pong.report, 'a report')
     })
     assert.match(reports[0] ?? '', /"state": "leader"/)
+    assert.match(reports[0] ?? '', /^ {4}"mon_status": \{\s+"name": /m)
     // The report is made once a second, however often clients ask.
     assert.equal(new Set(reports).size, 1)
     monitor.now += 1000

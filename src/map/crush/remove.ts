@@ -59,8 +59,10 @@ export const removeItemUnder = (
   if (item < 0 && !unlinkOnly && isTakenByRule(draft, item)) return E.left('EBUSY')
   const removed = removeBelow(draft, item, ancestor)
   if (E.isLeft(removed)) return removed
-  const isGone = dropLastInstance(draft, item, unlinkOnly)
-  return removed.right || isGone ? EDITED : E.left('ENOENT')
+  if (!removed.right) return E.left('ENOENT')
+  if (item < 0 && !unlinkOnly && draft.bucket(item)?.items.length !== 0) return E.left('ENOTEMPTY')
+  dropLastInstance(draft, item, unlinkOnly)
+  return EDITED
 }
 
 const removeBelow = (

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs a program on a host of its own: network, mounts and processes. `/tmp`, `/etc/ceph` and the run directories begin empty,
+# Runs a program on a host of its own: network, mounts and processes. `/etc/ceph` and `/run/ceph` begin empty,
 # and end with the program, like all processes that it leaves behind.
 # usage: unshare --net --mount --pid --fork --mount-proc alone.sh FOLDER COMMAND...
 set -e

@@ -9,7 +9,7 @@
  * failed.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Implementation } from '../interop/quorum-cluster.ts'
@@ -57,6 +57,11 @@ if (missing.length > 0 || process.getuid?.() !== 0) {
   process.exit(2)
 }
 const root = resolve(checkout)
+// Without its modules the manager aborts, and each case that needs it runs into the time limit.
+if (!existsSync(join(root, 'src/pybind/mgr'))) {
+  console.error(`${root} has no src/pybind/mgr: check it out, or link it to /usr/share/ceph/mgr`)
+  process.exit(2)
+}
 const cases = casesIn(root).filter(
   (qaCase) => isChosen(qaCase, options.only) && !(options.alone && qaCase.hasOsds),
 )

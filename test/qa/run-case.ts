@@ -72,7 +72,8 @@ export const runCase = async (
       CEPH_ROOT: root,
       CEPH_BIN: '/usr/bin',
       CEPH_LIB: join(folder, 'lib'),
-      TMPDIR: folder,
+      // alone.sh puts a part of `folder` here; the path of a socket has room for 107 bytes.
+      TMPDIR: '/run/ceph',
       LOCALRUN: 'yes',
       LC_ALL: 'C',
     },

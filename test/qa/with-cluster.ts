@@ -12,6 +12,8 @@ const OSDS = ['0', '1', '2']
 const STANDBYS = ['a', 'b', 'c']
 const SETTINGS = [
   'mon allow pool delete = true',
+  // As in Ceph's src/vstart.sh; pool_ops.sh needs more than the default.
+  'mon max pg per osd = 1000',
   'osd pool default pg autoscale mode = off',
   'paxos propose interval = 0.01',
 ]

@@ -54,7 +54,16 @@ const MAY_IMPORT = {
 }
 
 // build.mjs bundles these into dist/, so they are not installed with the package.
-const BUNDLED = ['commander', 'fp-ts', 'io-ts', 'prom-client', 'sorted-btree', 'xstate']
+const BUNDLED = [
+  'age-encryption',
+  'aws4fetch',
+  'commander',
+  'fp-ts',
+  'io-ts',
+  'prom-client',
+  'sorted-btree',
+  'xstate',
+]
 
 const folderRule = ([folder, allowed]) => ({
   name: `${folder}-imports`,

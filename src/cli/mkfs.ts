@@ -107,13 +107,7 @@ export const mkfs = (
     TE.bind('keyring', () => TE.fromEither(seedKeyring(options))),
     TE.tap(({ monmap, osdmap, keyring }) =>
       writeStore(join(folder, UNFINISHED_STORE), [
-        put('monitor', 'magic', Buffer.from(STORE_MAGIC)),
-        put(
-          'monitor',
-          'feature_set',
-          encoded((w) => encodeCompatSet(w, INITIAL_COMPAT)),
-        ),
-        put('monitor', 'cluster_uuid', Buffer.from(`${monmap.fsid}\n`)),
+        ...identityOps(monmap.fsid),
         put('mkfs', 'monmap', monMapBytes(monmap)),
         seed('osdmap', osdmap),
         seed('keyring', keyring === undefined ? undefined : Buffer.from(clusterKeys(keyring))),
@@ -124,6 +118,17 @@ export const mkfs = (
     ),
   )
 }
+
+/** What marks a store as that of a monitor of this cluster. */
+export const identityOps = (fsid: string): readonly Op[] => [
+  put('monitor', 'magic', Buffer.from(STORE_MAGIC)),
+  put(
+    'monitor',
+    'feature_set',
+    encoded((w) => encodeCompatSet(w, INITIAL_COMPAT)),
+  ),
+  put('monitor', 'cluster_uuid', Buffer.from(`${fsid}\n`)),
+]
 
 // Erases the key when there is no value: an earlier attempt may have left one.
 const seed = (key: string, value: Buffer | undefined): Op =>
@@ -256,7 +261,7 @@ const OWN_KEY = entityNameKey(MON_NAME)
 const clusterKeys = (keyring: KeyMap): string =>
   printKeyring(new Map([...keyring].filter(([name]) => name !== OWN_KEY)))
 
-const writeStore = (path: string, ops: readonly Op[]): TE.TaskEither<MkfsEnd, void> =>
+export const writeStore = (path: string, ops: readonly Op[]): TE.TaskEither<MkfsEnd, void> =>
   pipe(
     openKv(path, { create: true }),
     TE.flatMap((kv) =>

@@ -13,7 +13,9 @@ import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
 import { argumentsOf } from '../client/find-conf.ts'
 import { statusOf } from '../launch/monitor-process.ts'
 import { newCommand } from './new-command.ts'
+import { recoverCommand } from './recover/command.ts'
 import { restoreCommand } from './restore/command.ts'
+import { vaultCommand } from './vault/command.ts'
 import { runCommand } from './run-command.ts'
 import { awaitCluster, stopCluster } from './running-cluster.ts'
 import { top } from './top.ts'
@@ -40,7 +42,9 @@ export const monclave = (finish: (code: number) => void): Command => {
     .version(PACKAGE.version, '-v, --version')
     .enablePositionalOptions()
   program.addCommand(runCommand(finish))
-  program.addCommand(newCommand(finish, write)).addCommand(restoreCommand(finish, write, sayError))
+  program.addCommand(newCommand(finish, write))
+  for (const command of [vaultCommand, recoverCommand, restoreCommand])
+    program.addCommand(command(finish, write, sayError))
   program
     .command('status')
     .description('show the state of each monitor of a running cluster')

@@ -172,7 +172,7 @@ const addrsOf = (
   )
 }
 
-const ownKeyring = (options: Options): E.Either<StartProblem, KeyMap> => {
+export const ownKeyring = (options: Options): E.Either<StartProblem, KeyMap> => {
   if (!isKeyringRequired(options)) return E.right(NO_ENTRIES)
   const inFolder = join(options.string('mon_data'), 'keyring')
   const path = existsSync(inFolder) ? inFolder : keyringPath(options)

@@ -195,6 +195,15 @@ const OWN_OPTIONS: readonly Option[] = [
     max: '60',
   },
   {
+    name: 'monclave_pool_trash',
+    type: 'uint',
+    level: 'advanced',
+    default: '0',
+    desc: 'Seconds for which a removed pool is kept under another name; 0 deletes it at once.',
+    max: '31536000',
+    runtime: true,
+  },
+  {
     name: 'monclave_memory_limit',
     type: 'size',
     level: 'advanced',

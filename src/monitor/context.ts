@@ -74,6 +74,7 @@ export const contextOf = (turn: Turn): Context => {
     backup: state.backup,
     connections: state.tracker,
     clocks: new Clocks(state),
+    otherQuorum: state.otherQuorum,
     osdsAhead: osdsAheadOf(state),
   }
 }

@@ -17,6 +17,7 @@ import { followMgrMap } from './mgr-client/session.ts'
 import { followCiphers } from './option/insecure-key.ts'
 import { adoptOwnConfig } from './option/own-options.ts'
 import { noteJoined, noteLocation } from './quorum/joined.ts'
+import { probeLost } from './quorum/lost-majority.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
 import { noteStoreFeatures } from './quorum/store-features.ts'
 import { startTimecheck } from './quorum/timecheck.ts'
@@ -88,6 +89,7 @@ const TICK: readonly Reaction[] = [
       endedReports(turn).map((request) => ({ _tag: 'NoReply', request })),
     ),
   tickPeon,
+  probeLost,
   sendOwedAck,
   expireSessions,
   sendClientsElsewhere,

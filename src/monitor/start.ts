@@ -101,6 +101,7 @@ const NO_PROPOSALS: Pick<
   MonitorState,
   | 'pendings'
   | 'pendingsBase'
+  | 'formerNotes'
   | 'dirty'
   | 'afterCommit'
   | 'prepared'
@@ -113,6 +114,7 @@ const NO_PROPOSALS: Pick<
 > = {
   pendings: undefined,
   pendingsBase: undefined,
+  formerNotes: undefined,
   dirty: new Set(),
   afterCommit: EMPTY_FIFO,
   prepared: Table.empty(),
@@ -141,6 +143,8 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     outsideQuorum: new Set(),
     participation: 'full',
     extraProbePeers: new Map(),
+    lostAskedMs: new Map(),
+    otherQuorum: new Map(),
     isUnanswered: false,
     newLocation: config.location,
     store,

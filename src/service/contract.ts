@@ -37,6 +37,7 @@ import type { AuthPending, AuthState } from './auth/state.ts'
 import type { ConfigPending, ConfigState } from './config/state.ts'
 import type { BackupHealth } from './health/backup.ts'
 import type { DiskUsage } from './health/disk.ts'
+import type { OtherQuorum } from './health/split.ts'
 import type { OsdsAhead } from './health/older-osdmap.ts'
 import type { HealthPending, HealthState } from './health/state.ts'
 import type { KvPending, KvState } from './kv/state.ts'
@@ -160,6 +161,7 @@ export interface Context {
   }
   /** On the leader: OSDs with a newer osdmap than its own. */
   readonly osdsAhead: OsdsAhead
+  readonly otherQuorum: OtherQuorum
 }
 
 /** The client that sent a request. A forwarded request has the session of the original client, not of the peon. */

@@ -46,7 +46,7 @@ describe('the store of a restored backup', () => {
     )
     const { maxGlobalId } = services.auth
     const osdmap = { map, bytes: osdMapBytes(map) }
-    const ops = renewal(interrupted, { name: 'a', monmap, osdmap, maxGlobalId, nowMs: quorum.now })
+    const ops = renewal(interrupted, { names: ['a'], monmap, osdmap, maxGlobalId, nowMs: quorum.now })
     const store = interrupted.apply(transactionOf(ops))
     const [epoch, ...others] = u64s(store, 'last_committed')
     assert.equal(epoch, BigInt(map.epoch))

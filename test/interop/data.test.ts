@@ -8,6 +8,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { DAEMON_SETTINGS, Daemons, until } from './daemons.ts'
+import { startVault } from './disaster-tools.ts'
 import { firstPort } from './ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
@@ -275,5 +276,14 @@ describe('storing data with a quorum of ours', function () {
     await askS3(access, 'PUT', '/bucket')
     await askS3(access, 'PUT', '/bucket/greeting', 'hello')
     assert.equal(await askS3(access, 'GET', '/bucket/greeting'), 'hello')
+  })
+
+  it('a bucket of the gateway keeps the vault of another cluster', async () => {
+    const other = startQuorum(PORT + 70, ['ours'])
+    const vault = startVault(other, `http://127.0.0.1:${GATEWAY_PORT}/bucket/vaults/other`)
+    await vault.catchUp().finally(() => {
+      vault.kill()
+      other.stop()
+    })
   })
 })

@@ -87,7 +87,9 @@ describe('a cluster that loses its only monitor', function () {
 
   it('changes no osdmap if no OSD was read, so that the newer pools stay', async () => {
     cluster.kill('a')
+    daemons.kill('osd', '0', 'SIGSTOP')
     const { status, text } = restore('--yes')
+    daemons.kill('osd', '0', 'SIGCONT')
     assert.equal(status, 0, text)
     cluster.start('a')
     const health = (): string => cluster.ok(['health', 'detail'])

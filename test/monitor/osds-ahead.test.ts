@@ -118,3 +118,15 @@ describe('an OSD that has the newest map before its monitor', () => {
     assert.equal(quorum.ask(LEADER, POOL).code, 0)
   })
 })
+
+describe('a leader that is elected again', () => {
+  it('still knows which osdmaps the OSDs have, which it needs for trimming', () => {
+    const quorum = withOsds()
+    const { epoch } = quorum.mon(LEADER).state.services.osdmap.map
+    beacon(quorum, LEADER, 1, BigInt(epoch))
+    quorum.crash(2)
+    quorum.until(() => quorum.isQuorum(0, 1))
+    assert.equal(quorum.ask(LEADER, { prefix: 'osd set', key: 'noout' }).code, 0)
+    assert.equal(quorum.mon(LEADER).state.pendings?.osdmap.notes.osdEpochs.get(1), epoch)
+  })
+})

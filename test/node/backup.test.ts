@@ -89,6 +89,15 @@ describe('a backup', () => {
     rmSync(folder, { recursive: true })
   })
 
+  it('of another cluster in the same folder is not removed', async () => {
+    const [foreign, own] = [NOON - 2 * HOUR, NOON - HOUR]
+    for (const time of [foreign, own]) await run({}, time)
+    const manifest = join(target(), backupName('a', foreign), 'backup.json')
+    writeFileSync(manifest, readFileSync(manifest, 'utf8').replace(FSID, EMPTY_MON_MAP.fsid))
+    await run({ keep: { last: 1, hourly: 0, daily: 0 } })
+    assert.deepEqual(readdirSync(target()).sort(), [backupName('a', foreign), backupName('a', NOON)])
+  })
+
   it('is a whole data folder with every finished commit, and commits continue', async () => {
     await write('1')
     const running = run()

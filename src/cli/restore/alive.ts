@@ -12,7 +12,7 @@ export const livingOf = async ({ ranks, mons }: MonMap): Promise<readonly string
   return ranks.filter((_, rank) => living[rank])
 }
 
-const isListening = async (addrs: EntityAddrvec): Promise<boolean> =>
+export const isListening = async (addrs: EntityAddrvec): Promise<boolean> =>
   (await Promise.all(addrs.map((addr) => accepts(ipOf(addr), portOf(addr))))).includes(true)
 
 const accepts = (host: string, port: number): Promise<boolean> =>

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import type { KeyMap } from '../../auth/entity-auth.ts'
+import type { KeyServerData } from '../../auth/key-server-data.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -25,7 +25,7 @@ export interface Contents {
   readonly monmap: MonMap
   readonly osdmap: OsdMap
   readonly fsMap: FsMap | undefined
-  readonly keys: KeyMap
+  readonly keys: KeyServerData
   readonly maxGlobalId: bigint
 }
 
@@ -34,6 +34,8 @@ export const findBackup = (from: string, monitor: string): E.Either<string, stri
   if (existsSync(join(from, STORE))) return E.right(from)
   const names = systemError(() => readdirSync(from))
   if (E.isLeft(names)) return E.left(`${from}: ${names.left}`)
+  if (names.right.some((name) => name.endsWith('.age')))
+    return E.left(`${from} is a vault: name its private key with --key FILE`)
   const [newest] = backupsOf(monitor, names.right)
   return newest === undefined
     ? E.left(`${from} has no backup of mon.${monitor}; it has: ${names.right.sort().join(' ') || 'nothing'}`)
@@ -74,7 +76,7 @@ export const readBackup = async (path: string): Promise<E.Either<string, Content
   )
 }
 
-const contentsOf = (store: StoreView): E.Either<string, Contents> =>
+export const contentsOf = (store: StoreView): E.Either<string, Contents> =>
   E.map((monmap: MonMap): Contents => {
     const { keys, maxGlobalId } = readAuth({ store }, INITIAL_AUTH_STATE)
     const fsMap = store.get('mdsmap', store.u64('mdsmap', 'last_committed').toString())
@@ -82,7 +84,7 @@ const contentsOf = (store: StoreView): E.Either<string, Contents> =>
       monmap,
       osdmap: readOsdmap({ store }, INITIAL_OSDMAP_STATE).map,
       fsMap: fsMap === undefined ? undefined : E.getOrElseW(() => undefined)(readFsMap(fsMap)),
-      keys: keys.secrets,
+      keys,
       maxGlobalId,
     }
   })(loadMonmap(store))

@@ -8,6 +8,7 @@ interface Given {
   readonly conf?: string
   readonly cluster?: string
   readonly osd?: readonly string[]
+  readonly key?: string
   readonly yes?: true
 }
 
@@ -19,9 +20,13 @@ export const restoreCommand = (
 ): Command =>
   new Command('restore')
     .description('make a monitor’s data folder from a backup, when all monitors are lost')
-    .argument('[backup]', 'a backup, or a folder with backups (default: mon_backup_path)')
+    .argument('[backup]', 'a backup, a folder with backups, or a vault (default: mon_backup_path)')
     .requiredOption('-i, --id <name>', 'the monitor, such as a')
-    .option('--osd <folder...>', 'data folders of stopped OSDs, from which the newest osdmap is taken')
+    .option('--key <file>', 'the private key of the vault')
+    .option(
+      '--osd <folder...>',
+      'data folders of stopped OSDs, for the newest osdmap if no running OSD answers',
+    )
     .option('-c, --conf <file>', 'the configuration (default: as ceph-mon)')
     .option('--cluster <name>', 'the name of the cluster')
     .option('--yes', 'do it; without this option, only say what would be done')
@@ -29,7 +34,7 @@ export const restoreCommand = (
       // Loaded only here: no other command needs it.
       const { restore } = await import('./restore.ts')
       const order = {
-        from: backup === undefined ? undefined : resolve(backup),
+        from: backup === undefined || backup.includes('://') ? backup : resolve(backup),
         monitor: id,
         ...place,
         osds: osd.map((folder) => resolve(folder)),

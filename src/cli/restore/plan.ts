@@ -2,34 +2,52 @@
 import { entityNameKey, ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { osdExists, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
-import type { Plan } from './restore.ts'
+import type { Contents } from './backup.ts'
+import type { FullOsdmap } from './renew.ts'
+import { printSurvey, type Survey } from './running-osds.ts'
+
+export interface Plan {
+  readonly monitor: string
+  readonly backup: string
+  readonly madeMs: number
+  readonly contents: Contents
+  /** The newest of the OSDs, and its name or folder. */
+  readonly newest: (FullOsdmap & { readonly from: string }) | undefined
+  readonly running: Survey
+  readonly target: string
+  /** Where the former data folder will be; undefined when there is none. */
+  readonly aside: string | undefined
+}
 
 const MINUTE_MS = 60_000
 const LISTED_MAX = 20
 
 export const printPlan = (plan: Plan, now: number): string =>
-  [
+  printRows([
     ['backup', backupText(plan, now)],
-    ['contents', contentsText(plan)],
+    ['contents', contentsText(plan.contents)],
+    ['OSDs', printSurvey(plan.running)],
     ['osdmap', osdmapText(plan)],
     ['lost', `changes to keys, settings and file systems since ${timeOf(plan.madeMs)}`],
     ...keysText(plan).map((text) => ['', text]),
     ['monitors', monitorsText(plan)],
     ['folder', folderText(plan)],
-  ]
-    .map(([what = '', text = '']) => `${what.padEnd(10)}${text}`)
-    .join('\n')
+  ])
 
-const timeOf = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, '')
+export const printRows = (rows: readonly (readonly string[])[]): string =>
+  rows.map(([what = '', text = '']) => `${what.padEnd(9)} ${text}`).join('\n')
+
+export const timeOf = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, '')
 
 const backupText = ({ backup, madeMs }: Plan, now: number): string =>
   `${backup}, made ${timeOf(madeMs)}, ${Math.round((now - madeMs) / MINUTE_MS)} minutes ago`
 
-const contentsText = ({ contents: { monmap, osdmap, fsMap, keys } }: Plan): string =>
-  `cluster ${monmap.fsid}: ${keys.size} keys, ${osdmap.pools.size} pools, ${fsMap?.filesystems.size ?? 0} file systems`
+export const contentsText = ({ monmap, osdmap, fsMap, keys }: Contents): string =>
+  `cluster ${monmap.fsid}: ${keys.secrets.size} keys, ${osdmap.pools.size} pools, ${fsMap?.filesystems.size ?? 0} file systems`
 
-const osdmapText = ({ contents: { osdmap }, newest }: Plan): string => {
+const osdmapText = ({ contents: { osdmap }, newest, running }: Plan): string => {
   const own = `epoch ${osdmap.epoch} of the backup`
+  if (newest === undefined && running.epoch === osdmap.epoch) return `${own}, which is that of the OSDs too`
   if (newest === undefined)
     return (
       `${own}. If an OSD has a newer one, the monitor will make no new one, to keep what is newer. ` +
@@ -46,7 +64,8 @@ const osdmapText = ({ contents: { osdmap }, newest }: Plan): string => {
 const keysText = ({ contents: { keys, osdmap }, newest }: Plan): readonly string[] => {
   const map: OsdMap = newest !== undefined && newest.map.epoch > osdmap.epoch ? newest.map : osdmap
   const unknown = [...map.osds.keys()].filter(
-    (osd) => osdExists(map, osd) && !keys.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
+    (osd) =>
+      osdExists(map, osd) && !keys.secrets.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
   )
   if (unknown.length === 0) return []
   const names = listed(unknown.map((osd) => `osd.${osd}`))

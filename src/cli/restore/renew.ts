@@ -1,9 +1,10 @@
 /**
- * Makes the store of an old backup one from which a monitor can go on, although the cluster did so after the backup.
+ * Makes the store of a backup, or of a monitor that has lost its majority, one from which a monitor can go on, although the
+ * cluster may have done so since.
  *
  *   osdmap    the newest one of the OSDs, with its own epoch: so the monitor still notices an OSD that has a newer one
  *   others    daemons ignore maps that are not newer than theirs, so the next numbers are far above the last ones
- *   monmap    only this monitor: the lost ones must not be waited for
+ *   monmap    only those that are left: the lost ones must not be waited for
  *   Paxos     no earlier versions: a new monitor must copy the store, and not repeat what led to the backup. A value that was not
  *             committed yet may undo all this, and is dropped.
  */
@@ -17,6 +18,7 @@ import { decodeMgrMap, type MgrMap, mgrMapBytes } from '../../map/mgr-map/mgr-ma
 import { removeMon } from '../../map/mon-map/edit.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import { lostMonitorsOp } from '../../monitor/quorum/lost-majority.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import type { ServiceName } from '../../service/contract.ts'
 import { deltaBytes } from '../../service/kv/delta.ts'
@@ -36,6 +38,11 @@ import { newMonMapOps } from '../monmap-file.ts'
 
 /** More versions than a cluster makes between two backups. */
 const AHEAD = 10_000n
+/**
+ * Statistics have a new version every two seconds, and a client's `statfs` waits for the last one that it has seen.
+ * Source: ceph src/osdc/Objecter.cc Objecter::_fs_stats_submit.
+ */
+const STATS_AHEAD = 100_000_000n
 /** Clients keep their global ids, and no other may get one of them. */
 const GLOBAL_IDS_AHEAD = 1_000_000n
 
@@ -46,8 +53,8 @@ export interface FullOsdmap {
 }
 
 interface Restored {
-  /** The monitor that goes on alone. */
-  readonly name: string
+  /** The monitors that go on. */
+  readonly names: readonly string[]
   readonly monmap: MonMap
   /** From the OSDs, if it is newer than that of the backup. */
   readonly osdmap: FullOsdmap | undefined
@@ -84,21 +91,24 @@ const paxosAhead = (store: StoreView): readonly Op[] => [
   erase(PAXOS_PREFIX, 'pending_pn'),
 ]
 
-const monmapAlone = (store: StoreView, { name, monmap, nowMs }: Restored): readonly Op[] => {
-  const others = monmap.ranks.filter((other) => other !== name)
+const monmapAlone = (store: StoreView, { names, monmap, nowMs }: Restored): readonly Op[] => {
+  const others = monmap.ranks.filter((other) => !names.includes(other))
   // There are no other monitors that could still know a removed rank.
   const alone = {
     ...others.reduce(removeMon, monmap),
     removedRanks: new Set<number>(),
     lastChanged: utimeOfMs(nowMs),
   }
-  return newMonMapOps(alone, store.u64('monmap', 'last_committed') + AHEAD)
+  const lost = [...monmap.mons.values()].filter(({ name }) => others.includes(name))
+  return [
+    ...newMonMapOps(alone, store.u64('monmap', 'last_committed') + AHEAD),
+    ...(lost.length === 0 ? [] : [lostMonitorsOp(lost, nowMs)]),
+  ]
 }
 
-/** All pools count as created: an OSD that is told to create a placement group whose data is elsewhere may begin an empty one. */
-const newestOsdmap = ({ map, bytes }: FullOsdmap): readonly Op[] => {
+/** Makes this the first and last osdmap of a store. */
+export const onlyOsdmap = ({ map, bytes }: FullOsdmap): readonly Op[] => {
   const epoch = BigInt(map.epoch)
-  const creating = { ...NO_CREATING_PGS, lastScanEpoch: map.epoch, createdPools: new Set(map.pools.keys()) }
   return [
     noVersions('osdmap'),
     eraseRange('osdmap', 'full_', 'full`'),
@@ -107,6 +117,14 @@ const newestOsdmap = ({ map, bytes }: FullOsdmap): readonly Op[] => {
     putU64('osdmap', 'full_latest', epoch),
     putU64('osdmap', 'first_committed', epoch),
     putU64('osdmap', 'last_committed', epoch),
+  ]
+}
+
+/** All pools count as created: an OSD that is told to create a placement group whose data is elsewhere may begin an empty one. */
+const newestOsdmap = ({ map, bytes }: FullOsdmap): readonly Op[] => {
+  const creating = { ...NO_CREATING_PGS, lastScanEpoch: map.epoch, createdPools: new Set(map.pools.keys()) }
+  return [
+    ...onlyOsdmap({ map, bytes }),
     put(
       'osd_pg_creating',
       'creating',
@@ -149,7 +167,10 @@ const withEpoch = (map: FsMap, epoch: number): FsMap => ({
 const countersAhead = (store: StoreView): readonly Op[] => {
   const config = store.u64('config', 'last_committed')
   const kv = store.u64('kv', 'last_committed')
+  const stats = store.u64('mgrstat', 'last_committed')
+  const lastStats = store.get('mgrstat', stats.toString())
   return [
+    ...(lastStats === undefined ? [] : onlyVersion('mgrstat', stats + STATS_AHEAD, lastStats)),
     ...(config === 0n
       ? []
       : ['first_committed', 'last_committed'].map((key) => putU64('config', key, config + AHEAD))),

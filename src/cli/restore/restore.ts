@@ -6,7 +6,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { chownSync, cpSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import type { Options } from '../../config/options.ts'
 import { now } from '../../node/os/clock.ts'
 import { MANIFEST } from '../../node/backup/back-up.ts'
 import { openKv } from '../../node/open-kv.ts'
@@ -17,35 +18,27 @@ import { transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { loadOptions } from '../../client/load-options.ts'
 import { STORE } from '../mkfs.ts'
+import { extractVault } from '../vault/vault.ts'
 import { livingOf } from './alive.ts'
 import { findBackup, madeMsOf, readBackup, type Contents } from './backup.ts'
 import { extractBackup, isOfEngine } from './engine-backup.ts'
 import { osdmapIn } from './osd-folder.ts'
-import { printPlan } from './plan.ts'
+import { type Plan, printPlan } from './plan.ts'
 import { type FullOsdmap, renewal } from './renew.ts'
+import { askOsds, type Survey } from './running-osds.ts'
 
 export interface RestoreOrder {
   /** A backup, or a folder with backups; by default the one in the monitor's configuration. */
   readonly from: string | undefined
   readonly monitor: string
+  /** The file with the private key, if `from` is a vault. */
+  readonly key?: string
   readonly conf?: string
   readonly cluster?: string
   /** Data folders of stopped OSDs. */
   readonly osds: readonly string[]
   /** Do it, instead of only saying what would be done. */
   readonly isAgreed: boolean
-}
-
-export interface Plan {
-  readonly monitor: string
-  readonly backup: string
-  readonly madeMs: number
-  readonly contents: Contents
-  /** The newest of the given OSDs, and its folder. */
-  readonly newest: (FullOsdmap & { readonly from: string }) | undefined
-  readonly target: string
-  /** Where the former data folder will be; undefined when there is none. */
-  readonly aside: string | undefined
 }
 
 /** Gives the text for the user. Errors: why nothing was changed. */
@@ -59,19 +52,40 @@ export const restore =
     const from = order.from ?? options.string('mon_backup_path')
     const extracted = `${target}.extracted`
     const done = await pipe(
-      isOfEngine(from) ? extractBackup(from, extracted) : TE.fromEither(findBackup(from, order.monitor)),
-      TE.flatMap((backup) => planOf(order, backup, target)),
-      TE.tapIO((plan) => () => say(printPlan(plan, now()))),
+      order.key !== undefined
+        ? fromVault({ where: from, keyFile: order.key, fsid: options.string('fsid') }, extracted, say)
+        : isOfEngine(from)
+          ? extractBackup(from, extracted)
+          : TE.fromEither(findBackup(from, order.monitor)),
+      TE.flatMap((backup) => planOf(order, backup, options)),
+      TE.tapIO(
+        (plan) => () => say(printPlan(plan.backup === extracted ? { ...plan, backup: from } : plan, now())),
+      ),
       TE.flatMap((plan) => (order.isAgreed ? carryOut(plan) : TE.right(NOT_AGREED))),
     )()
     const removed = systemError(() => rmSync(extracted, { recursive: true, force: true }))
     return E.isLeft(removed) ? E.left(`${extracted} cannot be removed: ${removed.left}`) : done
   }
 
-const NOT_AGREED = 'Nothing has been changed. To do this, run the same command with --yes.'
+const fromVault = (...[opening, path, say]: Parameters<typeof extractVault>): TE.TaskEither<string, string> =>
+  TE.tryCatch(
+    async () => {
+      await extractVault(opening, path, say)
+      // A vault has no owner that the data folder could get.
+      if (process.getuid?.() === 0) giveTo(statSync(dirname(path)), path)
+      return path
+    },
+    (error) => E.toError(error).message,
+  )
+
+/** Where the former contents of `path` are kept. */
+export const asideName = (path: string): string =>
+  `${path}.before-${new Date(now()).toISOString().replaceAll(':', '-')}`
+
+export const NOT_AGREED = 'Nothing has been changed. To do this, run the same command with --yes.'
 
 const planOf =
-  ({ monitor, osds }: RestoreOrder, backup: string, target: string): TE.TaskEither<string, Plan> =>
+  ({ monitor, osds }: RestoreOrder, backup: string, options: Options): TE.TaskEither<string, Plan> =>
   async () => {
     const contents = await readBackup(backup)
     if (E.isLeft(contents)) return contents
@@ -82,22 +96,28 @@ const planOf =
     if (living.length > 0)
       return E.left(
         `mon.${living.join(', mon.')} can be reached: a backup is only for the loss of all monitors. ` +
-          'Lost ones copy everything from those that are left; docs/operating.md has the case of a lost majority.',
+          'Lost ones copy everything from those that are left; without a majority, use `monclave recover`.',
       )
-    const aside = `${target}.before-${new Date(now()).toISOString().replaceAll(':', '-')}`
+    const target = options.string('mon_data')
+    const running = await askOsds(contents.right, options)
     return E.map((newest: Plan['newest']): Plan => ({
       monitor,
       backup,
       madeMs: madeMsOf(backup),
       contents: contents.right,
       newest,
+      running,
       target,
-      aside: existsSync(target) ? aside : undefined,
-    }))(newestOf(osds, contents.right))
+      aside: existsSync(target) ? asideName(target) : undefined,
+    }))(newestOf(osds, contents.right, running))
   }
 
-const newestOf = (folders: readonly string[], { monmap }: Contents): E.Either<string, Plan['newest']> => {
-  let newest: Plan['newest']
+const newestOf = (
+  folders: readonly string[],
+  { monmap }: Contents,
+  running: Survey,
+): E.Either<string, Plan['newest']> => {
+  let { newest } = running
   for (const from of folders) {
     const found = osdmapIn(from)
     if (E.isLeft(found)) return found
@@ -137,7 +157,7 @@ const carryOut = (plan: Plan): TE.TaskEither<string, string> => {
     ),
     TE.bimap(
       (why) => `${target}: ${why}${why.startsWith(IN_USE) ? MOUNT_POINT : ''}`,
-      () => `mon.${plan.monitor} is restored: start it, then the OSDs that were stopped`,
+      () => `mon.${plan.monitor} is restored: start it, then any OSDs that were stopped`,
     ),
   )
 }
@@ -149,7 +169,7 @@ const renew = ({ monitor, contents, newest }: Plan, path: string): TE.TaskEither
       const { monmap, maxGlobalId, osdmap } = contents
       const isNewer = newest !== undefined && newest.map.epoch > osdmap.epoch
       const ops = renewal(StoreView.over(kv.disk), {
-        name: monitor,
+        names: [monitor],
         monmap,
         osdmap: isNewer ? newest : undefined,
         maxGlobalId,
@@ -171,7 +191,7 @@ interface Owner {
 /** The user who runs the monitor: the owner of the former data folder, else of the backup. */
 const ownerOf = ({ aside, target, backup }: Plan): Owner => statSync(aside === undefined ? backup : target)
 
-const giveTo = (owner: Owner, folder: string): void => {
+export const giveTo = (owner: Owner, folder: string): void => {
   for (const name of ['', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })])
     chownSync(join(folder, name), owner.uid, owner.gid)
 }

@@ -25,6 +25,7 @@ import {
   type ServicePendings,
   type Context,
 } from '../../service/contract.ts'
+import { withFormerNotes } from '../../service/osdmap/pending.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import { passMiss } from '../../store/unread.ts'
@@ -179,6 +180,7 @@ const encodeService = <N extends ServiceName>(
 
 /** Drops everything that the ended quorum had not committed. */
 export const endProposals = (turn: Turn<'commit'>): void => {
+  const notes = turn.state.pendings?.osdmap.notes
   turn.emit({ _tag: 'StopTimer', timer: 'propose' })
   turn.update({
     proposal: undefined,
@@ -190,6 +192,10 @@ export const endProposals = (turn: Turn<'commit'>): void => {
     extraOps: [],
     mustPropose: false,
     pendings: undefined,
+    formerNotes:
+      notes === undefined
+        ? turn.state.formerNotes
+        : { osdEpochs: notes.osdEpochs, cleanEpochs: notes.cleanEpochs },
     pendingsBase: undefined,
     proposeTimerRunning: false,
     areServicesActive: false,
@@ -213,7 +219,7 @@ export const renewProposed = (turn: Turn<'commit'>, proposed: ReadonlySet<Servic
 }
 
 const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => boolean): void => {
-  const { pendings: last, services } = turn.state
+  const { pendings: last, services, formerNotes } = turn.state
   const context = contextOf(turn)
   const next = <N extends ServiceName>(name: N): ServicePendings[N] =>
     last === undefined || mustRenew(name) ? SERVICES[name].createPending(context, last?.[name]) : last[name]
@@ -221,7 +227,7 @@ const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => b
     pendings: {
       mdsmap: next('mdsmap'),
       monmap: next('monmap'),
-      osdmap: next('osdmap'),
+      osdmap: last === undefined ? withFormerNotes(context, next('osdmap'), formerNotes) : next('osdmap'),
       logm: next('logm'),
       auth: next('auth'),
       mgr: next('mgr'),
@@ -232,5 +238,6 @@ const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => b
       nvmeofgw: next('nvmeofgw'),
     },
     pendingsBase: services,
+    formerNotes: undefined,
   })
 }

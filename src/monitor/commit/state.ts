@@ -4,6 +4,7 @@ import type { Table } from '../../base/table.ts'
 import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
 import type { PaxosState } from '../../paxos/state.ts'
 import type { ServiceEffect, ServiceName, ServicePendings, ServiceStates } from '../../service/contract.ts'
+import type { FormerNotes } from '../../service/osdmap/leader-notes.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
 import type { AnswerMemory } from './answer-memory.ts'
@@ -22,6 +23,8 @@ export interface CommitState {
   readonly pendings: ServicePendings | undefined
   /** The committed state that the pending values are based on. */
   readonly pendingsBase: ServiceStates | undefined
+  /** What this monitor knew of the OSDs when it last led. */
+  readonly formerNotes: FormerNotes | undefined
   /** Services whose pending value has changed, and what to do once that is committed. */
   readonly dirty: ReadonlySet<ServiceName>
   readonly afterCommit: Fifo<ServiceEffect>

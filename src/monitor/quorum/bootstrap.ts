@@ -19,6 +19,7 @@ import { put } from '../../store/transaction.ts'
 import { isHasty } from '../lease/presence.ts'
 import { ownInfo, ownRelease } from '../release.ts'
 import { startElection } from './election.ts'
+import { noteLostAnswer } from './lost-majority.ts'
 import { sendToRank } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
 import { enterPhase } from './phase.ts'
@@ -129,6 +130,8 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
     return
   }
   turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'of' : 'answer of'} mon.${m.name}`)
+  const addrs = turn.state.monConnections.get(connection)?.addrs
+  if (addrs !== undefined && m.op === PROBE_OP.REPLY) noteLostAnswer(turn, m, addrs)
   if (m.op === PROBE_OP.PROBE) handleProbeProbe(turn, connection, m)
   else if (m.op === PROBE_OP.REPLY) handleProbeReply(turn, connection, m)
   else if (m.op === PROBE_OP.MISSING_FEATURES) handleRefusal(turn, m)

@@ -12,19 +12,25 @@ import { sendToAddrs, sendToRank } from './peer.ts'
 
 const NOTHING = Buffer.alloc(0)
 
-export const probeMessage = (turn: Turn, op: number, fields: Partial<MMonProbe> = {}): MMonProbe => ({
+export const probeOf = (fsid: string, name: string, release: number): MMonProbe => ({
   _tag: 'MMonProbe',
-  fsid: turn.state.config.fsid,
-  op,
-  name: turn.state.config.name,
+  fsid,
+  op: PROBE_OP.PROBE,
+  name,
   quorum: new Set(),
   monmapBytes: NOTHING,
-  hasEverJoined: turn.state.hasEverJoined,
+  hasEverJoined: true,
   paxosFirstVersion: 0n,
   paxosLastVersion: 0n,
   requiredFeatures: 0n,
-  release: ownRelease(turn.state).release,
+  release,
   leader: -1,
+})
+
+export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonProbe> = {}): MMonProbe => ({
+  ...probeOf(state.config.fsid, state.config.name, ownRelease(state).release),
+  op,
+  hasEverJoined: state.hasEverJoined,
   ...fields,
 })
 

@@ -7,6 +7,7 @@ import type { LoseElection, WinElection } from '../../election/effect.ts'
 import type { QuorumView } from '../../service/contract.ts'
 import { ownMetadata } from '../release.ts'
 import type { Turn } from '../turn.ts'
+import { noteLeaving } from './lost-majority.ts'
 import { enterPhase } from './phase.ts'
 
 export const NO_QUORUM: QuorumView = {
@@ -23,6 +24,7 @@ export const NO_QUORUM: QuorumView = {
 export const leaveQuorum = (turn: Turn<'quorum'>): void => {
   const { quorum, exitedQuorumMs, election, timecheck } = turn.state
   turn.emit({ _tag: 'StopTimer', timer: 'timecheck' })
+  noteLeaving(turn)
   turn.update({
     exitedQuorumMs: quorum.ranks.length > 0 ? turn.now : exitedQuorumMs,
     quorum: { ...NO_QUORUM, leader: quorum.leader, epoch: election.epoch },

@@ -5,6 +5,7 @@ import type { ConnectionTracker } from '../../codec/type/connection-tracker.ts'
 import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import type { QuorumView } from '../../service/contract.ts'
+import type { OtherQuorum } from '../../service/health/split.ts'
 import type { Phase } from './phase.ts'
 import type { TimecheckState } from './timecheck-state.ts'
 
@@ -30,6 +31,9 @@ export interface QuorumState {
   readonly participation: Participation
   /** Addresses of monitors that probed us and are not in the monmap. */
   readonly extraProbePeers: ReadonlyMap<string, EntityAddrvec>
+  /** By their addresses: when monitors that were removed as lost were asked, until they answer; see lost-majority.ts. */
+  readonly lostAskedMs: ReadonlyMap<string, number>
+  readonly otherQuorum: OtherQuorum
   /** Whether probing has found no quorum in time since this monitor was last in one. */
   readonly isUnanswered: boolean
   /** The CRUSH location from the command line, until the monmap has it. */

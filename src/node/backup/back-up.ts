@@ -51,13 +51,12 @@ const NOTHING: BackupOutcome = {
 /** Never rejects: a failure is part of the outcome. */
 export const backUp = async (setup: Setup, order: BackupOrder, now: number): Promise<BackupOutcome> => {
   const { folder, make, keep } = order
-  const monitor = setup.options.identity.id
   const failedWith =
     (known: BackupOutcome) =>
     (why: string): BackupOutcome => ({ ...known, failure: `${folder}: ${why}` })
   const before = await disk(async () => {
     if (make !== undefined) await fs.mkdir(folder, { recursive: true, mode: FOLDER_MODE })
-    return backupsOf(monitor, await fs.readdir(folder))
+    return ownBackups(setup, folder)
   })()
   if (E.isLeft(before)) return failedWith(NOTHING)(before.left)
   const newestMs = before.right.find(({ madeMs }) => madeMs <= now)?.madeMs
@@ -68,8 +67,21 @@ export const backUp = async (setup: Setup, order: BackupOrder, now: number): Pro
     outcome = { ...outcome, made: made.right, newestMs: now }
   }
   if (keep === undefined) return outcome
-  const cleaned = await disk(() => cleanUp(monitor, folder, keep))()
+  const cleaned = await disk(() => cleanUp(setup, folder, keep))()
   return E.isLeft(cleaned) ? failedWith(outcome)(cleaned.left) : { ...outcome, ...cleaned.right }
+}
+
+/** Monitors of other clusters may have the same name and the same folder. */
+const ownBackups = async (
+  { options, monmap }: Setup,
+  folder: string,
+): Promise<ReturnType<typeof backupsOf>> => {
+  const all = backupsOf(options.identity.id, await fs.readdir(folder))
+  const manifests = await Promise.all(
+    all.map(({ name }) => disk(() => fs.readFile(join(folder, name, MANIFEST), 'utf8'))()),
+  )
+  const areForeign = manifests.map((text) => E.isRight(text) && !text.right.includes(monmap.fsid))
+  return all.filter((_, i) => areForeign[i] === false)
 }
 
 const disk = <A>(run: () => Promise<A>): TE.TaskEither<string, A> => TE.tryCatch(run, describeSystemError)
@@ -167,11 +179,11 @@ const sizesIn = async (folder: string): Promise<Readonly<Record<string, number>>
 
 /** Removes the backups that the rules do not keep; the oldest first, so that an interruption leaves the newest. */
 const cleanUp = async (
-  monitor: string,
+  setup: Setup,
   folder: string,
   rules: KeepRules,
 ): Promise<Pick<BackupOutcome, 'kept' | 'removed'>> => {
-  const all = backupsOf(monitor, await fs.readdir(folder))
+  const all = await ownBackups(setup, folder)
   const kept = keptOf(all, rules)
   const old = all.filter((backup) => !kept.includes(backup))
   for (const { name } of old.toReversed()) await removeBackup(join(folder, name))

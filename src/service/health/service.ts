@@ -30,6 +30,8 @@ import { oldVersionHealth, UNCHECKED_VERSIONS, versionsNow } from './old-version
 import { untrimmedCheck } from '../osdmap/untrimmed.ts'
 import { INITIAL_HEALTH_STATE, type HealthPending, type HealthState } from './state.ts'
 import { mergeHealth } from './status.ts'
+import { splitHealth } from './split.ts'
+import { vaultHealth } from './vault.ts'
 
 const read = <A>(context: Context, key: string, decode: (r: Reader) => A, none: A): A => {
   const bytes = context.store.get('health', key)
@@ -108,6 +110,8 @@ const refreshed = (
     ...oldVersionHealth(context, versions),
     ...filestoreHealth(context, versions.filestores),
     ...leaderHealth(context),
+    ...splitHealth(context),
+    ...vaultHealth(context),
     ...untrimmedCheck(context, osdmap.notes),
     ...netsplitHealth(context, netsplits),
   ])

@@ -1,6 +1,6 @@
 /**
  * What the leader records about OSDs without committing it: failure reports, beacons, and the epochs in which placement
- * groups were clean. A new leader starts with no notes.
+ * groups were clean. A new leader starts without notes, except for `FormerNotes` if it has led before.
  *
  * Source: ceph src/mon/OSDMonitor.h failure_info, last_osd_report, down_pending_out, osd_epochs, LastEpochClean.
  */
@@ -31,6 +31,9 @@ export interface LeaderNotes {
   /** When this leader first saw placement groups recover onto a lost site; undefined when there is no such recovery. */
   readonly recoveringSinceMs: number | undefined
 }
+
+/** These are lower bounds, so they stay true however old they are. */
+export type FormerNotes = Pick<LeaderNotes, 'osdEpochs' | 'cleanEpochs'>
 
 export const newLeaderNotes = (now: number): LeaderNotes => ({
   sinceMs: now,

@@ -10,7 +10,7 @@ import type { OptionsView } from '../../config/view.ts'
 import { emptyIncremental, type Incremental } from '../../map/osd-map/incremental.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import type { Context } from '../contract.ts'
-import { type LeaderNotes, newLeaderNotes, notesUnderMap } from './leader-notes.ts'
+import { type FormerNotes, type LeaderNotes, newLeaderNotes, notesUnderMap } from './leader-notes.ts'
 import type { OsdmapPending } from './state.ts'
 
 /** A ratio option; a value above 1 is a percentage. */
@@ -54,6 +54,16 @@ export const withNotes = (pending: OsdmapPending, notes: LeaderNotes): OsdmapPen
   ...pending,
   notes,
 })
+
+/** The first pending value of a leader that has led before: frequent elections must not keep old osdmaps from being trimmed. */
+export const withFormerNotes = (
+  { committed, now }: Context,
+  pending: OsdmapPending,
+  former: FormerNotes | undefined,
+): OsdmapPending =>
+  former === undefined
+    ? pending
+    : withNotes(pending, notesUnderMap({ ...newLeaderNotes(now), ...former }, committed.osdmap.map, now))
 
 /** The pool `id` as it will be in the next epoch; asserts that it exists. */
 export const nextPool = (context: Context, pending: OsdmapPending, id: bigint): Pool =>

@@ -1,6 +1,6 @@
 /**
  * Periodic work of the leader: marks silent and failed OSDs down, marks OSDs out that stay down, removes expired blocklist
- * entries, purges snapshots, and enforces pool quotas.
+ * entries, purges snapshots, empties the trash, and enforces pool quotas.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::tick, handle_osd_timeouts, check_failures.
  */
@@ -22,6 +22,7 @@ import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../c
 import { clusterLog } from '../effects.ts'
 import { checkFailure } from './osd/failure.ts'
 import { purgeReported } from './pool/purge-reported.ts'
+import { emptyTrash } from './pool/remove-pool.ts'
 import { shouldPrune } from './prune.ts'
 import { withoutFailureReport } from './leader-notes.ts'
 import { canMarkDown, canMarkOut, countGoingDown, countGoingOut } from './osd/may-mark.ts'
@@ -39,9 +40,10 @@ type Step = (context: Context, progress: Progress) => Progress
 /** Proposes when anything but the notes changed, or when there are full maps to prune. */
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const before = pendings.osdmap
+  const emptied = emptyTrash(context, pendings)
   const { pending, effects } = STEPS.reduce<Progress>((progress, step) => step(context, progress), {
-    pending: before,
-    effects: [],
+    pending: emptied?.pending ?? before,
+    effects: emptied === undefined ? [] : [clusterLog('info', emptied.text)],
   })
   return pending.inc === before.inc && !shouldPrune(context)
     ? { _tag: 'Answered', effects, pendings: { osdmap: pending } }

@@ -62,7 +62,7 @@ const unreportedGroups = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
     return count === 0
       ? []
       : [
-          `pool '${nameOf(map, pool)}': ${count} of ${pgNum} placement groups have not been reported since this leader was elected`,
+          `pool '${nameOf(map, pool)}': ${count} of ${pgNum} placement groups have not been reported to this leader yet`,
         ]
   })
 

@@ -60,7 +60,7 @@ describe('the check for osdmaps that are not trimmed', () => {
 
   it('counts the groups that a new leader has not heard of', () => {
     assert.deepEqual(details(contextOf(), newLeaderNotes(NOW)), [
-      "pool 'pool1': 4 of 4 placement groups have not been reported since this leader was elected",
+      "pool 'pool1': 4 of 4 placement groups have not been reported to this leader yet",
     ])
   })
 

@@ -9,13 +9,14 @@ import { withCrush } from '../crush/crush-change.ts'
 import { pendingCrush } from '../crush/pending-crush.ts'
 import { isPoolInUse } from '../../../map/fs-map/fs-map-query.ts'
 import { POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
+import { type OsdMap, poolIdOfName } from '../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
+import { intoTrash, trashName, trashUntilMs } from './trash.ts'
 
 type Removal = E.Either<CommandReply | 'RetryAfterCommit', OsdmapPending>
 
@@ -38,12 +39,51 @@ export const removePool = (
   if (changed !== undefined && refusal(context, pendings, id, changed) !== undefined)
     return E.left('RetryAfterCommit')
   if (pending.inc.oldPools.has(id)) return E.right(pending)
+  if (context.options.ms('monclave_pool_trash') > 0 && trashUntilMs(id, name, committed) === undefined) {
+    if (pending.inc.newPoolNames.size > 0) return E.left('RetryAfterCommit')
+    return poolIdOfName(map, trashName(id, name)) === undefined
+      ? E.right(intoTrash(context, pending, id, name))
+      : E.left(
+          failed(
+            ERRNO.EEXIST,
+            `pool '${name}' cannot go into the trash: rename the pool '${trashName(id, name)}'`,
+          ),
+        )
+  }
   if (context.options.bool('mon_fake_pool_delete') && !force)
     return E.right(
       withInc(pending, { newPoolNames: withEntry(pending.inc.newPoolNames, id, `${name}.${id}.DELETED`) }),
     )
   return E.right(withoutRule(context, withoutPool(map, pending, id), id, committed))
 }
+
+/**
+ * Deletes the oldest pool in the trash whose time is over, or whose OSDs are nearly full; undefined when there is none. Whatever
+ * protects a pool from `osd pool rm` protects it here too.
+ */
+export const emptyTrash = (
+  context: Context,
+  pendings: ServicePendings,
+): { readonly pending: OsdmapPending; readonly text: string } | undefined => {
+  const { map } = context.committed.osdmap
+  const { inc } = pendings.osdmap
+  if (context.options.ms('monclave_pool_trash') === 0) return undefined
+  const due = [...map.pools].flatMap(([id, pool]) => {
+    const name = map.poolNames.get(id) ?? ''
+    const untilMs = trashUntilMs(id, name, pool)
+    if (untilMs === undefined || inc.newPools.has(id) || inc.oldPools.has(id)) return []
+    const isCramped = (pool.flags & CRAMPED) !== 0n && (pool.flags & POOL_FLAG.FULL_QUOTA) === 0n
+    return untilMs <= context.now || isCramped ? [{ id, name, untilMs }] : []
+  })
+  for (const { id, name, untilMs } of due.sort((a, b) => a.untilMs - b.untilMs)) {
+    const removal = removePool(context, pendings, id, true)
+    const why = untilMs <= context.now ? 'its time in the trash is over' : 'its OSDs are nearly full'
+    if (E.isRight(removal)) return { pending: removal.right, text: `pool '${name}' is deleted: ${why}` }
+  }
+  return undefined
+}
+
+const CRAMPED = POOL_FLAG.NEARFULL | POOL_FLAG.BACKFILLFULL | POOL_FLAG.FULL
 
 /**
  * An erasure-coded pool may have its own CRUSH rule. From release 20 on, the rule is removed with the last pool that uses it.

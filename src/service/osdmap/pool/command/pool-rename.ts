@@ -6,6 +6,7 @@ import { ERRNO, printErrno } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { reservedName } from '../pool-name.ts'
+import { outOfTrash } from '../trash.ts'
 
 export const poolRename = serviceCommand({
   service: 'osdmap',
@@ -38,7 +39,7 @@ export const poolRename = serviceCommand({
         request,
         failed(errno, `failed to rename pool '${srcpool}' to '${destpool}': ${printErrno(errno)}`),
       )
-    const osdmap = withInc(pendings.osdmap, {
+    const osdmap = withInc(outOfTrash(context, pendings.osdmap, source, srcpool), {
       newPoolNames: withEntry(inc.newPoolNames, source, destpool),
     })
     return prepared(request, { osdmap }, done(`pool '${srcpool}' renamed to '${destpool}'`))

@@ -6,6 +6,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
 import { removePool } from '../remove-pool.ts'
+import { trashName } from '../trash.ts'
 
 export const poolRm = serviceCommand({
   service: 'osdmap',
@@ -22,8 +23,14 @@ export const poolRm = serviceCommand({
     if (pool2 !== name || !(sure || args.yes_i_really_really_mean_it_not_faking === true))
       return answered(request, failed(ERRNO.EPERM, warning(name)))
     const removal = removePool(context, pendings, id, sure)
-    if (E.isRight(removal))
-      return prepared(request, { osdmap: removal.right }, done(`pool '${name}' removed`))
+    if (E.isRight(removal)) {
+      const kept = trashName(id, name)
+      const undo =
+        removal.right.inc.newPoolNames.get(id) === kept
+          ? ` to the trash; to undo that: ceph osd pool rename ${kept} ${name}`
+          : ''
+      return prepared(request, { osdmap: removal.right }, done(`pool '${name}' removed${undo}`))
+    }
     return removal.left === 'RetryAfterCommit'
       ? { _tag: 'RetryAfterCommit' }
       : answered(request, removal.left)

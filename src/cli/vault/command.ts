@@ -1,0 +1,53 @@
+/** `monclave vault`: keeps each new key, setting and map safe outside the monitors. */
+import { Command } from 'commander'
+import { hostname } from 'node:os'
+import type * as Vault from './vault.ts'
+
+const PLACE =
+  'a folder, or https://HOST/BUCKET/PATH with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment'
+
+/** The command; it gives its exit code to `finish`, and its messages to `say` and `sayError`. */
+export const vaultCommand = (
+  finish: (code: number) => void,
+  say: (text: string) => void,
+  sayError: (text: string) => void,
+): Command => {
+  // Loaded only here: no other command needs it.
+  const run = (action: (vault: typeof Vault) => Promise<string>): Promise<void> =>
+    import('./vault.ts').then(action).then(
+      (text) => {
+        say(text)
+        finish(0)
+      },
+      ({ message }: Error) => {
+        sayError(message)
+        finish(1)
+      },
+    )
+  const vault = new Command('vault').description(
+    'keep an encrypted copy of the monitors’ data that follows each change',
+  )
+  vault
+    .command('key')
+    .description('write a new private key to a file, and print its public key')
+    .argument('<file>', 'keep it away from the cluster: without it, nobody can read the vault')
+    .action((file: string) => run(({ makeKey }) => makeKey(file)))
+  vault
+    .command('run')
+    .description('follow the monitors, Monclave’s or Ceph’s, and write their changes to the vault')
+    .argument('<place>', PLACE)
+    .requiredOption('-r, --recipient <key...>', 'public keys; the private key of each opens the vault')
+    .requiredOption('-k, --keyring <file>', 'a keyring with the key of mon.')
+    .option('-c, --conf <file>', 'the configuration with mon_host (default: as ceph)')
+    .option('--name <name>', 'the name of this vault in the cluster’s health', hostname())
+    .action((place: string, order: Vault.RunOrder) => run(({ runVault }) => runVault(place, order, say)))
+  vault
+    .command('check')
+    .description('read a vault as a restore would, and say what it has')
+    .argument('<place>', PLACE)
+    .requiredOption('--key <file>', 'the private key')
+    .action((place: string, { key }: { readonly key: string }) =>
+      run(({ checkVault }) => checkVault(place, key, say)),
+    )
+  return vault
+}

@@ -1,0 +1,169 @@
+/**
+ * `monclave vault run`: a member that does not vote. It follows one monitor of the quorum, and another when that one fails, and
+ * writes what is essential to its place.
+ *
+ * Once a minute it sets a config-key, but only when the last one has come back through the quorum and is stored. So the key's age,
+ * which the leader watches (service/health/vault.ts), covers the whole way.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { CryptoKey } from '../../auth/crypto-key.ts'
+import { MON_ENTITY } from '../../auth/key-server.ts'
+import { askMonitor } from '../../client/mon-client.ts'
+import { asMonitor, PeerLink } from '../../client/peer-link.ts'
+import { crc32c } from '../../codec/crc32c.ts'
+import {
+  BLANK_ADDR,
+  type EntityAddrvec,
+  printAddrvec,
+  withNonce,
+  withType,
+} from '../../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
+import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { loadMonmap } from '../../monitor/start.ts'
+import { now } from '../../node/os/clock.ts'
+import { VAULT_BEAT_MS, VAULT_KEYS } from '../../service/health/vault.ts'
+import { KV_PREFIX } from '../../service/kv/state.ts'
+import type { Op } from '../../store/transaction.ts'
+import type { ChainWriter } from './chain.ts'
+import { Essence, isJournaled } from './essence.ts'
+import { readStore, requireQuorum } from './source.ts'
+
+const POLL_MS = 400
+/** Every so many polls, the monitor is asked whether it is still in the quorum. */
+const POLLS_PER_CHECK = 5
+const RETRY_MS = 5000
+const PROGRESS_MS = 5000
+
+export interface Following {
+  /** Tells this vault from others of the cluster. */
+  readonly name: string
+  readonly hosts: readonly EntityAddrvec[]
+  readonly key: CryptoKey
+  readonly keyring: string
+  readonly writer: ChainWriter
+  readonly say: (text: string) => void
+}
+
+interface Copy {
+  readonly essence: Essence
+  version: bigint
+  /** What the chain lacks; undefined when that is everything. */
+  unwritten: Op[] | undefined
+}
+
+export class Follower {
+  private readonly order: Following
+  private copy: Copy | undefined
+  private monmap: MonMap | undefined
+  private beat: { readonly atMs: number; text?: string } = { atMs: 0 }
+  private readonly said = new Map<string, string>()
+
+  constructor(order: Following) {
+    this.order = order
+  }
+
+  /** Never ends. */
+  async run(): Promise<never> {
+    const { key, name, hosts } = this.order
+    // No monitor calls an address of this type, and each start has the same one, so that monitors keep one session for it.
+    const own = [withNonce(withType(BLANK_ADDR, 'any'), crc32c(1, Buffer.from(name)))]
+    for (;;) {
+      const listed = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
+      for (const [text, addrs] of new Map([...listed, ...hosts].map((one) => [printAddrvec(one), one]))) {
+        const link = new PeerLink(asMonitor(key, own), { type: ENTITY_TYPE.mon, addrs })
+        await this.follow(link, addrs).catch(({ message }: Error) =>
+          this.sayOnce(text, `the monitor at ${text}: ${message}`),
+        )
+        await link.close()
+      }
+      await sleep(POLL_MS)
+    }
+  }
+
+  private async follow(link: PeerLink, addrs: EntityAddrvec): Promise<never> {
+    for (let polls = 0; ; polls++) {
+      if (polls % POLLS_PER_CHECK === 0) await requireQuorum(link)
+      this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
+      const copy = await this.read(link)
+      const monmap = loadMonmap(copy.essence.store)
+      if (E.isLeft(monmap)) throw new Error(monmap.left)
+      this.monmap = monmap.right
+      const failure = await this.write(copy, monmap.right.fsid).catch(({ message }: Error) => message)
+      this.sayOnce(
+        'place',
+        failure === undefined ? 'the vault is up to date' : `the vault cannot be written: ${failure}`,
+      )
+      if (failure === undefined) this.beatIfDue(copy, addrs, monmap.right.fsid)
+      await sleep(failure === undefined ? POLL_MS : RETRY_MS)
+    }
+  }
+
+  private async read(link: PeerLink): Promise<Copy> {
+    const { copy } = this
+    if (copy !== undefined) {
+      const commit = (ops: readonly Op[], version: bigint): void => {
+        copy.essence.take(ops)
+        copy.unwritten = copy.unwritten?.concat(ops.filter(isJournaled))
+        copy.version = version
+      }
+      if ((await readStore(link, copy.version, { commit, entries: () => undefined })) !== undefined)
+        return copy
+    }
+    const essence = new Essence()
+    const commits: (readonly Op[])[] = []
+    let [count, saidMs] = [0, now()]
+    const entries = (ops: readonly Op[]): void => {
+      essence.take(ops)
+      count += ops.length
+      if (now() - saidMs < PROGRESS_MS) return
+      saidMs = now()
+      this.order.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
+    }
+    const version = await readStore(link, undefined, { entries, commit: (ops) => commits.push(ops) })
+    if (version === undefined) throw new Error('it has ended the copy of its store')
+    for (const ops of commits) essence.take(ops)
+    this.beat = { atMs: 0 }
+    return (this.copy = { essence, version, unwritten: undefined })
+  }
+
+  private async write(copy: Copy, fsid: string): Promise<undefined> {
+    const { writer, keyring, say } = this.order
+    const { unwritten, version, essence } = copy
+    const mark = { atMs: now(), version, keyring }
+    copy.unwritten = []
+    if (unwritten === undefined || writer.needsBase(mark.atMs)) {
+      say(`wrote the base ${await writer.base(fsid, essence.ops(), mark)}`)
+      writer.tidy(fsid).catch(({ message }: Error) => say(`old chains cannot be removed: ${message}`))
+    } else if (unwritten.length > 0) await writer.add(unwritten, mark)
+    return undefined
+  }
+
+  private beatIfDue({ essence }: Copy, addrs: EntityAddrvec, fsid: string): void {
+    if (now() - this.beat.atMs < VAULT_BEAT_MS) return
+    const key = VAULT_KEYS + this.order.name
+    // The monitors were set back to an earlier version, and what they commit now does not follow this copy.
+    if (this.beat.text !== undefined && essence.store.get(KV_PREFIX, key)?.toString() !== this.beat.text) {
+      this.copy = undefined
+      return
+    }
+    const beat: typeof this.beat = (this.beat = { atMs: now() })
+    const val = new Date(beat.atMs).toISOString()
+    const target = { addrs, entityName: MON_ENTITY, key: this.order.key, timeoutMs: VAULT_BEAT_MS / 2 }
+    void askMonitor(target, {
+      fsid,
+      command: { prefix: 'config-key set', key, val },
+      input: Buffer.alloc(0),
+      isTell: false,
+    })().then((answer) => {
+      if (E.isRight(answer) && answer.right.code === 0) beat.text = val
+      else this.sayOnce('beat', `${key} cannot be set: ${E.isLeft(answer) ? answer.left : answer.right.text}`)
+    })
+  }
+
+  private sayOnce(subject: string, text: string): void {
+    if (this.said.get(subject) !== text) this.order.say(text)
+    this.said.set(subject, text)
+  }
+}

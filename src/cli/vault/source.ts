@@ -1,0 +1,85 @@
+/**
+ * Reads a monitor's store as a new monitor would, without being in the monmap: first a full copy, then what is committed.
+ * Monclave's and Ceph's monitors both serve that to whoever has the monitors' key. All functions reject with an Error for people.
+ *
+ * Source: ceph src/mon/Monitor.cc Monitor::handle_sync_get_cookie, handle_sync_get_chunk, handle_ping.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import type { NoAnswer, PeerLink } from '../../client/peer-link.ts'
+import { encodeMessage } from '../../message/message.ts'
+import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
+import { PAXOS_PREFIX } from '../../paxos/state.ts'
+import { transactionIn } from '../../paxos/value.ts'
+import type { Op } from '../../store/transaction.ts'
+
+const PING_MS_MAX = 2000
+/** A chunk may be read from a slow disk. */
+const CHUNK_MS_MAX = 30_000
+
+const WHY: Readonly<Record<NoAnswer, string>> = {
+  refused: 'it does not run',
+  closed: 'it has closed the connection',
+  silent: 'it does not answer, or does not accept the key',
+}
+
+const answerIn = <A>(answer: E.Either<NoAnswer, A>): A => {
+  if (E.isLeft(answer)) throw new Error(WHY[answer.left])
+  return answer.right
+}
+
+/** A monitor outside the quorum would have nothing new for ever. */
+export const requireQuorum = async (link: PeerLink): Promise<void> => {
+  const ping = encodeMessage({ _tag: 'MPing', report: undefined }, { tid: 0n })
+  const report = answerIn(
+    await link.ask(ping, PING_MS_MAX, (m) => (m._tag === 'MPing' ? m.report : undefined)),
+  )
+  if (!/"state": ?"(leader|peon)"/.test(report)) throw new Error('it is not in the quorum')
+}
+
+const ask = async (link: PeerLink, op: number, fields: Partial<MMonSync>): Promise<MMonSync> => {
+  const blank = { cookie: 0n, lastCommitted: 0n, lastKey: ['', ''], chunk: Buffer.alloc(0) } as const
+  const message = encodeMessage({ _tag: 'MMonSync', op, ...blank, ...fields }, { tid: 0n })
+  const ms = op === SYNC_OP.GET_CHUNK ? CHUNK_MS_MAX : PING_MS_MAX
+  return answerIn(await link.ask(message, ms, (m) => (m._tag === 'MMonSync' ? m : undefined)))
+}
+
+const opsIn = (value: Buffer | undefined): readonly Op[] => {
+  const transaction = value === undefined ? undefined : transactionIn(value)
+  if (transaction === undefined || E.isLeft(transaction))
+    throw new Error('it has sent something that is no transaction')
+  return transaction.right.ops
+}
+
+interface Takers {
+  /** Gets the entries of a full copy. They are a state of the store only together with the commits, applied after them. */
+  readonly entries: (ops: readonly Op[]) => void
+  readonly commit: (ops: readonly Op[], version: bigint) => void
+}
+
+/**
+ * Reads the commits after version `since`, or everything. Returns the last version; undefined when the monitor no longer has
+ * what follows `since`.
+ */
+export const readStore = async (
+  link: PeerLink,
+  since: bigint | undefined,
+  takers: Takers,
+): Promise<bigint | undefined> => {
+  const first = since === undefined ? SYNC_OP.GET_COOKIE_FULL : SYNC_OP.GET_COOKIE_RECENT
+  let answer = await ask(link, first, { lastCommitted: since ?? 0n })
+  const { cookie } = answer
+  let version = answer.lastCommitted
+  while (answer.op === SYNC_OP.COOKIE || answer.op === SYNC_OP.CHUNK) {
+    answer = await ask(link, SYNC_OP.GET_CHUNK, { cookie })
+    if (answer.op === SYNC_OP.NO_COOKIE) break
+    const ops = opsIn(answer.chunk)
+    // Committed values come first in a chunk; a later entry with the same key may be one that was only accepted.
+    while (version < answer.lastCommitted) {
+      const wanted = String(++version)
+      const op = ops.find(({ prefix, key }) => prefix === PAXOS_PREFIX && key === wanted)
+      takers.commit(opsIn(op?.type === 'put' ? op.value : undefined), version)
+    }
+    takers.entries(ops)
+  }
+  return answer.op === SYNC_OP.LAST_CHUNK ? version : undefined
+}

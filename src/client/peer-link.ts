@@ -1,0 +1,91 @@
+/** One connection of a tool to a monitor or an OSD, on which it asks one thing at a time. */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomBytes } from 'node:crypto'
+import { authorizerNoneClient, monAuthorizerClient } from '../auth/cephx/client.ts'
+import { type AuthClient, CON_MODE } from '../auth/contract.ts'
+import type { CryptoKey } from '../auth/crypto-key.ts'
+import { MON_ENTITY } from '../auth/key-server.ts'
+import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
+import { factsOfRelease, NEWEST_TRIED } from '../map/release.ts'
+import { decodeMessage, type Message } from '../message/message.ts'
+import type { RawMessage } from '../message/raw.ts'
+import { Messenger } from '../net/messenger.ts'
+import { now } from '../node/os/clock.ts'
+
+/** `refused`: the machine is there, and nothing listens. `silent` says nothing about the peer. */
+export type NoAnswer = 'refused' | 'silent' | 'closed'
+
+/** As what the tool appears. */
+export interface Caller {
+  readonly type: number
+  readonly addrs: EntityAddrvec
+  readonly authorizer: (event: { readonly now: number; readonly entropy: Buffer }) => AuthClient | undefined
+}
+
+const MODES = [CON_MODE.secure, CON_MODE.crc]
+const TICKET_SECONDS = 3600
+const ENTROPY_BYTES = 32
+
+/** A monitor outside the quorum. Without a key, in a cluster that needs none. */
+export const asMonitor = (key: CryptoKey | undefined, addrs: EntityAddrvec): Caller => ({
+  type: ENTITY_TYPE.mon,
+  addrs,
+  authorizer: (event) =>
+    key === undefined
+      ? authorizerNoneClient(MON_ENTITY, 0n, MODES)
+      : monAuthorizerClient(key, MODES, TICKET_SECONDS, event),
+})
+
+export class PeerLink {
+  private readonly messenger: Messenger
+  private readonly connection: number
+  private listener: ((heard: Message | NoAnswer) => void) | undefined
+
+  constructor(caller: Caller, peer: { readonly type: number; readonly addrs: EntityAddrvec }) {
+    this.messenger = new Messenger({
+      entityType: caller.type,
+      num: -1n,
+      addrs: caller.addrs,
+      // With fewer, an OSD would leave the newer fields out of its maps.
+      featuresSupported: factsOfRelease(NEWEST_TRIED).connectionFeatures,
+      featuresRequired: () => 0n,
+      clock: { now },
+      random: { bytes: randomBytes },
+      log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
+      authClientFor: () => caller.authorizer({ now: now(), entropy: randomBytes(ENTROPY_BYTES) }),
+      onEvent: (event) => {
+        if (event._tag === 'ConnectionClosed' || event._tag === 'RemoteReset') this.listener?.('closed')
+        if (event._tag === 'PeerLost' && event.isRefused) this.listener?.('refused')
+        if (event._tag !== 'MessageReceived') return
+        const message = decodeMessage(event.message)
+        if (E.isRight(message)) this.listener?.(message.right)
+      },
+    })
+    this.connection = this.messenger.connectTo(peer)
+  }
+
+  /** Sends a message, and waits for one in which `pick` finds the answer. */
+  ask<A>(
+    message: RawMessage,
+    timeoutMs: number,
+    pick: (answer: Message) => A | undefined,
+  ): Promise<E.Either<NoAnswer, A>> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => this.listener?.('silent'), timeoutMs)
+      this.listener = (heard) => {
+        const answer = typeof heard === 'string' ? undefined : pick(heard)
+        if (typeof heard === 'string') resolve(E.left(heard))
+        else if (answer === undefined) return
+        else resolve(E.right(answer))
+        clearTimeout(timer)
+        this.listener = undefined
+      }
+      this.messenger.send(this.connection, message)
+    })
+  }
+
+  close(): Promise<void> {
+    return this.messenger.shutdown()()
+  }
+}

@@ -1,0 +1,26 @@
+/** MON_SPLIT: monitors that `monclave recover` or `restore` has removed serve as a quorum of their own. */
+import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import type { Context } from '../contract.ts'
+
+/** By their addresses: removed monitors that have said that they are in a quorum. */
+export type OtherQuorum = ReadonlyMap<string, { readonly name: string; readonly heardMs: number }>
+
+/** They are asked at each tick. */
+const TICKS_MAX = 4
+
+export const splitHealth = ({
+  otherQuorum,
+  now,
+  options,
+}: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
+  const detail = [...otherQuorum]
+    .filter(([, { heardMs }]) => now - heardMs < TICKS_MAX * options.ms('mon_tick_interval'))
+    .map(
+      ([addrs, { name }]) =>
+        `mon.${name} at ${addrs} was removed as lost, but is in another quorum: stop it now, and keep its folder`,
+    )
+  const summary = 'a second quorum serves this cluster, and clients may write to either'
+  return detail.length === 0
+    ? []
+    : [['MON_SPLIT', { severity: HEALTH.ERR, summary, detail, count: BigInt(detail.length) }]]
+}

@@ -1,0 +1,34 @@
+/** MON_VAULT_LATE: a vault (`monclave vault run`) has not said for a while that it has everything. */
+import { oneLine } from '../../base/text.ts'
+import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import type { Context } from '../contract.ts'
+import { KV_PREFIX } from '../kv/state.ts'
+
+/** Config-keys with a vault's name after this; the value is a time in ISO 8601. */
+export const VAULT_KEYS = 'monclave/vault/'
+const AFTER_VAULT_KEYS = 'monclave/vault0'
+export const VAULT_BEAT_MS = 60_000
+const LATE_MS = 2.5 * VAULT_BEAT_MS
+const VAULTS_MAX = 16
+const CHARS_MAX = 100
+
+export const vaultHealth = ({
+  store,
+  now,
+}: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
+  const detail: string[] = []
+  let count = 0
+  for (const [key, value] of store.range(KV_PREFIX, VAULT_KEYS, AFTER_VAULT_KEYS)) {
+    if (++count > VAULTS_MAX) break
+    const time = oneLine(value.toString(), CHARS_MAX)
+    if (now - Date.parse(time) <= LATE_MS) continue
+    const name = oneLine(key.slice(VAULT_KEYS.length), CHARS_MAX)
+    detail.push(
+      `vault ${name} was last up to date at ${time}: see its log; if it is gone for good: ceph config-key rm ${VAULT_KEYS}${name}`,
+    )
+  }
+  const summary = `${detail.length} ${detail.length === 1 ? 'vault is' : 'vaults are'} not up to date`
+  return detail.length === 0
+    ? []
+    : [['MON_VAULT_LATE', { severity: HEALTH.WARN, summary, detail, count: BigInt(detail.length) }]]
+}

@@ -1,0 +1,77 @@
+/**
+ * The trash for pools (monclave_pool_trash). OSDs delete a pool's data as soon as their map lacks it, so a pool in the trash stays
+ * in the map under another name, and `osd pool rename` takes it out again. All that it needs for that is in the pool's
+ * application `trash`, which Ceph's monitors keep like any other.
+ */
+import { withEntry } from '../../../base/ordered.ts'
+import { RELEASE } from '../../../codec/type/release.ts'
+import type { StringMap } from '../../../codec/type/string-map.ts'
+import { AUTOSCALE_MODES, POOL_FLAG } from '../../../map/osd-map/constant.ts'
+import type { Pool } from '../../../map/osd-map/pool.ts'
+import type { Context } from '../../contract.ts'
+import { nextPool, withInc, withPool } from '../pending.ts'
+import type { OsdmapPending } from '../state.ts'
+
+const TRASH = 'trash'
+/** Before the names of the pool's own applications, so that their managers leave it alone. */
+const HIDDEN = 'trash.'
+
+export const trashName = (id: bigint, name: string): string => `.trash.${id}.${name}`
+
+/** When a pool in the trash is deleted; undefined for other pools. */
+export const trashUntilMs = (id: bigint, name: string, pool: Pool): number | undefined => {
+  const untilMs = Date.parse(pool.applicationMetadata.get(TRASH)?.get('until') ?? '')
+  return name.startsWith(trashName(id, '')) && !Number.isNaN(untilMs) ? untilMs : undefined
+}
+
+export const intoTrash = (
+  context: Context,
+  pending: OsdmapPending,
+  id: bigint,
+  name: string,
+): OsdmapPending => {
+  const pool = nextPool(context, pending, id)
+  // Clients that have the pool open use its number. The flag makes their requests fail.
+  const flag = context.release >= RELEASE.quincy ? POOL_FLAG.EIO & ~pool.flags : 0n
+  const notes: StringMap = new Map([
+    ['until', new Date(context.now + context.options.ms('monclave_pool_trash')).toISOString()],
+    ['pg_autoscale_mode', String(pool.pgAutoscaleMode)],
+    ['eio', flag === 0n ? 'unchanged' : 'set'],
+  ])
+  const hidden = [...pool.applicationMetadata].map(
+    ([application, keys]) => [HIDDEN + application, keys] as const,
+  )
+  const trashed = {
+    ...pool,
+    flags: pool.flags | flag,
+    pgAutoscaleMode: AUTOSCALE_MODES.indexOf('off'),
+    applicationMetadata: new Map([[TRASH, notes], ...hidden]),
+  }
+  return withInc(withPool(pending, id, trashed), {
+    newPoolNames: withEntry(pending.inc.newPoolNames, id, trashName(id, name)),
+  })
+}
+
+/** `pending` with the pool as it was before it came into the trash, if it is there. */
+export const outOfTrash = (
+  context: Context,
+  pending: OsdmapPending,
+  id: bigint,
+  name: string,
+): OsdmapPending => {
+  const pool = nextPool(context, pending, id)
+  const notes = pool.applicationMetadata.get(TRASH)
+  if (notes === undefined || trashUntilMs(id, name, pool) === undefined) return pending
+  const own = [...pool.applicationMetadata].filter(([application]) => application !== TRASH)
+  return withPool(pending, id, {
+    ...pool,
+    flags: notes.get('eio') === 'set' ? pool.flags & ~POOL_FLAG.EIO : pool.flags,
+    pgAutoscaleMode: Number(notes.get('pg_autoscale_mode')) & 0xff,
+    applicationMetadata: new Map(
+      own.map(([application, keys]) => [
+        application.startsWith(HIDDEN) ? application.slice(HIDDEN.length) : application,
+        keys,
+      ]),
+    ),
+  })
+}

@@ -1,0 +1,37 @@
+/** The refusals that test/interop/recover.test.ts cannot show with three monitors on one machine. */
+import assert from 'node:assert/strict'
+import { type Consent, type Facts, type Fate, whyNot } from '../../src/cli/recover/verdict.ts'
+
+const DEAD: readonly Fate[] = ['a', 'b', 'c'].map((name) => ({ name, is: 'dead' }))
+
+const refusal = (d: Fate, consent: Partial<Consent> = {}, epoch = 7): string => {
+  const osds = { newest: undefined, epoch, asked: 1, silent: [] }
+  const facts: Facts = { name: 'e', version: 50n, osdmapEpoch: 7, leftMs: 1, others: [...DEAD, d], osds }
+  return whyNot(facts, { lost: [], acceptLoss: false, ...consent }) ?? 'none'
+}
+
+describe('the recovery of one of five monitors', () => {
+  it('needs the name of a monitor whose machine is silent', () => {
+    const d: Fate = { name: 'd', is: 'silent' }
+    assert.match(refusal(d, { acceptLoss: true }), /add --lost d$/)
+    assert.match(refusal(d, { lost: ['x'] }), /^--lost x: the other monitors are/)
+    assert.equal(refusal(d, { lost: ['d'] }), 'none')
+  })
+
+  it('is left to the survivor with the newest data', () => {
+    assert.match(refusal({ name: 'd', is: 'alive', version: 51n }), /recover with mon\.d$/)
+    assert.equal(refusal({ name: 'd', is: 'alive', version: 50n }), 'none')
+  })
+
+  it('does not remove a monitor that answers', () => {
+    assert.match(
+      refusal({ name: 'd', is: 'alive', version: 50n }, { lost: ['d'] }),
+      /named as lost, but answers/,
+    )
+  })
+
+  it('needs consent when OSDs show that the others went on', () => {
+    assert.match(refusal({ name: 'd', is: 'dead' }, {}, 8), /OSDs have osdmap 8.*--accept-loss$/)
+    assert.equal(refusal({ name: 'd', is: 'dead' }, { acceptLoss: true }, 8), 'none')
+  })
+})

@@ -1,0 +1,71 @@
+/** Two monitors of three are lost, and `monclave recover` lets the third go on. */
+import assert from 'node:assert/strict'
+import { until } from './daemons.ts'
+import { monclave } from './disaster-tools.ts'
+import { firstPort } from './ports.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { haveCeph } from './real-mon.ts'
+
+const PORT = firstPort(import.meta.filename)
+
+describe('monclave recover', () => {
+  let cluster: QuorumCluster
+  const recover = (code: number, id: string, ...args: readonly string[]): string =>
+    monclave(code, 'recover', '--id', id, '-c', cluster.conf, ...args)
+  const untilState = (name: string, state: RegExp): Promise<void> => {
+    const status = (): string =>
+      cluster.ceph(['--admin-daemon', cluster.adminSocket(name), 'mon_status']).stdout
+    return until(
+      `mon.${name} is ${state.source}`,
+      () => state.test(/"state": "\w+/.exec(status())?.[0] ?? ''),
+      status,
+    )
+  }
+
+  before(async function () {
+    if (!haveCeph()) this.skip()
+    cluster = startQuorum(PORT, ['ours', 'ours', 'ours'], ['mon tick interval = 1'])
+    await waitForQuorum(cluster)
+    cluster.ok(['config-key', 'set', 'first', 'yes'])
+  })
+  after(() => cluster.stop())
+
+  it('refuses while the monitor runs, and while the others have a quorum', () => {
+    assert.match(recover(1, 'a', '--yes'), /mon\.a runs: stop it first/)
+    cluster.kill('a')
+    cluster.ok(['config-key', 'set', 'last', 'yes'])
+    assert.match(recover(1, 'a', '--yes'), /in a quorum|a majority is left/)
+  })
+
+  it('refuses while a monitor only hangs, and while a majority is left', async () => {
+    cluster.ok(['config-key', 'set', 'last', 'acknowledged'])
+    cluster.kill('b', 'SIGSTOP')
+    await untilState('c', /probing|electing/)
+    assert.match(recover(1, 'a', '--yes', '--lost', 'b'), /mon\.b: accepts connections, but does not answer/)
+    cluster.kill('b')
+    assert.match(recover(1, 'a', '--yes'), /a majority is left/)
+  })
+
+  it('refuses a monitor that died before the last quorum ended', () => {
+    cluster.kill('c')
+    assert.match(recover(1, 'a', '--yes'), /did not see its last quorum end.*--accept-loss/)
+  })
+
+  it('says its plan first, and then makes a quorum of one with every acknowledged write', () => {
+    assert.match(recover(0, 'c'), /only mon\.c\.[^]*Nothing has been changed/)
+    recover(0, 'c', '--yes')
+    cluster.start('c')
+    assert.equal(cluster.ok(['config-key', 'get', 'last']).trim(), 'acknowledged')
+    assert.match(cluster.ok(['mon', 'stat']), / 1 mons /)
+  })
+
+  it('raises an alarm when the lost monitors return as a quorum of their own', async () => {
+    cluster.kill('c')
+    for (const name of ['a', 'b']) cluster.start(name)
+    await untilState('a', /leader/)
+    cluster.start('c')
+    const report = (): string =>
+      cluster.ceph(['-m', `v2:${cluster.addressOf('c')}`, 'health', 'detail']).stdout
+    await until('the alarm', () => /MON_SPLIT[^]*was removed as lost/.test(report()), report, 40_000)
+  })
+})

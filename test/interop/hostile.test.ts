@@ -15,8 +15,8 @@ import { known } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { encodeMessage } from '../../src/message/message.ts'
 import type { RawMessage } from '../../src/message/raw.ts'
+import { UNSENT_BYTES_MAX, FRONT_BYTES_MAX, HANDSHAKES_MAX, READY_TIMEOUT_MS } from '../../src/net/limit.ts'
 import { TAG } from '../../src/net/msgr2/frame.ts'
-import { FRONT_BYTES_MAX, HANDSHAKES_MAX, READY_TIMEOUT_MS } from '../../src/net/limit.ts'
 import { HOSTILE_TEXTS, hostileCommand, MON_SIGNATURES } from '../fuzz/hostile-json.ts'
 import { mutate } from '../fuzz/runs.ts'
 import { fixtures } from '../message/fixture.ts'
@@ -259,7 +259,8 @@ describe('a quorum of ours with hostile peers', function () {
     const deaf = await openRawSession(port, clientOf('reader'))
     // The answer repeats the command twice.
     const echoed = 'x'.repeat(1_000_000)
-    for (let i = 1; i <= 60; i++) deaf.write(messageBytesOf({ ...command(echoed, id), seq: BigInt(i) }))
+    const count = (1.4 * UNSENT_BYTES_MAX) / (2 * echoed.length)
+    for (let i = 1; i <= count; i++) deaf.write(messageBytesOf({ ...command(echoed, id), seq: BigInt(i) }))
     await assertLogged('c', /too many unsent bytes: \d+/)
     deaf.destroy()
 

@@ -41,10 +41,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .description('Run and inspect Ceph monitors written in TypeScript.')
     .version(PACKAGE.version, '-v, --version')
     .enablePositionalOptions()
-  program.addCommand(runCommand(finish))
-  program.addCommand(newCommand(finish, write))
-  for (const command of [vaultCommand, recoverCommand, restoreCommand])
-    program.addCommand(command(finish, write, sayError))
+  addLifecycle(program, finish)
   program
     .command('status')
     .description('show the state of each monitor of a running cluster')
@@ -109,6 +106,14 @@ export const monclave = (finish: (code: number) => void): Command => {
       finish(await ceph(words))
     })
   return program
+}
+
+/** Adds the commands that make monitors, or bring them back. */
+const addLifecycle = (program: Command, finish: (code: number) => void): void => {
+  program.addCommand(runCommand(finish))
+  program.addCommand(newCommand(finish, write))
+  for (const command of [vaultCommand, recoverCommand, restoreCommand])
+    program.addCommand(command(finish, write, sayError))
 }
 
 /** Adds the commands for a cluster that runs in the background. */

@@ -26,7 +26,6 @@ import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent, TimerName } from './event.ts'
 import { becomeActive } from './leader/active.ts'
 import { proposalCommitted, proposalFailed } from './leader/proposal-ended.ts'
-import { tickServices } from './leader/tick-services.ts'
 import { leaseRound, leaseWanted } from './lease/lease.ts'
 import { peerHeard, peerLost } from './lease/presence.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
@@ -150,9 +149,6 @@ const runTask = (turn: Whole, task: Task): void => {
       return
     case 'SyncStart':
       syncStart(turn, task.provider, task.full)
-      return
-    case 'TickServices':
-      tickServices(turn)
       return
     case 'Scrub':
       startScrub(turn)

@@ -32,8 +32,6 @@ export type Task =
   | { readonly _tag: 'Bootstrap'; readonly reason: string }
   /** Copy the store of a peer that is far ahead. */
   | { readonly _tag: 'SyncStart'; readonly provider: EntityAddrvec; readonly full: boolean }
-  /** The services' periodic work should not wait for the next tick. */
-  | { readonly _tag: 'TickServices' }
   /** Compare the stores of the quorum. */
   | { readonly _tag: 'Scrub' }
   /** A client wants to read, and this monitor may not, or did not know that leases are still wanted. */

@@ -8,7 +8,7 @@ import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 
-describe('monclave recover', () => {
+describe('monclave recover with one of three monitors', () => {
   let cluster: QuorumCluster
   const recover = (code: number, id: string, ...args: readonly string[]): string =>
     monclave(code, 'recover', '--id', id, '-c', cluster.conf, ...args)
@@ -67,5 +67,29 @@ describe('monclave recover', () => {
     const report = (): string =>
       cluster.ceph(['-m', `v2:${cluster.addressOf('c')}`, 'health', 'detail']).stdout
     await until('the alarm', () => /MON_SPLIT[^]*was removed as lost/.test(report()), report, 40_000)
+  })
+})
+
+describe('monclave recover with two of five monitors', () => {
+  let cluster: QuorumCluster
+  before(async function () {
+    if (!haveCeph()) this.skip()
+    cluster = startQuorum(PORT + 10, ['ours', 'ours', 'ours', 'ours', 'ours'])
+    await waitForQuorum(cluster)
+  })
+  after(() => cluster.stop())
+
+  it('keeps the other survivor, which joins without a restart', () => {
+    cluster.kill('d')
+    cluster.ok(['config-key', 'set', 'kept', 'yes'])
+    for (const name of ['a', 'b', 'c', 'e']) cluster.kill(name)
+    cluster.start('d')
+    assert.match(
+      monclave(0, 'recover', '--id', 'e', '-c', cluster.conf, '--accept-loss', '--yes'),
+      /only mon\.e, mon\.d\./,
+    )
+    cluster.start('e')
+    assert.equal(cluster.ok(['config-key', 'get', 'kept']).trim(), 'yes')
+    assert.match(cluster.ok(['mon', 'stat']), / 2 mons .* quorum 0,1 d,e/)
   })
 })

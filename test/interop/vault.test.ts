@@ -59,7 +59,7 @@ for (const [i, as] of (['ours', 'real'] as const).entries())
       await vault.catchUp()
     })
 
-    it('brings back keys, settings and file systems; the running OSD adds the pool that the vault has missed', async () => {
+    it('brings back keys, settings and file systems; the running OSD adds the pool that the vault has missed', () => {
       vault.kill()
       ok('osd pool create newer 1')
       rados(['-p', 'newer', 'put', 'object', '-'], 'new')

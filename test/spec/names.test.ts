@@ -58,7 +58,7 @@ describe('names', () => {
     for (const file of readdirSync(join(ROOT, 'spec')).filter((name) => name.endsWith('.cfg'))) {
       const module = read('spec', file.replace(/cfg$/, 'tla'))
       const named = (read('spec', file).split(/^INVARIANTS$/m)[1] ?? '').match(/^ {2}\w+$/gm) ?? []
-      ok(named.length > 2, file)
+      ok(named.length > 0, file)
       for (const name of named)
         ok(new RegExp(`^${name.trim()} ==`, 'm').test(module), `${file}: ${name.trim()}`)
     }

@@ -24,7 +24,7 @@ import { findBackup, madeMsOf, readBackup, type Contents } from './backup.ts'
 import { extractBackup, isOfEngine } from './engine-backup.ts'
 import { osdmapIn } from './osd-folder.ts'
 import { type Plan, printPlan } from './plan.ts'
-import { type FullOsdmap, renewal } from './renew.ts'
+import { renewal } from './renew.ts'
 import { askOsds, type Survey } from './running-osds.ts'
 
 export interface RestoreOrder {

@@ -139,8 +139,8 @@ const opened = async (
   name: string,
   bytes: Buffer,
 ): Promise<{ ops: readonly Op[]; mark: Mark }> => {
-  const plain = await decrypter.decrypt(bytes).catch(({ message }: Error) => {
-    throw new Error(`${name} is damaged, or not for this key: ${message}`)
+  const plain = await decrypter.decrypt(bytes).catch((error: unknown) => {
+    throw new Error(`${name} is damaged, or not for this key: ${E.toError(error).message}`)
   })
   const transaction = decodeWhole(decodeTransaction, gunzipSync(plain))
   const ops = E.isRight(transaction) ? transaction.right.ops : []

@@ -1,5 +1,6 @@
 /** `monclave vault`: keeps each new key, setting and map safe outside the monitors. */
 import { Command } from 'commander'
+import * as E from 'fp-ts/lib/Either.js'
 import { hostname } from 'node:os'
 import type * as Vault from './vault.ts'
 
@@ -19,8 +20,8 @@ export const vaultCommand = (
         say(text)
         finish(0)
       },
-      ({ message }: Error) => {
-        sayError(message)
+      (error: unknown) => {
+        sayError(E.toError(error).message)
         finish(1)
       },
     )

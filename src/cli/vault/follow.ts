@@ -36,7 +36,7 @@ const POLLS_PER_CHECK = 5
 const RETRY_MS = 5000
 const PROGRESS_MS = 5000
 
-export interface Following {
+interface Following {
   /** Tells this vault from others of the cluster. */
   readonly name: string
   readonly hosts: readonly EntityAddrvec[]
@@ -73,8 +73,8 @@ export class Follower {
       const listed = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
       for (const [text, addrs] of new Map([...listed, ...hosts].map((one) => [printAddrvec(one), one]))) {
         const link = new PeerLink(asMonitor(key, own), { type: ENTITY_TYPE.mon, addrs })
-        await this.follow(link, addrs).catch(({ message }: Error) =>
-          this.sayOnce(text, `the monitor at ${text}: ${message}`),
+        await this.follow(link, addrs).catch((error: unknown) =>
+          this.sayOnce(text, `the monitor at ${text}: ${E.toError(error).message}`),
         )
         await link.close()
       }
@@ -90,7 +90,9 @@ export class Follower {
       const monmap = loadMonmap(copy.essence.store)
       if (E.isLeft(monmap)) throw new Error(monmap.left)
       this.monmap = monmap.right
-      const failure = await this.write(copy, monmap.right.fsid).catch(({ message }: Error) => message)
+      const failure = await this.write(copy, monmap.right.fsid).catch(
+        (error: unknown) => E.toError(error).message,
+      )
       this.sayOnce(
         'place',
         failure === undefined ? 'the vault is up to date' : `the vault cannot be written: ${failure}`,
@@ -135,7 +137,9 @@ export class Follower {
     copy.unwritten = []
     if (unwritten === undefined || writer.needsBase(mark.atMs)) {
       say(`wrote the base ${await writer.base(fsid, essence.ops(), mark)}`)
-      writer.tidy(fsid).catch(({ message }: Error) => say(`old chains cannot be removed: ${message}`))
+      writer
+        .tidy(fsid)
+        .catch((error: unknown) => say(`old chains cannot be removed: ${E.toError(error).message}`))
     } else if (unwritten.length > 0) await writer.add(unwritten, mark)
     return undefined
   }

@@ -1,5 +1,6 @@
 /** Where a vault is kept: a folder, or a path in an S3-compatible bucket. All functions reject with an Error for people. */
 import { AwsClient } from 'aws4fetch'
+import * as E from 'fp-ts/lib/Either.js'
 import { mkdir, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
@@ -57,10 +58,9 @@ const bucketAt = (url: URL, env: NodeJS.ProcessEnv): Place => {
     const signal = AbortSignal.timeout(REQUEST_MS_MAX)
     const response = await client
       .fetch(address, { method, body: body ?? null, signal })
-      .catch((error: Error) => {
-        throw new Error(
-          `${method} ${address}: ${error.cause instanceof Error ? error.cause.message : error.message}`,
-        )
+      .catch((error: unknown) => {
+        const { cause, message } = E.toError(error)
+        throw new Error(`${method} ${address}: ${cause instanceof Error ? cause.message : message}`)
       })
     const bytes = Buffer.from(await response.arrayBuffer())
     if (!response.ok)

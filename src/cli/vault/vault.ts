@@ -105,7 +105,7 @@ const readVault = async (
         if (op.type === 'put' && op.prefix === 'osdmap') incrementals.set(op.key, op.value)
       if (count % OBJECTS_PER_LINE === 0) say(`${count} of ${total} objects read`)
     },
-  ).catch(({ message }: Error) => Promise.reject(new Error(`${where}: ${message}`)))
+  ).catch((error: unknown) => Promise.reject(new Error(`${where}: ${E.toError(error).message}`)))
   const [[, full] = ['', Buffer.alloc(0)]] = essence.store.range('osdmap')
   const base = rightOf(E.mapLeft(() => `${where} has no osdmap that can be read`)(osdMapOf(full)))
   const map = advanced(base, [], (epoch) => incrementals.get(String(epoch)))

@@ -80,5 +80,4 @@ export const noteLostAnswer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: Entity
   turn.update({ lostAskedMs: withoutEntry(lostAskedMs, where) })
   if (m.quorum.size === 0 || monOfAddrs(monmap, addrs) !== undefined) return
   turn.update({ otherQuorum: withEntry(otherQuorum, where, { name: m.name, heardMs: turn.now }) })
-  if (!otherQuorum.has(where)) turn.defer({ _tag: 'TickServices' })
 }

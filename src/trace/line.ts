@@ -39,18 +39,26 @@ const parseTraceLine = (text: string): E.Either<string, TraceLine> => {
   return E.isLeft(decoded) ? E.left(PathReporter.report(decoded).join('; ')) : decoded
 }
 
+/** Two steps, one after the other, for which one message may stand: see monitor/commit/packing.ts. */
+const PACKED = new Map([
+  ['HandleCommit', 'HandleLease'],
+  ['HandleLeaseAck', 'HandleAccept'],
+])
+
 /** The last message number of each session of one process. A message whose number is not higher is out of order. */
 class Sessions {
-  private readonly last = new Map<string, bigint>()
+  private readonly last = new Map<string, { readonly seq: bigint; readonly action: string }>()
 
   /** What is wrong with the order, or undefined. Steps without a message, and messages without a number, are always valid. */
-  problemWith({ received }: TraceLine): string | undefined {
+  problemWith({ received, action }: TraceLine): string | undefined {
     if (received === undefined || received.seq === '0') return undefined
     const session = `${received.connection}.${received.session}`
-    const last = this.last.get(session) ?? 0n
+    const last = this.last.get(session)
     const seq = BigInt(received.seq)
-    this.last.set(session, seq)
-    return seq > last ? undefined : `message ${seq} of connection ${session} comes after ${last}`
+    this.last.set(session, { seq, action })
+    if (last === undefined || seq > last.seq || (seq === last.seq && PACKED.get(last.action) === action))
+      return undefined
+    return `message ${seq} of connection ${session} comes after ${last.seq}`
   }
 }
 

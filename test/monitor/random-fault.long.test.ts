@@ -36,7 +36,8 @@ describe('quorums under random faults', function () {
   for (const seed of [31, 32, 33])
     it(`lose no acknowledged write and agree in the end when reads wait for the disk, seed ${seed}`, () => {
       const run = new FaultRun(3, seed, 3, SMALL, { missChance: MISS_CHANCE })
-      for (let i = 0; i < ROUNDS; i++) run.round()
+      // Enough rounds with a quorum for the counts of answers below.
+      for (let i = 0; i < 2 * ROUNDS; i++) run.round()
       run.settle()
       assert.ok(run.answers > 10, `only ${run.answers} requests were answered`)
     })

@@ -140,3 +140,22 @@ describe('a write that is sent again', () => {
     set(quorum.client(0, { addrs: ADDRS.map((addr) => withNonce(addr, 78)) }), TID)
   })
 })
+
+describe('a leader that has copied the versions that it missed', () => {
+  it('does not carry out their writes again', () => {
+    const quorum = formed(1)
+    quorum.crash(0)
+    quorum.until(() => quorum.isQuorum(1, 2))
+    at(quorum, 2).setKey('k', 'old', TID)
+    quorum.until(() => valueOf(quorum) === 'old')
+    for (let i = 0; i < 20; i++) quorum.ask(1, { prefix: 'config-key set', key: 'other', val: String(i) })
+    overwrite(quorum)
+    quorum.start(0)
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    assert.ok(quorum.log.some((line) => line.includes('store sync (recent)')))
+    const again = at(quorum, 0)
+    again.setKey('k', 'old', TID)
+    quorum.until(() => again.answers(TID).length > 0)
+    assert.equal(valueOf(quorum), 'newer')
+  })
+})

@@ -43,6 +43,19 @@ describe('trace lines', () => {
     }
   })
 
+  it('may have the two steps of a packed message under one number, once and in their order', () => {
+    const received = { connection: 3, session: 0, seq: '4' }
+    const isValid = (...actions: readonly string[]): boolean =>
+      E.isRight(
+        parseTraceLines(
+          actions.map((action, n) => traceLine('a', n, { ...STEP, action, received })).join(''),
+        ),
+      )
+    ok(isValid('HandleCommit', 'HandleLease'))
+    ok(!isValid('HandleLease', 'HandleCommit'))
+    ok(!isValid('HandleLeaseAck', 'HandleAccept', 'HandleAccept'))
+  })
+
   it('are refused with their line number when they are malformed', () => {
     const lines = parseTraceLines(`${JSON.stringify({ node: 'a', n: 0 })}\n${traceLine('a', 1, STEP)}`)
     ok(E.isLeft(lines))

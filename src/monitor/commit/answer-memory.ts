@@ -2,7 +2,7 @@
  * The answers to clients' writes that this monitor remembers, from the values that it has committed or learned. The value that
  * carries the effect of a write also puts its answer under REQUEST_PREFIX, with the value's version as key.
  *
- * Ceph's programs neither read, copy nor compare this prefix. Nor does a copy of the store contain it, which would take longer by
+ * Ceph's programs neither read, copy nor compare this prefix. Nor does a full copy of the store contain it, which would take longer by
  * thousands of keys: a monitor that was so far behind keeps what it had, and the others remember the rest.
  *
  * Limits: ANSWERS_MAX answers with ANSWER_BYTES_MAX bytes in memory; the store has those of the last VERSIONS_KEPT versions.
@@ -83,7 +83,7 @@ const withVersion = (memory: AnswerMemory, key: string, value: Buffer): AnswerMe
   // Only a later release writes what cannot be read here: its answers are unknown, as those of Ceph's monitors are.
   if (E.isLeft(answers) || version === 0n) return memory
   let { byId, bytes } = memory
-  const ids: bigint[] = []
+  const ids = [...(memory.versions.get(version) ?? [])]
   for (const answer of answers.right) {
     if (byId.has(answer.id)) continue
     byId = byId.with(answer.id, { ...answer, version })
@@ -111,9 +111,12 @@ const withinLimits = (memory: AnswerMemory): AnswerMemory => {
   return { ...memory, byId, versions, bytes }
 }
 
-/** What a monitor remembers when it starts. */
-export const storedAnswers = (store: StoreView): AnswerMemory =>
-  withAnswersIn(
-    NO_ANSWERS,
-    [...store.range(REQUEST_PREFIX)].map(([key, value]) => put(REQUEST_PREFIX, key, value)),
+/** The memory with the answers that the store has after `version`: the values in a store copy do not pass through Paxos. */
+export const withAnswersAfter = (memory: AnswerMemory, store: StoreView, version: bigint): AnswerMemory =>
+  [...store.range(REQUEST_PREFIX, keyOf(version + 1n))].reduce(
+    (all, [key, value]) => withVersion(all, key, value),
+    memory,
   )
+
+/** What a monitor remembers when it starts. */
+export const storedAnswers = (store: StoreView): AnswerMemory => withAnswersAfter(NO_ANSWERS, store, 0n)

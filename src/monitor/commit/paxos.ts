@@ -18,7 +18,7 @@ import type { StoreAction } from '../../paxos/trace.ts'
 import { INITIAL_SERVICES } from '../../service/registry.ts'
 import { withChanges } from '../../store/changes.ts'
 import { type Op, put } from '../../store/transaction.ts'
-import { withAnswersIn } from './answer-memory.ts'
+import { withAnswersAfter, withAnswersIn } from './answer-memory.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { paxosLeaseNote, takeLeaseNote } from '../lease/lease.ts'
 import { sendPaxos, unpacked } from './packing.ts'
@@ -143,6 +143,8 @@ export const beginTerm = (turn: Turn<'commit' | 'lease'>, outcome: WinElection |
 export const reloadPaxos = (turn: Turn<'commit'>, action: StoreAction): void => {
   const { paxos: before, store, sync } = turn.state
   turn.update({ paxos: loadPaxos(store), unread: 'everything' })
+  if (action === 'StoreReplaced')
+    turn.update({ answers: withAnswersAfter(turn.state.answers, store, before.stored.lastCommitted) })
   // Reset the services even if their versions match: each must write its local records to the new store again.
   if (action === 'StoreReplaced' && sync.requester === undefined) turn.update({ services: INITIAL_SERVICES })
   traceStore(turn, action, before)

@@ -93,3 +93,22 @@ describe('monclave recover with two of five monitors', () => {
     assert.match(cluster.ok(['mon', 'stat']), / 2 mons .* quorum 0,1 d,e/)
   })
 })
+
+describe('monclave recover after `quorum exit`', () => {
+  let cluster: QuorumCluster
+  before(async function () {
+    if (!haveCeph()) this.skip()
+    cluster = startQuorum(PORT + 20, ['ours', 'ours', 'ours'])
+    await waitForQuorum(cluster)
+  })
+  after(() => cluster.stop())
+
+  it('refuses the monitor that has left, which lacks later writes', () => {
+    cluster.ok(['config-key', 'set', 'earlier', 'yes'])
+    cluster.ok(['--admin-daemon', cluster.adminSocket('c'), 'quorum', 'exit'])
+    cluster.kill('c')
+    cluster.ok(['config-key', 'set', 'later', 'yes'])
+    for (const name of ['a', 'b']) cluster.kill(name)
+    assert.match(monclave(1, 'recover', '--id', 'c', '-c', cluster.conf), /add --accept-loss/)
+  })
+})

@@ -22,7 +22,9 @@ const LEFT_VERSION = 'left_quorum_version'
 
 /** Source: spec WasInLastQuorum. */
 export const noteLeaving = (turn: Turn): void => {
-  const { quorum, paxos, store } = turn.state
+  const { quorum, paxos, store, participation } = turn.state
+  // After `quorum exit` the others go on.
+  if (participation !== 'full') return
   if (quorum.ranks.length < 2 || paxos.mode === 'electing' || paxos.mode.endsWith('.recovering')) return
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
   turn.write(

@@ -110,7 +110,8 @@ const NO_PROPOSALS: Pick<
   | 'proposal'
   | 'isEncoding'
   | 'isTickDue'
-  | 'proposeTimerRunning'
+  | 'isAwaited'
+  | 'proposeDueMs'
 > = {
   pendings: undefined,
   pendingsBase: undefined,
@@ -123,7 +124,8 @@ const NO_PROPOSALS: Pick<
   proposal: undefined,
   isEncoding: false,
   isTickDue: false,
-  proposeTimerRunning: false,
+  isAwaited: false,
+  proposeDueMs: undefined,
 }
 
 /** The state before `Started`: everything that the store contains, and nothing from the network. */

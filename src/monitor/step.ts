@@ -29,6 +29,7 @@ import { proposalCommitted, proposalFailed } from './leader/proposal-ended.ts'
 import { leaseRound, leaseWanted } from './lease/lease.ts'
 import { peerHeard, peerLost } from './lease/presence.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
+import { noteRush } from './lease/rush.ts'
 import { appendClusterLog, flushClusterLog } from './log/cluster-log.ts'
 import { logOverallHealth, logProposedHealth } from './log/health-log.ts'
 import { logRefusal } from './log/refusal-log.ts'
@@ -195,6 +196,7 @@ const take = (turn: Whole, request: Request): void => contained(turn, request, (
 
 const handleEvent = (turn: Whole, event: MonitorEvent): void => {
   if (turn.state.phase === 'shutdown') return
+  noteRush(turn, event)
   switch (event._tag) {
     case 'Started':
       start(turn)

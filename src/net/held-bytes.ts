@@ -39,9 +39,10 @@ export class HeldBytes {
   }
 
   private enforce(): void {
-    const held = [...this.holders].map((holder) => ({ holder, bytes: holder.heldBytes }))
-    let total = held.reduce((sum, { bytes }) => sum + bytes, 0)
+    let total = 0
+    for (const { heldBytes } of this.holders) total += heldBytes
     if (total <= this.bytesMax) return
+    const held = [...this.holders].map((holder) => ({ holder, bytes: holder.heldBytes }))
     held.sort((a, b) => b.bytes - a.bytes)
     for (const { holder, bytes } of held) {
       if (total <= this.bytesMax) return

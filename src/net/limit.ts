@@ -69,6 +69,11 @@ export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
  * most is closed. Source of the purpose: ceph mon_client_bytes, ms_dispatch_throttle_bytes.
  */
 export const HELD_BYTES_MAX = 256 * 1024 * 1024
+/** Bytes of large frames that are sent to clients in one turn of the event loop: about 5 ms of work. */
+export const BULK_BYTES_PER_TURN = 8 * 1024 * 1024
+/** Full sockets, beyond which large frames for further clients wait, and for how long a full socket counts. */
+export const BLOCKED_MAX = 128
+export const BLOCKED_MS = 1000
 /** Established lossy connections. Authenticated monitors are not counted. */
 export const CONNECTIONS_MAX = 16_384
 /** Sockets during their handshake. At the limit, a new one replaces the one whose peer has been silent for the longest time. */

@@ -6,6 +6,7 @@ import type { Frame } from './msgr2/frame.ts'
 import { describeFrameError } from './msgr2/frame-error.ts'
 import { FrameReader } from './msgr2/frame-reader.ts'
 import { FrameWriter } from './msgr2/frame-writer.ts'
+import { type Gcm, NODE_GCM } from './msgr2/gcm.ts'
 import type { Side } from './msgr2/handshake-setup.ts'
 import { streamKeys, transcriptSignature } from './msgr2/secure.ts'
 import type { Revision } from './msgr2/wire-frame.ts'
@@ -22,9 +23,11 @@ export class Link extends SocketLink<LinkHandler> {
   private revision: Revision = 1
   private bannerSeen = false
   private isSealed = false
+  private readonly gcm: Gcm
 
-  constructor(socket: Socket, options: LinkOptions<LinkHandler>) {
+  constructor(socket: Socket, options: LinkOptions<LinkHandler> & { readonly gcm?: Gcm }) {
     super(socket, 'msgr2', options)
+    this.gcm = options.gcm ?? NODE_GCM
   }
 
   /** The connection is established: `handler` takes over, and messages are accepted. */
@@ -69,8 +72,8 @@ export class Link extends SocketLink<LinkHandler> {
   useSecret(secret: Buffer, side: Side): void {
     this.isSealed = true
     const { rx, tx } = streamKeys(secret, side)
-    this.reader.useKey(rx, this.revision)
-    this.writer.useKey(tx, this.revision)
+    this.reader.useKey(rx, this.revision, this.gcm)
+    this.writer.useKey(tx, this.revision, this.gcm)
   }
 
   protected push(chunk: Buffer): void {

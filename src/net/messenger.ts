@@ -29,6 +29,7 @@ import {
 import { ENTITY_TYPE, entityTypeName } from '../codec/type/entity-name.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { Acceptor, type AcceptorHost } from './acceptor.ts'
+import { BulkTurns } from './bulk-turns.ts'
 import type { ConnectionId, NetError, NetEvent } from './contract.ts'
 import { Delivery } from './delivery.ts'
 import { dialler } from './dial.ts'
@@ -39,6 +40,7 @@ import { HeldBytes } from './held-bytes.ts'
 import { LegacyAcceptor } from './msgr1/legacy-acceptor.ts'
 import { LosslessConnection } from './lossless-connection.ts'
 import { LossyConnection } from './lossy-connection.ts'
+import { NODE_GCM } from './msgr2/gcm.ts'
 import { peerKey } from './msgr2/session-table.ts'
 import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } from './net-context.ts'
 import { NetCounts } from './net-counts.ts'
@@ -275,9 +277,10 @@ export class Messenger {
   }
 
   private context(limits: NetContext['limits']): NetContext {
-    const { clock, log, random, authClientFor, entityType } = this.options
+    const { clock, log, random, authClientFor, entityType, gcm = NODE_GCM } = this.options
     const { unsentBytesMax, heldBytesMax } = limits
-    const socketOptions = { now: clock.now, unsentBytesMax, held: new HeldBytes(heldBytesMax) }
+    const [held, turns] = [new HeldBytes(heldBytesMax), new BulkTurns(clock.now)]
+    const socketOptions = { now: clock.now, unsentBytesMax, held, turns, gcm }
     return {
       clock,
       log,

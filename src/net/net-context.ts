@@ -17,6 +17,8 @@ import {
 } from './limit.ts'
 import type { Own } from './msgr2/session.ts'
 import type { Opening } from './msgr2/session-opening.ts'
+import type { BulkTurns } from './bulk-turns.ts'
+import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
 
 export interface NetLimits {
@@ -56,6 +58,8 @@ export interface MessengerOptions {
   readonly authClientFor: AuthClientFor
   readonly onEvent: (event: NetEvent) => void
   readonly limits?: Partial<NetLimits>
+  /** Seals and opens frames; NODE_GCM by default. */
+  readonly gcm?: Gcm
 }
 
 export interface NetContext {
@@ -68,6 +72,8 @@ export interface NetContext {
     readonly now: () => number
     readonly unsentBytesMax: number
     readonly held: HeldBytes
+    readonly turns: BulkTurns
+    readonly gcm: Gcm
   }
   /** What we tell a peer of this type about ourselves. */
   readonly own: (peerType: number) => Own

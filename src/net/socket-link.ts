@@ -6,8 +6,11 @@
  */
 import type { Socket } from 'node:net'
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
+import { BulkTurns } from './bulk-turns.ts'
 import type { HeldBytes } from './held-bytes.ts'
 import { LATE_MS, UNSENT_BYTES_MAX } from './limit.ts'
+import { Outbox } from './outbox.ts'
+import type { Outgoing } from './outgoing.ts'
 
 /** Handles what a link reads. The handler may be replaced while the frames of one chunk are read. */
 export interface ChunkHandler {
@@ -23,10 +26,9 @@ export interface LinkOptions<Handler extends ChunkHandler> {
   readonly peerAddr?: EntityAddr
   readonly unsentBytesMax?: number
   readonly held?: HeldBytes
+  readonly turns?: BulkTurns
 }
 
-/** Up to this many bytes, buffers are joined and written as one. */
-const COALESCE_BYTES_MAX = 16 * 1024
 /** A closing socket whose peer does not take the last bytes is destroyed after this. */
 const LINGER_MS = 2_000
 
@@ -37,8 +39,9 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   heardMs: number
   protected handler: Handler
   /** To be sent at the end of this turn. */
-  protected out: Buffer[] = []
+  protected out: Outgoing[] = []
   private readonly socket: Socket
+  private readonly outbox: Outbox
   private closed = false
   private isTrusted = false
   private flushScheduled = false
@@ -48,6 +51,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   constructor(socket: Socket, addrType: AddrType, options: LinkOptions<Handler>) {
     this.socket = socket
+    this.outbox = new Outbox(socket, options.turns ?? new BulkTurns(options.now))
     this.handler = options.handler
     this.unsentBytesMax = options.unsentBytesMax ?? UNSENT_BYTES_MAX
     this.held = options.held
@@ -66,6 +70,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     socket.on('error', (error) => (cause = error.message))
     socket.on('close', () => {
       this.held?.remove(this)
+      this.outbox.drop()
       this.lose(cause)
     })
   }
@@ -81,14 +86,9 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return this.closed
   }
 
-  /** Bytes that the operating system has not accepted yet. */
-  get unsentBytes(): number {
-    return this.socket.writableLength
-  }
-
   /** Bytes held for this socket: incomplete frames and unsent data. */
   get heldBytes(): number {
-    return this.pendingBytes + this.unsentBytes
+    return this.pendingBytes + this.outbox.heldBytes
   }
 
   giveWay(reason: string): void {
@@ -99,6 +99,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   trust(): void {
     this.held?.remove(this)
     this.isTrusted = true
+    this.outbox.isUrgent = true
   }
 
   /** Sends what was written, then closes. The handler is not called again. */
@@ -106,7 +107,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     if (this.closed) return
     this.flush()
     this.closed = true
-    this.socket.destroySoon()
+    this.outbox.afterAll(() => this.socket.destroySoon())
     const linger = setTimeout(() => this.socket.destroy(), LINGER_MS).unref()
     this.socket.once('close', () => clearTimeout(linger))
   }
@@ -114,6 +115,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   /** Closes at once. The handler is not called again. */
   abandon(): void {
     this.closed = true
+    this.outbox.drop()
     this.socket.destroy()
   }
 
@@ -145,18 +147,12 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     if (this.closed || this.out.length === 0) return
     const out = this.out
     this.out = []
-    const [first] = out
     const bytes = out.reduce((sum, { length }) => sum + length, 0)
-    if (out.length === 1 && first !== undefined) this.socket.write(first)
-    else if (bytes <= COALESCE_BYTES_MAX) this.socket.write(Buffer.concat(out, bytes))
-    else {
-      this.socket.cork()
-      for (const buffer of out) this.socket.write(buffer)
-      this.socket.uncork()
-    }
-    if (!this.isTrusted && this.unsentBytes > this.unsentBytesMax)
-      this.lose(`too many unsent bytes: ${this.unsentBytes}`)
-    this.held?.moved(bytes)
+    this.outbox.send(out)
+    const { unsentBytes } = this.outbox
+    if (!this.isTrusted && unsentBytes > this.unsentBytesMax)
+      this.lose(`too many unsent bytes: ${unsentBytes}`)
+    if (unsentBytes > 0) this.held?.moved(bytes)
   }
 }
 

@@ -25,6 +25,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import { step } from '../monitor/step.ts'
 import type { NetEvent } from '../net/contract.ts'
 import { Messenger } from '../net/messenger.ts'
+import { BULK_BYTES_MIN } from '../net/outgoing.ts'
 import { combinedKey } from '../store/key.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { UnreadError } from '../store/unread.ts'
@@ -46,6 +47,7 @@ import { Measurements, showsCounters } from './measurements.ts'
 import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
 import { limitMemory } from './os/memory-limit.ts'
+import { fastestGcm } from './os/openssl-gcm.ts'
 import { writeRelease } from './release-file.ts'
 import { tellReady, type ServiceManager } from './service-manager.ts'
 import type { Ending, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
@@ -61,8 +63,10 @@ class Runtime {
   private readonly measurements: Measurements
   private readonly timers: Timers<TimerName>
   private readonly sender = new MonSender()
+  /** Services give the same message to all who subscribe to the same maps. */
+  private readonly encoded = new WeakMap<Message, RawMessage>()
   /** The last message that was sent. */
-  private encoded: { readonly message: Message; readonly raw: RawMessage } | undefined
+  private last: { readonly message: Message; readonly raw: RawMessage } | undefined
   private readonly trace: TraceFile
   private readonly clusterLog: ClusterLog
   private readonly disk: DiskMeter
@@ -169,6 +173,7 @@ class Runtime {
       authClientFor: ({ type }) =>
         ownAuthorizer(this.state, type, { now: now(), entropy: this.entropy.next() }),
       onEvent: (event) => this.onNetEvent(event),
+      gcm: fastestGcm(),
       limits: { keepaliveMs: this.state.config.options.ms('monclave_keepalive') },
     })
   }
@@ -323,15 +328,17 @@ class Runtime {
       logger.log(subsystem, level, `mon.${config.name}@${rank}(${phase}) ${printLogText(text)}`)
   }
 
-  /** A message to several peers in a row is encoded once. */
+  /** A message to several peers in a row is encoded once, and so is a large one to any number. */
   private encode({
     message,
     tid,
   }: Pick<Extract<MonitorEffect, { _tag: 'Send' }>, 'message' | 'tid'>): RawMessage {
-    if (this.encoded?.message !== message || this.encoded.raw.tid !== tid)
-      this.encoded = { message, raw: encodeMessage(message, { tid }) }
-    this.watch?.count('sent', message._tag, this.encoded.raw)
-    return this.encoded.raw
+    const before = this.last?.message === message ? this.last.raw : this.encoded.get(message)
+    const raw = before?.tid === tid ? before : encodeMessage(message, { tid })
+    if (raw !== before && raw.front.length >= BULK_BYTES_MIN) this.encoded.set(message, raw)
+    this.last = { message, raw }
+    this.watch?.count('sent', message._tag, raw)
+    return raw
   }
 
   private sendToMon(effect: Extract<MonitorEffect, { _tag: 'SendToMon' }>): void {

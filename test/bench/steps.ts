@@ -21,7 +21,15 @@ import type { MonitorState } from '../../src/monitor/state.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
 import type { Peer } from '../../src/net/contract.ts'
 import { FSID } from '../service/context.ts'
-import { bootAt, clientAddrsOf, largeMap, osdPeer, pgsOf } from '../monitor/large-cluster.ts'
+import {
+  bootAt,
+  classCommand,
+  clientAddrsOf,
+  largeMap,
+  osdPeer,
+  pgsOf,
+  placeCommand,
+} from '../monitor/large-cluster.ts'
 import { firstStore, type SimulatedMon } from '../monitor/simulated-mon.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
@@ -208,6 +216,7 @@ const metadataOf = (osd: number): ReadonlyMap<string, string> =>
   new Map([...USUAL_FIELDS, ['hostname', `host${osd >> 3}`]])
 
 const bootAll = (cluster: Cluster): void => {
+  for (const fields of [classCommand, placeCommand]) cluster.osds((osd) => command(fields(osd)))
   cluster.osds((osd) => ({ ...bootAt(cluster.map.epoch, osd), metadata: metadataOf(osd) }))
   cluster.quorum.until(() => countUpOsds(cluster.map) === OSDS, 120_000, 'all OSDs are up')
   cluster.quorum.wait(5000)

@@ -95,7 +95,8 @@ export class Fleet {
 
   private launch(plan: FleetPlan): Member {
     const child = fork(PROGRAM, [JSON.stringify(plan)], {
-      execArgv: [`--max-old-space-size=${MEMORY_MB}`],
+      // Otherwise every few maps that arrive cause a full garbage collection, which takes longer than the monitors need for them.
+      execArgv: [`--max-old-space-size=${MEMORY_MB}`, `--initial-old-space-size=${MEMORY_MB / 4}`],
       serialization: 'advanced',
     })
     const member: Member = { process: child, hasOsds: plan.endOsd > plan.firstOsd, counts: NONE }

@@ -18,6 +18,7 @@ import { FEATURES_16 } from '../../src/codec/type/feature.ts'
 import { decodeMonMap } from '../../src/map/mon-map/mon-map.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../src/message/message.ts'
 import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
+import { fastestGcm } from '../../src/node/os/openssl-gcm.ts'
 import { Messenger } from '../../src/net/messenger.ts'
 import { takeTurn } from './login-turns.ts'
 import { afterIdle } from './patience.ts'
@@ -110,6 +111,7 @@ export class MonLink {
       log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
       authClientFor: () => this.authClient(),
       onEvent: (event) => this.onEvent(event),
+      gcm: fastestGcm(),
       limits: { keepaliveMs: NEVER_MS, idleTimeoutMs: NEVER_MS, readyTimeoutMs: NEVER_MS },
     })
     this.subscriptions.want('monmap', 0n, false)

@@ -164,3 +164,20 @@ export const pgsOf = (
       for (let seed = (osd + copy * 7) % count; seed < pgNum; seed += count) out.push({ pool, seed })
     return out
   })
+
+/** The two commands that an OSD of `largeMap` sends when it starts. */
+export const classCommand = (osd: number, name = 'hdd'): Readonly<Record<string, unknown>> => ({
+  prefix: 'osd crush set-device-class',
+  class: name,
+  ids: [String(osd)],
+})
+
+export const placeCommand = (
+  id: number,
+  host = `host${Math.floor(id / OSDS_PER_HOST)}`,
+): Readonly<Record<string, unknown>> => ({
+  prefix: 'osd crush create-or-move',
+  id,
+  weight: 1,
+  args: [`host=${host}`, 'root=default'],
+})

@@ -4,6 +4,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { crcFramer } from '../../src/net/msgr2/crc-framing.ts'
 import { encodeBanner } from '../../src/net/msgr2/banner.ts'
 import { encodeFrame } from '../../src/net/msgr2/frame.ts'
+import type { Outgoing } from '../../src/net/outgoing.ts'
+import { fastestGcm, joined } from './msgr2/outgoing.ts'
 import { secureFramer, transcriptSignature } from '../../src/net/msgr2/secure.ts'
 import {
   readStreamFolder,
@@ -23,14 +25,14 @@ const signatureOf = (side: StreamSide): Buffer | undefined => {
 
 // Every frame, decoded and encoded again, gives the bytes that were recorded.
 const reframed = (side: StreamSide): Buffer => {
-  const out: Buffer[] = [encodeBanner(side.banner)]
+  const out: Outgoing[] = [encodeBanner(side.banner)]
   const crc = crcFramer(1)
-  const secure = side.key === undefined ? crc : secureFramer(side.key, 1)
+  const secure = side.key === undefined ? crc : secureFramer(side.key, 1, fastestGcm())
   side.frames.forEach(({ frame }, index) => {
     const framer = index >= side.keyFromIndex ? secure : crc
     assert(E.isRight(framer(encodeFrame(frame), out)))
   })
-  return Buffer.concat(out)
+  return joined(out)
 }
 
 const checkStream = (stream: WireStream): { control: number; messages: number } => {

@@ -12,6 +12,7 @@ import type { RawMessage } from '../../src/message/raw.ts'
 import type { Banner } from '../../src/net/msgr2/banner.ts'
 import { decodeFrame, type Frame } from '../../src/net/msgr2/frame.ts'
 import { describeFrameError, type FrameError } from '../../src/net/msgr2/frame-error.ts'
+import { NODE_GCM } from '../../src/net/msgr2/gcm.ts'
 import { FrameReader } from '../../src/net/msgr2/frame-reader.ts'
 import { streamKeys, type StreamKey } from '../../src/net/msgr2/secure.ts'
 import type { WireFrame } from '../../src/net/msgr2/wire-frame.ts'
@@ -173,7 +174,7 @@ const readSide = (
       reader.endTranscript()
       reader.acceptMessages()
       keyFromIndex = frames.length
-      if (key !== undefined) reader.useKey(key, revision)
+      if (key !== undefined) reader.useKey(key, revision, NODE_GCM)
     }
   }
   return {

@@ -62,6 +62,11 @@ if (!existsSync(join(root, 'src/pybind/mgr'))) {
   console.error(`${root} has no src/pybind/mgr: check it out, or link it to /usr/share/ceph/mgr`)
   process.exit(2)
 }
+const lacking = ['src/test/crush', 'doc/rados/command'].filter((folder) => !existsSync(join(root, folder)))
+if (lacking.length > 0) {
+  console.error(`${root} has no ${lacking.join(' and ')}, which some cases compare with: check it out`)
+  process.exit(2)
+}
 const cases = casesIn(root).filter(
   (qaCase) => isChosen(qaCase, options.only) && !(options.alone && qaCase.hasOsds),
 )

@@ -1,5 +1,5 @@
 /**
- * Runs a program beside a cluster of three monitors, three OSDs, a manager and three metadata servers.
+ * Runs a program beside a cluster of three monitors, OSDs, a manager and three metadata servers.
  *
  *   npx tsx test/qa/with-cluster.ts ours|real COMMAND...
  */
@@ -8,19 +8,24 @@ import { DAEMON_SETTINGS, Daemons, until } from '../interop/daemons.ts'
 import { type Implementation, startQuorum, waitForQuorum } from '../interop/quorum-cluster.ts'
 
 const PORT = 40_000
-const OSDS = ['0', '1', '2']
 const STANDBYS = ['a', 'b', 'c']
 const SETTINGS = [
   'mon allow pool delete = true',
   // As in Ceph's src/vstart.sh; pool_ops.sh needs more than the default.
   'mon max pg per osd = 1000',
+  'osd pool default size = 3',
+  'osd pool default min size = 0',
+  'osd pool default erasure code profile = plugin=jerasure technique=reed_sol_van k=2 m=1 crush-failure-domain=osd',
   'osd pool default pg autoscale mode = off',
   'paxos propose interval = 0.01',
 ]
 
 const [as = 'ours', program = 'true', ...args] = process.argv.slice(2)
+// Every OSD takes seconds to start, so only the cases that need more than three in memory get them.
+const OSDS = Array.from({ length: program.endsWith('pg_autoscaler.sh') ? 6 : 3 }, (_, id) => String(id))
+const STORE = args.includes('mon_mds') ? ['osd objectstore = bluestore', 'bluestore block size = 4G'] : []
 const monitor: Implementation = as === 'real' ? 'real' : 'ours'
-const cluster = startQuorum(PORT, [monitor, monitor, monitor], [...DAEMON_SETTINGS, ...SETTINGS])
+const cluster = startQuorum(PORT, [monitor, monitor, monitor], [...DAEMON_SETTINGS, ...SETTINGS, ...STORE])
 await waitForQuorum(cluster)
 const daemons = new Daemons(cluster)
 daemons.make('mgr', 'x')

@@ -2,11 +2,9 @@
  * From pending values to a Paxos proposal and back.
  *
  * Updates are prepared only while nothing is being proposed, so every proposal is based on the committed state. Updates that
- * arrive meanwhile wait and go into the next proposal together. An idle leader proposes at once, without a timer: the time a
- * proposal takes is the batching window of the next one. With `monclave_propose_when_idle = false` Ceph's timing applies:
- * paxos_min_wait, paxos_propose_interval.
+ * arrive meanwhile wait and go into the next proposal together. pace.ts says when it is made.
  *
- * Source: ceph src/mon/PaxosService.cc PaxosService::propose_pending, should_propose.
+ * Source: ceph src/mon/PaxosService.cc PaxosService::propose_pending.
  */
 import { known } from '../../base/assert.ts'
 import { EMPTY_FIFO, itemsOf, pushed } from '../../base/fifo.ts'
@@ -20,6 +18,7 @@ import {
 import { trimOps as paxosTrimOps } from '../../paxos/trim.ts'
 import {
   SERVICE_ORDER,
+  type Request,
   type ServiceEffect,
   type ServiceName,
   type ServicePendings,
@@ -31,6 +30,7 @@ import { transactionBytes, transactionOf, type Op } from '../../store/transactio
 import { passMiss } from '../../store/unread.ts'
 import { readClockMs, writeClockMs } from '../lease/lease.ts'
 import { paxosOptions } from './paxos-options.ts'
+import { isImpatient, proposeDelayMs } from './pace.ts'
 import { answerOps } from './answer-memory.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
@@ -65,6 +65,11 @@ export const markDirty = (
   })
 }
 
+/** The sender of `request` waits for the next proposal. */
+export const awaitProposal = (turn: Turn<'commit'>, request: Request): void => {
+  if (!turn.state.isAwaited && isImpatient(request)) turn.update({ isAwaited: true })
+}
+
 /** Proposes what is pending, or starts the timer after which that happens. Called at the end of every step. */
 export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
@@ -72,27 +77,21 @@ export const maybePropose = (turn: Turn<'commit'>): void => {
     return
   const delayMs = proposeDelayMs(turn)
   if (delayMs <= 0 && !turn.isBusy) propose(turn)
-  else if (!state.proposeTimerRunning) {
-    turn.update({ proposeTimerRunning: true })
-    turn.emit({ _tag: 'StartTimer', timer: 'propose', ms: Math.max(0, delayMs) })
-  }
+  else if (state.proposeDueMs === undefined || turn.awakeMs + delayMs < state.proposeDueMs - SOONER_MS_MIN)
+    proposeIn(turn, delayMs)
 }
 
-const proposeDelayMs = (turn: Turn): number => {
-  const { state } = turn
-  const { options } = state.config
-  const young = [...state.dirty].some((service) => state.services[service].lastCommitted <= 1n)
-  // A trim is proposed without delay.
-  if (young || state.mustPropose || options.bool('monclave_propose_when_idle') || state.dirty.has('monmap'))
-    return 0
-  const sinceMs = turn.now - state.lastCommitMs
-  const intervalMs = options.ms('paxos_propose_interval')
-  return sinceMs > intervalMs ? options.ms('paxos_min_wait') : intervalMs - sinceMs
+/** A running timer is not started again to gain less than this. */
+const SOONER_MS_MIN = 10
+
+const proposeIn = (turn: Turn<'commit'>, ms: number): void => {
+  turn.update({ proposeDueMs: turn.awakeMs + ms })
+  turn.emit({ _tag: 'StartTimer', timer: 'propose', ms })
 }
 
 /** The propose timer has fired: the leader has waited long enough for more changes. */
 export const proposeTimeout = (turn: Turn<'commit'>): void => {
-  turn.update({ proposeTimerRunning: false, isEncoding: false })
+  turn.update({ proposeDueMs: undefined, isEncoding: false })
   if (isWriteable(turn)) propose(turn)
 }
 
@@ -107,8 +106,8 @@ const propose = (turn: Turn<'commit'>): void => {
   let encodedOps: readonly Op[]
   try {
     if (!isReadyToEncode(turn, services)) {
-      turn.update({ isEncoding: true, proposeTimerRunning: true })
-      turn.emit({ _tag: 'StartTimer', timer: 'propose', ms: 0 })
+      turn.update({ isEncoding: true })
+      proposeIn(turn, 0)
       return
     }
     encodedOps = encodeServices(turn, services)
@@ -133,9 +132,10 @@ const propose = (turn: Turn<'commit'>): void => {
     afterCommit: EMPTY_FIFO,
     extraOps: [],
     mustPropose: false,
-    proposeTimerRunning: false,
+    isAwaited: false,
+    proposeDueMs: undefined,
   })
-  if (state.proposeTimerRunning) turn.emit({ _tag: 'StopTimer', timer: 'propose' })
+  if (state.proposeDueMs !== undefined) turn.emit({ _tag: 'StopTimer', timer: 'propose' })
   const value = transactionBytes(transactionOf(ops))
   turn.defer({ _tag: 'Paxos', event: { _tag: 'Propose', value, now: turn.now } })
 }
@@ -197,7 +197,8 @@ export const endProposals = (turn: Turn<'commit'>): void => {
         ? turn.state.formerNotes
         : { osdEpochs: notes.osdEpochs, cleanEpochs: notes.cleanEpochs },
     pendingsBase: undefined,
-    proposeTimerRunning: false,
+    isAwaited: false,
+    proposeDueMs: undefined,
     areServicesActive: false,
     peerFeatureMaps: new Map(),
   })

@@ -41,7 +41,10 @@ export interface CommitState {
   readonly isEncoding: boolean
   /** Whether a tick came while the leader could not write. */
   readonly isTickDue: boolean
-  readonly proposeTimerRunning: boolean
+  /** Whether a client waits for the next proposal; see pace.ts. */
+  readonly isAwaited: boolean
+  /** When the timer `propose` fires, on the clock of `awakeMs`; undefined while it does not run. */
+  readonly proposeDueMs: number | undefined
   readonly lastCommitMs: number
   /** True on a leader once all its services have content and know that it leads. */
   readonly areServicesActive: boolean

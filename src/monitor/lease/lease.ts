@@ -120,7 +120,7 @@ const followStrictRule = (turn: Turn<'lease'>): void => {
 /** The quorum has ended. `readers` stays, because other monitors may still read. */
 export const endLeases = (turn: Turn<'lease'>): void => {
   const { lease } = turn.state
-  const { readers, unknownReadersUntilMs, able, unpacking, away, stumbles, wantedMs } = lease
+  const { readers, unknownReadersUntilMs, able, unpacking, away, stumbles, rushPaidMs, wantedMs } = lease
   turn.emit({ _tag: 'StopTimer', timer: 'strictLease' })
   turn.emit({ _tag: 'StopTimer', timer: 'readers' })
   turn.update({
@@ -130,6 +130,7 @@ export const endLeases = (turn: Turn<'lease'>): void => {
       unpacking,
       away,
       stumbles,
+      rushPaidMs,
       wantedMs,
       readers: new Map([...readers].filter(([, untilMs]) => untilMs > turn.awakeMs)),
       unknownReadersUntilMs,

@@ -11,6 +11,7 @@
  *
  * A monitor that was given up and is back at once has only stumbled, for example over a long garbage collection or a slow
  * disk. When that happens repeatedly, every monitor is given more time, up to Ceph's timeout; see patienceMs.
+ * In a rush (rush.ts) they have that time from the beginning.
  */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
@@ -20,6 +21,7 @@ import { sendToRank } from '../quorum/peer.ts'
 import { trackerBytes } from '../quorum/peer-scores.ts'
 import type { Turn } from '../turn.ts'
 import { isAble, roundMs } from './option.ts'
+import { isRush } from './rush.ts'
 
 /** How long a candidate with a majority still waits when all monitors that have not voted are known to be unreachable. */
 const GRACE_MS = 50
@@ -106,7 +108,7 @@ const patienceMs = (turn: Turn): number => {
   const { options } = turn.state.config
   const again = Math.max(0, recentStumbles(turn).length - STUMBLES_MAX)
   const cephsMs = options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor')
-  return isHasty(turn)
+  return isHasty(turn) && !isRush(turn)
     ? Math.min(options.ms('monclave_silence') * PATIENCE_FACTOR ** again, cephsMs)
     : cephsMs
 }
@@ -149,5 +151,6 @@ export const hurryElection = (turn: Turn): void => {
   const areAble = voters.every((voter) => voter === rank || lease.able.get(voter) === election.epoch)
   const areAway = monmap.ranks.every((name, other) => lease.away.has(name) || voters.some((v) => v === other))
   const graceMs = turn.state.config.options.ms('monclave_vote_grace')
-  if (areAble) turn.emit({ _tag: 'StartTimer', timer: 'election', ms: areAway ? GRACE_MS : graceMs })
+  if (areAble && (areAway || !isRush(turn)))
+    turn.emit({ _tag: 'StartTimer', timer: 'election', ms: areAway ? GRACE_MS : graceMs })
 }

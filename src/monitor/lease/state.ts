@@ -63,6 +63,8 @@ export interface LeaseState {
   readonly away: ReadonlyMap<string, number>
   /** The `awakeMs` of each time a monitor was back soon after it was given up, ascending. */
   readonly stumbles: readonly number[]
+  /** The `awakeMs` at which the debt of rush.ts is paid off. */
+  readonly rushPaidMs: number
 }
 
 export const NOTHING_HELD: Held = { accepts: [], written: undefined }
@@ -87,4 +89,5 @@ export const NO_LEASES: LeaseState = {
   silentRounds: new Map(),
   away: new Map(),
   stumbles: [],
+  rushPaidMs: 0,
 }

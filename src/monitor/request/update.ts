@@ -8,7 +8,7 @@ import { whyNoOsdmap } from '../osds-ahead.ts'
 import { runServiceEffects } from './service-effect.ts'
 import { wait } from './waiter.ts'
 import type { Turn } from '../turn.ts'
-import { markDirty } from '../commit/proposal.ts'
+import { awaitProposal, markDirty } from '../commit/proposal.ts'
 
 // Values that the leader only keeps in memory do not cause a proposal.
 const keepPendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> | undefined): void => {
@@ -36,6 +36,7 @@ export const applyUpdate = (
     holdBack(turn, request, held)
     return
   }
+  if (result._tag !== 'Answered' && request !== undefined) awaitProposal(turn, request)
   switch (result._tag) {
     case 'Answered':
       keepPendings(turn, result.pendings)

@@ -97,7 +97,7 @@ export class WaiterTable {
       const waiter = requests.get(number)
       if (waiter === undefined || work >= room) break
       waiters.push(waiter)
-      work += workOf(waiter.request)
+      work += workOf(waiter)
     }
     const rest =
       waiters.length === requests.size ? WaiterTable.empty : this.without(numbers.slice(0, waiters.length))

@@ -26,6 +26,7 @@ import { encoded } from '../../codec/writer.ts'
 import type { RawMessage } from '../../message/raw.ts'
 import type { ByteQueue } from '../byte-queue.ts'
 import type { MessageFrame } from '../msgr2/message-frame.ts'
+import type { Outgoing } from '../outgoing.ts'
 import { messageFrame, type ReadyFrame } from '../ready-frame.ts'
 import type { StreamError } from './stream-error.ts'
 
@@ -116,7 +117,7 @@ const readParts = (bytes: ByteQueue, header: MessageHeader): E.Either<StreamErro
 }
 
 /** Appends the bytes of a unit to `out`; the parts of a message are not copied. */
-export const writeUnit = (frame: ReadyFrame, src: EntityNumber, out: Buffer[]): void => {
+export const writeUnit = (frame: ReadyFrame, src: EntityNumber, out: Outgoing[]): void => {
   switch (frame._tag) {
     case 'MESSAGE':
       writeMessage(frame.message, src, out)
@@ -140,7 +141,7 @@ export const writeUnit = (frame: ReadyFrame, src: EntityNumber, out: Buffer[]): 
   }
 }
 
-const writeMessage = (message: RawMessage, src: EntityNumber, out: Buffer[]): void => {
+const writeMessage = (message: RawMessage, src: EntityNumber, out: Outgoing[]): void => {
   const parts = [message.front, message.middle, message.data]
   const [frontBytes = 0, middleBytes = 0, dataBytes = 0] = parts.map(({ length }) => length)
   const head = encoded((w) => {

@@ -10,6 +10,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { CRC_SEED, crc32c } from '../../codec/crc32c.ts'
 import type { ByteQueue } from '../byte-queue.ts'
+import type { Outgoing } from '../outgoing.ts'
 import type { FrameError } from './frame-error.ts'
 import {
   PREAMBLE_BYTES,
@@ -138,12 +139,12 @@ const frameRevision0: Framer = ({ tag, segments: all }, out) => {
 
 // Copies all small parts into one buffer, and passes large segments on without a copy. The order is kept.
 class Sink {
-  private readonly out: Buffer[]
+  private readonly out: Outgoing[]
   private readonly buffer: Buffer
   private from = 0
   private at = 0
 
-  constructor(out: Buffer[], ownBytes: number, segments: readonly Buffer[]) {
+  constructor(out: Outgoing[], ownBytes: number, segments: readonly Buffer[]) {
     const copied = sum(segments.map(({ length }) => (length < COPY_BYTES_MAX ? length : 0)))
     this.out = out
     this.buffer = Buffer.allocUnsafe(ownBytes + copied)

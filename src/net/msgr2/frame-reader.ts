@@ -9,6 +9,7 @@ import { crcDeframer } from './crc-framing.ts'
 import { decodeFrame, type Frame } from './frame.ts'
 import type { FrameError } from './frame-error.ts'
 import { FRAME_BYTES_MAX, FRAME_BYTES_MAX_BEFORE_READY, TRANSCRIPT_BYTES_MAX } from '../limit.ts'
+import type { Gcm } from './gcm.ts'
 import { secureDeframer, type StreamKey } from './secure.ts'
 import type { Deframer, Revision, WireFrame } from './wire-frame.ts'
 
@@ -55,8 +56,8 @@ export class FrameReader {
   }
 
   /** From the next frame on, frames are sealed with this key. */
-  useKey(key: StreamKey, revision: Revision): void {
-    this.deframe = secureDeframer(key, revision)
+  useKey(key: StreamKey, revision: Revision, gcm: Gcm): void {
+    this.deframe = secureDeframer(key, revision, gcm)
   }
 
   /** All bytes read so far, until `endTranscript`: AUTH_SIGNATURE covers them. */

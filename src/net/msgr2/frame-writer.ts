@@ -1,9 +1,11 @@
 /** Frames of one direction → bytes, with the transcript that AUTH_SIGNATURE covers. */
 import type * as E from 'fp-ts/lib/Either.js'
+import type { Outgoing } from '../outgoing.ts'
 import { encodeBanner, type Banner } from './banner.ts'
 import { crcFramer } from './crc-framing.ts'
 import { encodeFrame, type Frame } from './frame.ts'
 import type { FrameError } from './frame-error.ts'
+import type { Gcm } from './gcm.ts'
 import { secureFramer, type StreamKey } from './secure.ts'
 import type { Framer, Revision } from './wire-frame.ts'
 
@@ -11,17 +13,18 @@ export class FrameWriter {
   private framer: Framer = crcFramer(1)
   private record: Buffer[] | undefined = []
 
-  writeBanner(banner: Banner, out: Buffer[]): void {
+  writeBanner(banner: Banner, out: Outgoing[]): void {
     const bytes = encodeBanner(banner)
     this.record?.push(bytes)
     out.push(bytes)
   }
 
   /** Appends the frame's bytes to `out`. Errors: NonceExhausted. */
-  write(frame: Frame, out: Buffer[]): E.Either<FrameError, void> {
+  write(frame: Frame, out: Outgoing[]): E.Either<FrameError, void> {
     const from = out.length
     const written = this.framer(encodeFrame(frame), out)
-    this.record?.push(...out.slice(from))
+    // Only sealed frames have parts that are not buffers, and the transcript ends before these.
+    this.record?.push(...out.slice(from).filter((part) => Buffer.isBuffer(part)))
     return written
   }
 
@@ -30,8 +33,8 @@ export class FrameWriter {
   }
 
   /** From the next frame on, frames are sealed with this key. */
-  useKey(key: StreamKey, revision: Revision): void {
-    this.framer = secureFramer(key, revision)
+  useKey(key: StreamKey, revision: Revision, gcm: Gcm): void {
+    this.framer = secureFramer(key, revision, gcm)
   }
 
   transcript(): readonly Buffer[] {

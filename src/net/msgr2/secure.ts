@@ -8,14 +8,16 @@
  * Every seal takes the next nonce. There is no additional authenticated data.
  * Source:  ceph src/msg/async/crypto_onwire.cc, frames_v2.cc asm_secure_rev0, asm_secure_rev1.
  */
-import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual, type DecipherGCM } from 'node:crypto'
+import { createDecipheriv, createHmac, timingSafeEqual, type DecipherGCM } from 'node:crypto'
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import type { ByteQueue } from '../byte-queue.ts'
+import { BULK_BYTES_MIN } from '../outgoing.ts'
 import type { FrameError } from './frame-error.ts'
+import { type Gcm, GCM_CIPHER, type GcmRun, hasTag, TAG_BYTES } from './gcm.ts'
+import { SealedBulk } from './sealed-bulk.ts'
 import { PREAMBLE_BYTES, readPreamble, trimSegments, writePreamble, type Preamble } from './preamble.ts'
 import {
-  COPY_BYTES_MAX,
   isAbortedRevision0,
   judgeLateStatus,
   LATE_STATUS_COMPLETE,
@@ -25,9 +27,7 @@ import {
   type WireFrame,
 } from './wire-frame.ts'
 
-const CIPHER = 'aes-128-gcm'
 const BLOCK_BYTES = 16
-const TAG_BYTES = 16
 const KEY_BYTES = 16
 const NONCE_BYTES = 12
 const EPILOGUE_BYTES = 16
@@ -115,30 +115,48 @@ const paddingOf = (bytes: number): Buffer => PADDINGS[roundUp(bytes) - bytes] ??
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
 
 /** Writes frames of one direction. Errors: NonceExhausted. */
-export const secureFramer = ({ key, nonce }: StreamKey, revision: Revision): Framer => {
+export const secureFramer = ({ key, nonce }: StreamKey, revision: Revision, gcm: Gcm): Framer => {
   const nonces = new NonceSequence(nonce, revision)
-  const seal = (plain: readonly Buffer[], out: Buffer[]): boolean => {
-    const iv = nonces.next()
-    if (iv === undefined) return false
-    const cipher = createCipheriv(CIPHER, key, iv)
-    for (const part of joinedWhenSmall(plain)) out.push(cipher.update(part))
-    cipher.final()
-    out.push(cipher.getAuthTag())
-    return true
-  }
   const assemble = revision === 1 ? partsRevision1 : partsRevision0
   return ({ tag, segments }, out) => {
-    for (const part of assemble(tag, trimSegments(segments)))
-      if (!seal(part, out)) return E.left({ _tag: 'NonceExhausted' })
+    const seals = assemble(tag, trimSegments(segments))
+    let frameBytes = 0
+    for (const plain of seals) frameBytes += bytesIn(plain) + TAG_BYTES
+    // A small frame is one buffer.
+    const whole = frameBytes < BULK_BYTES_MIN ? Buffer.allocUnsafe(frameBytes) : undefined
+    let at = 0
+    for (const plain of seals) {
+      const iv = nonces.next()
+      if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
+      if (whole !== undefined) at = sealInto(whole, at, plain, gcm.sealing(key, iv))
+      else {
+        const kept = Buffer.from(iv)
+        out.push(new SealedBulk(plain, () => gcm.sealing(key, kept)))
+      }
+    }
+    if (whole !== undefined) out.push(whole)
     return RIGHT_VOID
   }
 }
 
-// A cipher call costs more than copying a few bytes, and less than copying a large buffer.
-const joinedWhenSmall = (parts: readonly Buffer[]): readonly Buffer[] =>
-  parts.length > 1 && sum(parts.map((part) => part.length)) <= COPY_BYTES_MAX
-    ? [Buffer.concat(parts)]
-    : parts.filter((part) => part.length > 0)
+const bytesIn = (parts: readonly Buffer[]): number => {
+  let bytes = 0
+  for (const { length } of parts) bytes += length
+  return bytes
+}
+
+/** Returns where the seal ends. A call of the cipher costs more than copying a few bytes. */
+const sealInto = (frame: Buffer, from: number, plain: readonly Buffer[], run: GcmRun): number => {
+  let at = from
+  for (const part of plain) {
+    frame.set(part, at)
+    at += part.length
+  }
+  const bytes = frame.subarray(from, at)
+  run.update(bytes, bytes)
+  run.end(frame.subarray(at))
+  return at + TAG_BYTES
+}
 
 /** The plaintext of each seal, in parts. */
 export const partsRevision1 = (tag: number, segments: readonly Buffer[]): readonly (readonly Buffer[])[] => {
@@ -166,8 +184,8 @@ const padded = (segments: readonly Buffer[]): readonly Buffer[] => {
 }
 
 /** Reads frames of one direction. Errors: BadAuthTag, NonceExhausted, those of the preamble, BadLateStatus. */
-export const secureDeframer = (streamKey: StreamKey, revision: Revision): Deframer =>
-  revision === 1 ? deframerRevision1(streamKey) : deframerRevision0(streamKey)
+export const secureDeframer = (streamKey: StreamKey, revision: Revision, gcm: Gcm): Deframer =>
+  revision === 1 ? deframerRevision1(streamKey, gcm) : deframerRevision0(streamKey)
 
 // The decrypted content of a frame's first 96 bytes.
 interface Head {
@@ -175,7 +193,7 @@ interface Head {
   readonly inline: Buffer
 }
 
-const deframerRevision1 = ({ key, nonce }: StreamKey): Deframer => {
+const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
   const nonces = new NonceSequence(nonce, 1)
   let head: Head | undefined
 
@@ -183,14 +201,15 @@ const deframerRevision1 = ({ key, nonce }: StreamKey): Deframer => {
   const open = (bytes: ByteQueue, count: number, before: Buffer = EMPTY): E.Either<FrameError, Buffer> => {
     const iv = nonces.next()
     if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
-    const decipher = createDecipheriv(CIPHER, key, iv)
-    const parts = bytes.takeParts(count - TAG_BYTES).map((part) => decipher.update(part))
-    const [only] = parts
-    const plain =
-      before.length === 0 && parts.length === 1 && only !== undefined
-        ? only
-        : Buffer.concat([before, ...parts])
-    return verified(decipher, bytes.take(TAG_BYTES)) ? E.right(plain) : BAD_TAG
+    const plain = Buffer.allocUnsafe(before.length + count - TAG_BYTES)
+    plain.set(before)
+    const run = gcm.opening(key, iv)
+    let at = before.length
+    for (const part of bytes.takeParts(count - TAG_BYTES)) {
+      run.update(part, at === 0 ? plain : plain.subarray(at))
+      at += part.length
+    }
+    return run.end(bytes.take(TAG_BYTES)) ? E.right(plain) : BAD_TAG
   }
 
   const readHead = (bytes: ByteQueue, frameBytesMax: number): E.Either<FrameError, Head> => {
@@ -260,7 +279,7 @@ const deframerRevision0 = ({ key, nonce }: StreamKey): Deframer => {
         if (bytes.length < PREAMBLE_BYTES) return E.right(undefined)
         const iv = nonces.next()
         if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
-        const decipher = createDecipheriv(CIPHER, key, iv)
+        const decipher = createDecipheriv(GCM_CIPHER, key, iv)
         const preamble = readPreamble(decipher.update(bytes.take(PREAMBLE_BYTES)), frameBytesMax)
         if (E.isLeft(preamble)) return preamble
         open = { preamble: preamble.right, decipher }
@@ -269,22 +288,11 @@ const deframerRevision0 = ({ key, nonce }: StreamKey): Deframer => {
       const bodyBytes = sum(segmentBytes.map(roundUp)) + EPILOGUE_BYTES
       if (bytes.length < bodyBytes + TAG_BYTES) return E.right(undefined)
       const plain = open.decipher.update(bytes.take(bodyBytes))
-      if (!verified(open.decipher, bytes.take(TAG_BYTES))) return BAD_TAG
+      if (!hasTag(open.decipher, bytes.take(TAG_BYTES))) return BAD_TAG
       open = undefined
       if (isAbortedRevision0(plain.readUInt8(bodyBytes - EPILOGUE_BYTES))) continue
       return E.right({ tag, segments: unpadded(plain, segmentBytes) })
     }
-  }
-}
-
-// `final` reports a wrong tag only by throwing.
-const verified = (decipher: DecipherGCM, tag: Buffer): boolean => {
-  try {
-    decipher.setAuthTag(tag)
-    decipher.final()
-    return true
-  } catch {
-    return false
   }
 }
 

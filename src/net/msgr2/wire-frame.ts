@@ -4,6 +4,7 @@
  */
 import type * as E from 'fp-ts/lib/Either.js'
 import type { ByteQueue } from '../byte-queue.ts'
+import type { Outgoing } from '../outgoing.ts'
 import type { FrameError } from './frame-error.ts'
 
 export interface WireFrame {
@@ -16,7 +17,7 @@ export interface WireFrame {
 export type Revision = 0 | 1
 
 /** Appends the bytes of one frame to `out`; large segments are appended as they are, not copied. */
-export type Framer = (frame: WireFrame, out: Buffer[]) => E.Either<FrameError, void>
+export type Framer = (frame: WireFrame, out: Outgoing[]) => E.Either<FrameError, void>
 
 /**
  * The next frame of `bytes`; undefined while it is incomplete. A frame that its sender aborted is skipped. Remembers what it

@@ -36,23 +36,44 @@ interface Reading {
   readonly lacking: bigint
 }
 
-interface SentMaps {
-  readonly start: bigint
-  readonly onetime: boolean
-  readonly messages: readonly MOSDMap[]
-}
-const lastSent = new WeakMap<OsdmapState, Map<bigint, SentMaps>>()
+/** Different answers that are kept for one epoch, and their bytes. The newest is kept whatever its size. */
+const SHARED_MAX = 256
+const SHARED_BYTES_MAX = 32 << 20
 
-// After a commit thousands of subscribers need the same maps: they share one message, which is encoded once.
+interface SentMaps {
+  readonly messages: readonly MOSDMap[]
+  readonly bytes: number
+}
+
+/** Answers by what was asked for, the least recently used first. */
+const lastSent = new WeakMap<OsdmapState, { readonly answers: Map<string, SentMaps>; bytes: number }>()
+
+const bytesIn = (messages: readonly MOSDMap[]): number =>
+  messages
+    .flatMap(({ fulls, incrementals }) => [...fulls.values(), ...incrementals.values()])
+    .reduce((sum, { length }) => sum + length, 0)
+
+// Thousands of subscribers need the same maps, after a commit or a power failure: they share one message, which is encoded once.
 const sharedMaps = (reading: Reading, start: bigint, onetime: boolean): readonly MOSDMap[] => {
   const { osdmap } = reading.context.committed
-  const sent = lastSent.get(osdmap) ?? new Map<bigint, SentMaps>()
+  const sent = lastSent.get(osdmap) ?? { answers: new Map<string, SentMaps>(), bytes: 0 }
   lastSent.set(osdmap, sent)
-  const last = sent.get(reading.lacking)
-  if (last?.start === start && last.onetime === onetime) return last.messages
-  const messages = start === 0n ? [latestFull(reading)] : mapsFrom(reading, Number(start), onetime)
-  sent.set(reading.lacking, { start, onetime, messages })
-  return messages
+  const { answers } = sent
+  const asked = `${start} ${start > 0n && onetime} ${reading.lacking}`
+  let answer = answers.get(asked)
+  if (answer === undefined) {
+    const messages = start === 0n ? [latestFull(reading)] : mapsFrom(reading, Number(start), onetime)
+    answer = { messages, bytes: bytesIn(messages) }
+    sent.bytes += answer.bytes
+  }
+  answers.delete(asked)
+  for (const [oldest, { bytes }] of answers) {
+    if (answers.size < SHARED_MAX && sent.bytes <= SHARED_BYTES_MAX) break
+    answers.delete(oldest)
+    sent.bytes -= bytes
+  }
+  answers.set(asked, answer)
+  return answer.messages
 }
 
 const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'incrementals'>>): MOSDMap => {

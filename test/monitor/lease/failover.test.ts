@@ -4,6 +4,7 @@ import { known } from '../../../src/base/assert.ts'
 import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import { PAXOS_OP, type MMonPaxos } from '../../../src/message/mon-paxos.ts'
+import { osdPeer } from '../large-cluster.ts'
 import { SimulatedQuorum } from '../simulated-quorum.ts'
 
 const STRICT = { monclave_strict_lease: 'true' }
@@ -56,6 +57,50 @@ describe('with strict leases', () => {
         assert.ok(ms <= 2000, `${ms} ms, seed ${seed}\n${quorum.describe()}`)
       }
     })
+
+  describe('while hundreds of OSDs talk to each monitor', () => {
+    const inRush = (seed: number): SimulatedQuorum => {
+      const quorum = strictQuorum(seed)
+      for (const { index } of quorum.mons) {
+        const osd = quorum.client(index, osdPeer(index))
+        for (let i = 0; i < 400; i++) osd.send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })
+      }
+      quorum.wait(200)
+      return quorum
+    }
+
+    for (const [what, slow] of [
+      ['leader', 0],
+      ['follower', 2],
+    ] as const)
+      it(`a ${what} that is busy for three seconds causes no election`, () => {
+        for (const seed of SEEDS) {
+          const quorum = inRush(seed)
+          const { epoch } = quorum.mon(1).state.quorum
+          quorum.stop(slow)
+          quorum.wait(3000)
+          quorum.resume(slow)
+          writeMs(quorum, 1)
+          assert.equal(quorum.mon(1).state.quorum.epoch, epoch)
+        }
+      })
+
+    it('a leader that dies is replaced within a second', () => {
+      const quorum = inRush(1)
+      quorum.crash(0)
+      assert.ok(writeMs(quorum, 1) <= 1000)
+    })
+
+    it('a leader that hangs is replaced, and ten seconds after the rush as quickly as before it', () => {
+      const during = inRush(1)
+      during.partition(0)
+      assert.ok(writeMs(during, 1) <= 15_000)
+      const after = inRush(1)
+      after.wait(10_000)
+      after.partition(0)
+      assert.ok(writeMs(after, 1) <= 2000)
+    })
+  })
 
   it('requests that waited at a follower are answered within half a second after a quorum forms', () => {
     for (const seed of SEEDS) {

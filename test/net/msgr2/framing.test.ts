@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { crc32c } from '../../../src/codec/crc32c.ts'
@@ -9,26 +10,37 @@ import type { FrameError } from '../../../src/net/msgr2/frame-error.ts'
 import { FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
 import { advanceNonce, secureDeframer, secureFramer } from '../../../src/net/msgr2/secure.ts'
 import type { Deframer, Framer, Revision } from '../../../src/net/msgr2/wire-frame.ts'
+import { NODE_GCM } from '../../../src/net/msgr2/gcm.ts'
+import { BULK_BYTES_MIN, type Outgoing } from '../../../src/net/outgoing.ts'
 import { cut, frames } from './arbitrary.ts'
+import { fastestGcm, joined } from './outgoing.ts'
 
 const KEY = { key: Buffer.alloc(16, 3), nonce: Buffer.from('0102030405060708090a0b0c', 'hex') }
+
+const GCMS = [
+  ['from OpenSSL to node:crypto', fastestGcm, () => NODE_GCM],
+  ['from node:crypto to OpenSSL', () => NODE_GCM, fastestGcm],
+] as const
 
 const framings: readonly (readonly [string, () => Framer, () => Deframer])[] = ([1, 0] as Revision[]).flatMap(
   (revision) =>
     [
       [`crc, revision ${revision}`, () => crcFramer(revision), () => crcDeframer(revision)],
-      [
-        `secure, revision ${revision}`,
-        () => secureFramer(KEY, revision),
-        () => secureDeframer(KEY, revision),
-      ],
+      ...GCMS.map(
+        ([name, sealer, opener]) =>
+          [
+            `secure, revision ${revision}, ${name}`,
+            () => secureFramer(KEY, revision, sealer()),
+            () => secureDeframer(KEY, revision, opener()),
+          ] as const,
+      ),
     ] as const,
 )
 
 const framed = (framer: Framer, all: readonly Frame[]): Buffer => {
-  const out: Buffer[] = []
+  const out: Outgoing[] = []
   for (const frame of all) assert(E.isRight(framer(encodeFrame(frame), out)))
-  return Buffer.concat(out)
+  return joined(out)
 }
 
 const readAll = (
@@ -78,6 +90,10 @@ const withPreamble = (bytes: Buffer, change: (preamble: Buffer) => void): Buffer
 }
 
 describe('framing', () => {
+  it('calls OpenSSL directly in this Node.js', () => {
+    assert.notEqual(fastestGcm(), NODE_GCM)
+  })
+
   for (const [name, framer, deframer] of framings) {
     it(`gives back every frame from any split of the bytes: ${name}`, () => {
       fc.assert(
@@ -91,6 +107,15 @@ describe('framing', () => {
         ),
         { numRuns: 300 },
       )
+    })
+
+    it(`gives back large frames, whose tag may begin a piece or straddle two: ${name}`, () => {
+      const sent = [-200, -48, -32, -16, 0, 1, 16, 300_000].map((more): Frame => ({
+        ...MESSAGE,
+        message: { ...MESSAGE.message, front: randomBytes(BULK_BYTES_MIN + more) },
+      }))
+      const chunks = cut(framed(framer(), [...sent, ACK]), [1000, 70_000, 140_001])
+      assert.deepEqual(readAll(deframer(), chunks), [[...sent, ACK], undefined, 0])
     })
 
     it(`notices any changed byte: ${name}`, () => {
@@ -162,19 +187,27 @@ describe('framing', () => {
   it('increments the last eight bytes of a nonce, with wraparound', () => {
     const first = { key: KEY.key, nonce: Buffer.alloc(12, 0xff) }
     const second = { key: KEY.key, nonce: Buffer.concat([Buffer.alloc(4, 0xff), Buffer.alloc(8)]) }
-    const sealed = framed(secureFramer(first, 1), [ACK, ACK])
-    assert.deepEqual(readAll(secureDeframer(second, 1), [sealed.subarray(96)]), [[ACK], undefined, 0])
+    const sealed = framed(secureFramer(first, 1, NODE_GCM), [ACK, ACK])
+    assert.deepEqual(readAll(secureDeframer(second, 1, NODE_GCM), [sealed.subarray(96)]), [
+      [ACK],
+      undefined,
+      0,
+    ])
   })
 
   it('increments the first four bytes of a nonce in revision 0', () => {
     const next = { key: KEY.key, nonce: Buffer.from('0202030405060708090a0b0c', 'hex') }
-    const sealed = framed(secureFramer(KEY, 0), [ACK, ACK])
+    const sealed = framed(secureFramer(KEY, 0, NODE_GCM), [ACK, ACK])
     const half = sealed.length / 2
-    assert.deepEqual(readAll(secureDeframer(next, 0), [sealed.subarray(half)]), [[ACK], undefined, 0])
+    assert.deepEqual(readAll(secureDeframer(next, 0, NODE_GCM), [sealed.subarray(half)]), [
+      [ACK],
+      undefined,
+      0,
+    ])
   })
 
   it('never encrypts two frames with the same nonce', () => {
-    const sealed = framed(secureFramer(KEY, 1), [ACK, ACK])
+    const sealed = framed(secureFramer(KEY, 1, NODE_GCM), [ACK, ACK])
     assert(!sealed.subarray(0, 96).equals(sealed.subarray(96)))
   })
 

@@ -1,11 +1,34 @@
 /** `osd crush create-or-move <osd> <weight> <location>…`: sent by OSDs when they start. An OSD that moves keeps its weight. */
 import * as E from 'fp-ts/lib/Either.js'
 import { printGeneral } from '../../../../base/json.ts'
-import { createOrMoveItem, printCrushLocation } from '../../../../map/crush/edit.ts'
+import { byNumber, sortedEntries } from '../../../../base/ordered.ts'
+import { ENTITY_TYPE } from '../../../../codec/type/entity-name.ts'
+import type { CrushMap } from '../../../../map/crush/crush-map.ts'
+import {
+  createOrMoveItem,
+  type CrushLocation,
+  parseLocation,
+  printCrushLocation,
+} from '../../../../map/crush/edit.ts'
+import { parentOf } from '../../../../map/crush/location.ts'
+import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { answered, done } from '../../../reply.ts'
 import { crushFailure, proposeCrush } from '../crush-change.ts'
 import { placeOsd } from '../place-osd.ts'
+
+const describe = (name: string, weight: number, location: CrushLocation): string =>
+  `item name '${name}' weight ${printGeneral(weight)} at location ${printCrushLocation(location)} to crush map`
+
+/** Whether the lowest bucket of `location` is the parent of `id`. */
+const isDirectlyIn = (crush: CrushMap, id: number, location: CrushLocation): boolean => {
+  const parent = parentOf(crush, id)
+  const types = sortedEntries(crush.typeNames, byNumber)
+  const [, lowest = ''] = types.find(([type, name]) => type !== 0 && location.has(name)) ?? []
+  return (
+    parent !== undefined && location.has(lowest) && crush.itemNames.get(parent.id) === location.get(lowest)
+  )
+}
 
 export const crushCreateOrMove = serviceCommand({
   service: 'osdmap',
@@ -14,14 +37,20 @@ export const crushCreateOrMove = serviceCommand({
   help: 'create entry or move existing entry for <name> <weight> at/to location <args>',
   module: 'osd',
   perms: 'rw',
+  // Nearly always the OSD is where it was. That is answered without a copy of the map, and without the leader.
+  query: (context, { session }, { args: { id, weight, args } }) => {
+    const { map } = context.committed.osdmap
+    const location = parseLocation(args)
+    return session.peerType === ENTITY_TYPE.osd && osdExists(map, id) && isDirectlyIn(map.crush, id, location)
+      ? done(`create-or-move updated ${describe(`osd.${id}`, weight, location)}`)
+      : undefined
+  },
   update: placeOsd(
     ({ context, pendings, request, draft, id, name, given, weight, location }) => {
       const weightSets = context.options.bool('osd_crush_update_weight_set')
       const changed = createOrMoveItem(draft, id, weight, name, location, weightSets)
       if (E.isLeft(changed)) return answered(request, crushFailure(changed.left))
-      const where =
-        `item name '${name}' weight ${printGeneral(given)}` +
-        ` at location ${printCrushLocation(location)} to crush map`
+      const where = describe(name, given, location)
       return changed.right
         ? proposeCrush(request, pendings, draft, `create-or-move updating ${where}`)
         : answered(request, done(`create-or-move updated ${where}`))

@@ -1,4 +1,13 @@
-/** `osd crush set-device-class <class> <id>…`: only for OSDs that have no class or already have this one. */
+/**
+ * `osd crush set-device-class <class> <id>…`: only for OSDs that have no class or already have this one.
+ *
+ * Every OSD sends it for itself when it starts, and takes EBUSY for success.
+ *
+ * Differs (safe): an OSD that starts and has its device class already causes no osdmap epoch. Ceph commits the unchanged CRUSH
+ *          map again, which every daemon and client then has to fetch.
+ * Source: ceph src/osd/OSD.cc OSD::update_crush_device_class.
+ */
+import { ENTITY_TYPE } from '../../../../codec/type/entity-name.ts'
 import { setDeviceClass } from '../../../../map/crush/class-edit.ts'
 import type { CrushDraft } from '../../../../map/crush/draft.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -17,6 +26,17 @@ export const crushSetDeviceClass = serviceCommand({
   module: 'osd',
   perms: 'rw',
   absent: '(22) Invalid argument',
+  query: (context, { session }, { args: { class: name, ids } }) => {
+    if (session.peerType !== ENTITY_TYPE.osd || ids.length !== 1) return undefined
+    const { crush } = context.committed.osdmap.map
+    const { osds, isAll } = listedOsds(context, ids)
+    const [osd] = osds
+    if (osd === undefined || isAll || !crush.itemNames.has(osd) || osd >= crush.maxDevices) return undefined
+    const old = crush.classNames.get(crush.deviceClasses.get(osd) ?? -1)
+    if (old === undefined) return undefined
+    if (old !== name) return failed(ERRNO.EBUSY, alreadyBound(osd, old, name))
+    return done(`${alreadySet(osd, name)}${noChange(osd, name)}${wasSet([], name)}`)
+  },
   update: (context, pendings, request, { args: { class: name, ids } }) => {
     const draft = crushDraft(context, pendings)
     const { osds, isAll, complaints } = listedOsds(context, ids)
@@ -30,20 +50,31 @@ export const crushSetDeviceClass = serviceCommand({
       hasChanged ||= outcome.changed || !isKnown
       if (outcome.changed || hasPendingCrush(pendings)) updated.add(osd)
       else {
-        texts.push(`osd.${osd} already set to class ${name}. `)
-        if (!isAll)
-          texts.push(`set-device-class item id ${osd} name 'osd.${osd}' device_class '${name}': no change. `)
+        texts.push(alreadySet(osd, name))
+        if (!isAll) texts.push(noChange(osd, name))
       }
     }
-    texts.push(`set osd(s) ${printOsds(updated)} to class '${name}'`)
+    texts.push(wasSet(updated, name))
     const text = texts.join('')
     if (hasChanged) return proposeCrush(request, pendings, draft, text)
-    // Every OSD sends this command when it starts, so an unchanged map is not encoded again. As in Ceph, it gets a new version.
+    // An unchanged map is not encoded again. As in Ceph, it gets a new version.
     const { osdmap } = pendings
     const crush = pendingCrushBytes(pendingCrush(context.committed.osdmap.map, osdmap.inc))
     return prepared(request, { osdmap: withInc(osdmap, { crush }) }, done(text))
   },
 })
+
+const alreadySet = (osd: number, name: string): string => `osd.${osd} already set to class ${name}. `
+
+const noChange = (osd: number, name: string): string =>
+  `set-device-class item id ${osd} name 'osd.${osd}' device_class '${name}': no change. `
+
+const wasSet = (osds: Iterable<number>, name: string): string =>
+  `set osd(s) ${printOsds(osds)} to class '${name}'`
+
+const alreadyBound = (osd: number, old: string, name: string): string =>
+  `osd.${osd} has already bound to class '${old}', can not reset class to '${name}'; ` +
+  "use 'ceph osd crush rm-device-class <id>' to remove old class first"
 
 const bindClass = (
   draft: CrushDraft,
@@ -54,12 +85,7 @@ const bindClass = (
   if (!draft.itemNames.has(osd)) draft.itemNames.set(osd, `osd.${osd}`)
   const old = draft.classNames.get(draft.deviceClasses.get(osd) ?? -1)
   if (old === name) return { changed: false }
-  if (old !== undefined)
-    return {
-      refusal:
-        `osd.${osd} has already bound to class '${old}', can not reset class to '${name}'; ` +
-        "use 'ceph osd crush rm-device-class <id>' to remove old class first",
-    }
+  if (old !== undefined) return { refusal: alreadyBound(osd, old, name) }
   setDeviceClass(draft, osd, name)
   return { changed: true }
 }

@@ -1,0 +1,48 @@
+/**
+ * When pending changes are proposed.
+ *
+ * An idle leader proposes at once: the time that a proposal takes is the batching window of the next one. With
+ * `monclave_propose_when_idle = false` Ceph's timing applies: paxos_min_wait, paxos_propose_interval.
+ *
+ * Every OSD and client has to fetch and apply every osdmap epoch. So when many OSDs boot or fail, their changes are gathered:
+ * epochs that only OSDs wait for are EPOCH_MS_PER_OSD apart for each OSD of the cluster, and at most paxos_propose_interval.
+ * The first change after a quiet time is proposed at once, and so is everything that a client waits for.
+ *
+ * Source: ceph src/mon/PaxosService.cc PaxosService::should_propose.
+ */
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
+import { msOfUtime } from '../../codec/type/utime.ts'
+import type { Request, ServiceName } from '../../service/contract.ts'
+import type { Turn } from '../turn.ts'
+
+const EPOCH_MS_PER_OSD = 0.5
+
+/** Whether the sender of a request should not have to wait until other changes have been gathered. */
+export const isImpatient = ({ session, message }: Request): boolean =>
+  session.peerType !== ENTITY_TYPE.osd && message._tag !== 'MLog'
+
+/** Boots and failures also leave lines in the cluster log. */
+const GATHERED: ReadonlySet<ServiceName> = new Set(['osdmap', 'logm'])
+
+const gatheringMs = ({ state, now }: Turn): number => {
+  const { dirty, isAwaited, services, config } = state
+  if (isAwaited || !dirty.has('osdmap') || [...dirty].some((service) => !GATHERED.has(service))) return 0
+  const { osds, modified } = services.osdmap.map
+  const apartMs = Math.min(osds.length * EPOCH_MS_PER_OSD, config.options.ms('paxos_propose_interval'))
+  const sinceMs = now - msOfUtime(modified)
+  // The last epoch may have been made by a leader whose clock is ahead.
+  return sinceMs < 0 ? 0 : Math.max(0, apartMs - sinceMs)
+}
+
+/** How long from now the leader waits for more changes. */
+export const proposeDelayMs = (turn: Turn): number => {
+  const { state } = turn
+  const { options } = state.config
+  const young = [...state.dirty].some((service) => state.services[service].lastCommitted <= 1n)
+  // A trim is proposed without delay.
+  if (young || state.mustPropose || state.dirty.has('monmap')) return 0
+  if (options.bool('monclave_propose_when_idle')) return gatheringMs(turn)
+  const sinceMs = turn.now - state.lastCommitMs
+  const intervalMs = options.ms('paxos_propose_interval')
+  return sinceMs > intervalMs ? options.ms('paxos_min_wait') : intervalMs - sinceMs
+}

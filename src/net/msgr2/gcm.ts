@@ -1,0 +1,51 @@
+/** AES-128-GCM without additional data, as frames need it: the caller says where the result goes. */
+import { createCipheriv, createDecipheriv, type DecipherGCM } from 'node:crypto'
+
+export const GCM_CIPHER = 'aes-128-gcm'
+export const TAG_BYTES = 16
+
+/** One sealing or opening. `end` must be called exactly once. */
+export interface GcmRun {
+  /** Writes as many bytes as `input` has to the beginning of `output`, which may be the same buffer. */
+  readonly update: (input: Buffer, output: Buffer) => void
+  /** A sealing writes its tag to `tag`. An opening compares its tag with it, and is false if they differ. */
+  readonly end: (tag: Buffer) => boolean
+}
+
+export interface Gcm {
+  readonly sealing: (key: Buffer, nonce: Buffer) => GcmRun
+  readonly opening: (key: Buffer, nonce: Buffer) => GcmRun
+}
+
+/** `final` reports a wrong tag only by throwing. */
+export const hasTag = (decipher: DecipherGCM, tag: Buffer): boolean => {
+  try {
+    decipher.setAuthTag(tag)
+    decipher.final()
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Works wherever Node.js does. A monitor has a faster one: node/os/openssl-gcm.ts. */
+export const NODE_GCM: Gcm = {
+  sealing: (key, nonce) => {
+    const cipher = createCipheriv(GCM_CIPHER, key, nonce)
+    return {
+      update: (input, output) => void cipher.update(input).copy(output),
+      end: (tag) => {
+        cipher.final()
+        cipher.getAuthTag().copy(tag)
+        return true
+      },
+    }
+  },
+  opening: (key, nonce) => {
+    const decipher = createDecipheriv(GCM_CIPHER, key, nonce)
+    return {
+      update: (input, output) => void decipher.update(input).copy(output),
+      end: (tag) => hasTag(decipher, tag),
+    }
+  },
+}

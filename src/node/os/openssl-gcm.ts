@@ -1,0 +1,121 @@
+/**
+ * AES-128-GCM from the OpenSSL inside Node.js, called directly. `node:crypto` makes a cipher object for every seal and a new
+ * buffer for every result, which takes five times as long as the work itself, for a small frame and for a large map. Here
+ * contexts are used again, and results go where the caller wants them.
+ *
+ * Source: OpenSSL EVP_EncryptInit(3), "GCM and OCB Modes". Node.js exports OpenSSL's functions for addons: its
+ *         doc/api/addons.md, "Linking to libraries included with Node.js".
+ */
+import koffi from 'koffi'
+import { invariant } from '../../base/assert.ts'
+import { type Gcm, type GcmRun, NODE_GCM, TAG_BYTES } from '../../net/msgr2/gcm.ts'
+
+/** Source: openssl/evp.h EVP_CTRL_AEAD_GET_TAG, EVP_CTRL_AEAD_SET_TAG. */
+const GET_TAG = 0x10
+const SET_TAG = 0x11
+const KEY_BYTES = 16
+const NONCE_BYTES = 12
+
+type Pointer = bigint | null
+
+interface Evp {
+  readonly newContext: () => Pointer
+  readonly cipher: () => Pointer
+  readonly init: (
+    context: Pointer,
+    cipher: Pointer,
+    engine: null,
+    key: Buffer | null,
+    nonce: Buffer | null,
+    seals: number,
+  ) => number
+  readonly update: (context: Pointer, output: Buffer, written: Buffer, input: Buffer, bytes: number) => number
+  readonly final: (context: Pointer, output: Buffer, written: Buffer) => number
+  readonly control: (context: Pointer, what: number, bytes: number, tag: Buffer) => number
+  readonly clearErrors: () => void
+}
+
+const loadEvp = (): Evp => {
+  const process = koffi.load(null)
+  const p = 'void *'
+  return {
+    newContext: process.func('EVP_CIPHER_CTX_new', p, []),
+    cipher: process.func('EVP_aes_128_gcm', p, []),
+    init: process.func('EVP_CipherInit_ex', 'int', [p, p, p, p, p, 'int']),
+    update: process.func('EVP_CipherUpdate', 'int', [p, p, p, p, 'int']),
+    final: process.func('EVP_CipherFinal_ex', 'int', [p, p, p]),
+    control: process.func('EVP_CIPHER_CTX_ctrl', 'int', [p, 'int', 'int', p]),
+    clearErrors: process.func('ERR_clear_error', 'void', []),
+  }
+}
+
+/** For a length that OpenSSL reports and nobody needs. Not from the pool, so that it is aligned. */
+const WRITTEN = Buffer.allocUnsafeSlow(4)
+
+/** A context of OpenSSL, which returns to `idle` after each run. There are as many as runs were ever under way together. */
+class Context implements GcmRun {
+  private readonly evp: Evp
+  private readonly idle: Context[]
+  private readonly pointer: Pointer
+  private seals = false
+
+  constructor(evp: Evp, idle: Context[]) {
+    this.evp = evp
+    this.idle = idle
+    this.pointer = evp.newContext()
+    invariant(this.pointer !== null, 'OpenSSL has no memory for a cipher')
+    invariant(evp.init(this.pointer, evp.cipher(), null, null, null, 1) === 1, 'OpenSSL lacks AES-128-GCM')
+  }
+
+  begin(key: Buffer, nonce: Buffer, seals: boolean): this {
+    invariant(key.length === KEY_BYTES && nonce.length === NONCE_BYTES, 'key or nonce of the wrong size')
+    this.seals = seals
+    invariant(this.evp.init(this.pointer, null, null, key, nonce, Number(seals)) === 1, 'a key was refused')
+    return this
+  }
+
+  update(input: Buffer, output: Buffer): void {
+    invariant(output.length >= input.length, 'no room for the result of a cipher')
+    if (input.length === 0) return
+    invariant(this.evp.update(this.pointer, output, WRITTEN, input, input.length) === 1, 'a cipher failed')
+  }
+
+  end(tag: Buffer): boolean {
+    invariant(tag.length >= TAG_BYTES, 'no room for a tag')
+    const { evp, pointer } = this
+    this.idle.push(this)
+    if (this.seals) {
+      const isDone =
+        evp.final(pointer, tag, WRITTEN) === 1 && evp.control(pointer, GET_TAG, TAG_BYTES, tag) === 1
+      invariant(isDone, 'a cipher made no tag')
+      return true
+    }
+    if (evp.control(pointer, SET_TAG, TAG_BYTES, tag) === 1 && evp.final(pointer, tag, WRITTEN) === 1)
+      return true
+    // Otherwise node:crypto would report them as its own.
+    evp.clearErrors()
+    return false
+  }
+}
+
+const gcmOf = (evp: Evp): Gcm => {
+  const idle: Context[] = []
+  idle.push(new Context(evp, idle))
+  const context = (): Context => idle.pop() ?? new Context(evp, idle)
+  return {
+    sealing: (key, nonce) => context().begin(key, nonce, true),
+    opening: (key, nonce) => context().begin(key, nonce, false),
+  }
+}
+
+let fastest: Gcm | undefined
+
+/** OpenSSL's own functions; those of `node:crypto` in a Node.js that hides them. Not before the store has configured koffi. */
+export const fastestGcm = (): Gcm => {
+  try {
+    fastest ??= gcmOf(loadEvp())
+  } catch {
+    fastest = NODE_GCM
+  }
+  return fastest
+}

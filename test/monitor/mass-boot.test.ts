@@ -1,0 +1,90 @@
+/** What the start of many OSDs costs everybody else: osdmap epochs. */
+import assert from 'node:assert/strict'
+import { known } from '../../src/base/assert.ts'
+import { printLocation } from '../../src/map/crush/location.ts'
+import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
+import { countUpOsds, type OsdMap } from '../../src/map/osd-map/osd-map.ts'
+import { put, transactionOf } from '../../src/store/transaction.ts'
+import { bootAt, classCommand, largeMap, osdPeer, placeCommand } from './large-cluster.ts'
+import { firstStore } from './simulated-mon.ts'
+import { SimulatedQuorum } from './simulated-quorum.ts'
+
+const OSDS = 1000
+/** EPOCH_MS_PER_OSD in src/monitor/commit/pace.ts. */
+const APART_MS = OSDS / 2
+const PEON = 2
+
+const mapOf = (quorum: SimulatedQuorum): OsdMap => quorum.mon(0).state.services.osdmap.map
+
+const allDown = (): SimulatedQuorum => {
+  const quorum = new SimulatedQuorum({ size: 3, seed: 3, writeMsMax: [4, 4, 4] })
+  const mkfs = put('mkfs', 'osdmap', osdMapBytes(largeMap(OSDS, 0)))
+  const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs]))
+  for (const { index } of quorum.mons) quorum.start(index, store)
+  quorum.until(() => quorum.isQuorum(0, 1, 2) && mapOf(quorum).epoch > 0)
+  quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
+  quorum.wait(10_000)
+  return quorum
+}
+
+const boot = (quorum: SimulatedQuorum, osd: number): void =>
+  void quorum.client(osd % 3, osdPeer(osd)).send(bootAt(mapOf(quorum).epoch, osd))
+
+const asOsd = (quorum: SimulatedQuorum, osd: number, fields: Readonly<Record<string, unknown>>) => {
+  const client = quorum.client(PEON, osdPeer(osd))
+  const tid = client.command(fields)
+  quorum.until(() => client.answers(tid).length > 0)
+  return known(client.answers(tid)[0], 'an answer')
+}
+
+describe('in a cluster of a thousand OSDs', () => {
+  it('the first boot is committed at once, and the next hundred in a few epochs', () => {
+    const quorum = allDown()
+    const { epoch } = mapOf(quorum)
+    boot(quorum, 0)
+    quorum.until(() => countUpOsds(mapOf(quorum)) === 1, 100)
+    for (let osd = 1; osd <= 100; osd++) {
+      boot(quorum, osd)
+      quorum.wait(APART_MS / 25)
+    }
+    quorum.until(() => countUpOsds(mapOf(quorum)) === 101, APART_MS + 100)
+    assert.ok(mapOf(quorum).epoch - epoch <= 7, `${mapOf(quorum).epoch - epoch} epochs`)
+  })
+
+  for (const fields of [
+    { prefix: 'osd set', key: 'noout' },
+    { prefix: 'config-key set', key: 'k', val: 'v' },
+  ])
+    it(`${fields.prefix} does not wait while boots are gathered`, () => {
+      const quorum = allDown()
+      boot(quorum, 0)
+      quorum.until(() => countUpOsds(mapOf(quorum)) === 1)
+      boot(quorum, 1)
+      quorum.wait(50)
+      assert.equal(countUpOsds(mapOf(quorum)), 1)
+      const began = quorum.now
+      assert.equal(quorum.ask(PEON, fields).code, 0)
+      assert.ok(quorum.now - began < 100, `${quorum.now - began} ms`)
+    })
+
+  it("an OSD that starts where it was gets an operator's answers, and causes no epoch", () => {
+    const quorum = allDown()
+    for (const fields of [classCommand(9), classCommand(9, 'ssd'), placeCommand(9)]) {
+      const { epoch } = mapOf(quorum)
+      const { result, text } = asOsd(quorum, 9, fields)
+      assert.equal(mapOf(quorum).epoch, epoch)
+      const operators = quorum.ask(PEON, fields)
+      assert.deepEqual([result, text], [operators.code, operators.text])
+    }
+  })
+
+  it('an OSD that starts on another host is moved, and one without a class gets it', () => {
+    const quorum = allDown()
+    assert.equal(asOsd(quorum, 9, placeCommand(9, 'host7')).result, 0)
+    assert.equal(printLocation(mapOf(quorum).crush, 9), 'root=default,rack=rack0,host=host7')
+    quorum.ask(0, { prefix: 'osd crush rm-device-class', ids: ['9'] })
+    assert.equal(asOsd(quorum, 9, classCommand(9, 'ssd')).result, 0)
+    const { deviceClasses, classNames } = mapOf(quorum).crush
+    assert.equal(classNames.get(deviceClasses.get(9) ?? -1), 'ssd')
+  })
+})

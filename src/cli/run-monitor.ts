@@ -4,6 +4,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { ipOf, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
 import { releaseName } from '../codec/type/release.ts'
+import { isKnownPlugin, successorOf } from '../service/osdmap/erasure/erasure-code.ts'
 import { IGNORED } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { factsOfRelease, offeredRelease, printVersion } from '../map/release.ts'
@@ -178,8 +179,21 @@ const announce = (
     `starting mon.${name} rank ${monmap.ranks.indexOf(name)} at public addrs ${printAddrvec(addrs)} ` +
       `at bind addrs ${printAddrvec(bindAddrs)} mon_data ${options.string('mon_data')} fsid ${monmap.fsid}`,
   )
+  for (const line of pluginLines(options.string('osd_erasure_code_plugins'))) logger.log('mon', 0, line)
   const ignored = options.changed().filter((option) => IGNORED.has(option))
   if (ignored.length > 0) logger.log('mon', 0, `set, but without effect here: ${ignored.join(', ')}`)
+}
+
+/** What becomes of the erasure code plugins that Ceph's monitor would load at its start. */
+export const pluginLines = (option: string): readonly string[] => {
+  const names = option.split(/[\s,;]+/).filter((name) => name !== '')
+  const warnings = names.flatMap((name) => {
+    const start = `WARNING: osd_erasure_code_plugins contains plugin ${name}`
+    if (!isKnownPlugin(name)) return [`${start}, which this monitor does not have: profiles cannot use it`]
+    const successor = successorOf(name)
+    return successor === undefined ? [] : [`${start}, an old name: write ${successor} instead`]
+  })
+  return [...warnings, `erasure code plugins are built in, no need to load: ${names.filter(isKnownPlugin).join(' ')}`]
 }
 
 // Before the monitor uses the store: marks a requested sync, and runs a requested compaction.

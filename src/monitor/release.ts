@@ -26,7 +26,7 @@ export const ownMetadata = (state: Pick<MonitorState, 'monmap' | 'config'>): Rea
   const versions = [
     ['ceph_release', releaseName(facts.release)],
     ['ceph_version', printVersion(facts)],
-    ['ceph_version_short', facts.version],
+    ['ceph_version_short', state.config.metadata.get('ceph_version_short') ?? facts.version],
     // Not in Ceph; `mon set-min-release` checks it.
     ['monclave_newest_release', releaseName(NEWEST_TRIED)],
   ] as const

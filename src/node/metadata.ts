@@ -20,6 +20,8 @@ export const hostMetadata = (addrs: EntityAddrvec): ReadonlyMap<string, string> 
   const facts: readonly (readonly [string, string | undefined])[] = [
     ['addrs', printAddrvec(addrs)],
     ['arch', MACHINE.get(arch()) ?? arch()],
+    // Ceph's tests of upgrades let a daemon claim a version. Source: ceph src/common/version.cc ceph_version_to_str.
+    ['ceph_version_short', process.env['ceph_debug_version_for_testing']],
     ['compression_algorithms', 'none'],
     ['cpu', cpus()[0]?.model],
     ['device_ids', ''],

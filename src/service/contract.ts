@@ -256,6 +256,8 @@ export type ServiceEffect =
       readonly level: LogLevel
       readonly text: string
     }
+  /** A line for this monitor's own log. */
+  | { readonly _tag: 'Log'; readonly level: number; readonly text: string }
   /** Writes a committed line of the cluster log where the options say. */
   | {
       readonly _tag: 'WriteClusterLog'

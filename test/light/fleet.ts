@@ -26,6 +26,8 @@ const compile = (): void => {
 const OSDS_PER_PROCESS = 2500
 const CLIENTS_PER_PROCESS = 5000
 const MEMORY_MB = 4096
+/** As in bin/ceph-mon: otherwise every few maps that arrive cause a full garbage collection. */
+const BUFFER_OPTIONS = process.version.startsWith('v26.') ? ['--external-memory-accounted-in-global-limit'] : []
 const NONE: FleetCounts = { active: 0, stopped: 0, served: 0, epoch: 0, boots: 0 }
 
 interface Member {
@@ -95,8 +97,7 @@ export class Fleet {
 
   private launch(plan: FleetPlan): Member {
     const child = fork(PROGRAM, [JSON.stringify(plan)], {
-      // Otherwise every few maps that arrive cause a full garbage collection, which takes longer than the monitors need for them.
-      execArgv: [`--max-old-space-size=${MEMORY_MB}`, `--initial-old-space-size=${MEMORY_MB / 4}`],
+      execArgv: [`--max-old-space-size=${MEMORY_MB}`, ...BUFFER_OPTIONS],
       serialization: 'advanced',
     })
     const member: Member = { process: child, hasOsds: plan.endOsd > plan.firstOsd, counts: NONE }

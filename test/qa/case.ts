@@ -21,8 +21,8 @@ const STANDALONE = 'qa/standalone'
 const WORKUNITS = 'qa/workunits'
 /** Runs `src/test/pybind/test_rados.py`. */
 const PYBIND = join(WORKUNITS, 'rados/test_python.sh')
-/** They test the test programs, not Ceph. */
-const NO_CASES = ['special', 'test-ceph-helpers.sh']
+/** The first two test the test programs, not Ceph. The last is the body of mon/mon-osdmap-prune.sh, which sets its options. */
+const NO_CASES = ['special', 'test-ceph-helpers.sh', 'test_mon_osdmap_prune.sh']
 
 const isExecutable = (file: string): boolean => {
   try {

@@ -45,6 +45,9 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
     case 'ClusterLog':
       turn.clusterLog(effect.channel, effect.level, effect.text)
       return
+    case 'Log':
+      turn.log(effect.level, effect.text)
+      return
     case 'WriteClusterLog':
       turn.emit(effect)
       return

@@ -14,6 +14,8 @@ import { warnsOfFilestore } from './filestore.ts'
 
 /** Versions rarely change. */
 const CHECK_MS = 300_000
+/** So that a short delay is not much longer than it is set. */
+const CHECKS_PER_DELAY = 10
 /** A tick reads the metadata of so many OSDs; the next one goes on. */
 const OSDS_PER_TICK = 500
 
@@ -31,7 +33,7 @@ export interface Versions {
   /** When all daemons were last known. */
   readonly checkedMs: number
   readonly look?: Look
-  /** When the versions were first seen to differ; undefined while all are the same. */
+  /** When the versions were last seen to be the same, or first seen at all; undefined while all are the same. */
   readonly mixedSinceMs?: number | undefined
   /** Older version → its daemons. */
   readonly older: DaemonsByVersion
@@ -46,17 +48,17 @@ const AT_THE_FIRST: Look = { from: '', osds: new Map(), filestores: 0 }
 export const versionsNow = (context: Context, before: Versions): Versions => {
   const { now, options } = context
   if (!options.bool('mon_warn_on_older_version') && !warnsOfFilestore(context)) return UNCHECKED_VERSIONS
-  const everyMs = Math.min(CHECK_MS, options.ms('mon_warn_older_version_delay'))
+  const everyMs = Math.min(CHECK_MS, options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY)
   const { look, ...known } = before
   if (look === undefined && now - before.checkedMs < everyMs) return before
   const { from, osds, filestores } = lookOn(context, look ?? AT_THE_FIRST)
   if (from !== undefined) return { ...known, look: { from, osds, filestores } }
-  const older = allButNewest(merged(osds, byVersion(otherDaemons(context))))
+  const older = allButNewest([byVersion(monitors(context)), osds, byVersion(others(context))].reduce(merged))
   return {
     checkedMs: now,
     older,
     filestores,
-    ...(older.size === 0 ? {} : { mixedSinceMs: before.mixedSinceMs ?? now }),
+    ...(older.size === 0 ? {} : { mixedSinceMs: before.mixedSinceMs ?? (before.checkedMs === 0 ? now : before.checkedMs) }),
   }
 }
 
@@ -107,10 +109,12 @@ const merged = (a: DaemonsByVersion, b: DaemonsByVersion): DaemonsByVersion =>
 
 type Daemon = readonly [name: string, fields: ReadonlyMap<string, string> | undefined]
 
-const otherDaemons = (context: Context): readonly Daemon[] => {
-  const { monmap, mgr, mdsmap } = context.committed
+const monitors = ({ monmap, committed }: Context): readonly Daemon[] =>
+  monmap.ranks.map((name, rank) => [`mon.${name}`, committed.monmap.metadata.get(rank)])
+
+const others = (context: Context): readonly Daemon[] => {
+  const { mgr, mdsmap } = context.committed
   return [
-    ...context.monmap.ranks.map((name, rank) => [`mon.${name}`, monmap.metadata.get(rank)] as const),
     ...[...mgr.metadata].map(([name, fields]) => [`mgr.${name}`, fields] as const),
     ...allDaemons(mdsmap.map).map(({ gid, name }) => [`mds.${name}`, mdsmap.metadata.get(gid)] as const),
   ]
@@ -121,7 +125,7 @@ export const oldVersionHealth = (
   { mixedSinceMs = now, older }: Versions,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   if (!options.bool('mon_warn_on_older_version')) return []
-  if (older.size === 0 || now - mixedSinceMs <= options.ms('mon_warn_older_version_delay')) return []
+  if (older.size === 0 || now - mixedSinceMs < options.ms('mon_warn_older_version_delay')) return []
   const count = [...older.values()].flat().length
   const who = count === 1 ? 'is a daemon' : 'are daemons'
   const what = older.size === 1 ? 'an older version' : 'multiple old versions'

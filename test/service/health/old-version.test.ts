@@ -49,7 +49,7 @@ const checkAfter = (ms: number, versions: readonly string[]): HealthCheck | unde
 
 describe('daemons that run different versions of Ceph', () => {
   it('are reported after a week', () => {
-    assert.equal(checkAfter(WEEK_MS, ['16.2.9', '16.2.15', '16.2.15']), undefined)
+    assert.equal(checkAfter(WEEK_MS - 1, ['16.2.9', '16.2.15', '16.2.15']), undefined)
     const { summary, detail } = checkAfter(WEEK_MS + 1, ['16.2.9', '16.2.15', '16.2.15']) ?? {}
     assert.equal(summary, 'There is a daemon running an older version of ceph')
     assert.deepEqual(detail, ['mon.a is running an older version of ceph: 16.2.9'])

@@ -1,9 +1,28 @@
 import assert from 'node:assert/strict'
+import { pluginLines } from '../../../src/cli/run-monitor.ts'
 import { testOptions } from '../context.ts'
 import { freshOsdmap } from './transcript.ts'
 
 const OPTION = 'osd_pool_default_erasure_code_profile'
 const harnessWith = (profile: string) => freshOsdmap({ options: testOptions({ [OPTION]: profile }) })
+
+describe('a profile of an old cluster', () => {
+  for (const plugin of ['jerasure_generic', 'jerasure_neon', 'shec_sse4', 'shec_neon'])
+    it(`may name the plugin ${plugin}`, () => {
+      const harness = freshOsdmap()
+      const technique = plugin.startsWith('jerasure') ? ['technique=reed_sol_van'] : []
+      const profile = [`plugin=${plugin}`, ...technique]
+      assert.equal(harness.command({ prefix: 'osd erasure-code-profile set', name: 'old', profile }).code, 0)
+    })
+
+  it('is named in the log at the start, like one that does not exist', () => {
+    assert.deepEqual(pluginLines('jerasure shec_sse3, nope'), [
+      'WARNING: osd_erasure_code_plugins contains plugin shec_sse3, an old name: write shec instead',
+      'WARNING: osd_erasure_code_plugins contains plugin nope, which this monitor does not have: profiles cannot use it',
+      'erasure code plugins are built in, no need to load: jerasure shec_sse3',
+    ])
+  })
+})
 
 describe('the default erasure code profile', () => {
   for (const user of [

@@ -37,6 +37,7 @@ export const defaultProfileFirst = (
   const osdmap = withInc(pending, {
     newErasureCodeProfiles: new Map([...newErasureCodeProfiles, [name, profile.right]]),
   })
-  const effects = [clusterLog('info', `erasure code profile set ${name}=${printProfile(profile.right)}`)]
+  const text = `erasure code profile set ${name}=${printProfile(profile.right)}`
+  const effects = [clusterLog('info', text), { _tag: 'Log', level: 1, text } as const]
   return E.right({ _tag: 'RetryAfterCommit', pendings: { osdmap }, effects })
 }

@@ -47,12 +47,13 @@ const PLUGINS: ReadonlyMap<string, Plugin> = new Map([
   ['lrc', lrc],
   ['shec', shec],
   ['clay', clay],
-  // Names of processor-specific builds, found in profiles of old clusters.
-  ...['generic', 'sse3', 'sse4'].flatMap((build): readonly (readonly [string, Plugin])[] => [
-    [`jerasure_${build}`, jerasure],
-    [`shec_${build}`, shec],
-  ]),
 ])
+
+/** For the name of a build for certain processors, found in old clusters: the plugin that has replaced it. */
+export const successorOf = (plugin: string): string | undefined =>
+  /^(jerasure|shec)_(?:generic|sse3|sse4|neon)$/.exec(plugin)?.[1]
+
+export const isKnownPlugin = (name: string): boolean => PLUGINS.has(successorOf(name) ?? name)
 
 /**
  * The erasure code of a profile.
@@ -61,7 +62,7 @@ const PLUGINS: ReadonlyMap<string, Plugin> = new Map([
  */
 export const loadErasureCode = (asked: Profile, pluginFolder: string): Loaded => {
   const name = asked.get('plugin') ?? ''
-  const plugin = PLUGINS.get(name)
+  const plugin = PLUGINS.get(successorOf(name) ?? name)
   return plugin === undefined
     ? E.left(failed(ERRNO.EIO, noSuchPlugin(pluginFolder, name)))
     : plugin(new ProfileReader(asked), (profile) => loadErasureCode(profile, pluginFolder))

@@ -6,10 +6,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { parseSize } from '../../../../config/parse-number.ts'
 import { serviceCommand } from '../../../command.ts'
-import type { CommandReply, Context } from '../../../contract.ts'
+import type { CommandReply, Context, ServiceEffect } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
-import { type ErasureCode, loadErasureCode } from '../erasure-code.ts'
+import { type ErasureCode, loadErasureCode, successorOf } from '../erasure-code.ts'
 import { mappingComplaints } from '../erasure-jerasure.ts'
 import { DOMAIN_COUNTS } from '../erasure-rule.ts'
 import { DEFAULT_PROFILE_OPTION } from '../default-profile.ts'
@@ -60,9 +60,17 @@ export const erasureCodeProfileSet = serviceCommand({
     const osdmap = withInc(pendings.osdmap, {
       newErasureCodeProfiles: new Map([...inc.newErasureCodeProfiles, [name, profile.right]]),
     })
-    return prepared(request, { osdmap }, done())
+    return prepared(request, { osdmap }, done(), { effects: oldPluginWarning(name, profile.right) })
   },
 })
+
+const oldPluginWarning = (name: string, profile: Profile): readonly ServiceEffect[] => {
+  const plugin = profile.get('plugin') ?? ''
+  const successor = successorOf(plugin)
+  if (successor === undefined) return []
+  const text = `WARNING: erasure coding profile ${name} uses plugin ${plugin}, an old name of ${successor}`
+  return [{ _tag: 'Log', level: 0, text }]
+}
 
 // Before release 20 they are part of the default profile; since then that profile uses another plugin.
 const JERASURE_DEFAULTS = [['technique', 'reed_sol_van']] as const

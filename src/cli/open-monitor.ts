@@ -32,6 +32,7 @@ import { buildMonMap, ownAddrs, ownMonAddrs } from '../client/initial-monmap.ts'
 import { knownCluster } from './first-start.ts'
 import { keyringPath } from '../client/keyring-path.ts'
 import { readMadeBy } from './made-by.ts'
+import { newAddrs } from './new-address.ts'
 import { withPublicAddr } from './public-network.ts'
 import { isKeyringRequired, STORE, STORE_MAGIC, UNFINISHED_STORE } from './mkfs.ts'
 import { systemError } from '../node/os/system-error.ts'
@@ -105,12 +106,18 @@ export const setupOf = (
     TE.bind('monmap', () => TE.fromEither(E.mapLeft(problem)(loadMonmap(store)))),
     TE.tap(({ monmap }) => TE.fromEither(checkFsid(store, monmap))),
     TE.tap(({ monmap }) => TE.fromEither(checkMembership(monmap, store, options))),
-    TE.bind('addrs', ({ monmap }) => addrsOf(monmap, options, conf)),
-    TE.bind('known', ({ monmap, addrs }) =>
-      TE.mapLeft(problem)(knownCluster(monmap, addrs, store, options, conf)),
+    TE.bind('listed', ({ monmap }) => addrsOf(monmap, options, conf)),
+    TE.bind('known', ({ monmap, listed }) =>
+      TE.mapLeft(problem)(knownCluster(monmap, listed, store, options, conf)),
     ),
     TE.bind('keyring', () => TE.fromEither(ownKeyring(options))),
-    TE.map(({ known, addrs, keyring }) => {
+    TE.bind('moved', ({ known: { monmap, hosts }, listed }) =>
+      store.u64('monitor', 'joined') !== 0n && monmap.mons.has(options.identity.id)
+        ? TE.fromTask(() => newAddrs(listed, hosts, options))
+        : TE.right(undefined),
+    ),
+    TE.map(({ known, listed, moved, keyring }) => {
+      const addrs = moved ?? listed
       const bind = parseAddr(options.string('public_bind_addr'), 'any')
       return {
         options,
@@ -118,6 +125,7 @@ export const setupOf = (
         store,
         ...known,
         addrs,
+        movedFrom: moved === undefined ? undefined : listed,
         bindAddrs: bind === undefined ? addrs : ownMonAddrs(bind),
         keyring,
         metadata: new Map([...hostMetadata(addrs), ...readMadeBy(options.string('mon_data'))]),

@@ -155,7 +155,8 @@ const addrsRemedy = ({ options, monmap, addrs }: Omit<MonitorSetup, 'logger'>): 
     ? ''
     : `\nthe monmap of epoch ${monmap.epoch} has mon.${name} at ${printAddrvec(addrs)}: make these addresses available on ` +
         `this host, or change them with 'ceph mon set-addrs ${name} ADDRESSES'; if this monitor does not learn of the change, ` +
-        `give it the new monmap: 'ceph mon getmap -o FILE', then 'ceph-mon -i ${name} --inject-monmap FILE'`
+        `give it the new monmap: 'ceph mon getmap -o FILE', then 'ceph-mon -i ${name} --inject-monmap FILE'` +
+        `\nif this machine has moved for good, put its new address in the place of the old one in mon_host and public_addr`
 }
 
 /** Saves the ports for the next process of this monitor. */
@@ -167,7 +168,7 @@ const noteLastPorts = ({ options, bindAddrs }: Omit<MonitorSetup, 'logger'>, log
 }
 
 const announce = (
-  { options, monmap, addrs, bindAddrs }: Omit<MonitorSetup, 'logger'>,
+  { options, monmap, addrs, movedFrom, bindAddrs }: Omit<MonitorSetup, 'logger'>,
   logger: Logger,
 ): void => {
   const name = options.identity.id
@@ -179,6 +180,13 @@ const announce = (
     `starting mon.${name} rank ${monmap.ranks.indexOf(name)} at public addrs ${printAddrvec(addrs)} ` +
       `at bind addrs ${printAddrvec(bindAddrs)} mon_data ${options.string('mon_data')} fsid ${monmap.fsid}`,
   )
+  if (movedFrom !== undefined)
+    logger.log(
+      'mon',
+      0,
+      `this machine no longer has ${printAddrvec(movedFrom)}: a quorum of Monclave's monitors changes the monmap by itself; ` +
+        `with Ceph's, run: ceph mon set-addrs ${name} '${printAddrvec(addrs)}'`,
+    )
   for (const line of pluginLines(options.string('osd_erasure_code_plugins'))) logger.log('mon', 0, line)
   const ignored = options.changed().filter((option) => IGNORED.has(option))
   if (ignored.length > 0) logger.log('mon', 0, `set, but without effect here: ${ignored.join(', ')}`)
@@ -193,7 +201,10 @@ export const pluginLines = (option: string): readonly string[] => {
     const successor = successorOf(name)
     return successor === undefined ? [] : [`${start}, an old name: write ${successor} instead`]
   })
-  return [...warnings, `erasure code plugins are built in, no need to load: ${names.filter(isKnownPlugin).join(' ')}`]
+  return [
+    ...warnings,
+    `erasure code plugins are built in, no need to load: ${names.filter(isKnownPlugin).join(' ')}`,
+  ]
 }
 
 // Before the monitor uses the store: marks a requested sync, and runs a requested compaction.

@@ -6,6 +6,7 @@ import type { Context, Session } from '../service/contract.ts'
 import type { MonitorState } from './state.ts'
 import { osdsAheadOf } from './osds-ahead.ts'
 import type { Turn } from './turn.ts'
+import { believedMoves } from './quorum/move.ts'
 import { allowedSkew } from './quorum/skew.ts'
 
 /**
@@ -75,6 +76,7 @@ export const contextOf = (turn: Turn): Context => {
     connections: state.tracker,
     clocks: new Clocks(state),
     otherQuorum: state.otherQuorum,
+    moves: believedMoves(state),
     osdsAhead: osdsAheadOf(state),
   }
 }

@@ -21,6 +21,8 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   extraProbePeers: s.extraProbePeers,
   lostAskedMs: s.lostAskedMs,
   otherQuorum: s.otherQuorum,
+  moves: s.moves,
+  hasFormerAddrs: s.hasFormerAddrs,
   formerNotes: s.formerNotes,
   isUnanswered: s.isUnanswered,
   newLocation: s.newLocation,

@@ -55,6 +55,8 @@ export type MonitorEffect =
   | { readonly _tag: 'StopTimer'; readonly timer: TimerName }
   /** The rank that this monitor announces on new connections from now on; all open ones are dropped. */
   | { readonly _tag: 'SetRank'; readonly rank: number }
+  /** Clients that ask for these addresses are served too; see quorum/move.ts. */
+  | { readonly _tag: 'SetFormerAddrs'; readonly addrs: EntityAddrvec }
   /**
    * The release that this monitor acts as from now on, and the features that it advertises; connections to peer monitors are
    * reopened.

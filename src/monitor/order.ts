@@ -18,6 +18,7 @@ import { followCiphers } from './option/insecure-key.ts'
 import { adoptOwnConfig } from './option/own-options.ts'
 import { noteJoined, noteLocation } from './quorum/joined.ts'
 import { probeLost } from './quorum/lost-majority.ts'
+import { answerAtFormerAddrs, believedMoves } from './quorum/move.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
 import { noteStoreFeatures } from './quorum/store-features.ts'
 import { startTimecheck } from './quorum/timecheck.ts'
@@ -90,6 +91,7 @@ const TICK: readonly Reaction[] = [
     ),
   tickPeon,
   probeLost,
+  answerAtFormerAddrs,
   sendOwedAck,
   expireSessions,
   sendClientsElsewhere,
@@ -117,9 +119,12 @@ export const sessionClosed = (turn: Turn<Owner>, connection: number): void => {
   for (const react of SESSION_CLOSED) react(turn, connection)
 }
 
-/** The part of the last tick that had to wait for the end of a proposal. */
+const hasMovesToCommit = ({ state }: Turn): boolean =>
+  state.areServicesActive && believedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false
+
+/** The part of the last tick that had to wait for the end of a proposal. Monitors that have moved do not wait for a tick. */
 export const tickIfDue = (turn: Turn<Owner>): void => {
-  if (!turn.state.isTickDue || turn.isBusy || !isWriteable(turn)) return
+  if (!(turn.state.isTickDue || hasMovesToCommit(turn)) || turn.isBusy || !isWriteable(turn)) return
   logDelayedHealth(turn)
   tickServices(turn)
 }

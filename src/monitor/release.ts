@@ -33,6 +33,10 @@ export const ownMetadata = (state: Pick<MonitorState, 'monmap' | 'config'>): Rea
   return new Map(sortedEntries(new Map([...state.config.metadata, ...versions]), byBytes))
 }
 
+/** Whether the monitor was one of Ceph's when it last voted. */
+export const isCephs = ({ monmap, services }: MonitorState, name: string): boolean =>
+  services.monmap.metadata.get(monmap.ranks.indexOf(name))?.has('monclave_newest_release') === false
+
 /** The facts that it sends with each vote. */
 export const ownInfo = (state: Pick<MonitorState, 'monmap' | 'config'>): PeerInfo => {
   const { connectionFeatures, monFeatures, release } = ownRelease(state)

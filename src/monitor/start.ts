@@ -29,6 +29,7 @@ import { NO_HEALTH_LOG } from './log/health-log.ts'
 import { NO_MGR_CLIENT } from './mgr-client/state.ts'
 import { NO_REFUSALS } from './log/refusal-log.ts'
 import { NO_BACKUPS } from './backup/state.ts'
+import { ownMove } from './quorum/move.ts'
 import { NO_PINGS } from './quorum/state.ts'
 import { enterPhase } from './quorum/phase.ts'
 import { NO_QUORUM } from './quorum/quorum.ts'
@@ -147,6 +148,8 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     extraProbePeers: new Map(),
     lostAskedMs: new Map(),
     otherQuorum: new Map(),
+    moves: ownMove(config),
+    hasFormerAddrs: false,
     isUnanswered: false,
     newLocation: config.location,
     store,

@@ -27,6 +27,8 @@ export interface MonitorConfig {
   readonly name: string
   readonly fsid: string
   readonly addrs: EntityAddrvec
+  /** What the monmap had in place of `addrs` at the start, if this machine has moved. */
+  readonly movedFrom?: EntityAddrvec | undefined
   /** Addresses from mon_host at which monitors of this cluster may be. */
   readonly hosts: readonly EntityAddrvec[]
   /** The CRUSH location that the command line gives to this monitor. */

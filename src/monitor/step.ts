@@ -43,6 +43,7 @@ import {
 import { quorumEnded, quorumFormed, refreshed, sessionClosed, tick, tickIfDue } from './order.ts'
 import { bootstrap, probeTimeout } from './quorum/bootstrap.ts'
 import { electionTimeout, runElection } from './quorum/election.ts'
+import { reachedMap } from './quorum/move.ts'
 import { sendToRank } from './quorum/peer.ts'
 import { pingTimer } from './quorum/ping.ts'
 import { timecheckRound } from './quorum/timecheck.ts'
@@ -274,7 +275,7 @@ const handleMessage = (
 }
 
 const handleReady = (turn: Whole, connection: number, peer: Peer): void => {
-  if (peer.type === ENTITY_TYPE.mon) peerHeard(turn, rankOfAddrs(turn.state.monmap, peer.addrs))
+  if (peer.type === ENTITY_TYPE.mon) peerHeard(turn, rankOfAddrs(reachedMap(turn.state), peer.addrs))
   // A session is for a peer that sends requests. On a connection that this monitor opened to a manager, the monitor sends
   // them.
   if (peer.incoming || peer.type !== ENTITY_TYPE.mgr) openSession(turn, connection, peer)

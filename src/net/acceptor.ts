@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net'
 import type { AuthReply } from '../auth/contract.ts'
-import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
+import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { Attempt, type AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
 import type { Handshakes } from './handshakes.ts'
@@ -31,6 +31,8 @@ export interface AcceptorHost {
   readonly lossyCount: () => number
   /** Whether a test has cut the link to this peer monitor. */
   readonly isCutOff: (addrs: EntityAddrvec) => boolean
+  /** Whether a monitor had this address before it moved. */
+  readonly isFormer: (addr: EntityAddr) => boolean
   readonly losslessAt: (addrs: EntityAddrvec) => LosslessConnection | undefined
   readonly addLossless: (id: ConnectionId, peerType: number, addrs: EntityAddrvec) => LosslessConnection
   readonly addLossy: (id: ConnectionId, peerType: number) => LossyConnection
@@ -109,7 +111,9 @@ export class Acceptor {
   }
 
   private judgeClientIdent(attempt: Attempt, ident: ClientIdent, peerType: number): HandshakeEvent {
-    const own = this.net.own(peerType)
+    // A client leaves a server that does not name the address that it has dialled. Source: ceph ProtocolV2::handle_server_ident.
+    const isFormer = !this.host.isLossless(peerType) && this.host.isFormer(ident.target)
+    const own = isFormer ? { ...this.net.own(peerType), addrs: [ident.target] } : this.net.own(peerType)
     const problem = identProblem(ident, own)
     if (problem !== undefined) return this.take(problem, undefined)
     const features = ident.supported & own.featuresSupported

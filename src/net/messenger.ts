@@ -35,6 +35,7 @@ import { Delivery } from './delivery.ts'
 import { dialler } from './dial.ts'
 import { Entrance } from './entrance.ts'
 import { listenAt, type EarlyPort } from './early-port.ts'
+import { FormerPorts } from './former-ports.ts'
 import { Handshakes } from './handshakes.ts'
 import { HeldBytes } from './held-bytes.ts'
 import { LegacyAcceptor } from './msgr1/legacy-acceptor.ts'
@@ -50,6 +51,10 @@ const IDLE_SWEEPS = 8
 
 export class Messenger {
   readonly counts = new NetCounts()
+  readonly formerPorts = new FormerPorts(
+    (socket, addr) => this.accept(socket, addr, addr),
+    (text) => this.net.log.warn(text),
+  )
   private readonly options: MessengerOptions
   private readonly net: NetContext
   private readonly handshakes: Handshakes
@@ -102,6 +107,7 @@ export class Messenger {
       newId: () => this.newId(),
       lossyCount: () => this.connections.size - this.losslessCount(),
       isCutOff: (addrs) => this.isCutOff(addrs),
+      isFormer: (addr) => this.formerPorts.has(addr),
       losslessAt: (addrs) => this.lossless.get(peerKey(addrs)),
       addLossless: (id, peerType, addrs) => this.addLossless(id, peerType, addrs),
       addLossy: (id, peerType) => this.addLossy(id, peerType),
@@ -124,12 +130,7 @@ export class Messenger {
    * CannotBind.
    */
   bind(addr: EntityAddr, early?: EarlyPort): TE.TaskEither<NetError, void> {
-    const accept = (socket: Socket): void =>
-      this.entrance.arrive(socket, () =>
-        addr.type === ADDR_TYPE.legacy
-          ? this.legacyAcceptor.accept(socket, legacyAddr(this.ownAddrs) ?? addr)
-          : this.acceptor.accept(socket),
-      )
+    const accept = (socket: Socket): void => this.accept(socket, addr, legacyAddr(this.ownAddrs) ?? addr)
     return async () => {
       const server =
         early === undefined
@@ -261,6 +262,7 @@ export class Messenger {
     return async () => {
       this.stopped = true
       for (const sweep of this.sweeps) clearInterval(sweep)
+      this.formerPorts.set([])
       this.entrance.close()
       this.handshakes.dropAll()
       this.drop([...this.connections.values()], 'shutdown')
@@ -274,6 +276,15 @@ export class Messenger {
   /** Breaks the socket of a connection as the network would. For tests of reconnection. */
   breakSocket(connection: ConnectionId): void {
     this.connections.get(connection)?.breakSocket('closed by a test')
+  }
+
+  /** `known` is the address by which a peer of the legacy protocol knows `addr`. */
+  private accept(socket: Socket, addr: EntityAddr, known: EntityAddr): void {
+    this.entrance.arrive(socket, () =>
+      addr.type === ADDR_TYPE.legacy
+        ? this.legacyAcceptor.accept(socket, known)
+        : this.acceptor.accept(socket),
+    )
   }
 
   private context(limits: NetContext['limits']): NetContext {

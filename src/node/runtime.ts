@@ -87,7 +87,7 @@ class Runtime {
   private isEnding = false
 
   constructor(setup: MonitorSetup) {
-    const { options, monmap, addrs, hosts, location, keyring, metadata, store } = setup
+    const { options, monmap, addrs, movedFrom, hosts, location, keyring, metadata, store } = setup
     this.setup = setup
     this.ended = new Promise((resolve) => {
       this.end = resolve
@@ -102,6 +102,7 @@ class Runtime {
       name: options.identity.id,
       fsid: monmap.fsid,
       addrs,
+      movedFrom,
       hosts,
       location,
       options,
@@ -259,6 +260,9 @@ class Runtime {
         return
       case 'SetRank':
         this.messenger.setNum(BigInt(effect.rank))
+        return
+      case 'SetFormerAddrs':
+        this.messenger.formerPorts.set(effect.addrs)
         return
       case 'SetRelease':
         this.messenger.setFeatures(effect.features)

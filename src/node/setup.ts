@@ -18,6 +18,8 @@ export interface MonitorSetup {
   readonly monmap: MonMap
   /** Where others reach this monitor. */
   readonly addrs: EntityAddrvec
+  /** What the monmap has in their place, if this machine has moved. */
+  readonly movedFrom?: EntityAddrvec | undefined
   /** Addresses at which other monitors of this cluster may be, besides those in the monmap. */
   readonly hosts: readonly EntityAddrvec[]
   /** The CRUSH location that the command line gives to this monitor. */

@@ -162,6 +162,8 @@ export interface Context {
   /** On the leader: OSDs with a newer osdmap than its own. */
   readonly osdsAhead: OsdsAhead
   readonly otherQuorum: OtherQuorum
+  /** Name → addresses, of the monitors that are elsewhere than the monmap says. */
+  readonly moves: ReadonlyMap<string, EntityAddrvec>
 }
 
 /** The client that sent a request. A forwarded request has the session of the original client, not of the peon. */

@@ -1,7 +1,9 @@
 /** The values read from a monitor for its metrics, one table entry each. */
+import { optionsOf } from '../monitor/context.ts'
 import { ownRelease } from '../monitor/release.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { CounterPath } from '../monitor/tell/counter-table.ts'
+import { keptOsdmaps, TRIM_HOLDS, whyKept } from '../service/osdmap/untrimmed.ts'
 import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
@@ -273,4 +275,27 @@ const PROCESS: readonly Reading[] = [
   },
 ]
 
-export const READINGS: readonly Reading[] = [...QUORUM, ...PAXOS, ...NETWORK, ...PROCESS]
+const TRIMMING: readonly Reading[] = [
+  {
+    name: 'osdmaps_kept',
+    help: 'Epochs of the osdmap in the store',
+    kind: 'gauge',
+    read: ({ state }) => [[keptOsdmaps(state.services.osdmap)]],
+  },
+  {
+    name: 'osdmap_trim_held',
+    help: 'On the leader: 1 for each cause that keeps old osdmaps in the store; `ceph health detail` names the OSDs and pools',
+    kind: 'gauge',
+    labels: ['cause'],
+    read: ({ state }) => {
+      if (state.pendings === undefined) return []
+      const holds = whyKept(
+        { options: optionsOf(state), committed: state.services },
+        state.pendings.osdmap.notes,
+      )
+      return TRIM_HOLDS.map((cause) => [Number((holds[cause]?.length ?? 0) > 0), { cause }])
+    },
+  },
+]
+
+export const READINGS: readonly Reading[] = [...TRIMMING, ...QUORUM, ...PAXOS, ...NETWORK, ...PROCESS]

@@ -112,6 +112,7 @@ export class LoneMonitor {
             if (typeof effect.chore === 'object') queue.push({ _tag: 'BackupEnded', outcome: NO_BACKUP })
             break
           case 'SetRank':
+          case 'SetFormerAddrs':
           case 'SetRelease':
           case 'ConnectToMgr':
           case 'Keepalive':

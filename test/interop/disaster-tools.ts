@@ -52,3 +52,16 @@ export const startVault = (cluster: QuorumCluster, place: string): Vault => {
     },
   }
 }
+
+/** How often a disaster is repeated; `make check-cluster` sets 100. */
+export const ROUNDS = Number(process.env['DISASTER_ROUNDS'] ?? 2)
+
+/** Prints times. A busy machine slows every program, so only `make check-cluster`, which runs one test at a time, judges them. */
+export const judgeTimes = (what: string, times: readonly number[], msMax: number): void => {
+  const sorted = times.toSorted((a, b) => a - b)
+  const [median = NaN, longest = NaN] = [sorted[sorted.length >> 1], sorted.at(-1)]
+  const spread = times.length > 1 ? `, at most ${longest.toFixed(0)} ms in ${times.length} rounds` : ''
+  console.log(`      ${what}: ${median.toFixed(0)} ms${spread}`)
+  if (process.env['JUDGE_TIMES'] !== undefined)
+    assert.ok(longest <= msMax, `${what} takes more than ${msMax} ms`)
+}

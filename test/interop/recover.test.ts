@@ -1,7 +1,11 @@
 /** Two monitors of three are lost, and `monclave recover` lets the third go on. */
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { until } from './daemons.ts'
-import { monclave } from './disaster-tools.ts'
+import { judgeTimes, monclave, ROUNDS } from './disaster-tools.ts'
+import { staleReads } from './history.ts'
+import { KillClient } from './kill-client.ts'
 import { firstPort } from './ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
@@ -64,10 +68,69 @@ describe('monclave recover with one of three monitors', () => {
     for (const name of ['a', 'b']) cluster.start(name)
     await untilState('a', /leader/)
     cluster.start('c')
+    const began = performance.now()
     const report = (): string =>
       cluster.ceph(['-m', `v2:${cluster.addressOf('c')}`, 'health', 'detail']).stdout
     await until('the alarm', () => /MON_SPLIT[^]*was removed as lost/.test(report()), report, 40_000)
+    judgeTimes('the alarm', [performance.now() - began], 10_000)
   })
+})
+
+describe('monclave recover after two of three monitors were killed under load', () => {
+  /** Returns the time from the command until a write is acknowledged. */
+  const round = async (cluster: QuorumCluster, seed: number): Promise<number> => {
+    await waitForQuorum(cluster)
+    const load = new KillClient(cluster.folder, cluster.conf, seed)
+    try {
+      await until(
+        'some load',
+        () => load.progress() > 20_000,
+        () => `${load.progress()} bytes of history`,
+      )
+      const left = cluster.names[seed % 3] ?? ''
+      for (const name of cluster.names) if (name !== left) cluster.kill(name)
+      const status = (): string =>
+        cluster.ceph(['--admin-daemon', cluster.adminSocket(left), 'mon_status']).stdout
+      await until('the end of the quorum', () => status().includes('"state": "probing"'), status)
+      cluster.kill(left, 'SIGTERM')
+      await until(
+        'its end',
+        () => !existsSync(join(cluster.folder, `mon.${left}.pid`)),
+        () => cluster.log(left),
+      )
+      const began = performance.now()
+      monclave(0, 'recover', '--id', left, '-c', cluster.conf, '--yes')
+      cluster.start(left)
+      cluster.ok(['config-key', 'set', 'after', 'yes'])
+      const ms = performance.now() - began
+      // The clients find the monitor again, and read what they have written before.
+      const before = load.progress()
+      await until(
+        'more load',
+        () => load.progress() > before + 20_000,
+        () => cluster.log(left),
+      )
+      assert.deepEqual(await load.stop(), { hanging: [], failures: [] })
+      assert.deepEqual(staleReads(load.history()), [])
+      return ms
+    } finally {
+      load.kill()
+    }
+  }
+
+  it('loses no acknowledged write, whichever is left', async function () {
+    if (!haveCeph()) this.skip()
+    const times: number[] = []
+    for (let seed = 0; seed < ROUNDS; seed++) {
+      const cluster = startQuorum(
+        PORT + 30,
+        ['ours', 'ours', 'ours'],
+        ['mon client hunt interval max multiple = 1'],
+      )
+      times.push(await round(cluster, seed).finally(() => cluster.stop()))
+    }
+    judgeTimes('the first write', times, 5000)
+  }).timeout(ROUNDS * 150_000)
 })
 
 describe('monclave recover with two of five monitors', () => {

@@ -1,7 +1,7 @@
 /** One monitor of a simulation: its process, its disk and its connections. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import type { EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
+import { type EntityAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
 import { Options } from '../../src/config/options.ts'
 import { initialMonMap, monInfo } from '../../src/map/mon-map/edit.ts'
@@ -74,6 +74,7 @@ export const endProcess = (mon: SimulatedMon): void => {
 /** Effects without a meaning for processes that have no sockets, files and operator. */
 export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
   'SetRank',
+  'SetFormerAddrs',
   'SetRelease',
   'ConnectToMgr',
   'Keepalive',
@@ -127,6 +128,7 @@ export const monitorOf = (
   settings: {
     readonly options: Readonly<Record<string, string>>
     readonly hosts: readonly number[]
+    readonly haveMoved?: boolean
     readonly startedMs: number
   },
 ): MonitorState => {
@@ -135,10 +137,12 @@ export const monitorOf = (
   const identity = { cluster: 'ceph', type: 'mon', id: name, host: 'h', pid: 1, home: '/' }
   const { options, errors } = Options.of(identity).withAll('override', Object.entries(settings.options))
   assert.deepEqual(errors, [])
+  const listed = monmap.right.mons.get(name)?.publicAddrs ?? addrsOf(index)
   const config = {
     name,
     fsid: FSID,
     addrs: addrsOf(index),
+    movedFrom: settings.haveMoved === true && !sameAddrvec(listed, addrsOf(index)) ? listed : undefined,
     hosts: settings.hosts.map(addrsOf),
     location: undefined,
     options,

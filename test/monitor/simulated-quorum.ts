@@ -238,8 +238,8 @@ export class SimulatedQuorum extends CuttableWires {
   }
 
   private process(name: string, index: number, store: StoreView): MonitorState {
-    const { options = {}, hosts = [] } = this.settings
-    return monitorOf(name, index, store, { options, hosts, startedMs: this.now })
+    const { options = {}, hosts = [], haveMoved = false } = this.settings
+    return monitorOf(name, index, store, { options, hosts, haveMoved, startedMs: this.now })
   }
 
   private run(mon: SimulatedMon, effect: MonitorEffect): void {

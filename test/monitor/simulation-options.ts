@@ -15,4 +15,6 @@ export interface SimulationOptions {
   readonly clockRates?: readonly number[]
   /** Monitors whose addresses are in everyone's `mon_host`; none when left out. */
   readonly hosts?: readonly number[]
+  /** Whether a monitor whose monmap has it elsewhere believes that its machine has moved. */
+  readonly haveMoved?: boolean
 }

@@ -20,6 +20,7 @@ import type { Stored } from '../../paxos/state.ts'
 import type { MonitorEffect } from '../effect.ts'
 import { holdAccept } from '../lease/reader.ts'
 import { sendToRank } from '../quorum/peer.ts'
+import { reachedMap } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 
@@ -71,10 +72,8 @@ const sends = (effect: MonitorEffect | undefined, op: PaxosOp): effect is Sendin
   effect !== undefined && sendsPaxos(effect) && effect.message.op === op
 
 /** The effects of a leader's step, in which a round's COMMIT carries the LEASE that follows it. */
-export const packed = (
-  { lease, monmap, quorum }: MonitorState,
-  effects: readonly MonitorEffect[],
-): readonly MonitorEffect[] => {
+export const packed = (state: MonitorState, effects: readonly MonitorEffect[]): readonly MonitorEffect[] => {
+  const { lease, quorum } = state
   if (lease.rule !== 'strict' || !effects.some((effect) => sends(effect, PAXOS_OP.COMMIT))) return effects
   const result: MonitorEffect[] = []
   /** Rank → the place of the last message of Paxos to it. */
@@ -83,7 +82,7 @@ export const packed = (
   const carriers = new Map<PaxosMessage, PaxosMessage>()
   for (const effect of effects) {
     if (sendsPaxos(effect)) {
-      const rank = rankOfAddrs(monmap, effect.addrs)
+      const rank = rankOfAddrs(reachedMap(state), effect.addrs)
       const at = lastTo.get(rank) ?? result.length
       const commit = result[at]
       const mayPack = effect.message.op === PAXOS_OP.LEASE && lease.unpacking.get(rank) === quorum.epoch - 1

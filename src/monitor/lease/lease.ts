@@ -18,6 +18,7 @@ import { addrsOfRank } from '../../map/mon-map/rank.ts'
 import { PAXOS_OP, type MMonPaxos, type PaxosOp } from '../../message/mon-paxos.ts'
 import { paxosMessage } from '../../paxos/message.ts'
 import { putU64 } from '../../store/transaction.ts'
+import { reachedMap } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { isAble, lengthMs, roundMs } from './option.ts'
@@ -221,10 +222,10 @@ const grant = (turn: Turn, rank: number, number: number): void => {
 }
 
 const send = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
-  const { lease, writes, quorum, monmap } = turn.state
+  const { lease, writes, quorum } = turn.state
   turn.emit({
     _tag: 'SendToMon',
-    addrs: addrsOfRank(monmap, rank),
+    addrs: addrsOfRank(reachedMap(turn.state), rank),
     message: paxosMessage(quorum.epoch as Epoch, op, turn.now, { latestValue: noteBytes(note) }),
     tid: 0n,
     overtakes: !writes.some(({ write }) => write === lease.noteWrite),

@@ -17,6 +17,7 @@ import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { rankOfAddrs } from '../../map/mon-map/rank.ts'
 import { MON_PING_OP } from '../../message/mon-ping.ts'
+import { reachedMap } from '../quorum/move.ts'
 import { sendToRank } from '../quorum/peer.ts'
 import { trackerBytes } from '../quorum/peer-scores.ts'
 import type { Turn } from '../turn.ts'
@@ -45,7 +46,7 @@ const isNeeded = (turn: Turn, rank: number): boolean => {
 
 /** A connection to a peer monitor was lost or could not be established. */
 export const peerLost = (turn: Turn<'lease'>, addrs: EntityAddrvec, isRefused: boolean): void => {
-  const rank = rankOfAddrs(turn.state.monmap, addrs)
+  const rank = rankOfAddrs(reachedMap(turn.state), addrs)
   const name = turn.state.monmap.ranks[rank]
   if (name === undefined) return
   if (isRefused) {

@@ -9,7 +9,7 @@ import { sameEntries, withEntry } from '../../base/ordered.ts'
 import { isBlankIp, printAddrvec, sameAddrvec, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { replaceMon } from '../../map/mon-map/edit.ts'
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
-import { addrsOfRank, rankOfAddrs, ranksByAddr, minQuorum } from '../../map/mon-map/rank.ts'
+import { addrsOfRank, monOfAddrs, rankOfAddrs, ranksByAddr, minQuorum } from '../../map/mon-map/rank.ts'
 import { nameMon } from '../../map/mon-map/seed.ts'
 import { NEWEST } from '../../map/release.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
@@ -17,9 +17,10 @@ import type { PeerInfo } from '../../election/state.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
 import { put } from '../../store/transaction.ts'
 import { isHasty } from '../lease/presence.ts'
-import { ownInfo, ownRelease } from '../release.ts'
+import { isCephs, ownInfo, ownRelease } from '../release.ts'
 import { startElection } from './election.ts'
 import { noteLostAnswer } from './lost-majority.ts'
+import { isMoving, noteMove, reachedMap, settleMoves } from './move.ts'
 import { sendToRank } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
 import { enterPhase } from './phase.ts'
@@ -36,6 +37,7 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
   // A monmap of epoch 0 is not committed, so its ranks are in the order of addresses, not in that of creation.
   const { monmap } = turn.state
   if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks: ranksByAddr(monmap.mons) } })
+  settleMoves(turn)
   if (!noteRank(turn) || !knowsFormats(turn)) return
   noteRanks(turn)
   leaveQuorum(turn)
@@ -59,7 +61,8 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
  */
 const noteRank = (turn: Turn<'quorum'>): boolean => {
   const { state } = turn
-  const { monmap, config } = state
+  const { config } = state
+  const monmap = reachedMap(state)
   const own = monmap.mons.get(config.name)?.publicAddrs ?? []
   const rank = rankOfAddrs(monmap, config.addrs)
   const listed = monmap.epoch > 0 && own.length > 0 && !own.some(isBlankIp) ? own : undefined
@@ -70,7 +73,7 @@ const noteRank = (turn: Turn<'quorum'>): boolean => {
   }
   const addrs = listed ?? (rank >= 0 ? addrsOfRank(monmap, rank) : config.addrs)
   if (!sameAddrvec(addrs, config.addrs)) {
-    turn.write([put('mon_sync', 'temp_newer_monmap', monMapBytes(monmap))], true)
+    turn.write([put('mon_sync', 'temp_newer_monmap', monMapBytes(state.monmap))], true)
     turn.emit({
       _tag: 'Exit',
       code: 0,
@@ -132,6 +135,7 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
   turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'of' : 'answer of'} mon.${m.name}`)
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs !== undefined && m.op === PROBE_OP.REPLY) noteLostAnswer(turn, m, addrs)
+  if (addrs !== undefined && m.op === PROBE_OP.PROBE) noteMove(turn, m, addrs)
   if (m.op === PROBE_OP.PROBE) handleProbeProbe(turn, connection, m)
   else if (m.op === PROBE_OP.REPLY) handleProbeReply(turn, connection, m)
   else if (m.op === PROBE_OP.MISSING_FEATURES) handleRefusal(turn, m)
@@ -180,7 +184,7 @@ const handleProbeProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
     }),
   )
   const addrs = state.monConnections.get(connection)?.addrs ?? []
-  const rank = rankOfAddrs(state.monmap, addrs)
+  const rank = rankOfAddrs(reachedMap(state), addrs)
   // The peer may not have been running when we probed; Ceph probes it again only after the probe timeout.
   if (rank >= 0 && state.phase === 'probing' && !state.outsideQuorum.has(m.name) && isHasty(turn))
     sendToRank(turn, rank, probeMessage(turn, PROBE_OP.PROBE))
@@ -195,9 +199,16 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   if (addrs === undefined || (phase !== 'probing' && phase !== 'electing')) return
   if (takeNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
   if (mustSync(turn, m, addrs)) return
+  // A quorum changes the monmap for a monitor that has moved. Its votes would only disturb Ceph's monitors, which cannot answer.
+  if (m.quorum.size > 0 && isMoving(turn.state)) return
   if (m.quorum.size > 0) joinQuorum(turn, m)
-  else gatherQuorum(turn, m)
+  else if (canVote(turn, m.name, addrs)) gatherQuorum(turn, m)
 }
+
+/** Whether the monitor that has answered from `addrs` and this one would get each other's votes. */
+const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =>
+  state.moves.size === 0 ||
+  (monOfAddrs(reachedMap(state), addrs)?.name === name && !(isMoving(state) && isCephs(state, name)))
 
 /** Maps are compared by their bytes, as every monitor does. */
 const takeNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {

@@ -8,6 +8,7 @@ import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
 import { ownRelease } from '../release.ts'
 import type { Turn } from '../turn.ts'
+import { isMoving, MOVED_NOTE, reachedMap } from './move.ts'
 import { sendToAddrs, sendToRank } from './peer.ts'
 
 const NOTHING = Buffer.alloc(0)
@@ -31,6 +32,7 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
   ...probeOf(state.config.fsid, state.config.name, ownRelease(state).release),
   op,
   hasEverJoined: state.hasEverJoined,
+  ...(op === PROBE_OP.PROBE && isMoving(state) ? { monmapBytes: MOVED_NOTE } : {}),
   ...fields,
 })
 
@@ -45,7 +47,7 @@ export const probePeers = (turn: Turn): void => {
   const { monmap, rank, extraProbePeers, isUnanswered } = turn.state
   const message = probeMessage(turn, PROBE_OP.PROBE)
   for (const peer of monmap.ranks.keys()) if (peer !== rank) sendToRank(turn, peer, message)
-  const hosts = isUnanswered || isFounder(turn) ? otherHosts(turn) : []
+  const hosts = isUnanswered || isFounder(turn) || isMoving(turn.state) ? otherHosts(turn) : []
   const asked = new Map([...hosts.map((addrs) => [printAddrvec(addrs), addrs] as const), ...extraProbePeers])
   for (const addrs of asked.values())
     if (!sameAddrvec(addrs, turn.state.config.addrs)) sendToAddrs(turn, addrs, message)
@@ -68,9 +70,9 @@ export const mustAskFirst = (turn: Turn): boolean =>
   (otherHosts(turn).length > 0 || turn.state.extraProbePeers.size > 0)
 
 /** The addresses of mon_host that are neither in the monmap nor this monitor's. */
-const otherHosts = ({ state: { monmap, config } }: Turn): readonly EntityAddrvec[] =>
-  config.hosts.filter(
+const otherHosts = ({ state }: Turn): readonly EntityAddrvec[] =>
+  state.config.hosts.filter(
     (addrs) =>
-      monOfAddrs(monmap, addrs) === undefined &&
-      !addrs.some((addr) => config.addrs.some((own) => sameAddr(own, addr))),
+      monOfAddrs(reachedMap(state), addrs) === undefined &&
+      !addrs.some((addr) => state.config.addrs.some((own) => sameAddr(own, addr))),
   )

@@ -12,6 +12,14 @@ import type { TimecheckState } from './timecheck-state.ts'
 /** A monitor that was told to leave calls one last election, so that its peers notice, and ignores all later ones. */
 type Participation = 'full' | 'leaving' | 'none'
 
+/** A monitor that is not where the monmap says; see move.ts. */
+export interface Move {
+  readonly from: EntityAddrvec
+  readonly to: EntityAddrvec
+  /** `awakeMs` when another monitor of its name was last heard; undefined when the move is believed. */
+  readonly disputedMs: number | undefined
+}
+
 export interface QuorumState {
   readonly phase: Phase
   /** Why this monitor last began to look for a quorum. */
@@ -34,6 +42,10 @@ export interface QuorumState {
   /** By their addresses: when monitors that were removed as lost were asked, until they answer; see lost-majority.ts. */
   readonly lostAskedMs: ReadonlyMap<string, number>
   readonly otherQuorum: OtherQuorum
+  /** By name; this monitor's own too. */
+  readonly moves: ReadonlyMap<string, Move>
+  /** Whether the shell has been told former addresses of monitors. */
+  readonly hasFormerAddrs: boolean
   /** Whether probing has found no quorum in time since this monitor was last in one. */
   readonly isUnanswered: boolean
   /** The CRUSH location from the command line, until the monmap has it. */

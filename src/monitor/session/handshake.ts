@@ -15,6 +15,7 @@ import { withCommittedMax } from '../../auth/global-id.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import { authOptions } from '../../service/auth/auth-options.ts'
 import type { MonitorEvent } from '../event.ts'
+import { isMoving } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 
@@ -28,7 +29,8 @@ export const serverOf = (state: MonitorState): AuthServer => ({
   options: authOptions(state.config.options, state.monmap.ciphers),
   globalIds: state.globalIds,
   // Global ids are assigned only in a quorum: the number of monitors and this monitor's rank keep them unique.
-  monCount: state.quorum.ranks.length > 0 ? state.monmap.ranks.length : 0,
+  // A client would leave a monitor that has moved for the addresses in its monmap.
+  monCount: state.quorum.ranks.length > 0 && !isMoving(state) ? state.monmap.ranks.length : 0,
   rank: state.rank,
 })
 

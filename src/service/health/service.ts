@@ -27,6 +27,7 @@ import { memberHealth, quorumHealth } from './member.ts'
 import { checkMutes } from './mutes.ts'
 import { netsplitHealth, netsplitsNow } from './netsplit.ts'
 import { oldVersionHealth, UNCHECKED_VERSIONS, versionsNow } from './old-version.ts'
+import { movedHealth } from '../monmap/moved.ts'
 import { untrimmedCheck } from '../osdmap/untrimmed.ts'
 import { INITIAL_HEALTH_STATE, type HealthPending, type HealthState } from './state.ts'
 import { mergeHealth } from './status.ts'
@@ -100,10 +101,8 @@ const liveMembers = (
 }
 
 /** Runs the checks again; undefined when nothing changed. */
-const refreshed = (
-  context: Context,
-  { health: pending, osdmap }: ServicePendings,
-): UpdateResult | undefined => {
+const refreshed = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+  const { health: pending, osdmap } = pendings
   const netsplits = netsplitsNow(context, pending.netsplits)
   const versions = versionsNow(context, pending.versions)
   const leaderChecks = new Map([
@@ -111,6 +110,7 @@ const refreshed = (
     ...filestoreHealth(context, versions.filestores),
     ...leaderHealth(context),
     ...splitHealth(context),
+    ...movedHealth(context, pendings),
     ...vaultHealth(context),
     ...untrimmedCheck(context, osdmap.notes),
     ...netsplitHealth(context, netsplits),

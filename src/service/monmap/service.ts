@@ -20,6 +20,7 @@ import { putHealth, putVersion } from '../encode.ts'
 import { ciphersOf } from './ciphers.ts'
 import { checkMonMapHealth } from './health.ts'
 import { preprocessJoin, prepareJoin } from './join.ts'
+import { followMoves } from './moved.ts'
 import { followQuorum } from './release.ts'
 import { INITIAL_MONMAP_STATE, type MonmapPending, type MonmapState } from './state.ts'
 import { NO_MESSAGES } from '../no-messages.ts'
@@ -101,6 +102,7 @@ export const monmapService: PaxosService<'monmap'> = {
       ? prepareJoin(context, pendings, request, request.message)
       : NO_MESSAGES.prepareUpdate(context, pendings, request),
   onActive: followQuorum,
+  tick: followMoves,
   describe: ({ monmap }) => `monmap ${printMonMapSummary(monmap)}`,
   subscriptions: new Map([['monmap', []]]),
   subscribe: (context, { features }, { start }) => {

@@ -7,7 +7,7 @@
 import { byBigint, sortedEntries } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import { poolOfPgKey } from '../../codec/type/pg-key.ts'
-import { osdIsUp, type OsdMap } from '../../map/osd-map/osd-map.ts'
+import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf } from '../../map/osd-map/osd-map.ts'
 import type { Context } from '../contract.ts'
 import { countUnreported, lowestCleanEpoch } from './clean-epochs.ts'
 import { type LeaderNotes, oldestNeededEpoch } from './leader-notes.ts'
@@ -16,37 +16,49 @@ import { type LeaderNotes, oldestNeededEpoch } from './leader-notes.ts'
 const TOO_MANY = 3
 const LISTED_MAX = 10
 
+/** What can keep old osdmaps: an option, groups being created, groups without a beacon, an OSD, groups that are not clean. */
+export const TRIM_HOLDS = ['option', 'creating', 'unreported', 'osd', 'unclean'] as const
+type Holds = Readonly<Partial<Record<(typeof TRIM_HOLDS)[number], readonly string[]>>>
+type Facts = Pick<Context, 'options' | 'committed'>
+
+export const keptOsdmaps = ({ firstCommitted, lastCommitted }: Facts['committed']['osdmap']): number =>
+  lastCommitted === 0n ? 0 : Number(lastCommitted - firstCommitted) + 1
+
 export const untrimmedCheck = (
   context: Context,
   notes: LeaderNotes,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
-  const { firstCommitted, lastCommitted, map } = context.committed.osdmap
-  const kept = Number(lastCommitted - firstCommitted) + 1
+  const { osdmap } = context.committed
+  const kept = keptOsdmaps(osdmap)
   if (kept <= TOO_MANY * context.options.int('mon_min_osdmap_epochs')) return []
-  const detail = whyKept(context, notes, map)
+  const detail = Object.values(whyKept(context, notes)).flat()
   if (detail.length === 0) return []
-  const summary = `${kept} osdmaps are kept, from epoch ${firstCommitted} on`
+  const summary = `${kept} osdmaps are kept, from epoch ${osdmap.firstCommitted} on: ${detail[0] ?? ''}`
   return [['MON_OSDMAP_NOT_TRIMMED', { severity: HEALTH.WARN, summary, detail, count: BigInt(kept) }]]
 }
 
-/** What keeps the oldest epochs; nothing when they are about to be trimmed. The conditions are those of trim.ts. */
-const whyKept = (context: Context, notes: LeaderNotes, map: OsdMap): readonly string[] => {
-  if (context.options.bool('mon_debug_block_osdmap_trim')) return ['mon_debug_block_osdmap_trim is set']
-  const creating = creatingPools(context, map)
-  if (creating.length > 0) return creating
-  const first = Number(context.committed.osdmap.firstCommitted)
+/** What keeps the oldest epochs, as sentences; nothing when they are about to be trimmed. The conditions are those of trim.ts. */
+export const whyKept = (facts: Facts, notes: LeaderNotes): Holds => {
+  const { options, committed } = facts
+  const { map, firstCommitted } = committed.osdmap
+  const slack = options.int('paxos_service_trim_min')
+  if (keptOsdmaps(committed.osdmap) <= options.int('mon_min_osdmap_epochs') + slack) return {}
+  if (options.bool('mon_debug_block_osdmap_trim')) return { option: ['mon_debug_block_osdmap_trim is set'] }
+  const creating = creatingPools(facts, map)
+  if (creating.length > 0) return { creating }
   const needed = oldestNeededEpoch(notes, map)
-  if (needed > first + context.options.int('paxos_service_trim_min')) return []
-  return [
-    ...unreportedGroups(notes, map),
-    ...osdsBehind(notes, map, needed),
-    ...uncleanPools(notes, map, needed),
-  ]
+  if (needed > Number(firstCommitted) + slack) return {}
+  const newestTrimmed = map.epoch - options.int('mon_min_osdmap_epochs') - slack
+  return {
+    osd: osdsBehind(notes, map, newestTrimmed),
+    unreported: unreportedGroups(notes, map),
+    unclean: uncleanPools(notes, map, needed),
+  }
 }
 
 const nameOf = (map: OsdMap, pool: bigint): string => map.poolNames.get(pool) ?? pool.toString()
 
-const creatingPools = ({ committed }: Context, map: OsdMap): readonly string[] => {
+const creatingPools = ({ committed }: Facts, map: OsdMap): readonly string[] => {
   const counts = new Map<bigint, number>()
   for (const pg of committed.osdmap.creatingPgs.pgs.keys())
     counts.set(poolOfPgKey(pg), (counts.get(poolOfPgKey(pg)) ?? 0) + 1)
@@ -66,14 +78,18 @@ const unreportedGroups = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
         ]
   })
 
-const osdsBehind = (notes: LeaderNotes, map: OsdMap, needed: number): readonly string[] => {
-  const behind = [...notes.osdEpochs].filter(([, epoch]) => epoch === needed).map(([osd]) => osd)
-  const lines = behind
-    .sort((a, b) => a - b)
+/** OSDs that need epochs before `wanted`, the oldest first. A new leader has no beacon of one that is down. */
+const osdsBehind = (notes: LeaderNotes, map: OsdMap, wanted: number): readonly string[] => {
+  const epochOf = (osd: number): number =>
+    notes.osdEpochs.get(osd) ??
+    (osdIsUp(map, osd) || !osdIsIn(map, osd) ? wanted : osdOf(map, osd).info.downAt)
+  const lines = osdIds(map)
+    .filter((osd) => epochOf(osd) < wanted)
+    .sort((a, b) => epochOf(a) - epochOf(b) || a - b)
     .map((osd) =>
       osdIsUp(map, osd)
-        ? `osd.${osd} is up, but still at osdmap ${needed}`
-        : `osd.${osd} is down and in, and may need the osdmaps after ${needed}: start it, or mark it out`,
+        ? `osd.${osd} is up, but still at osdmap ${epochOf(osd)}`
+        : `osd.${osd} is down and in, and may need the osdmaps after ${epochOf(osd)}: start it, or mark it out`,
     )
   return lines.length <= LISTED_MAX
     ? lines

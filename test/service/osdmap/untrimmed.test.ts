@@ -15,8 +15,13 @@ const LAST = 5000
 const GROUPS = 4
 const [UP, DOWN] = [0, 1]
 
-const contextOf = (changes: Partial<OsdmapState> = {}): Context => {
-  const inAndDown = { ...NO_OSD, state: OSD_STATE.EXISTS, weight: OSD_WEIGHT_IN }
+const contextOf = (changes: Partial<OsdmapState> = {}, downAt = LAST): Context => {
+  const inAndDown = {
+    ...NO_OSD,
+    state: OSD_STATE.EXISTS,
+    weight: OSD_WEIGHT_IN,
+    info: { ...NO_OSD.info, downAt },
+  }
   const whole = largeMap(2, GROUPS)
   const map = { ...whole, epoch: LAST, osds: whole.osds.map((osd, id) => (id === DOWN ? inAndDown : osd)) }
   const osdmap = {
@@ -46,10 +51,19 @@ describe('the check for osdmaps that are not trimmed', () => {
     const notes = reported(UP, LAST, LAST, reported(DOWN, 120, 110))
     const [[code, { summary }] = ['', { summary: '' }]] = untrimmedCheck(contextOf(), notes)
     assert.equal(code, 'MON_OSDMAP_NOT_TRIMMED')
-    assert.equal(summary, '4901 osdmaps are kept, from epoch 100 on')
+    assert.match(summary, /^4901 osdmaps are kept, from epoch 100 on: osd\.1 is down and in/)
     assert.deepEqual(details(contextOf(), notes), [
       'osd.1 is down and in, and may need the osdmaps after 120: start it, or mark it out',
     ])
+  })
+
+  it('names that OSD first when the groups were last clean a little earlier, also to a new leader', () => {
+    const lines = [
+      'osd.1 is down and in, and may need the osdmaps after 155: start it, or mark it out',
+      "pool 'pool1': its placement groups were last known to be all clean in epoch 150",
+    ]
+    assert.deepEqual(details(contextOf(), reported(UP, LAST, 150, reported(DOWN, 155, 150))), lines)
+    assert.deepEqual(details(contextOf({}, 155), reported(UP, LAST, 150)), lines)
   })
 
   it('names the pool that is not clean', () => {

@@ -1,0 +1,104 @@
+/**
+ * Monitors whose machines have other addresses than the monmap says; cli/new-address.ts says when a monitor believes that of
+ * itself. It tells its peers in each probe. They reach it there until the leader has committed the new addresses
+ * (service/monmap/moved.ts). Names and ranks stay, so a majority is what it was, and election and Paxos notice nothing.
+ *
+ * A claim is believed because its sender has the monitors' key, this cluster's fsid and a store that has been in a quorum. When
+ * two monitors claim one name, as a copied folder would, neither is believed until DISPUTE_MS have passed without a conflict.
+ *
+ * Differs (safe): Monitors whose machines have all got other addresses find each other through `mon_host`, and change the
+ *          monmap themselves. Ceph's do not start.
+ */
+import { withEntry } from '../../base/ordered.ts'
+import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
+import { replaceMon } from '../../map/mon-map/edit.ts'
+import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { monOfAddrs } from '../../map/mon-map/rank.ts'
+import type { MMonProbe } from '../../message/mon-probe.ts'
+import { formerAddrs } from '../../service/monmap/moved.ts'
+import type { MonitorConfig, MonitorState } from '../state.ts'
+import type { Turn } from '../turn.ts'
+import type { Move } from './state.ts'
+
+/** In the place of the monmap, which a question does not have. Source: ceph src/mon/Monitor.cc handle_probe_probe ignores it. */
+export const MOVED_NOTE = Buffer.from('monclave: moved')
+
+const DISPUTE_MS = 60_000
+
+export const ownMove = ({ name, addrs, movedFrom }: MonitorConfig): ReadonlyMap<string, Move> =>
+  new Map(movedFrom === undefined ? [] : [[name, { from: movedFrom, to: addrs, disputedMs: undefined }]])
+
+/** Whether this monitor is elsewhere than the monmap says. */
+export const isMoving = ({ moves, config }: MonitorState): boolean => moves.has(config.name)
+
+const NO_MOVES: ReadonlyMap<string, EntityAddrvec> = new Map()
+
+/** Name → new addresses, of the moves that are believed. */
+export const believedMoves = ({ moves, monmap }: MonitorState): ReadonlyMap<string, EntityAddrvec> =>
+  moves.size === 0
+    ? NO_MOVES
+    : new Map(
+        [...moves]
+          .filter(([name, move]) => move.disputedMs === undefined && isDue(monmap, name, move))
+          .map(([name, { to }]) => [name, to]),
+      )
+
+const isDue = (monmap: MonMap, name: string, { from }: Move): boolean =>
+  sameAddrvec(monmap.mons.get(name)?.publicAddrs ?? [], from)
+
+/** The monmap with the addresses at which the monitors are. It is never stored or sent. */
+export const reachedMap = (state: MonitorState): MonMap => {
+  let map = state.monmap
+  for (const [name, publicAddrs] of believedMoves(state)) {
+    const mon = map.mons.get(name)
+    if (mon !== undefined) map = replaceMon(map, { ...mon, publicAddrs })
+  }
+  return map
+}
+
+/** Forgets the moves that a new monmap has made, or overtaken. */
+export const settleMoves = (turn: Turn<'quorum'>): void => {
+  const { moves, monmap } = turn.state
+  if (moves.size > 0)
+    turn.update({ moves: new Map([...moves].filter(([name, move]) => isDue(monmap, name, move))) })
+}
+
+/** Takes the question of a monitor at `addrs`, which may claim that it has moved, or contradict such a claim. */
+export const noteMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
+  const { monmap, moves, config } = turn.state
+  const from = monmap.mons.get(m.name)?.publicAddrs
+  const known = moves.get(m.name)
+  if (from === undefined || monmap.epoch === 0 || m.name === config.name) return
+  const owner = monOfAddrs(monmap, addrs)?.name
+  const claims = m.hasEverJoined && m.monmapBytes.equals(MOVED_NOTE) && owner === undefined
+  if (!claims && (known === undefined || owner !== m.name)) return
+  const rival = claims ? rivalOf(turn, m.name, addrs) : known?.to
+  const to = claims ? addrs : (known?.to ?? addrs)
+  const isStillDisputed = known?.disputedMs !== undefined && turn.awakeMs - known.disputedMs < DISPUTE_MS
+  const disputedMs = rival !== undefined ? turn.awakeMs : isStillDisputed ? known.disputedMs : undefined
+  turn.update({ moves: withEntry(moves, m.name, { from, to, disputedMs }) })
+  if (rival !== undefined && !isStillDisputed) {
+    const text = `two monitors are called mon.${m.name}, at ${printAddrvec(rival)} and ${printAddrvec(addrs)}`
+    turn.log(0, `${text}: its address is not changed; stop the one with the copied folder`)
+  } else if (disputedMs === undefined && (known === undefined || known.disputedMs !== undefined))
+    turn.log(0, `mon.${m.name} has moved from ${printAddrvec(from)} to ${printAddrvec(addrs)}`)
+}
+
+/** Where else a monitor of this name is known to run. */
+const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAddrvec | undefined => {
+  const { monmap, moves, quorum, outsideQuorum } = state
+  const known = moves.get(name)
+  if (known !== undefined && !sameAddrvec(known.to, addrs)) return known.to
+  if (known !== undefined && known.disputedMs === undefined) return undefined
+  const isAlive = outsideQuorum.has(name) || quorum.ranks.includes(monmap.ranks.indexOf(name))
+  return isAlive ? monmap.mons.get(name)?.publicAddrs : undefined
+}
+
+/** Once a tick: clients that know only former addresses of the monitors are served there too. */
+export const answerAtFormerAddrs = (turn: Turn<'quorum'>): void => {
+  const { store, monmap, hasFormerAddrs } = turn.state
+  const addrs = formerAddrs(store, monmap, turn.now)
+  if (addrs.length === 0 && !hasFormerAddrs) return
+  turn.update({ hasFormerAddrs: addrs.length > 0 })
+  turn.emit({ _tag: 'SetFormerAddrs', addrs })
+}

@@ -1,0 +1,128 @@
+/**
+ * Commits the addresses of monitors that have moved (monitor/quorum/move.ts), and keeps track of what a move leaves behind.
+ *
+ * Running daemons and clients know only the monmap that they have, so nobody can tell them the new addresses. They come along
+ * when they reach a monitor at a former address: it sends the new monmap, and they connect again.
+ *
+ * Keys: the config-key `monclave/moved`. It names monmaps and not their addresses, so that the right to set config-keys is
+ *       none to make monitors listen at other ports.
+ * Source: ceph src/mon/MonClient.cc MonClient::handle_monmap, build_initial_monmap.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { decodeFrom } from '../../codec/reader.ts'
+import { type EntityAddrvec, printAddrvec } from '../../codec/type/entity-addr.ts'
+import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { replaceMon } from '../../map/mon-map/edit.ts'
+import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { monOfAddr } from '../../map/mon-map/rank.ts'
+import { osdExists, osdIds, osdIsUp } from '../../map/osd-map/osd-map.ts'
+import type { StoreView } from '../../store/view.ts'
+import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
+import { clusterLog } from '../effects.ts'
+import { KV_PREFIX, withChanges } from '../kv/state.ts'
+import { withMonmap } from './change.ts'
+
+const MOVED_KEY = 'monclave/moved'
+const KEEP_MS = 30 * 86_400_000
+const MONMAPS_MAX = 16
+const LISTED_MAX = 50
+
+const Moved = t.type({
+  /** ISO 8601. */
+  until: t.string,
+  /** Epochs of the monmaps with the former addresses. */
+  monmaps: t.readonlyArray(t.number),
+  /** Those that ran during the move, and have not been heard since. */
+  osds: t.readonlyArray(t.number),
+})
+type Moved = t.TypeOf<typeof Moved>
+
+/** Undefined when there is no record, or it has expired or is none. */
+const movedIn = (store: StoreView, now: number): Moved | undefined => {
+  const bytes = store.get(KV_PREFIX, MOVED_KEY)
+  if (bytes === undefined) return undefined
+  const json = E.tryCatch((): unknown => JSON.parse(bytes.toString()), E.toError)
+  const moved = E.isRight(json) ? Moved.decode(json.right) : undefined
+  return moved !== undefined && E.isRight(moved) && now < Date.parse(moved.right.until)
+    ? moved.right
+    : undefined
+}
+
+/** The addresses that monitors had before they moved, and that none has now. */
+export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): EntityAddrvec =>
+  (movedIn(store, now)?.monmaps ?? []).slice(-MONMAPS_MAX).flatMap((epoch) => {
+    const bytes = store.get('monmap', String(epoch))
+    const old = bytes === undefined ? undefined : decodeFrom(decodeMonMap, bytes)
+    const mons = old !== undefined && E.isRight(old) ? [...old.right.mons.values()] : []
+    return mons.flatMap(({ publicAddrs }) =>
+      publicAddrs.filter((addr) => monOfAddr(monmap, addr) === undefined),
+    )
+  })
+
+const recording = (pendings: ServicePendings, moved: Moved): Pick<ServicePendings, 'kv'> => ({
+  kv: withChanges(pendings.kv, [[MOVED_KEY, Buffer.from(JSON.stringify(moved))]]),
+})
+
+/** On the leader, at each tick and when it learns of a move. */
+export const followMoves = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+  if (context.moves.size > 0 && !pendings.monmap.isChanged) return commitMoves(context, pendings)
+  const moved = movedIn(context.store, context.now)
+  if (moved === undefined || pendings.kv.changes.has(MOVED_KEY)) return undefined
+  const osds = stillUnheard(context, pendings, moved.osds)
+  return osds.length === moved.osds.length
+    ? undefined
+    : { _tag: 'Prepared', pendings: recording(pendings, { ...moved, osds }), effects: [], afterCommit: [] }
+}
+
+// An OSD sends a beacon in each new session. Source: ceph src/osd/OSD.cc OSD::ms_handle_connect.
+const stillUnheard = (
+  { committed }: Context,
+  { osdmap }: ServicePendings,
+  osds: readonly number[],
+): readonly number[] =>
+  osds.filter((osd) => osdExists(committed.osdmap.map, osd) && !osdmap.notes.osdEpochs.has(osd))
+
+const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult => {
+  const { moves, monmap, quorum, committed, store, now } = context
+  const before = movedIn(store, now)
+  const { map } = committed.osdmap
+  // As long as one member of the quorum is where it was, everybody finds it.
+  const isOneLeft = quorum.ranks.some((rank) => !moves.has(monmap.ranks[rank] ?? ''))
+  const osds = isOneLeft ? (before?.osds ?? []) : osdIds(map).filter((osd) => osdIsUp(map, osd))
+  const monmaps = [...(before?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
+  const moved = { until: new Date(now + KEEP_MS).toISOString(), monmaps, osds }
+  const changed = withMonmap(pendings.monmap, (next) =>
+    [...next.mons.values()].reduce(
+      (all, mon) => replaceMon(all, { ...mon, publicAddrs: moves.get(mon.name) ?? mon.publicAddrs }),
+      next,
+    ),
+  )
+  return {
+    _tag: 'Prepared',
+    pendings: { monmap: changed, ...recording(pendings, moved) },
+    effects: [...moves].map(([name, addrs]) =>
+      clusterLog('info', `mon.${name} moves to ${printAddrvec(addrs)}`),
+    ),
+    afterCommit: [],
+  }
+}
+
+/** MON_MOVED: OSDs that still look for the monitors where they were. */
+export const movedHealth = (
+  context: Context,
+  pendings: ServicePendings,
+): readonly (readonly [code: string, check: HealthCheck])[] => {
+  const osds = stillUnheard(context, pendings, movedIn(context.store, context.now)?.osds ?? [])
+  if (osds.length === 0) return []
+  const names = osds.slice(0, LISTED_MAX).map((osd) => `osd.${osd}`)
+  const more =
+    osds.length > LISTED_MAX ? ` and ${osds.length - LISTED_MAX} more: ceph config-key get ${MOVED_KEY}` : ''
+  const detail = [
+    `restart ${names.join(' ')}${more}`,
+    'managers, metadata servers and clients that ran during the move need a restart too',
+    "or give a monitor's machine one of the former addresses as well: then all come along by themselves",
+  ]
+  const summary = `${osds.length} ${osds.length === 1 ? 'OSD has' : 'OSDs have'} not found the monitors at their new addresses`
+  return [['MON_MOVED', { severity: HEALTH.WARN, summary, detail, count: BigInt(osds.length) }]]
+}

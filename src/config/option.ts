@@ -136,7 +136,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'bool',
     level: 'advanced',
     default: 'true',
-    desc: 'Propose a change as soon as no other proposal is in progress. If false, changes are collected for paxos_propose_interval, as in Ceph.',
+    desc: 'Propose a change as soon as no other proposal is in progress; only those of many OSDs are gathered. If false, all changes are collected for paxos_propose_interval, as in Ceph.',
     runtime: true,
     observed: true,
   },

@@ -8,7 +8,7 @@
  *
  * Source: ceph src/msg/async/AsyncMessenger.cc, AsyncConnection.cc.
  */
-import { createServer, type Server, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
 import type * as T from 'fp-ts/lib/Task.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
@@ -34,8 +34,7 @@ import type { ConnectionId, NetError, NetEvent } from './contract.ts'
 import { Delivery } from './delivery.ts'
 import { dialler } from './dial.ts'
 import { Entrance } from './entrance.ts'
-import { listenAt, type EarlyPort } from './early-port.ts'
-import { FormerPorts } from './former-ports.ts'
+import type { EarlyPort } from './early-port.ts'
 import { Handshakes } from './handshakes.ts'
 import { HeldBytes } from './held-bytes.ts'
 import { LegacyAcceptor } from './msgr1/legacy-acceptor.ts'
@@ -45,14 +44,15 @@ import { NODE_GCM } from './msgr2/gcm.ts'
 import { peerKey } from './msgr2/session-table.ts'
 import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } from './net-context.ts'
 import { NetCounts } from './net-counts.ts'
+import { Ports } from './ports.ts'
 
 /** How many times per idle timeout the messenger looks for idle connections. */
 const IDLE_SWEEPS = 8
 
 export class Messenger {
   readonly counts = new NetCounts()
-  readonly formerPorts = new FormerPorts(
-    (socket, addr) => this.accept(socket, addr, addr),
+  readonly ports = new Ports(
+    (socket, addr) => this.accept(socket, addr),
     (text) => this.net.log.warn(text),
   )
   private readonly options: MessengerOptions
@@ -63,7 +63,6 @@ export class Messenger {
   private readonly legacyAcceptor: LegacyAcceptor
   private readonly connections = new Map<ConnectionId, Connection>()
   private readonly lossless = new Map<string, LosslessConnection>()
-  private readonly servers: Server[] = []
   private readonly sweeps: readonly NodeJS.Timeout[]
   private ownNum: bigint
   private ownAddrs: EntityAddrvec
@@ -107,7 +106,7 @@ export class Messenger {
       newId: () => this.newId(),
       lossyCount: () => this.connections.size - this.losslessCount(),
       isCutOff: (addrs) => this.isCutOff(addrs),
-      isFormer: (addr) => this.formerPorts.has(addr),
+      isFormer: (addr) => this.ports.isFormer(addr),
       losslessAt: (addrs) => this.lossless.get(peerKey(addrs)),
       addLossless: (id, peerType, addrs) => this.addLossless(id, peerType, addrs),
       addLossy: (id, peerType) => this.addLossy(id, peerType),
@@ -130,25 +129,8 @@ export class Messenger {
    * CannotBind.
    */
   bind(addr: EntityAddr, early?: EarlyPort): TE.TaskEither<NetError, void> {
-    const accept = (socket: Socket): void => this.accept(socket, addr, legacyAddr(this.ownAddrs) ?? addr)
-    return async () => {
-      const server =
-        early === undefined
-          ? await listenAt(createServer(accept), ipOf(addr), portOf(addr))
-          : E.right(early.handOver(accept))
-      if (E.isLeft(server)) {
-        const cause = server.left
-        return E.left(
-          cause.code === 'EADDRINUSE' ? { _tag: 'AddressInUse', addr } : { _tag: 'CannotBind', addr, cause },
-        )
-      }
-      server.right.on('error', (cause) =>
-        this.net.log.warn('cannot accept connections', { reason: cause.message }),
-      )
-      this.servers.push(server.right)
-      if (portOf(addr) === 0) this.learnPort(server.right, addr.type)
-      return E.right(undefined)
-    }
+    return async () =>
+      E.map((port: number) => this.learnPort(port, addr.type))(await this.ports.open(addr, early))
   }
 
   /**
@@ -262,13 +244,10 @@ export class Messenger {
     return async () => {
       this.stopped = true
       for (const sweep of this.sweeps) clearInterval(sweep)
-      this.formerPorts.set([])
       this.entrance.close()
       this.handshakes.dropAll()
       this.drop([...this.connections.values()], 'shutdown')
-      await Promise.all(
-        this.servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))),
-      )
+      await this.ports.close()
       this.delivery.clear()
     }
   }
@@ -278,8 +257,8 @@ export class Messenger {
     this.connections.get(connection)?.breakSocket('closed by a test')
   }
 
-  /** `known` is the address by which a peer of the legacy protocol knows `addr`. */
-  private accept(socket: Socket, addr: EntityAddr, known: EntityAddr): void {
+  private accept(socket: Socket, addr: EntityAddr): void {
+    const known = this.ports.isFormer(addr) ? addr : (legacyAddr(this.ownAddrs) ?? addr)
     this.entrance.arrive(socket, () =>
       addr.type === ADDR_TYPE.legacy
         ? this.legacyAcceptor.accept(socket, known)
@@ -397,11 +376,9 @@ export class Messenger {
     this.net.log.debug('learned our address', { addr: printAddr(learned) })
   }
 
-  private learnPort(server: Server, type: number): void {
-    const bound = server.address()
-    invariant(bound !== null && typeof bound !== 'string', 'a TCP server has no port')
+  private learnPort(port: number, type: number): void {
     this.ownAddrs = this.ownAddrs.map((addr) =>
-      portOf(addr) === 0 && !isBlankAddr(addr) && addr.type === type ? withPort(addr, bound.port) : addr,
+      portOf(addr) === 0 && !isBlankAddr(addr) && addr.type === type ? withPort(addr, port) : addr,
     )
   }
 

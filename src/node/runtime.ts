@@ -11,13 +11,12 @@ import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { requiredFeaturesOf } from '../codec/type/feature.ts'
 import { printVersion } from '../map/release.ts'
-import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
+import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { optionsOf } from '../monitor/context.ts'
-import { type Chore, type MonitorEffect, printLogText } from '../monitor/effect.ts'
+import { type MonitorEffect, printLogText } from '../monitor/effect.ts'
 import type { Stamp, TimerName } from '../monitor/event.ts'
 import { ownRelease } from '../monitor/release.ts'
-import type { BackupOrder } from '../monitor/backup/state.ts'
 import { isLoginMessage } from '../monitor/session/login.ts'
 import { ownAuthorizer } from '../monitor/session/own-authorizer.ts'
 import { initialMonitor } from '../monitor/start.ts'
@@ -25,19 +24,17 @@ import type { MonitorState } from '../monitor/state.ts'
 import { step } from '../monitor/step.ts'
 import type { NetEvent } from '../net/contract.ts'
 import { Messenger } from '../net/messenger.ts'
-import { BULK_BYTES_MIN } from '../net/outgoing.ts'
 import { combinedKey } from '../store/key.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { UnreadError } from '../store/unread.ts'
 import { Lookout } from '../watch/lookout.ts'
 import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
-import { backUp } from './backup/back-up.ts'
+import { Chores } from './chores.ts'
 import { awakeMs, bootMs, now } from './os/clock.ts'
 import { reportCrash } from './crash-dump.ts'
-import { compactStore } from './compact-store.ts'
 import { cutOff } from './cut-off.ts'
-import { DiskMeter } from './os/disk-usage.ts'
+import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
 import { EventQueue, type Happening } from './event-queue.ts'
 import { listenOn } from './listen.ts'
@@ -63,13 +60,10 @@ class Runtime {
   private readonly measurements: Measurements
   private readonly timers: Timers<TimerName>
   private readonly sender = new MonSender()
-  /** Services give the same message to all who subscribe to the same maps. */
-  private readonly encoded = new WeakMap<Message, RawMessage>()
-  /** The last message that was sent. */
-  private last: { readonly message: Message; readonly raw: RawMessage } | undefined
+  private readonly encoder = new Encoder()
   private readonly trace: TraceFile
   private readonly clusterLog: ClusterLog
-  private readonly disk: DiskMeter
+  private readonly chores: Chores
   private readonly entropy = new EntropyPool()
   private readonly events: EventQueue
   private readonly admin = new AdminRequests()
@@ -93,7 +87,7 @@ class Runtime {
       this.end = resolve
     })
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id)
-    this.disk = new DiskMeter(options.string('mon_data'))
+    this.chores = new Chores(setup, (happening) => this.happen(happening))
     this.clusterLog = new ClusterLog(
       () => optionsOf(this.state),
       (text) => setup.logger.log('mon', 0, text),
@@ -259,14 +253,9 @@ class Runtime {
         this.timers.stop(effect.timer)
         return
       case 'SetRank':
-        this.messenger.setNum(BigInt(effect.rank))
-        return
       case 'SetFormerAddrs':
-        this.messenger.formerPorts.set(effect.addrs)
-        return
       case 'SetRelease':
-        this.messenger.setFeatures(effect.features)
-        writeRelease(this.setup, effect.name)
+        this.presentAs(effect)
         return
       case 'AdminReply':
         this.admin.answer(effect.id, effect)
@@ -282,10 +271,10 @@ class Runtime {
         this.readAhead(effect)
         return
       case 'Maintain':
-        this.maintain(effect.chore)
+        void this.chores.run(effect.chore)
         return
       case 'MeasureDisk':
-        void this.measureDisk()
+        void this.chores.measureDisk()
         return
       case 'Trace':
         this.trace.write(effect.line)
@@ -295,6 +284,15 @@ class Runtime {
         return
       default:
         unreachable(effect)
+    }
+  }
+
+  private presentAs(effect: Extract<MonitorEffect, { _tag: `Set${string}` }>): void {
+    if (effect._tag === 'SetRank') this.messenger.setNum(BigInt(effect.rank))
+    else if (effect._tag === 'SetFormerAddrs') this.messenger.ports.setFormer(effect.addrs)
+    else {
+      this.messenger.setFeatures(effect.features)
+      writeRelease(this.setup, effect.name)
     }
   }
 
@@ -308,23 +306,6 @@ class Runtime {
     this.happen({ _tag: 'MgrConnecting', connection, addrs })
   }
 
-  private maintain(chore: Chore): void {
-    if (typeof chore === 'object') void this.backUp(chore)
-    else if (chore === 'CompactStore') void compactStore(this.setup, this.disk)
-    else if (chore === 'DumpLog') this.setup.logger.dump()
-    else this.setup.logger.reopen()
-  }
-
-  private async backUp(order: BackupOrder): Promise<void> {
-    this.happen({ _tag: 'BackupEnded', outcome: await backUp(this.setup, order, now()) })
-  }
-
-  private async measureDisk(): Promise<void> {
-    const disk = await this.disk.measure()
-    if (E.isRight(disk)) this.happen({ _tag: 'DiskMeasured', disk: disk.right })
-    else this.setup.logger.log('mon', 0, `cannot read the disk usage of the data folder: ${disk.left}`)
-  }
-
   private log({ subsystem, level, text }: Extract<MonitorEffect, { _tag: 'Log' }>): void {
     const { logger } = this.setup
     const { config, rank, phase } = this.state
@@ -332,15 +313,8 @@ class Runtime {
       logger.log(subsystem, level, `mon.${config.name}@${rank}(${phase}) ${printLogText(text)}`)
   }
 
-  /** A message to several peers in a row is encoded once, and so is a large one to any number. */
-  private encode({
-    message,
-    tid,
-  }: Pick<Extract<MonitorEffect, { _tag: 'Send' }>, 'message' | 'tid'>): RawMessage {
-    const before = this.last?.message === message ? this.last.raw : this.encoded.get(message)
-    const raw = before?.tid === tid ? before : encodeMessage(message, { tid })
-    if (raw !== before && raw.front.length >= BULK_BYTES_MIN) this.encoded.set(message, raw)
-    this.last = { message, raw }
+  private encode({ message, tid }: { readonly message: Message; readonly tid: bigint }): RawMessage {
+    const raw = this.encoder.encode(message, tid)
     this.watch?.count('sent', message._tag, raw)
     return raw
   }
@@ -370,7 +344,7 @@ class Runtime {
   private commit(effect: Extract<MonitorEffect, { _tag: 'Write' }>): void {
     const { write, transaction, durable } = effect
     this.sender.writeOrdered(effect)
-    this.disk.storeChanged()
+    this.chores.disk.storeChanged()
     const done = this.setup.kv.commit(transaction, { sync: durable })()
     void done.then((result) => {
       if (this.isEnding) return // What waited for it can no longer be sent.

@@ -18,6 +18,9 @@ const BLOCK_CACHE_BYTES = 64 << 20
 /** Size of a memtable. There may be two: one being filled, and one being written to a table. */
 const MEMTABLE_BYTES = 32 << 20
 
+/** Enough for the full map of 10,000 OSDs, twice. */
+const SPARE_BATCH_BYTES_MAX = 12 << 20
+
 /** Entries that a walk reads before it lets others read. */
 const TURN_ENTRIES_MAX = 256
 
@@ -81,6 +84,8 @@ export class RocksDb {
   private nextOfAll: Promise<E.Either<Error, void>> | undefined
   /** Operations in the pool, or waiting for their turn there. */
   private readonly running = new Set<Promise<unknown>>()
+  /** An empty batch keeps its memory. Getting new memory for a large osdmap takes longer than copying the map into it. */
+  private spareBatch: Pointer | undefined
   private isClosing = false
 
   constructor(library: RocksdbLibrary, db: Pointer) {
@@ -181,18 +186,28 @@ export class RocksDb {
               library.flushWal.async(db, 1, error, done)
             })
           : E.right(undefined)
-      const batch = library.batchCreate()
+      const batch = this.spareBatch ?? library.batchCreate()
+      this.spareBatch = undefined
       for (const op of ops) addToBatch(library, batch, op)
       const began = performance.now()
       const written: E.Either<Error, void> = await later(library, (error, done) => {
         library.write.async(db, sync ? library.syncedWrite : library.plainWrite, batch, error, done)
       })
-      library.batchDestroy(batch)
+      this.putAway(batch, ops)
       const { submit, submitSync } = this.measures
       const times = sync ? submitSync : submit
       times.add(performance.now() - began)
       return written
     })
+  }
+
+  private putAway(batch: Pointer, ops: readonly BatchOp[]): void {
+    const bytes = ops.reduce((sum, op) => sum + (op.type === 'put' ? op.value.length : 0), 0)
+    if (this.spareBatch !== undefined || bytes > SPARE_BATCH_BYTES_MAX) this.library.batchDestroy(batch)
+    else {
+      this.library.batchClear(batch)
+      this.spareBatch = batch
+    }
   }
 
   /**
@@ -262,6 +277,8 @@ export class RocksDb {
         library.disableManualCompaction.async(db, done)
       })
       await Promise.all(this.running)
+      if (this.spareBatch !== undefined) library.batchDestroy(this.spareBatch)
+      this.spareBatch = undefined
       return later(library, (_error, done) => {
         library.close.async(db, done)
       })

@@ -59,6 +59,7 @@ export interface RocksdbLibrary {
   readonly sliceValue: (slice: Pointer, bytes: Out<number>) => Pointer
   readonly sliceDestroy: (slice: Pointer) => void
   readonly batchCreate: () => Pointer
+  readonly batchClear: (batch: Pointer) => void
   readonly batchDestroy: (batch: Pointer) => void
   readonly batchPut: (
     batch: Pointer,
@@ -137,6 +138,8 @@ const SIZE_OUT = koffi.out('size_t *')
 const ERROR_OUT = koffi.inout('void **')
 
 // A function that the library lacks makes this throw.
+const RESTORE_NEWEST = 'backup_engine_restore_db_from_latest_backup'
+
 const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
   type Type = Parameters<typeof koffi.out>[0]
   const of = (name: string, result: Type, ...args: Type[]): ReturnType<typeof library.func> =>
@@ -176,14 +179,7 @@ const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
       listDestroy: nothing('backup_engine_info_destroy', POINTER),
       restoreOptions: of('restore_options_create', POINTER),
       restoreOptionsDestroy: nothing('restore_options_destroy', POINTER),
-      restoreNewest: nothing(
-        'backup_engine_restore_db_from_latest_backup',
-        POINTER,
-        'str',
-        'str',
-        POINTER,
-        ERROR_OUT,
-      ),
+      restoreNewest: nothing(RESTORE_NEWEST, POINTER, 'str', 'str', POINTER, ERROR_OUT),
     },
     plainWrite: writeOptions(),
     syncedWrite,
@@ -193,6 +189,7 @@ const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
     sliceValue: of('pinnableslice_value', POINTER, POINTER, SIZE_OUT),
     sliceDestroy: nothing('pinnableslice_destroy', POINTER),
     batchCreate: of('writebatch_create', POINTER),
+    batchClear: nothing('writebatch_clear', POINTER),
     batchDestroy: nothing('writebatch_destroy', POINTER),
     batchPut: nothing('writebatch_put', POINTER, POINTER, SIZE, POINTER, SIZE),
     batchDelete: nothing('writebatch_delete', POINTER, POINTER, SIZE),

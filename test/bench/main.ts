@@ -121,7 +121,10 @@ const idleRow: Row = {
 }
 
 interface Part {
+  readonly heading: string
   readonly monitors: number
+  /** Measured once, however many runs the others have. */
+  readonly isSlow?: true
   readonly rows: readonly Row[]
 }
 
@@ -130,9 +133,9 @@ const chosenRows = (rows: readonly Row[]): readonly Row[] =>
 
 const PARTS: readonly Part[] = [
   {
+    heading: 'a quorum of 3',
     monitors: 3,
     rows: chosenRows([
-      idleRow,
       cpuRow('the first 200', 0, 200, '<= 1 x'),
       cpuRow('after 1,000', 800, 1000, '<= 0.5 x'),
       writeRow('warm', '<= 1 ms'),
@@ -144,12 +147,14 @@ const PARTS: readonly Part[] = [
     ]),
   },
   {
+    heading: 'one monitor',
     monitors: 1,
     rows: chosenRows([
       rateRow('reads (mon stat)', 'read', 1, '>= 1 x'),
       rateRow('reads (mon stat)', 'read', 16, '>= 1.5 x'),
     ]),
   },
+  { heading: 'an idle quorum of 3', monitors: 3, isSlow: true, rows: chosenRows([idleRow]) },
 ]
 
 // Pools of one placement group: thousands of them must not run into a limit meant for full disks.
@@ -183,14 +188,15 @@ for (const part of PARTS) {
   if (part.rows.length === 0) continue
   const rows = [startRow, ...part.rows]
   const runs: Record<Implementation, (readonly Cell[])[]> = { ours: [], real: [] }
-  for (let run = 0; run < Number(options.runs); run++)
+  for (let run = 0; run < (part.isSlow === true ? 1 : Number(options.runs)); run++)
     for (const name of chosen)
       runs[name].push(
         await measure(name, FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name), part.monitors, rows),
       )
   const measured = new Map(chosen.map((name) => [name, rows.flatMap((_, i) => medianOf(runs[name], i))]))
-  const heading = part.monitors === 1 ? 'one monitor' : `a quorum of ${part.monitors}`
-  tables.push(printComparison(heading, rows, measured))
+  const from = part.isSlow === true ? 1 : 0
+  const cells = new Map([...measured].map(([name, all]) => [name, all.slice(from)]))
+  tables.push(printComparison(part.heading, rows.slice(from), cells))
 }
 
 if (new RegExp(options.rows).test('counts')) tables.push(await printCounts(FIRST_PORT + 50, chosen))

@@ -2,7 +2,7 @@
  * `make bench-map`: measures the cost of an osdmap epoch for a quorum of our monitors and one of real ceph-mon, in one
  * run, as the cluster grows.
  *
- *   npx tsx test/bench/map.ts [--only ours|real] [--osds 100,1000,10000] [--seconds N]
+ *   npx tsx test/bench/map.ts [--only ours|real] [--osds 100,1000,10000] [--rows REGEXP] [--seconds N]
  *
  * The OSDs are up and in according to the map, eight per host, with realistic addresses, but none of them runs.
  */
@@ -40,6 +40,7 @@ const { values: options } = parseArgs({
   options: {
     only: { type: 'string' },
     osds: { type: 'string', default: OSDS_DEFAULT },
+    rows: { type: 'string', default: '' },
     seconds: { type: 'string', default: '5' },
   },
 })
@@ -91,10 +92,10 @@ const commandRow = (title: string, kind = title, target = '<= 1 x'): Row => ({
 const cpuMsOfAll = (cluster: QuorumCluster): number =>
   cluster.names.reduce((sum, name) => sum + cpuMsOf(cluster, name), 0)
 
-const ROWS: readonly Row[] = [
+const ALL_ROWS: readonly Row[] = [
   {
     title: 'an epoch (osd set, unset): CPU of all three',
-    target: '<= 30 ms, <= 1.5 x that of 100 OSDs',
+    target: '<= 0.5 x with 10,000 OSDs',
     measure: (cluster) => {
       const before = cpuMsOfAll(cluster)
       const { count } = load(cluster, 'flag', 1, seconds)
@@ -114,6 +115,8 @@ const ROWS: readonly Row[] = [
   memoryRow('memory, each', '<= 400 MiB'),
   commandRow('growth by an OSD (osd create)', 'osd create', '<= 0.2 x'),
 ]
+
+const ROWS = ALL_ROWS.filter(({ title }) => new RegExp(options.rows).test(title))
 
 const measure = async (implementation: Implementation, count: number): Promise<readonly Cell[]> => {
   const map = writeMap(count)
@@ -143,4 +146,5 @@ for (const count of options.osds.split(',').map(Number)) {
   tables.push(printComparison(`${count} OSDs`, ROWS, measured))
 }
 
-if (options.only === undefined && options.osds === OSDS_DEFAULT) leaveFigures('map', tables)
+if (options.only === undefined && options.osds === OSDS_DEFAULT && options.rows === '')
+  leaveFigures('map', tables)

@@ -76,9 +76,15 @@ const works = (): readonly Work[] => [
     shownBy: ['test/interop/metadata-server.test.ts'],
   },
   {
-    part: 'backups',
-    works: 'made by running monitors; after the loss of all monitors, the newest osdmap is taken from an OSD',
-    shownBy: ['test/interop/restore.test.ts'],
+    part: 'disasters',
+    works:
+      'backups and a vault; the loss of a majority or of all monitors; new addresses for all at once; a trash for pools',
+    shownBy: [
+      'test/interop/backup-page.test.ts',
+      'test/interop/recover.test.ts',
+      'test/interop/move.test.ts',
+      'test/interop/trim-and-trash.test.ts',
+    ],
   },
   {
     part: 'upgrades',

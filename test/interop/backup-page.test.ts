@@ -62,7 +62,10 @@ describe(`the commands of ${PAGE}`, function () {
   }
   const systemctl = async (verb: 'start' | 'stop', name: string): Promise<void> => {
     commandOf(`systemctl ${verb} ceph-mon@${name}`)
-    if (verb === 'start') return cluster.start(name)
+    if (verb === 'start') {
+      cluster.start(name)
+      return
+    }
     cluster.kill(name, 'SIGTERM')
     await until(
       `mon.${name} stopped`,

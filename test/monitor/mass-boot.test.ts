@@ -4,6 +4,7 @@ import { known } from '../../src/base/assert.ts'
 import { printLocation } from '../../src/map/crush/location.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { countUpOsds, type OsdMap } from '../../src/map/osd-map/osd-map.ts'
+import type { Message } from '../../src/message/message.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { bootAt, classCommand, largeMap, osdPeer, placeCommand } from './large-cluster.ts'
 import { firstStore } from './simulated-mon.ts'
@@ -76,6 +77,17 @@ describe('in a cluster of a thousand OSDs', () => {
       const operators = quorum.ask(PEON, fields)
       assert.deepEqual([result, text], [operators.code, operators.text])
     }
+  })
+
+  it('clients that ask for the same maps share a message, also when others ask in between', () => {
+    const quorum = allDown()
+    const sent: Message[] = []
+    quorum.onEffect = (_, effect) => {
+      if (effect._tag === 'Send' && effect.message._tag === 'MOSDMap') sent.push(effect.message)
+    }
+    for (let i = 0; i < 30; i++) quorum.client(PEON).subscribe('osdmap', BigInt(i % 3), true)
+    quorum.wait(100)
+    assert.deepEqual([sent.length, new Set(sent).size], [30, 3])
   })
 
   it('an OSD that starts on another host is moved, and one without a class gets it', () => {

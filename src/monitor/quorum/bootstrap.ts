@@ -19,7 +19,7 @@ import { put } from '../../store/transaction.ts'
 import { isHasty } from '../lease/presence.ts'
 import { isCephs, ownInfo, ownRelease } from '../release.ts'
 import { startElection } from './election.ts'
-import { noteLostAnswer } from './lost-majority.ts'
+import { noteLeftBehind, noteLostAnswer } from './lost-majority.ts'
 import { isMoving, noteMove, reachedMap, settleMoves } from './move.ts'
 import { sendToRank } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
@@ -197,6 +197,7 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   const { phase } = turn.state
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs === undefined || (phase !== 'probing' && phase !== 'electing')) return
+  noteLeftBehind(turn, m)
   if (takeNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
   if (mustSync(turn, m, addrs)) return
   // A quorum changes the monmap for a monitor that has moved. Its votes would only disturb Ceph's monitors, which cannot answer.

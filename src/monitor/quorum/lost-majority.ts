@@ -11,7 +11,7 @@ import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import { type MMonProbe, PROBE_OP } from '../../message/mon-probe.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
-import { type Op, put, putU64 } from '../../store/transaction.ts'
+import { erase, type Op, put, putU64 } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
 import { sendToAddrs } from './peer.ts'
@@ -31,6 +31,13 @@ export const noteLeaving = (turn: Turn): void => {
     [putU64('monitor', LEFT_MS, BigInt(Math.floor(turn.now))), putU64('monitor', LEFT_VERSION, version)],
     false,
   )
+}
+
+/** A peer has answered from a quorum that this monitor is not in: the others have gone on, and it is no survivor of the last one. */
+export const noteLeftBehind = (turn: Turn, m: MMonProbe): void => {
+  const { store, rank } = turn.state
+  if (m.quorum.size > 0 && !m.quorum.has(rank) && store.has('monitor', LEFT_MS))
+    turn.write([erase('monitor', LEFT_MS)], false)
 }
 
 /** When the monitor saw its last quorum end; undefined if it was stopped or killed as a member. Each quorum commits at once. */

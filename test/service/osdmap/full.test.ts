@@ -1,7 +1,7 @@
 /** How a full OSD changes the flags of its pools, which clients obey. */
 import assert from 'node:assert/strict'
 import { OSD_STATE, poolFlagNames } from '../../../src/map/osd-map/constant.ts'
-import type { Harness } from '../context.ts'
+import { type Harness, testOptions } from '../context.ts'
 import { sessionOf, withOsdsUp } from './osds.ts'
 
 const report = (harness: Harness<'osdmap'>, osd: number, state: number): void => {
@@ -14,8 +14,8 @@ const fullnessOf = (harness: Harness<'osdmap'>, name: string): readonly string[]
   return poolFlagNames(pools.get(id ?? 0n)?.flags ?? 0n).filter((flag) => flag.includes('full'))
 }
 
-const withPools = (): Harness<'osdmap'> => {
-  const harness = withOsdsUp(2)
+const withPools = (options: Readonly<Record<string, string>> = {}): Harness<'osdmap'> => {
+  const harness = withOsdsUp(2, { options: testOptions(options) })
   // osd.0 serves one pool, osd.1 the other.
   for (const osd of [0, 1]) {
     const weight = { id: osd, weight: 1, args: [`root=r${osd}`] }
@@ -31,6 +31,23 @@ const withPools = (): Harness<'osdmap'> => {
   }
   return harness
 }
+
+describe('an OSD that is nearly full', () => {
+  it('empties the trash of the pools that use it, and lets no more of them in', () => {
+    const harness = withPools({ mon_allow_pool_delete: 'true', monclave_pool_trash: '3600' })
+    const remove = (pool: string) =>
+      harness.command({ prefix: 'osd pool rm', pool, pool2: pool, yes_i_really_really_mean_it: true })
+    const names = (): readonly string[] => [...harness.state.map.poolNames.values()]
+    remove('p0')
+    report(harness, 1, OSD_STATE.NEARFULL)
+    harness.tick()
+    assert.match(remove('p1').text, /cannot go into the trash, because its OSDs are nearly full/)
+    assert.deepEqual(names(), ['.trash.1.p0', 'p1'])
+    report(harness, 0, OSD_STATE.NEARFULL)
+    harness.tick()
+    assert.deepEqual(names(), ['p1'])
+  })
+})
 
 describe('a full OSD', () => {
   it('marks as full only the pools that may use it', () => {

@@ -52,8 +52,8 @@ export const bootOf = (osd: number, changes: Partial<MOSDBoot['superblock']> = {
 })
 
 /** Ids start at 0, and all OSDs have the same uuid unless its boot message has another. */
-export const withOsdsUp = (count: number): Harness<'osdmap'> => {
-  const harness = freshOsdmap()
+export const withOsdsUp = (count: number, fields?: Parameters<typeof freshOsdmap>[0]): Harness<'osdmap'> => {
+  const harness = freshOsdmap(fields)
   for (let osd = 0; osd < count; osd++) {
     harness.command({ prefix: 'osd create' })
     harness.message(bootOf(osd), sessionOf(osd))

@@ -40,6 +40,15 @@ export const removePool = (
     return E.left('RetryAfterCommit')
   if (pending.inc.oldPools.has(id)) return E.right(pending)
   if (context.options.ms('monclave_pool_trash') > 0 && trashUntilMs(id, name, committed) === undefined) {
+    // The next tick would delete it, and an undo would be offered in vain.
+    if (isCramped(committed))
+      return E.left(
+        failed(
+          ERRNO.ENOSPC,
+          `pool '${name}' cannot go into the trash, because its OSDs are nearly full; ` +
+            "to delete it for good: 'ceph config set mon monclave_pool_trash 0', then this command again",
+        ),
+      )
     if (pending.inc.newPoolNames.size > 0) return E.left('RetryAfterCommit')
     return poolIdOfName(map, trashName(id, name)) === undefined
       ? E.right(intoTrash(context, pending, id, name))
@@ -72,8 +81,7 @@ export const emptyTrash = (
     const name = map.poolNames.get(id) ?? ''
     const untilMs = trashUntilMs(id, name, pool)
     if (untilMs === undefined || inc.newPools.has(id) || inc.oldPools.has(id)) return []
-    const isCramped = (pool.flags & CRAMPED) !== 0n && (pool.flags & POOL_FLAG.FULL_QUOTA) === 0n
-    return untilMs <= context.now || isCramped ? [{ id, name, untilMs }] : []
+    return untilMs <= context.now || isCramped(pool) ? [{ id, name, untilMs }] : []
   })
   for (const { id, name, untilMs } of due.sort((a, b) => a.untilMs - b.untilMs)) {
     const removal = removePool(context, pendings, id, true)
@@ -84,6 +92,9 @@ export const emptyTrash = (
 }
 
 const CRAMPED = POOL_FLAG.NEARFULL | POOL_FLAG.BACKFILLFULL | POOL_FLAG.FULL
+
+const isCramped = ({ flags }: Pool): boolean =>
+  (flags & CRAMPED) !== 0n && (flags & POOL_FLAG.FULL_QUOTA) === 0n
 
 /**
  * An erasure-coded pool may have its own CRUSH rule. From release 20 on, the rule is removed with the last pool that uses it.

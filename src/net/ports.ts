@@ -1,0 +1,94 @@
+/**
+ * The ports on which a messenger listens: its own, and those that monitors had before they moved. A client that asks for a
+ * former address is served, whether it was forwarded to our own port or this machine has that address too.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { createServer, type Server, type Socket } from 'node:net'
+import { invariant } from '../base/assert.ts'
+import {
+  type EntityAddr,
+  type EntityAddrvec,
+  ipOf,
+  portOf,
+  printAddr,
+  sameAddr,
+} from '../codec/type/entity-addr.ts'
+import type { NetError } from './contract.ts'
+import { type EarlyPort, listenAt } from './early-port.ts'
+
+export class Ports {
+  private readonly own: Server[] = []
+  private formerAddrs: EntityAddrvec = []
+  /** Undefined while it is being opened. */
+  private readonly former = new Map<string, Server | undefined>()
+  private readonly accept: (socket: Socket, addr: EntityAddr) => void
+  private readonly log: (text: string) => void
+
+  constructor(accept: Ports['accept'], log: Ports['log']) {
+    this.accept = accept
+    this.log = log
+  }
+
+  /** Takes over `early` if that port is already open. Gives the port, which the system chooses if `addr` has none. */
+  async open(addr: EntityAddr, early?: EarlyPort): Promise<E.Either<NetError, number>> {
+    const server = await this.listen(addr, early)
+    if (E.isLeft(server)) {
+      const cause = server.left
+      return E.left(
+        cause.code === 'EADDRINUSE' ? { _tag: 'AddressInUse', addr } : { _tag: 'CannotBind', addr, cause },
+      )
+    }
+    this.own.push(server.right)
+    const bound = server.right.address()
+    invariant(bound !== null && typeof bound !== 'string', 'a TCP server has no port')
+    return E.right(bound.port)
+  }
+
+  isFormer(addr: EntityAddr): boolean {
+    return this.formerAddrs.some((former) => sameAddr(former, addr))
+  }
+
+  /** Each is listened on from the first call after this machine has got it. */
+  setFormer(addrs: EntityAddrvec): void {
+    this.formerAddrs = addrs
+    const wanted = new Map(addrs.map((addr) => [printAddr(addr), addr]))
+    for (const [name, server] of this.former) {
+      if (wanted.has(name) || server === undefined) continue
+      server.close()
+      this.former.delete(name)
+    }
+    for (const [name, addr] of wanted) if (!this.former.has(name)) void this.openFormer(name, addr)
+  }
+
+  async close(): Promise<void> {
+    this.setFormer([])
+    await Promise.all(this.own.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))))
+  }
+
+  /** It is no error that this machine lacks the address, or that another monitor on it was first. */
+  private async openFormer(name: string, addr: EntityAddr): Promise<void> {
+    this.former.set(name, undefined)
+    const server = await this.listen(addr)
+    if (E.isRight(server) && this.isFormer(addr)) {
+      this.former.set(name, server.right)
+      this.log(`listening at the former address ${name} too`)
+      return
+    }
+    if (E.isRight(server)) server.right.close()
+    this.former.delete(name)
+  }
+
+  private async listen(
+    addr: EntityAddr,
+    early?: EarlyPort,
+  ): Promise<E.Either<NodeJS.ErrnoException, Server>> {
+    const accept = (socket: Socket): void => this.accept(socket, addr)
+    const server =
+      early === undefined
+        ? await listenAt(createServer(accept), ipOf(addr), portOf(addr))
+        : E.right(early.handOver(accept))
+    if (E.isRight(server))
+      server.right.on('error', ({ message }) => this.log(`cannot accept connections: ${message}`))
+    return server
+  }
+}

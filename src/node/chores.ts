@@ -1,0 +1,36 @@
+/** Work that the core asks for and does not wait for: backups, compactions, the log's files, the disk's usage. */
+import * as E from 'fp-ts/lib/Either.js'
+import type { Chore } from '../monitor/effect.ts'
+import { backUp } from './backup/back-up.ts'
+import { compactStore } from './compact-store.ts'
+import type { Happening } from './event-queue.ts'
+import { now } from './os/clock.ts'
+import { DiskMeter } from './os/disk-usage.ts'
+import type { MonitorSetup } from './setup.ts'
+
+export class Chores {
+  readonly disk: DiskMeter
+  private readonly setup: MonitorSetup
+  private readonly happen: (happening: Happening) => void
+
+  constructor(setup: MonitorSetup, happen: Chores['happen']) {
+    this.setup = setup
+    this.happen = happen
+    this.disk = new DiskMeter(setup.options.string('mon_data'))
+  }
+
+  async run(chore: Chore): Promise<void> {
+    const { setup } = this
+    if (typeof chore === 'object')
+      this.happen({ _tag: 'BackupEnded', outcome: await backUp(setup, chore, now()) })
+    else if (chore === 'CompactStore') await compactStore(setup, this.disk)
+    else if (chore === 'DumpLog') setup.logger.dump()
+    else setup.logger.reopen()
+  }
+
+  async measureDisk(): Promise<void> {
+    const disk = await this.disk.measure()
+    if (E.isRight(disk)) this.happen({ _tag: 'DiskMeasured', disk: disk.right })
+    else this.setup.logger.log('mon', 0, `cannot read the disk usage of the data folder: ${disk.left}`)
+  }
+}

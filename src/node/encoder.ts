@@ -1,0 +1,18 @@
+/** Encodes a message for several peers in a row once, and a large one once for any number. */
+import { encodeMessage, type Message } from '../message/message.ts'
+import type { RawMessage } from '../message/raw.ts'
+import { BULK_BYTES_MIN } from '../net/outgoing.ts'
+
+export class Encoder {
+  /** Services give the same message to all who subscribe to the same maps. */
+  private readonly large = new WeakMap<Message, RawMessage>()
+  private last: { readonly message: Message; readonly raw: RawMessage } | undefined
+
+  encode(message: Message, tid: bigint): RawMessage {
+    const before = this.last?.message === message ? this.last.raw : this.large.get(message)
+    const raw = before?.tid === tid ? before : encodeMessage(message, { tid })
+    if (raw !== before && raw.front.length >= BULK_BYTES_MIN) this.large.set(message, raw)
+    this.last = { message, raw }
+    return raw
+  }
+}

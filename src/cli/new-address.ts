@@ -19,7 +19,7 @@ import type { Options } from '../config/options.ts'
 import { listenAt } from '../net/early-port.ts'
 import { withPublicAddr } from './public-network.ts'
 
-export type IsLocal = (ip: string) => Promise<boolean>
+type IsLocal = (ip: string) => Promise<boolean>
 
 /** The list of interfaces lacks addresses that can be used, such as 127.0.0.2; trying takes longer. */
 export const isLocalIp: IsLocal = async (ip) => {

@@ -20,6 +20,7 @@ const LEADER = {
   quorum: { ranks: [0, 1] },
   monmap: addMon(addMon(EMPTY_MON_MAP, monInfo('a', addrsOf(1))), monInfo('b', addrsOf(2))),
   monConnections: new Map([[CONNECTION, { addrs: addrsOf(2) }]]),
+  moves: new Map(),
   nextRoutedSession: -2,
   routeBack: { with: () => undefined },
 }

@@ -9,7 +9,7 @@
 import { BLOCKED_MAX, BLOCKED_MS, BULK_BYTES_PER_TURN } from './limit.ts'
 import { BULK_BYTES_MIN } from './outgoing.ts'
 
-const PIECE_BYTES = 128 * 1024
+export const PIECE_BYTES = 128 * 1024
 /** Unused buffers for pieces that are kept: a new one costs more than encrypting its content. */
 const SPARE_MAX = 8
 /** How soon to look again when too many sockets are full. */

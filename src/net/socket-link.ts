@@ -6,7 +6,7 @@
  */
 import type { Socket } from 'node:net'
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
-import { BulkTurns } from './bulk-turns.ts'
+import { BulkTurns, PIECE_BYTES } from './bulk-turns.ts'
 import type { HeldBytes } from './held-bytes.ts'
 import { LATE_MS, UNSENT_BYTES_MAX } from './limit.ts'
 import { Outbox } from './outbox.ts'
@@ -147,12 +147,14 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     if (this.closed || this.out.length === 0) return
     const out = this.out
     this.out = []
-    const bytes = out.reduce((sum, { length }) => sum + length, 0)
+    const { heldBytes } = this.outbox
     this.outbox.send(out)
     const { unsentBytes } = this.outbox
     if (!this.isTrusted && unsentBytes > this.unsentBytesMax)
       this.lose(`too many unsent bytes: ${unsentBytes}`)
-    if (unsentBytes > 0) this.held?.moved(bytes)
+    // A large frame that others are sending too takes memory only for one piece.
+    if (unsentBytes > 0)
+      this.held?.moved(Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, PIECE_BYTES))
   }
 }
 

@@ -71,7 +71,8 @@ export const noteMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrve
   if (from === undefined || monmap.epoch === 0 || m.name === config.name) return
   const owner = monOfAddrs(monmap, addrs)?.name
   const claims = m.hasEverJoined && m.monmapBytes.equals(MOVED_NOTE) && owner === undefined
-  if (!claims && (known === undefined || owner !== m.name)) return
+  const contradicts = owner === m.name && known !== undefined && known.disputedMs === undefined
+  if (!claims && !contradicts) return
   const rival = claims ? rivalOf(turn, m.name, addrs) : known?.to
   const to = claims ? addrs : (known?.to ?? addrs)
   const isStillDisputed = known?.disputedMs !== undefined && turn.awakeMs - known.disputedMs < DISPUTE_MS

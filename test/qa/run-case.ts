@@ -74,8 +74,6 @@ export const runCase = async (
       CEPH_LIB: join(folder, 'lib'),
       // alone.sh puts a part of `folder` here; the path of a socket has room for 107 bytes.
       TMPDIR: '/run/ceph',
-      // With the default, eighteen OSDs use up what Linux allows a whole machine (fs.aio-max-nr).
-      EXTRA_OPTS: ' --bdev-aio-max-queue-depth=128',
       LOCALRUN: 'yes',
       LC_ALL: 'C',
     },

@@ -201,7 +201,9 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
   const open = (bytes: ByteQueue, count: number, before: Buffer = EMPTY): E.Either<FrameError, Buffer> => {
     const iv = nonces.next()
     if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
-    const plain = Buffer.allocUnsafe(before.length + count - TAG_BYTES)
+    const length = before.length + count - TAG_BYTES
+    // Views of a body may be kept for long, and would each keep a whole part of Node's pool. A head is not kept.
+    const plain = head === undefined ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length)
     plain.set(before)
     const run = gcm.opening(key, iv)
     let at = before.length

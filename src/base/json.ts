@@ -2,8 +2,8 @@
  * JSON values in the order they were dumped, and their text as Ceph's JSONFormatter prints it.
  *
  * An object is a Map, whose keys keep their order even when they look like integers, or a plain record for fixed
- * names; a record's `undefined` fields are left out. A plain number must be a safe integer; for a
- * number with a fraction, `jsonFloat` or `jsonFixed` determines how it is printed.
+ * names; a record's `undefined` fields are left out. A plain number is a safe integer, or has a
+ * fraction and is printed as by `jsonFloat`; `jsonFixed` prints it otherwise.
  */
 import { invariant } from './assert.ts'
 import { isMap } from './shared-map.ts'
@@ -98,6 +98,7 @@ function* piecesOf(value: Json, newline: string | undefined): Generator<string> 
 const printValue = (value: Json, newline: string | undefined): string => {
   if (typeof value === 'string') return printString(value)
   if (typeof value === 'number') {
+    if (!Number.isInteger(value)) return jsonFloat(value).text
     invariant(
       Number.isSafeInteger(value),
       `JSON integer ${value} is not a safe integer; use bigint or jsonFloat`,

@@ -13,6 +13,7 @@ import { Fleet } from '../light/fleet.ts'
 import { startLightCluster } from '../light/light-cluster.ts'
 import type { Implementation } from '../interop/quorum-cluster.ts'
 import { DISASTERS, endure, FIRST_START, type Outcome } from './endure.ts'
+import { leaveFigures, type Table } from './figures.ts'
 import { type Cell, IMPLEMENTATIONS, printComparison } from './report.ts'
 
 const FIRST_PORT = 22_600
@@ -79,10 +80,12 @@ const figures: readonly (readonly [heading: string, target: string, cell: (outco
   ['memory of the busiest monitor', '', ({ memory }) => memory],
   ['processor time of all monitors', '', ({ processor }) => processor],
 ]
+const tables: Table[] = []
 for (const [heading, target, cell] of figures) {
   const titles = [FIRST_START, ...rows].map(({ title }) => ({ title, target }))
   const cells = new Map([...measured].map(([name, outcomes]) => [name, outcomes.map(cell)]))
-  printComparison(`${osds} OSDs, ${clients} clients: ${heading}`, titles, cells)
+  tables.push(printComparison(`${osds} OSDs, ${clients} clients: ${heading}`, titles, cells))
   process.stdout.write('\n')
 }
+if (options.only === undefined && options.rows === '') leaveFigures('disaster', tables)
 process.exit()

@@ -56,6 +56,10 @@ if (missing.length > 0 || process.getuid?.() !== 0) {
   )
   process.exit(2)
 }
+// Each OSD with BlueStore takes about 3,000 of these, and some cases have twenty.
+const AIO_MIN = 65_536 * 2 * Number(options.jobs)
+if (!options.alone && !options.list && Number(readFileSync('/proc/sys/fs/aio-max-nr', 'utf8')) < AIO_MIN)
+  console.error(`cases with many OSDs will fail: sysctl -w fs.aio-max-nr=${AIO_MIN} gives them room`)
 const root = resolve(checkout)
 // Without its modules the manager aborts, and each case that needs it runs into the time limit.
 if (!existsSync(join(root, 'src/pybind/mgr'))) {

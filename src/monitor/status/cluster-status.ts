@@ -1,5 +1,5 @@
 /** `ceph status`. Source: ceph src/mon/Monitor.cc Monitor::get_cluster_status. */
-import type { Json, JsonRecord } from '../../base/json.ts'
+import { type Json, type JsonRecord, jsonFloat } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printTimespan } from '../../base/timespan.ts'
 import { RELEASE } from '../../codec/type/release.ts'
@@ -33,7 +33,7 @@ export const clusterStatusJson = (state: MonitorState, context: Context): JsonRe
     progress_events: new Map<string, Json>(
       sortedEntries(mgrstat.progressEvents, byBytes).map(([id, event]) => [
         id,
-        { message: event.message, progress: event.progress, add_to_ceph_s: event.addToCephS },
+        { message: event.message, progress: jsonFloat(event.progress), add_to_ceph_s: event.addToCephS },
       ]),
     ),
   }

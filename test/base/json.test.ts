@@ -44,8 +44,8 @@ describe('formatJson', () => {
     assert.equal(formatJson('a"\\\t\n\r\x7f/é'), '"a\\"\\\\\\t\\n\\u000d\\u007f/é"')
   })
 
-  it('asserts on a number with a fraction', () => {
-    assert.throws(() => formatJson(0.5), /use bigint or jsonFloat/)
+  it('asserts on an integer that may have lost digits', () => {
+    assert.throws(() => formatJson(2 ** 60), /not a safe integer/)
   })
 
   it('prints what JSON.parse reads back', () => {

@@ -31,6 +31,14 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'The cost of an osdmap epoch in clusters of up to 10,000 OSDs. They are up and in according to the map, but do not run.',
   },
   {
+    name: 'disaster',
+    title: 'Disasters',
+    command: 'make bench-disaster',
+    about:
+      'Light OSDs and clients, which talk to monitors as real ones do, share the machine with the three monitors. A step is ' +
+      'measured by the clock, so it includes the time in which other programs had the processors.',
+  },
+  {
     name: 'store',
     title: 'A large store',
     command: 'make bench-store',

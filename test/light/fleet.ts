@@ -27,7 +27,9 @@ const OSDS_PER_PROCESS = 2500
 const CLIENTS_PER_PROCESS = 5000
 const MEMORY_MB = 4096
 /** As in bin/ceph-mon: otherwise every few maps that arrive cause a full garbage collection. */
-const BUFFER_OPTIONS = process.version.startsWith('v26.') ? ['--external-memory-accounted-in-global-limit'] : []
+const BUFFER_OPTIONS = process.version.startsWith('v26.')
+  ? ['--external-memory-accounted-in-global-limit']
+  : []
 const NONE: FleetCounts = { active: 0, stopped: 0, served: 0, epoch: 0, boots: 0 }
 
 interface Member {

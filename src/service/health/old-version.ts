@@ -58,7 +58,9 @@ export const versionsNow = (context: Context, before: Versions): Versions => {
     checkedMs: now,
     older,
     filestores,
-    ...(older.size === 0 ? {} : { mixedSinceMs: before.mixedSinceMs ?? (before.checkedMs === 0 ? now : before.checkedMs) }),
+    ...(older.size === 0
+      ? {}
+      : { mixedSinceMs: before.mixedSinceMs ?? (before.checkedMs === 0 ? now : before.checkedMs) }),
   }
 }
 

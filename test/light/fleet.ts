@@ -26,10 +26,16 @@ const compile = (): void => {
 const OSDS_PER_PROCESS = 2500
 const CLIENTS_PER_PROCESS = 5000
 const MEMORY_MB = 4096
-/** As in bin/ceph-mon: otherwise every few maps that arrive cause a full garbage collection. */
+/** Otherwise every few maps that arrive cause a full garbage collection, and the fleet takes longer than the monitors. */
 const BUFFER_OPTIONS = process.version.startsWith('v26.')
-  ? ['--external-memory-accounted-in-global-limit']
+  ? [
+      '--external-memory-accounted-in-global-limit',
+      '--external-memory-max-growing-factor=8',
+      '--heap-growing-percent=300',
+    ]
   : []
+/** glibc keeps the memory of freed maps for the next ones, instead of asking the system for new pages. Source: mallopt(3). */
+const MALLOC = { MALLOC_MMAP_THRESHOLD_: String(32 << 20), MALLOC_TRIM_THRESHOLD_: String(1 << 30) }
 const NONE: FleetCounts = { active: 0, stopped: 0, served: 0, epoch: 0, boots: 0 }
 
 interface Member {
@@ -100,6 +106,7 @@ export class Fleet {
   private launch(plan: FleetPlan): Member {
     const child = fork(PROGRAM, [JSON.stringify(plan)], {
       execArgv: [`--max-old-space-size=${MEMORY_MB}`, ...BUFFER_OPTIONS],
+      env: { ...process.env, ...MALLOC },
       serialization: 'advanced',
     })
     const member: Member = { process: child, hasOsds: plan.endOsd > plan.firstOsd, counts: NONE }

@@ -45,7 +45,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   mustPropose: s.mustPropose,
   proposal: s.proposal,
   isEncoding: s.isEncoding,
-  isTickDue: s.isTickDue,
+  lateTick: s.lateTick,
   isAwaited: s.isAwaited,
   proposeDueMs: s.proposeDueMs,
   lastCommitMs: s.lastCommitMs,

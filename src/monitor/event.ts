@@ -60,6 +60,7 @@ export type MonitorEvent = Stamp &
 /** One-shot timers; starting one again replaces it. */
 export type TimerName =
   | 'tick'
+  | 'lateTick'
   | 'probe'
   | 'election'
   | 'propose'

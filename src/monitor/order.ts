@@ -7,7 +7,7 @@ import type { ServiceName } from '../service/contract.ts'
 import { scheduleBackups } from './backup/backup.ts'
 import { sendOwedAck } from './commit/packing.ts'
 import { beginTerm, runPaxos } from './commit/paxos.ts'
-import { endProposals, isWriteable } from './commit/proposal.ts'
+import { endProposals } from './commit/proposal.ts'
 import { tickServices } from './leader/tick-services.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
@@ -18,7 +18,7 @@ import { followCiphers } from './option/insecure-key.ts'
 import { adoptOwnConfig } from './option/own-options.ts'
 import { noteJoined, noteLocation } from './quorum/joined.ts'
 import { probeLost } from './quorum/lost-majority.ts'
-import { answerAtFormerAddrs, believedMoves } from './quorum/move.ts'
+import { answerAtFormerAddrs } from './quorum/move.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
 import { noteStoreFeatures } from './quorum/store-features.ts'
 import { startTimecheck } from './quorum/timecheck.ts'
@@ -119,12 +119,9 @@ export const sessionClosed = (turn: Turn<Owner>, connection: number): void => {
   for (const react of SESSION_CLOSED) react(turn, connection)
 }
 
-const hasMovesToCommit = ({ state }: Turn): boolean =>
-  state.areServicesActive && believedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false
-
-/** The part of the last tick that had to wait for the end of a proposal. Monitors that have moved do not wait for a tick. */
-export const tickIfDue = (turn: Turn<Owner>): void => {
-  if (!(turn.state.isTickDue || hasMovesToCommit(turn)) || turn.isBusy || !isWriteable(turn)) return
+/** The part of the last tick that had to wait for the end of a proposal. */
+export const lateTick = (turn: Turn<Owner>): void => {
+  if (turn.state.lateTick !== 'next') return
   logDelayedHealth(turn)
   tickServices(turn)
 }

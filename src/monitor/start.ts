@@ -110,7 +110,7 @@ const NO_PROPOSALS: Pick<
   | 'mustPropose'
   | 'proposal'
   | 'isEncoding'
-  | 'isTickDue'
+  | 'lateTick'
   | 'isAwaited'
   | 'proposeDueMs'
 > = {
@@ -124,7 +124,7 @@ const NO_PROPOSALS: Pick<
   mustPropose: false,
   proposal: undefined,
   isEncoding: false,
-  isTickDue: false,
+  lateTick: 'none',
   isAwaited: false,
   proposeDueMs: undefined,
 }

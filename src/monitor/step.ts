@@ -26,6 +26,7 @@ import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent, TimerName } from './event.ts'
 import { becomeActive } from './leader/active.ts'
 import { proposalCommitted, proposalFailed } from './leader/proposal-ended.ts'
+import { catchUpServices } from './leader/tick-services.ts'
 import { leaseRound, leaseWanted } from './lease/lease.ts'
 import { peerHeard, peerLost } from './lease/presence.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
@@ -40,7 +41,7 @@ import {
   openMgrSession,
   reportToMgr,
 } from './mgr-client/session.ts'
-import { quorumEnded, quorumFormed, refreshed, sessionClosed, tick, tickIfDue } from './order.ts'
+import { lateTick, quorumEnded, quorumFormed, refreshed, sessionClosed, tick } from './order.ts'
 import { bootstrap, probeTimeout } from './quorum/bootstrap.ts'
 import { electionTimeout, runElection } from './quorum/election.ts'
 import { reachedMap } from './quorum/move.ts'
@@ -95,7 +96,7 @@ const settle = (turn: Whole, mayWake: boolean): void => {
       invariant(++count <= TASKS_PER_TURN_MAX, `more than ${TASKS_PER_TURN_MAX} tasks in one turn`)
       runTask(turn, task)
     }
-    tickIfDue(turn)
+    catchUpServices(turn)
     if (mayWake) wake(turn)
     if (!turn.hasTasks() && !isBatchOpen(turn)) maybePropose(turn)
   } while (turn.hasTasks())
@@ -314,6 +315,9 @@ const handleTimer = (turn: Whole, timer: TimerName): void => {
     case 'tick':
       tick(turn)
       return
+    case 'lateTick':
+      lateTick(turn)
+      return
     case 'probe':
       probeTimeout(turn)
       return
@@ -321,7 +325,6 @@ const handleTimer = (turn: Whole, timer: TimerName): void => {
       electionTimeout(turn)
       return
     case 'propose':
-      tickIfDue(turn)
       proposeTimeout(turn)
       return
     case 'collect':

@@ -6,13 +6,13 @@
  *
  * The OSDs and clients are light ones (test/light), which behave towards monitors like real ones. There are half as many
  * clients as OSDs unless N says otherwise. A row that is not over after --limit seconds, 600 by default, is given up and
- * shows how far it came.
+ * shows how far it came. The next rows are then left out, because they would begin with a broken cluster.
  */
 import { parseArgs } from 'node:util'
 import { Fleet } from '../light/fleet.ts'
 import { startLightCluster } from '../light/light-cluster.ts'
 import type { Implementation } from '../interop/quorum-cluster.ts'
-import { DISASTERS, endure, FIRST_START, type Outcome } from './endure.ts'
+import { DISASTERS, endure, FIRST_START, NOT_REACHED, type Outcome } from './endure.ts'
 import { leaveFigures, type Table } from './figures.ts'
 import { type Cell, IMPLEMENTATIONS, printComparison } from './report.ts'
 
@@ -61,7 +61,11 @@ const measure = async (implementation: Implementation): Promise<readonly Outcome
   const scene = { cluster, fleet, implementation, metricsPort, limitMs, tell }
   try {
     const outcomes: Outcome[] = []
-    for (const disaster of [FIRST_START, ...rows]) outcomes.push(await endure(disaster, scene))
+    for (const disaster of [FIRST_START, ...rows]) {
+      const outcome = outcomes.every(({ isWhole }) => isWhole) ? await endure(disaster, scene) : NOT_REACHED
+      tell(`${implementation}: ${disaster.title}: ${outcome.recovery.text}; elections ${outcome.elections.text}`)
+      outcomes.push(outcome)
+    }
     return outcomes
   } finally {
     fleet.stop()

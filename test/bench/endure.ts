@@ -23,16 +23,28 @@ interface Disaster {
   readonly title: string
   /** Whether the monitors are started again, which needs an election. */
   readonly restartsMonitors: boolean
-  /** Resolves when all that was broken works again, and the cluster has to notice it. */
-  readonly strike: (scene: Scene) => Promise<void>
+  /** Resolves when all that was broken works again, and the cluster has to notice it; with a text if it has not. */
+  readonly strike: (scene: Scene) => Promise<string | undefined> | Promise<void>
 }
 
 export interface Outcome {
+  /** Whether everything worked again within the limit. */
+  readonly isWhole: boolean
   readonly recovery: Cell
   readonly step: Cell
   readonly elections: Cell
   readonly memory: Cell
   readonly processor: Cell
+}
+
+const NO_CELL: Cell = { text: 'not reached', figure: NaN }
+export const NOT_REACHED: Outcome = {
+  isWhole: false,
+  recovery: NO_CELL,
+  step: NO_CELL,
+  elections: NO_CELL,
+  memory: NO_CELL,
+  processor: NO_CELL,
 }
 
 const ALL = { every: 1, clientsToo: true } as const
@@ -67,13 +79,14 @@ const upOsds = async ({ cluster }: Scene): Promise<number | undefined> => {
   }
 }
 
-/** Waits until the monitors have marked OSDs down. */
-const untilLoss = async (scene: Scene, isEnough: (up: number) => boolean): Promise<void> => {
+/** Waits until the monitors have marked OSDs down; false when they have not in time. */
+const untilLoss = async (scene: Scene, isEnough: (up: number) => boolean): Promise<boolean> => {
   const end = Date.now() + LOSS_MS
   for (let up = await upOsds(scene); up === undefined || !isEnough(up); up = await upOsds(scene)) {
-    if (Date.now() > end) throw new Error(`${scene.implementation}: ${up ?? 'unknown'} OSDs are still up`)
+    if (Date.now() > end) return false
     await sleep(POLL_MS)
   }
+  return true
 }
 
 /** Not a disaster: OSDs that have never run, with no osdmap. */
@@ -130,8 +143,9 @@ export const DISASTERS: readonly Disaster[] = [
     strike: async (scene) => {
       scene.fleet.signalOsds('SIGSTOP')
       // They all time out in one tick, but mon_osd_min_up_ratio keeps a third of them up.
-      await untilLoss(scene, (up) => up <= scene.fleet.size.osds / 2)
+      const isLost = await untilLoss(scene, (up) => up <= scene.fleet.size.osds / 2)
       scene.fleet.signalOsds('SIGCONT')
+      return isLost ? undefined : `not marked down in ${LOSS_MS / 1000} s`
     },
   },
   {
@@ -254,7 +268,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   await longestStep(scene)
   resetPeakMemory(scene)
   const processorBefore = processorMs(scene)
-  await disaster.strike(scene)
+  const unnoticed = await disaster.strike(scene)
   const began = performance.now()
   let isOver = false
   const watched = watchElections(scene, !disaster.restartsMonitors, () => isOver)
@@ -269,7 +283,8 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   const mib = peakMiB(scene)
   const processor = processorSince(scene, processorBefore)
   return {
-    recovery,
+    isWhole: !recovery.text.startsWith('not in'),
+    recovery: typeof unnoticed === 'string' ? { text: unnoticed, figure: NaN } : recovery,
     step:
       seconds === undefined
         ? { text: 'n/a', figure: NaN }

@@ -1,6 +1,7 @@
 /**
  * A disk that can lose power. Writes complete in order, some time after they are ordered. A durable write makes all earlier
- * writes durable too; of the writes after it, a crash keeps a random prefix.
+ * writes durable too; of the writes after it, a crash keeps none, or a random prefix. A write that is torn counts as
+ * lost, as RocksDB's checksums make it: test/store/power-failure.test.ts.
  */
 import { known } from '../../src/base/assert.ts'
 import { memoryKv } from '../store/memory-kv.ts'
@@ -20,8 +21,10 @@ export class SimulatedDisk {
   wait = true
   /** Combined keys that cannot be read. */
   readonly damaged = new Set<string>()
+  /** Whether a read of this combined key misses whenever it may. */
+  evicted: (key: string) => boolean = () => false
   /** The store as it survives any crash. */
-  private synced: StoreView
+  synced: StoreView
   /** Transactions that are completed but not synced. */
   private cached: Transaction[] = []
   private ordered: DiskWrite[] = []
@@ -40,7 +43,7 @@ export class SimulatedDisk {
           faultyDisk(this.kv.disk, (miss) => {
             if (this.damaged.has(miss.key))
               return { _tag: 'StoreFailed', path: 'disk', cause: new Error('Corruption') }
-            return !this.wait && random.chance(missChance) ? miss : undefined
+            return !this.wait && (random.chance(missChance) || this.evicted(miss.key)) ? miss : undefined
           }),
         )
   }
@@ -61,10 +64,16 @@ export class SimulatedDisk {
   /** Cuts the power; returns the store that the next start finds. */
   crash(random: Random): StoreView {
     const uncertain = [...this.cached, ...this.ordered.map(({ transaction }) => transaction)]
-    this.cached = uncertain.slice(0, random.below(uncertain.length + 1))
+    this.cached = uncertain.slice(0, Math.max(0, random.below(2 * uncertain.length + 1) - uncertain.length))
     this.ordered = []
     this.sync()
     return this.synced
+  }
+
+  /** The process ends in order, and so finishes its writes. */
+  close(): void {
+    while (this.ordered.length > 0) this.complete()
+    this.sync()
   }
 
   private sync(): void {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { type EntityAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
+import { FEATURES_16 } from '../../src/codec/type/feature.ts'
 import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
 import { Options } from '../../src/config/options.ts'
 import { initialMonMap, monInfo } from '../../src/map/mon-map/edit.ts'
@@ -10,19 +11,27 @@ import type { MonitorEffect } from '../../src/monitor/effect.ts'
 import type { TimerName } from '../../src/monitor/event.ts'
 import { initialMonitor, loadMonmap } from '../../src/monitor/start.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
-import { EventQueue, type EventQueueOptions } from '../../src/node/event-queue.ts'
+import { EventQueue, type EventQueueOptions, type Happening } from '../../src/node/event-queue.ts'
 import { MonSender } from '../../src/node/mon-sender.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
 import { FSID } from '../service/context.ts'
 import type { SimulatedClient } from './simulated-client.ts'
 import type { SimulatedDisk } from './simulated-disk.ts'
+import type { SimulatedMachine } from './simulated-machine.ts'
 import { addrsOf } from './simulated-peer.ts'
+import type { SimulationOptions } from './simulation-options.ts'
 
 export interface SimulatedMon {
   readonly index: number
   readonly name: string
-  readonly addrs: EntityAddrvec
+  /** What its messenger tells peers: addresses, features and rank. */
+  addrs: EntityAddrvec
+  features: bigint
+  rank: number
+  readonly machine: SimulatedMachine
+  /** Options of its next start, beside those of all monitors. */
+  options: Readonly<Record<string, string>>
   up: boolean
   /** While its process is stopped: what to run when it resumes, in this order. */
   backlog: (() => void)[] | undefined
@@ -32,7 +41,7 @@ export interface SimulatedMon {
   disk: SimulatedDisk
   /** The event queue of this life; undefined before the first start. */
   events: EventQueue | undefined
-  readonly writeMsMax: number
+  writeMsMax: number
   sender: MonSender
   /** Started timers; each has its own object, which distinguishes it from a timer that it replaced. */
   timers: Map<TimerName, object>
@@ -44,10 +53,13 @@ export interface SimulatedMon {
 
 /** A monitor before its first start. */
 export const stoppedMon = (
-  own: Pick<SimulatedMon, 'index' | 'name' | 'state' | 'disk' | 'writeMsMax'>,
+  own: Pick<SimulatedMon, 'index' | 'name' | 'state' | 'disk' | 'writeMsMax' | 'machine'>,
 ): SimulatedMon => ({
   ...own,
   addrs: addrsOf(own.index),
+  features: FEATURES_16,
+  rank: -1,
+  options: {},
   up: false,
   backlog: undefined,
   life: 0,
@@ -73,9 +85,7 @@ export const endProcess = (mon: SimulatedMon): void => {
 
 /** Effects without a meaning for processes that have no sockets, files and operator. */
 export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
-  'SetRank',
   'SetFormerAddrs',
-  'SetRelease',
   'ConnectToMgr',
   'Keepalive',
   'AuthReplyReady',
@@ -84,7 +94,6 @@ export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
   'WriteClusterLog',
   'ClusterLogSent',
   'Maintain',
-  'MeasureDisk',
   'ReadAhead',
   'Trace',
 ] as const)
@@ -110,8 +119,8 @@ export const isQuorumOf = (
 ): boolean =>
   leader !== undefined &&
   leader.state.paxos.mode === 'leader.active' &&
-  leader.state.quorum.ranks.join() === members.map(({ index }) => index).join() &&
-  members.every((member) => isMember(member, leader.state.quorum.epoch, now))
+  leader.state.quorum.ranks.length === members.length &&
+  members.every((member) => isMember(member, leader, now))
 
 /** What mkfs leaves: the first monmap, with the monitors from index `first` on. */
 export const firstStore = (names: readonly string[], fields: Partial<MonMap> = {}, first = 0): StoreView => {
@@ -125,25 +134,20 @@ export const monitorOf = (
   name: string,
   index: number,
   store: StoreView,
-  settings: {
-    readonly options: Readonly<Record<string, string>>
-    readonly hosts: readonly number[]
-    readonly haveMoved?: boolean
-    readonly startedMs: number
-  },
+  settings: Pick<SimulationOptions, 'options' | 'hosts' | 'haveMoved' | 'followsMonmap'> & { readonly startedMs: number },
 ): MonitorState => {
   const monmap = loadMonmap(store)
   assert.ok(E.isRight(monmap))
   const identity = { cluster: 'ceph', type: 'mon', id: name, host: 'h', pid: 1, home: '/' }
-  const { options, errors } = Options.of(identity).withAll('override', Object.entries(settings.options))
+  const { options, errors } = Options.of(identity).withAll('override', Object.entries(settings.options ?? {}))
   assert.deepEqual(errors, [])
   const listed = monmap.right.mons.get(name)?.publicAddrs ?? addrsOf(index)
   const config = {
     name,
     fsid: FSID,
-    addrs: addrsOf(index),
+    addrs: settings.followsMonmap === true ? listed : addrsOf(index),
     movedFrom: settings.haveMoved === true && !sameAddrvec(listed, addrsOf(index)) ? listed : undefined,
-    hosts: settings.hosts.map(addrsOf),
+    hosts: (settings.hosts ?? []).map(addrsOf),
     location: undefined,
     options,
     keyring: new Map(),
@@ -154,26 +158,33 @@ export const monitorOf = (
   return initialMonitor(config, store, monmap.right)
 }
 
-/** The event queue of a process; `later` runs a callback after a read of the disk. */
+/** The event queue of a process; `later` runs a callback after the read of the disk that an event waits for. */
 export const eventsOf = (
   disk: SimulatedDisk,
   handle: EventQueueOptions['handle'],
-  later: (run: () => void) => void,
-): EventQueue =>
-  new EventQueue({
-    handle,
+  later: (happening: Happening, run: () => void) => void,
+): EventQueue => {
+  let last: Happening = { _tag: 'Started' }
+  return new EventQueue({
+    handle: (happening) => {
+      last = happening
+      handle(happening)
+    },
     onInternalError: (error) => {
       throw error
     },
     readsWait: (wait) => {
       disk.wait = wait
     },
-    load: (_miss, _bytes, done) => later(() => done(true)),
+    load: (_miss, _bytes, done) => later(last, () => done(true)),
   })
+}
 
-/** Whether the monitor leads in this epoch, or follows and has a lease. */
-const isMember = ({ up, state }: SimulatedMon, epoch: number, now: number): boolean => {
+/** Whether the monitor is this leader, or follows it and has a lease. */
+const isMember = ({ up, name, state }: SimulatedMon, leader: SimulatedMon, now: number): boolean => {
   const { phase, quorum, paxos } = state
+  const { epoch, ranks } = leader.state.quorum
+  if (!ranks.includes(leader.state.monmap.ranks.indexOf(name))) return false
   const hasLease = phase === 'leader' || (phase === 'peon' && paxos.leaseExpireMs > now)
   return up && quorum.epoch === epoch && hasLease
 }

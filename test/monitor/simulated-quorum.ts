@@ -2,29 +2,27 @@
  * Whole monitors in one process, without sockets and files: the production `step`, services and store views, on simulated
  * disks, clocks and connections. A seed decides everything that varies, so a run can be repeated.
  *
- * Connections between monitors are lossless and ordered, like those of the messenger. A partition delays messages. The
- * restart of a monitor ends its sessions, and the messages on their way to it are lost. Every step is checked: an epoch has
- * one active leader, a Paxos version one value.
+ * Every step is checked: an epoch has one active leader, a Paxos version one value. `watchers` can check more.
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
 import { sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { decodeMessage, encodeMessage } from '../../src/message/message.ts'
-import type { RawMessage } from '../../src/message/raw.ts'
 import { type MonitorEffect, printLogText } from '../../src/monitor/effect.ts'
+import type { Stamp } from '../../src/monitor/event.ts'
+import { ownRelease } from '../../src/monitor/release.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import { step } from '../../src/monitor/step.ts'
 import type { Peer } from '../../src/net/contract.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
 import { MonSender } from '../../src/node/mon-sender.ts'
 import type { StoreView } from '../../src/store/view.ts'
-import { Random } from '../paxos/random.ts'
 import { FSID } from '../service/context.ts'
 import { Agreement } from './agreement.ts'
 import { SimulatedClient } from './simulated-client.ts'
-import { SimulatedClock } from './simulated-clock.ts'
 import { SimulatedDisk } from './simulated-disk.ts'
+import { SimulatedMachine } from './simulated-machine.ts'
 import {
   describeMon,
   endProcess,
@@ -39,18 +37,16 @@ import {
   type SimulatedMon,
 } from './simulated-mon.ts'
 import type { SimulationOptions } from './simulation-options.ts'
-import { adminPeer, monPeer } from './simulated-peer.ts'
-import { CuttableWires } from './simulated-wires.ts'
+import { SimulatedNetwork, START_MS } from './simulated-network.ts'
+import { adminPeer } from './simulated-peer.ts'
 
-const START_MS = Date.UTC(2026, 10, 23)
-const LATENCY_MS_MAX = 3
 const LOG_LINES_MAX = 2000
 /** The longest time that a write takes, on a good disk and on a bad one. */
 const WRITE_MS_MAX = [4, 60] as const
+const ROOMY_DISK = { totalBytes: 100 * 2 ** 30, availableBytes: 90 * 2 ** 30, storeBytes: 2 ** 20 }
 
-export class SimulatedQuorum extends CuttableWires {
+export class SimulatedQuorum extends SimulatedNetwork {
   readonly mons: readonly SimulatedMon[]
-  readonly random: Random
   readonly log: string[] = []
   /** The clock that measures steps, in ms. */
   meterMs: () => number = () => performance.now()
@@ -58,36 +54,27 @@ export class SimulatedQuorum extends CuttableWires {
   onStep: (mon: SimulatedMon, before: MonitorState, happening: Happening, tookMs: number) => void = () =>
     undefined
   onEffect: (mon: SimulatedMon, effect: MonitorEffect) => void = () => undefined
+  /** An event is put off, because its step has missed something in the store. */
+  onMiss: (mon: SimulatedMon, happening: Happening) => void = () => undefined
   readonly agreement = new Agreement()
   private readonly settings: SimulationOptions
-  private readonly clock = new SimulatedClock(START_MS)
-  private nextConnection = 1
   private readonly store: StoreView
 
   constructor(options: SimulationOptions) {
-    super()
+    super(options.seed)
     this.settings = options
-    this.random = new Random(options.seed)
     const names = Array.from({ length: options.size }, (_, i) => String.fromCharCode(97 + i))
-    this.store = firstStore(names, options.monmap)
+    this.store = firstStore(names.slice(0, options.founders), options.monmap)
     this.mons = names.map((name, index) =>
       stoppedMon({
         index,
         name,
-        state: this.process(name, index, this.store),
+        state: this.process({ name, index, options: {} }, this.store),
         disk: new SimulatedDisk(this.store),
         writeMsMax: options.writeMsMax?.[index] ?? this.random.pick(WRITE_MS_MAX),
+        machine: new SimulatedMachine(index, options.clockRates?.[index] ?? 1, this.now),
       }),
     )
-  }
-
-  /** Milliseconds since 1970. */
-  get now(): number {
-    return this.clock.now
-  }
-
-  mon(index: number): SimulatedMon {
-    return known(this.mons[index], `monitor ${index}`)
   }
 
   /** Starts every monitor that is down. */
@@ -104,9 +91,16 @@ export class SimulatedQuorum extends CuttableWires {
     mon.events = eventsOf(
       disk,
       (happening) => this.handle(mon, happening),
-      (run) => this.afterInLife(mon, this.random.next() * mon.writeMsMax, run),
+      (happening, run) => {
+        this.onMiss(mon, happening)
+        this.afterInLife(mon, this.random.next() * mon.writeMsMax, run)
+      },
     )
-    mon.state = this.process(mon.name, index, disk.view(this.random, this.settings.missChance ?? 0))
+    mon.state = this.process(mon, disk.view(this.random, this.settings.missChance ?? 0))
+    const { addrs } = mon.state.config
+    const features = ownRelease(mon.state).connectionFeatures
+    if (!sameAddrvec(addrs, mon.addrs) || features !== mon.features) this.estrange(mon)
+    Object.assign(mon, { addrs, features, rank: -1 })
     mon.sender = new MonSender()
     this.happen(mon, { _tag: 'Started' })
   }
@@ -121,11 +115,8 @@ export class SimulatedQuorum extends CuttableWires {
     const mon = this.mon(index)
     if (!mon.up) return
     endProcess(mon)
-    for (const peer of mon.peers.keys()) {
-      this.dropWire(mon, this.mon(peer))
-      if (!this.wires.isCut(peer, mon.index)) this.refuse(this.mon(peer), mon)
-    }
-    mon.peers.clear()
+    mon.machine.wake(this.now)
+    this.closeSockets(mon)
     mon.disk = new SimulatedDisk(mon.disk.crash(this.random))
   }
 
@@ -135,20 +126,19 @@ export class SimulatedQuorum extends CuttableWires {
     if (mon.up) mon.backlog ??= []
   }
 
+  /** As `stop`, but the whole machine sleeps: its timers and the clock `awakeMs` stop too. */
+  suspend(index: number): void {
+    const mon = this.mon(index)
+    this.stop(index)
+    if (mon.up) mon.machine.sleep(this.now)
+  }
+
   resume(index: number): void {
     const mon = this.mon(index)
+    mon.machine.wake(this.now)
     const backlog = mon.backlog ?? []
     mon.backlog = undefined
     for (const run of backlog) run()
-  }
-
-  /** Ends a partition, and delivers the messages that it has delayed. */
-  heal(): void {
-    this.wires.heal()
-    for (const from of this.mons)
-      for (const to of this.mons)
-        for (let i = this.wires.count(from.index, to.index); i > 0; i--)
-          this.clock.after(this.latency(), () => this.deliver(from, to))
   }
 
   /** A client's connection with a monitor. */
@@ -160,7 +150,9 @@ export class SimulatedQuorum extends CuttableWires {
     )
     mon.clients.set(connection, client)
     const shown = { ...adminPeer(10_000 + connection), ...peer }
-    this.happen(mon, { _tag: 'ConnectionReady', connection, peer: shown })
+    const ready = (): void => this.happen(mon, { _tag: 'ConnectionReady', connection, peer: shown })
+    if (mon.backlog === undefined) ready()
+    else mon.backlog.push(ready)
     return client
   }
 
@@ -169,22 +161,23 @@ export class SimulatedQuorum extends CuttableWires {
     this.close(this.mon(mon), connection, 'the client has left')
   }
 
-  /** Hands an event to a monitor at once, and runs its effects. */
-  happen(mon: SimulatedMon, happening: Happening): void {
-    known(mon.events, 'a monitor that was started').add(happening)
+  /** What the clocks of a monitor show now. */
+  stampOf({ machine }: SimulatedMon, entropy: Buffer = Buffer.alloc(32)): Stamp {
+    const { now } = this
+    return { now, bootMs: machine.bootMs(now), awakeMs: machine.awakeMs(now), entropy }
   }
 
   private handle(mon: SimulatedMon, happening: Happening): void {
-    const entropy = this.random.bytes(32)
-    const steadyMs = this.now * this.rateOf(mon)
+    if (!mon.up) return
     const before = mon.state
-    const stamp = { now: this.now, bootMs: steadyMs, awakeMs: steadyMs, entropy }
+    const stamp = this.stampOf(mon, this.random.bytes(32))
     const began = this.meterMs()
     const [state, effects] = step(before, { ...happening, ...stamp })
     const tookMs = this.meterMs() - began
     mon.state = state
     mon.disk.wait = true
     this.agreement.check(mon.name, before, state)
+    for (const watcher of this.watchers) watcher.stepped?.(mon, before, effects)
     this.onStep(mon, before, happening, tookMs)
     for (const effect of effects) {
       this.onEffect(mon, effect)
@@ -237,9 +230,9 @@ export class SimulatedQuorum extends CuttableWires {
     return [...this.mons.map(describeMon), ...this.log.slice(-60)].join('\n')
   }
 
-  private process(name: string, index: number, store: StoreView): MonitorState {
-    const { options = {}, hosts = [], haveMoved = false } = this.settings
-    return monitorOf(name, index, store, { options, hosts, haveMoved, startedMs: this.now })
+  private process(mon: Pick<SimulatedMon, 'name' | 'index' | 'options'>, store: StoreView): MonitorState {
+    const options = { ...this.settings.options, ...mon.options }
+    return monitorOf(mon.name, mon.index, store, { ...this.settings, options, startedMs: this.now })
   }
 
   private run(mon: SimulatedMon, effect: MonitorEffect): void {
@@ -264,13 +257,9 @@ export class SimulatedQuorum extends CuttableWires {
           this.happen(mon, { _tag: 'WriteDone', write })
         })
         return
-      case 'StartTimer': {
-        const isDue = startTimer(mon, effect.timer)
-        this.afterInLife(mon, effect.ms / this.rateOf(mon), () => {
-          if (isDue()) this.happen(mon, { _tag: 'TimerFired', timer: effect.timer })
-        })
+      case 'StartTimer':
+        this.runTimer(mon, effect)
         return
-      }
       case 'StopTimer':
         stopTimer(mon, effect.timer)
         return
@@ -278,15 +267,44 @@ export class SimulatedQuorum extends CuttableWires {
         if (effect.level <= 1) this.note(`mon.${mon.name} ${printLogText(effect.text)}`)
         return
       case 'Exit':
+        mon.disk.close()
         this.crash(mon.index)
         mon.exited = effect.reason
+        return
+      case 'SetRank':
+        mon.rank = effect.rank
+        for (const connection of [...mon.peers.values(), ...mon.clients.keys()])
+          this.close(mon, connection, 'our rank has changed')
+        return
+      case 'SetRelease':
+        mon.features = effect.features
+        for (const connection of mon.peers.values()) this.close(mon, connection, 'our features have changed')
+        this.estrange(mon)
+        return
+      case 'MeasureDisk':
+        this.afterInLife(mon, 1, () => this.happen(mon, { _tag: 'DiskMeasured', disk: ROOMY_DISK }))
         return
       default:
         assert.ok(NOT_SIMULATED.has(effect._tag), effect._tag)
     }
   }
 
-  private note(line: string): void {
+  /** Timers count the time for which the machine is awake. */
+  private runTimer(mon: SimulatedMon, { timer, ms }: Effect<'StartTimer'>): void {
+    const { machine } = mon
+    const isDue = startTimer(mon, timer)
+    const dueMs = machine.awakeMs(this.now) + ms
+    const fire = (): void => {
+      const leftMs = dueMs - machine.awakeMs(this.now)
+      // Less than this is an error of rounding.
+      if (leftMs > 0.01) this.afterInLife(mon, leftMs / machine.rate, fire)
+      else if (isDue()) this.happen(mon, { _tag: 'TimerFired', timer })
+    }
+    this.afterInLife(mon, ms / machine.rate, fire)
+  }
+
+  /** Adds a line to `log`. */
+  note(line: string): void {
     this.log.push(`${this.now - START_MS} ${line}`)
     if (this.log.length > LOG_LINES_MAX) this.log.splice(0, LOG_LINES_MAX / 2)
   }
@@ -299,98 +317,24 @@ export class SimulatedQuorum extends CuttableWires {
       client.received.push({ message: decoded.right, tid })
       return
     }
-    for (const [peer, held] of mon.peers)
-      if (held === connection) this.transmit(mon, this.mon(peer), encodeMessage(message, { tid }))
+    for (const [peer, held] of mon.peers) if (held === connection) this.transmit(mon, this.mon(peer), message, tid)
   }
 
   private close(mon: SimulatedMon, connection: number, reason: string): void {
     const client = mon.clients.get(connection)
-    if (client !== undefined) {
-      client.closed = reason
-      mon.clients.delete(connection)
-    } else {
-      for (const [peer, held] of mon.peers) if (held === connection) this.dropWire(mon, this.mon(peer))
+    if (client === undefined) {
+      this.closePeer(mon, connection, reason)
+      return
     }
-    this.afterInLife(mon, 0, () => this.happen(mon, { _tag: 'ConnectionClosed', connection, reason }))
-  }
-
-  private dropWire(a: SimulatedMon, b: SimulatedMon): void {
-    this.wires.drop(a.index, b.index)
-    for (const [one, other] of [
-      [a, b],
-      [b, a],
-    ] as const) {
-      const connection = one.peers.get(other.index)
-      if (connection === undefined || !one.up) continue
-      this.afterInLife(one, 0, () => this.happen(one, { _tag: 'RemoteReset', connection }))
-    }
-  }
-
-  /** `mon` connects to a peer, and is refused. */
-  refuse(mon: SimulatedMon, { index, addrs }: SimulatedMon): void {
-    const connection = mon.peers.get(index) ?? this.nextConnection++
-    const lost = { _tag: 'PeerLost', connection, addrs, isRefused: true } as const
-    this.afterInLife(mon, this.latency(), () => this.happen(mon, lost))
+    client.closed = reason
+    mon.clients.delete(connection)
+    this.closed(mon, connection, reason)
   }
 
   private post(from: SimulatedMon, { addrs, message, tid }: Effect<'SendToMon'>): void {
-    const to = this.mons.find((mon) => sameAddrvec(mon.addrs, addrs))
-    if (to !== undefined && to !== from) this.transmit(from, to, encodeMessage(message, { tid }))
-  }
-
-  private transmit(from: SimulatedMon, to: SimulatedMon, raw: RawMessage): void {
-    // Nothing can be sent to a process that is down; its sessions end when it restarts.
-    if (!to.up) return
-    this.wires.push(from.index, to.index, raw)
-    this.clock.after(this.latency(), () => this.deliver(from, to))
-  }
-
-  /** The oldest message of a wire arrives. */
-  private deliver(from: SimulatedMon, to: SimulatedMon): void {
-    if (to.backlog !== undefined) {
-      to.backlog.push(() => void this.deliver(from, to))
-      return
-    }
-    const raw = this.wires.shift(from.index, to.index)
-    if (raw === undefined || !to.up) return
-    if (from.up) this.connect(from, to)
-    this.receive(to, this.connect(to, from), raw)
-  }
-
-  private connect(own: SimulatedMon, peer: SimulatedMon): number {
-    const connection = own.peers.get(peer.index) ?? this.nextConnection++
-    if (own.peers.has(peer.index)) return connection
-    own.peers.set(peer.index, connection)
-    this.happen(own, { _tag: 'ConnectionReady', connection, peer: monPeer(peer.index) })
-    return connection
-  }
-
-  private receive(mon: SimulatedMon, connection: number, raw: RawMessage): void {
-    if (!mon.up) return
-    if (mon.backlog !== undefined) {
-      mon.backlog.push(() => void this.receive(mon, connection, raw))
-      return
-    }
-    const decoded = decodeMessage(raw)
-    assert.ok(E.isRight(decoded), `message of type ${raw.type} cannot be decoded`)
-    this.happen(mon, { _tag: 'MessageReceived', connection, raw, message: decoded.right })
-  }
-
-  private rateOf(mon: SimulatedMon): number {
-    return this.settings.clockRates?.[mon.index] ?? 1
-  }
-
-  private latency(): number {
-    return this.random.next() * LATENCY_MS_MAX
-  }
-
-  private afterInLife(mon: SimulatedMon, ms: number, run: () => void): void {
-    const { life } = mon
-    this.clock.after(ms, () => {
-      if (!mon.up || mon.life !== life) return
-      if (mon.backlog === undefined) run()
-      else mon.backlog.push(run)
-    })
+    const to = this.monAt(addrs)
+    if (to !== undefined && to !== from) this.transmit(from, to, message, tid)
   }
 }
+
 type Effect<Tag extends MonitorEffect['_tag']> = Extract<MonitorEffect, { _tag: Tag }>

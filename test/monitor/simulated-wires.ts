@@ -4,75 +4,80 @@
  */
 import type { RawMessage } from '../../src/message/raw.ts'
 
-const wireName = (from: number, to: number): string => `${from}>${to}`
+/** Messages that have arrived and can arrive again. */
+const REPEATED_MAX = 8
 
-class SimulatedWires {
-  private readonly queues = new Map<string, RawMessage[]>()
-  private readonly cut = new Set<string>()
+interface Wire {
+  readonly from: number
+  readonly to: number
+  queue: RawMessage[]
+  arrived: RawMessage[]
+  isCut: boolean
+  stalledUntil: number
+}
+
+export class SimulatedWires {
+  private readonly wires = new Map<string, Wire>()
 
   push(from: number, to: number, raw: RawMessage): void {
-    const name = wireName(from, to)
-    this.queues.set(name, [...(this.queues.get(name) ?? []), raw])
+    this.wire(from, to).queue.push(raw)
   }
 
   /** The oldest message, unless the wire is cut or empty. */
   shift(from: number, to: number): RawMessage | undefined {
-    const name = wireName(from, to)
-    return this.cut.has(name) ? undefined : this.queues.get(name)?.shift()
+    const { isCut, queue, arrived } = this.wire(from, to)
+    const raw = isCut ? undefined : queue.shift()
+    if (raw !== undefined && arrived.push(raw) > REPEATED_MAX) arrived.shift()
+    return raw
+  }
+
+  /** Puts up to `count` of the last messages back in front of the queue; returns how many. */
+  repeat(from: number, to: number, count: number): number {
+    const { queue, arrived } = this.wire(from, to)
+    const again = arrived.splice(Math.max(0, arrived.length - count))
+    queue.unshift(...again)
+    return again.length
   }
 
   count(from: number, to: number): number {
-    return this.queues.get(wireName(from, to))?.length ?? 0
+    return this.wire(from, to).queue.length
   }
 
   /** Ends the session of two monitors; the messages in flight are lost. */
   drop(one: number, other: number): void {
-    this.queues.delete(wireName(one, other))
-    this.queues.delete(wireName(other, one))
+    for (const wire of [this.wire(one, other), this.wire(other, one)])
+      Object.assign(wire, { queue: [], arrived: [], stalledUntil: 0 })
   }
 
-  cutPair(one: number, other: number): void {
-    this.cut.add(wireName(one, other)).add(wireName(other, one))
+  /** Messages that are sent from now on do not arrive before `untilMs`. */
+  stall(from: number, to: number, untilMs: number): void {
+    const wire = this.wire(from, to)
+    wire.stalledUntil = Math.max(wire.stalledUntil, untilMs)
   }
 
-  /** One direction only. */
-  cutWire(from: number, to: number): void {
-    this.cut.add(wireName(from, to))
+  stalledUntil(from: number, to: number): number {
+    return this.wire(from, to).stalledUntil
+  }
+
+  cut(from: number, to: number): void {
+    this.wire(from, to).isCut = true
   }
 
   isCut(from: number, to: number): boolean {
-    return this.cut.has(wireName(from, to))
+    return this.wire(from, to).isCut
   }
 
-  heal(): void {
-    this.cut.clear()
-  }
-}
-
-/** Monitors whose wires can be cut. */
-export abstract class CuttableWires {
-  protected readonly wires = new SimulatedWires()
-  abstract readonly mons: readonly unknown[]
-
-  /** Loses the messages in flight between two monitors, which are not told. */
-  lose(one: number, other: number): void {
-    this.wires.drop(one, other)
+  /** Mends all wires; returns those that were cut. */
+  heal(): readonly (readonly [from: number, to: number])[] {
+    const cut = [...this.wires.values()].filter(({ isCut }) => isCut)
+    for (const wire of cut) wire.isCut = false
+    return cut.map(({ from, to }) => [from, to])
   }
 
-  /** Nothing passes between the two sides until `heal`. */
-  partition(...side: readonly number[]): void {
-    this.wires.heal()
-    for (const a of this.mons.keys())
-      for (const b of this.mons.keys()) if (side.includes(a) && !side.includes(b)) this.wires.cutPair(a, b)
-  }
-
-  /** Two monitors cannot reach each other; others reach both. */
-  cutPair(one: number, other: number): void {
-    this.wires.cutPair(one, other)
-  }
-
-  /** Messages from the first monitor to the second are delayed; those in the other direction arrive. */
-  cutWire(from: number, to: number): void {
-    this.wires.cutWire(from, to)
+  private wire(from: number, to: number): Wire {
+    const name = `${from}>${to}`
+    const wire = this.wires.get(name) ?? { from, to, queue: [], arrived: [], isCut: false, stalledUntil: 0 }
+    this.wires.set(name, wire)
+    return wire
   }
 }

@@ -3,6 +3,8 @@ import type { MonMap } from '../../src/map/mon-map/mon-map.ts'
 /** Options of a simulated quorum; its seed decides everything else. */
 export interface SimulationOptions {
   readonly size: number
+  /** How many of them are in the first monmap; all when left out. */
+  readonly founders?: number
   readonly seed: number
   /** Fields of the monmap with which the cluster is created. */
   readonly monmap?: Partial<MonMap>
@@ -17,4 +19,6 @@ export interface SimulationOptions {
   readonly hosts?: readonly number[]
   /** Whether a monitor whose monmap has it elsewhere believes that its machine has moved. */
   readonly haveMoved?: boolean
+  /** Whether a monitor starts at the addresses that its monmap has for it; otherwise always at its first ones. */
+  readonly followsMonmap?: boolean
 }

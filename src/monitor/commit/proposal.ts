@@ -70,11 +70,16 @@ export const awaitProposal = (turn: Turn<'commit'>, request: Request): void => {
   if (!turn.state.isAwaited && isImpatient(request)) turn.update({ isAwaited: true })
 }
 
-/** Proposes what is pending, or starts the timer after which that happens. Called at the end of every step. */
+const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.lateTick !== 'next'
+
+/**
+ * Proposes what is pending, or starts the timer after which that happens. Called at the end of every step. A timer that is due
+ * is left to do it: it may be waiting for the disk, and then every step would encode the same values and wait too.
+ */
 export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
-  if ((state.dirty.size === 0 && !state.mustPropose) || !isWriteable(turn) || !isProposable(state.paxos))
-    return
+  if ((state.dirty.size === 0 && !state.mustPropose) || !mayPropose(turn) || !isProposable(state.paxos)) return
+  if (state.proposeDueMs !== undefined && state.proposeDueMs <= turn.awakeMs) return
   const delayMs = proposeDelayMs(turn)
   if (delayMs <= 0 && !turn.isBusy) propose(turn)
   else if (state.proposeDueMs === undefined || turn.awakeMs + delayMs < state.proposeDueMs - SOONER_MS_MIN)
@@ -92,7 +97,7 @@ const proposeIn = (turn: Turn<'commit'>, ms: number): void => {
 /** The propose timer has fired: the leader has waited long enough for more changes. */
 export const proposeTimeout = (turn: Turn<'commit'>): void => {
   turn.update({ proposeDueMs: undefined, isEncoding: false })
-  if (isWriteable(turn)) propose(turn)
+  if (mayPropose(turn)) propose(turn)
 }
 
 /**
@@ -185,7 +190,7 @@ export const endProposals = (turn: Turn<'commit'>): void => {
   turn.update({
     proposal: undefined,
     isEncoding: false,
-    isTickDue: false,
+    lateTick: 'none',
     afterCommit: EMPTY_FIFO,
     prepared: Table.empty(),
     dirty: new Set(),

@@ -39,8 +39,8 @@ export interface CommitState {
   readonly proposal: Proposal | undefined
   /** Whether the next proposal is being made in several steps; nothing else is prepared meanwhile. */
   readonly isEncoding: boolean
-  /** Whether a tick came while the leader could not write. */
-  readonly isTickDue: boolean
+  /** A tick that came while the leader could not write `waits`; when it is `next`, proposals wait for it. */
+  readonly lateTick: 'none' | 'waits' | 'next'
   /** Whether a client waits for the next proposal; see pace.ts. */
   readonly isAwaited: boolean
   /** When the timer `propose` fires, on the clock of `awakeMs`; undefined while it does not run. */

@@ -1,27 +1,44 @@
 /** Periodic work of the services, on a leader that can write. Source: ceph src/mon/Monitor.cc Monitor::tick. */
-import { SERVICE_ORDER } from '../../service/contract.ts'
+import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { contextOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
 import { isWriteable } from '../commit/proposal.ts'
+import { believedMoves } from '../quorum/move.ts'
 import { maybeTrim } from './trim.ts'
 import { applyUpdate } from '../request/update.ts'
 
 /** How many OSDs a tick looks at in a unit of work; see WORK_MAX in turn.ts. */
 const OSDS_PER_WORK = 20
 
-/** A busy leader nearly always has a proposal under way. Its tick stays due until it is between two of them. */
+/** A busy leader nearly always has a proposal under way. Its tick waits until it is between two of them. */
 export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
   if (!isWriteable(turn)) {
-    if (turn.state.areServicesActive) turn.update({ isTickDue: true })
+    if (turn.state.areServicesActive) turn.update({ lateTick: 'waits' })
     return
   }
-  turn.update({ isTickDue: false })
+  turn.update({ lateTick: 'none' })
   turn.spend(turn.state.services.osdmap.map.osds.length / OSDS_PER_WORK)
-  for (const name of SERVICE_ORDER) {
-    const { pendings } = turn.state
-    const result = pendings === undefined ? undefined : SERVICES[name].tick?.(contextOf(turn), pendings)
-    if (result !== undefined) applyUpdate(turn, undefined, result)
-  }
+  for (const name of SERVICE_ORDER) tickService(turn, name)
   maybeTrim(turn)
+}
+
+const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void => {
+  const { pendings } = turn.state
+  const result = pendings === undefined ? undefined : SERVICES[name].tick?.(contextOf(turn), pendings)
+  if (result !== undefined) applyUpdate(turn, undefined, result)
+}
+
+/**
+ * At the end of every step. A tick that has waited gets an event of its own, because it may have to wait for the disk: as a part
+ * of other steps, each of them would begin it, and be put off with it. Monitors that have moved do not wait for a tick.
+ */
+export const catchUpServices = (turn: Turn<'commit' | 'request'>): void => {
+  const { state } = turn
+  if (!state.areServicesActive || !isWriteable(turn)) return
+  if (state.lateTick === 'waits') {
+    turn.update({ lateTick: 'next' })
+    turn.emit({ _tag: 'StartTimer', timer: 'lateTick', ms: 0 })
+  }
+  if (believedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false) tickService(turn, 'monmap')
 }

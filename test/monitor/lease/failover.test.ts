@@ -229,7 +229,7 @@ describe('with strict leases', () => {
     }
     quorum.ask(2, { prefix: 'config-key ls' })
     const { readUntilMs } = peon.state.lease
-    assert.ok(readUntilMs > quorum.now, 'the follower has a lease')
+    assert.ok(readUntilMs > quorum.stampOf(peon).bootMs, 'the follower has a lease')
     // The peon's process is stopped for longer than any lease. When it resumes, its timers have not fired yet.
     quorum.stop(2)
     quorum.wait(1500)
@@ -241,6 +241,6 @@ describe('with strict leases', () => {
         raw: encodeMessage(message, { tid: 0n }),
         message,
       })
-    assert.ok(peon.state.lease.readUntilMs < quorum.now, 'it may read no more')
+    assert.ok(peon.state.lease.readUntilMs < quorum.stampOf(peon).bootMs, 'it may read no more')
   })
 })

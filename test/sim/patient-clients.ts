@@ -7,9 +7,9 @@ import { withNonce } from '../../src/codec/type/entity-addr.ts'
 import { inventedReads, type Line } from '../interop/history.ts'
 import { conflicts } from '../interop/linearizable.ts'
 import type { Random } from '../paxos/random.ts'
-import type { SimulatedClient } from './simulated-client.ts'
-import { adminPeer } from './simulated-peer.ts'
-import type { SimulatedQuorum } from './simulated-quorum.ts'
+import type { SimulatedClient } from '../monitor/simulated-client.ts'
+import { adminPeer } from '../monitor/simulated-peer.ts'
+import type { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
 
 const KEYS = ['x', 'y']
 const WRITERS = 2

@@ -1,0 +1,37 @@
+/**
+ * The two monotonic clocks of a simulated machine. Both run at its own speed; `awakeMs` stops while it sleeps. They begin an hour
+ * apart, and far from the time of day and from those of other machines, so code that confuses two clocks is wrong by much.
+ */
+const UP_MS = 100_000
+const SLEPT_MS = 3_600_000
+
+export class SimulatedMachine {
+  /** 1.1 is a tenth too fast. */
+  readonly rate: number
+  private readonly originMs: number
+  private sleptMs = SLEPT_MS
+  private asleepSinceMs: number | undefined
+
+  /** All arguments named `now` are the simulation's time. */
+  constructor(index: number, rate: number, now: number) {
+    this.rate = rate
+    this.originMs = now - SLEPT_MS - (index + 1) * UP_MS
+  }
+
+  bootMs(now: number): number {
+    return (now - this.originMs) * this.rate
+  }
+
+  awakeMs(now: number): number {
+    return ((this.asleepSinceMs ?? now) - this.originMs - this.sleptMs) * this.rate
+  }
+
+  sleep(now: number): void {
+    this.asleepSinceMs ??= now
+  }
+
+  wake(now: number): void {
+    this.sleptMs += now - (this.asleepSinceMs ?? now)
+    this.asleepSinceMs = undefined
+  }
+}

@@ -1,0 +1,268 @@
+/**
+ * A quorum under random faults, while clients write and read. Every read that starts after a write was acknowledged must find
+ * that write, on any monitor; and no step may break a rule of rule/.
+ */
+import assert from 'node:assert/strict'
+import { known } from '../../src/base/assert.ts'
+import { monMapBytes } from '../../src/map/mon-map/mon-map.ts'
+import { contextOf } from '../../src/monitor/context.ts'
+import { printLogText } from '../../src/monitor/effect.ts'
+import { Turn } from '../../src/monitor/turn.ts'
+import { SERVICE_ORDER } from '../../src/service/contract.ts'
+import { put, transactionOf } from '../../src/store/transaction.ts'
+import { StoreView } from '../../src/store/view.ts'
+import type { SimulatedClient } from '../monitor/simulated-client.ts'
+import type { SimulatedMon } from '../monitor/simulated-mon.ts'
+import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
+import { Random } from '../paxos/random.ts'
+import { assertAsInStore, assertPendingIsCurrent } from '../service/from-scratch.ts'
+import { untilRead } from '../store/faulty-disk.ts'
+import { FAULTS } from './fault.ts'
+import { PatientClients } from './patient-clients.ts'
+import { DiskRules } from './rule/disk.ts'
+import { LeaseRules } from './rule/lease.ts'
+import { MonmapRules } from './rule/monmap.ts'
+import { StoreRules } from './rule/store.ts'
+import type { World } from './world.ts'
+
+/** How often the clients look for answers. */
+const TURN_MS = 10
+/** The longest write of a disk when the faults have ended. */
+const SOUND_WRITE_MS = 60
+
+interface Pending {
+  readonly client: SimulatedClient
+  readonly tid: bigint
+  readonly key: string
+}
+
+export class FaultRun {
+  readonly quorum: SimulatedQuorum
+  readonly random: Random
+  private readonly world: World
+  private readonly monmaps = new MonmapRules()
+  private readonly stores: StoreRules
+  private writes: Pending[] = []
+  private reads: Pending[] = []
+  private readonly acknowledged: string[] = []
+  private readonly patient: PatientClients
+  private nextKey = 1
+  answers = 0
+
+  constructor(world: World) {
+    const { simulation, lateness } = world
+    const quorum = new SimulatedQuorum(simulation)
+    this.world = world
+    this.random = new Random(simulation.seed * 7919)
+    this.quorum = quorum
+    this.stores = new StoreRules(quorum)
+    this.patient = new PatientClients(quorum, new Random(simulation.seed * 104_729))
+    quorum.watchers.push(new LeaseRules(quorum), new DiskRules(quorum), this.stores, this.monmaps)
+    // A line that is seldom written must not fail when it is.
+    quorum.onEffect = (_mon, effect) => void (effect._tag === 'Log' && printLogText(effect.text))
+    for (const { index } of quorum.mons.slice(0, simulation.founders)) quorum.start(index)
+    // Half of the runs meet their first fault before the cluster has its first maps.
+    if (this.random.chance(0.5)) quorum.until(() => this.isWhole())
+    else this.fault(this.random.below(300))
+    if (lateness !== undefined) quorum.lateness = lateness
+  }
+
+  /** The monitors of the newest monmap. */
+  get members(): readonly SimulatedMon[] {
+    const { mons } = known(this.monmaps.newest, 'a monmap')
+    return this.quorum.mons.filter(({ name }) => mons.has(name))
+  }
+
+  anyMember(): SimulatedMon {
+    return this.random.pick(this.members)
+  }
+
+  /** Starts a monitor that is down; a new one with the newest monmap, as `ceph-mon --mkfs` gets it from its operator. */
+  start(mon: SimulatedMon): void {
+    if (mon.up) return
+    const monmap = monMapBytes(known(this.monmaps.newest, 'a monmap'))
+    if (mon.life > 0) this.quorum.start(mon.index)
+    else this.quorum.start(mon.index, StoreView.empty.apply(transactionOf([put('mkfs', 'monmap', monmap)])))
+  }
+
+  startAll(): void {
+    for (const { index } of this.quorum.mons) this.quorum.resume(index)
+    for (const mon of this.members) this.start(mon)
+  }
+
+  /** A command of the operator, who does not wait for its answer. */
+  command(fields: Readonly<Record<string, unknown>>): void {
+    const mon = this.anyMember()
+    if (mon.up) this.quorum.client(mon.index).command(fields)
+  }
+
+  untilAcknowledged(): void {
+    this.quorum.waitFor(() => this.writes.some(({ client, tid }) => client.answers(tid).length > 0), 500)
+  }
+
+  private isWhole(): boolean {
+    return this.quorum.isQuorum(...this.members.map(({ index }) => index))
+  }
+
+  /** Sends a few requests, causes one fault or none, and lets some time pass. */
+  round(): void {
+    this.rest()
+    for (let i = 0; i < this.world.requests; i++) {
+      this.ask(this.writes, `k${this.nextKey++}`, (client, key) => client.setKey(key, key))
+      if (this.acknowledged.length > 0)
+        this.ask(this.reads, this.random.pick(this.acknowledged), (client, key) => client.getKey(key))
+    }
+    // The fault usually happens while the monitors still handle these requests.
+    this.fault(this.random.below(100))
+    if (this.random.chance(0.5)) this.watch()
+    this.pass(this.random.below(this.random.chance(0.1) ? 12_000 : 800))
+    this.collect()
+  }
+
+  /** Reads the last acknowledged write from random monitors, while some may not have it yet. */
+  private watch(): void {
+    for (let i = 0; i < 40; i++) {
+      const key = `k${this.nextKey++}`
+      this.ask(this.writes, key, (client) => client.setKey(key, key))
+      this.pass(20)
+      this.collect()
+      const last = this.acknowledged.at(-1)
+      if (last !== undefined) this.ask(this.reads, last, (client) => client.getKey(last))
+    }
+  }
+
+  /** Usually waits for a leader that can write: a fault without proposals in progress finds no bugs. */
+  private rest(): void {
+    if (this.random.chance(0.7))
+      this.quorum.waitFor(() => this.quorum.leader()?.state.paxos.mode === 'leader.active', 20_000)
+  }
+
+  /** Ends all faults. Then all monitors must agree again and have everything that was acknowledged. */
+  settle(): void {
+    const { quorum } = this
+    quorum.heal()
+    quorum.lateness = { chance: 0, msMax: 0 }
+    for (const mon of quorum.mons) mon.writeMsMax = Math.min(mon.writeMsMax, SOUND_WRITE_MS)
+    this.startAll()
+    this.untilWhole()
+    this.pass(6000)
+    // A monitor with a slow disk may be silent for long enough to cause another election.
+    this.untilWhole()
+    this.collect()
+    assert.deepEqual(this.patient.wrong(), [])
+    assert.ok(
+      this.patient.answers > 10,
+      `only ${this.patient.answers} requests of patient clients were answered`,
+    )
+    this.checkServices()
+    for (const mon of this.members) {
+      const { state, name } = mon
+      untilRead(() => this.stores.check(mon))
+      for (const key of this.acknowledged)
+        assert.equal(
+          untilRead(() => state.store.get('mon_config_key', key))?.toString(),
+          key,
+          `${key} on mon.${name}`,
+        )
+    }
+  }
+
+  /** Commands that were waiting may still add and move monitors, which are then started. */
+  private untilWhole(): void {
+    const isSettled = (): boolean => {
+      for (const mon of this.members) this.start(mon)
+      return this.isWhole() && this.agrees()
+    }
+    this.quorum.until(isSettled, 180_000, 'everybody in one quorum, at the same version')
+  }
+
+  /** What each monitor has read commit by commit is what the store has. */
+  private checkServices(): void {
+    for (const mon of this.members) {
+      const { state } = mon
+      const context = contextOf(new Turn(state, this.quorum.stampOf(mon)))
+      for (const service of SERVICE_ORDER)
+        untilRead(() => {
+          assertAsInStore(context, service)
+        })
+      const { pendings } = state
+      if (pendings !== undefined && state.dirty.size === 0 && state.proposal === undefined)
+        untilRead(() => {
+          assertPendingIsCurrent(context, pendings)
+        })
+    }
+  }
+
+  /** Lets time pass while clients are at work. */
+  pass(ms: number): void {
+    const endMs = this.quorum.now + ms
+    while (this.quorum.now < endMs) {
+      this.quorum.wait(Math.min(TURN_MS, endMs - this.quorum.now))
+      this.patient.turn()
+    }
+  }
+
+  private agrees(): boolean {
+    const [first, ...others] = this.members.map(({ state }) => state.paxos.stored.lastCommitted)
+    return others.every((last) => last === first)
+  }
+
+  private fault(afterMs: number): void {
+    this.pass(afterMs)
+    this.collect()
+    const [name, victim] = [this.random.pick(this.world.faults), this.anyMember()]
+    this.quorum.note(`fault: ${name} mon.${victim.name}`)
+    FAULTS[name](this, victim)
+    this.collect()
+  }
+
+  private ask(list: Pending[], key: string, send: (client: SimulatedClient, key: string) => bigint): void {
+    const mon = this.anyMember()
+    if (!mon.up) return
+    const client = this.quorum.client(mon.index)
+    list.push({ client, key, tid: send(client, key) })
+  }
+
+  private collect(): void {
+    this.writes = this.writes.filter(({ client, tid, key }) => {
+      const answer = this.answerOf(client, tid)
+      if (answer === undefined) return client.closed === undefined
+      assert.equal(answer.result, 0, answer.text)
+      this.acknowledged.push(key)
+      return false
+    })
+    this.reads = this.reads.filter(({ client, tid, key }) => {
+      const answer = this.answerOf(client, tid)
+      if (answer === undefined) return client.closed === undefined
+      assert.equal(
+        answer.data.toString(),
+        key,
+        `${key} was acknowledged before it was read from mon.${client.mon}`,
+      )
+      return false
+    })
+  }
+
+  private answerOf(
+    client: SimulatedClient,
+    tid: bigint,
+  ): ReturnType<SimulatedClient['answers']>[0] | undefined {
+    const [answer, ...more] = client.answers(tid)
+    assert.equal(more.length, 0, 'a request was answered more than once')
+    if (answer !== undefined) this.answers++
+    return answer
+  }
+}
+
+/** A whole run. Errors: the broken rule, with the end of the monitors' logs. */
+export const endure = (world: World, rounds: number): FaultRun => {
+  const run = new FaultRun(world)
+  try {
+    for (let i = 0; i < rounds; i++) run.round()
+    run.settle()
+    return run
+  } catch (error) {
+    if (error instanceof Error && !error.message.includes('still not')) error.message += `\n${run.quorum.describe()}`
+    throw error
+  }
+}

@@ -56,6 +56,7 @@ const DARK_MS = 2000
 const SILENT_MS = 8000
 /** As long as no OSD is down, the disaster has not begun. */
 const LOSS_MS = 180_000
+const UNNOTICED = `not marked down in ${LOSS_MS / 1000} s`
 const REPORTERS = 10
 const POLL_MS = 100
 const PROGRESS_MS = 5000
@@ -133,8 +134,13 @@ export const DISASTERS: readonly Disaster[] = [
     title: `every OSD reported by ${REPORTERS} others`,
     restartsMonitors: false,
     strike: async (scene) => {
-      scene.fleet.order({ _tag: 'LosePeers', peers: REPORTERS, forMs: SILENT_MS })
+      const { fleet } = scene
+      const { boots } = fleet.counts
+      fleet.order({ _tag: 'LosePeers', peers: REPORTERS, forMs: SILENT_MS })
       await sleep(SILENT_MS)
+      // In a large cluster the monitors are still reading the reports.
+      const isLost = await untilLoss(scene, (up) => up < fleet.size.osds || fleet.counts.boots > boots)
+      return isLost ? undefined : UNNOTICED
     },
   },
   {
@@ -145,7 +151,7 @@ export const DISASTERS: readonly Disaster[] = [
       // They all time out in one tick, but mon_osd_min_up_ratio keeps a third of them up.
       const isLost = await untilLoss(scene, (up) => up <= scene.fleet.size.osds / 2)
       scene.fleet.signalOsds('SIGCONT')
-      return isLost ? undefined : `not marked down in ${LOSS_MS / 1000} s`
+      return isLost ? undefined : UNNOTICED
     },
   },
   {

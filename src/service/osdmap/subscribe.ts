@@ -4,11 +4,14 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_osdmap_sub, send_incremental, build_incremental.
  */
 import { known } from '../../base/assert.ts'
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { readsOldMaps } from '../../codec/type/feature.ts'
 import { lackingMapFeatures } from '../../map/osd-map/map-form.ts'
 import { oldOsdMapBytes } from '../../map/osd-map/old-codec.ts'
+import { type OsdMap, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
 import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
+import { osdOfRequest } from './message/sender.ts'
 import { fullWithout, incrementalWithout } from './reduced-map.ts'
 import type { OsdmapState } from './state.ts'
 import { fullMapBytes, incrementalMapBytes } from './version.ts'
@@ -16,9 +19,10 @@ import { fullMapBytes, incrementalMapBytes } from './version.ts'
 /** `osdmap`: from epoch `start` on, 0 for the newest full map. */
 export const subscribeOsdmap = (
   context: Context,
-  { features }: Session,
+  session: Session,
   { start, onetime }: Subscription,
 ): SubscriptionAnswer | undefined => {
+  const { features } = session
   const { lastCommitted, map } = context.committed.osdmap
   if (lastCommitted === 0n || start > lastCommitted) return undefined
   // Old clients may skip epochs, so they get the newest full map. Ceph re-encodes incrementals for them, which saves little.
@@ -27,7 +31,30 @@ export const subscribeOsdmap = (
     return { messages: [mapMessage(context, { fulls })], next: lastCommitted + 1n }
   }
   const lacking = lackingMapFeatures(map.requireOsdRelease, features)
-  return { messages: sharedMaps({ context, lacking }, start, onetime), next: lastCommitted + 1n }
+  const asked = { start: Number(start), onetime: start > 0n && onetime, pause: pauseFor(map, session, start) }
+  return { messages: sharedMaps({ context, lacking }, asked), next: lastCommitted + 1n }
+}
+
+interface Asked {
+  readonly start: number
+  readonly onetime: boolean
+  /** An epoch with which a message has to end; 0 for none. */
+  readonly pause: number
+}
+
+/**
+ * An OSD that boots looks only at the last map of a message. If it was marked up and down again within one, it would wait
+ * for ever. So its message ends where it is up; then it asks for the rest, finds that it is down, and boots again.
+ *
+ * Differs (safe): An OSD that is marked down before it has heard that it is up boots again. With Ceph's monitors it may stay in
+ *          the state `booting` until it is restarted.
+ * Source: ceph src/osd/OSD.cc OSD::_committed_osd_maps.
+ */
+const pauseFor = (map: OsdMap, session: Session, start: bigint): number => {
+  const osd = osdOfRequest({ session })
+  if (session.peerType !== ENTITY_TYPE.osd || start === 0n || osdIsUp(map, osd)) return 0
+  const upFrom = map.osds[osd]?.info.upFrom ?? 0
+  return upFrom >= start ? upFrom : 0
 }
 
 /** For whom maps are read: `lacking` are the features of the stored encoding that the peer lacks. */
@@ -54,15 +81,15 @@ const bytesIn = (messages: readonly MOSDMap[]): number =>
     .reduce((sum, { length }) => sum + length, 0)
 
 // Thousands of subscribers need the same maps, after a commit or a power failure: they share one message, which is encoded once.
-const sharedMaps = (reading: Reading, start: bigint, onetime: boolean): readonly MOSDMap[] => {
+const sharedMaps = (reading: Reading, what: Asked): readonly MOSDMap[] => {
   const { osdmap } = reading.context.committed
   const sent = lastSent.get(osdmap) ?? { answers: new Map<string, SentMaps>(), bytes: 0 }
   lastSent.set(osdmap, sent)
   const { answers } = sent
-  const asked = `${start} ${start > 0n && onetime} ${reading.lacking}`
+  const asked = `${what.start} ${what.onetime} ${what.pause} ${reading.lacking}`
   let answer = answers.get(asked)
   if (answer === undefined) {
-    const messages = start === 0n ? [latestFull(reading)] : mapsFrom(reading, Number(start), onetime)
+    const messages = what.start === 0 ? [latestFull(reading)] : mapsFrom(reading, what)
     answer = { messages, bytes: bytesIn(messages) }
     sent.bytes += answer.bytes
   }
@@ -106,7 +133,7 @@ const latestFull = (reading: Reading): MOSDMap => {
  * Incrementals from `start` on, at most osd_map_message_max per message. If `start` is already trimmed, the oldest full map
  * is sent before them. A onetime subscription gets only the first message of incrementals.
  */
-const mapsFrom = (reading: Reading, start: number, onetime: boolean): readonly MOSDMap[] => {
+const mapsFrom = (reading: Reading, { start, onetime, pause }: Asked): readonly MOSDMap[] => {
   const { context } = reading
   const first = Number(context.committed.osdmap.firstCommitted)
   const last = Number(context.committed.osdmap.lastCommitted)
@@ -118,7 +145,7 @@ const mapsFrom = (reading: Reading, start: number, onetime: boolean): readonly M
     epoch = first + 1
   }
   while (epoch <= last) {
-    const end = Math.min(epoch + perMessage - 1, last)
+    const end = Math.min(epoch + perMessage - 1, pause >= epoch ? pause : last)
     messages.push(incrementalMessage(reading, epoch, end))
     epoch = end + 1
     if (onetime) break

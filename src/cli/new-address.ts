@@ -40,9 +40,10 @@ export const newAddrs = async (
   const [old] = listed
   // With public_bind_addr, the monmap has an address that leads here from elsewhere.
   const bindsElsewhere = !['', '-'].includes(options.string('public_bind_addr'))
-  if (old === undefined || isBlankIp(old) || bindsElsewhere || (await isLocal(ipOf(old)))) return undefined
+  if (old === undefined || isBlankIp(old) || bindsElsewhere) return undefined
   const given = ownAddrs(options).filter((addr) => !isBlankIp(addr))
   if ([...given, ...hosts.flat()].some((addr) => ipOf(addr) === ipOf(old))) return undefined
+  if (await isLocal(ipOf(old))) return undefined
   const ports = new Set(listed.map(portOf))
   const named = hosts.flat().filter((addr) => ports.has(portOf(addr)))
   const ips: string[] = []

@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
+import { listOf } from '../base/text.ts'
 import { ipOf, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
 import { releaseName } from '../codec/type/release.ts'
 import { isKnownPlugin, successorOf } from '../service/osdmap/erasure/erasure-code.ts'
@@ -194,7 +195,7 @@ const announce = (
 
 /** What becomes of the erasure code plugins that Ceph's monitor would load at its start. */
 export const pluginLines = (option: string): readonly string[] => {
-  const names = option.split(/[\s,;]+/).filter((name) => name !== '')
+  const names = listOf(option)
   const warnings = names.flatMap((name) => {
     const start = `WARNING: osd_erasure_code_plugins contains plugin ${name}`
     if (!isKnownPlugin(name)) return [`${start}, which this monitor does not have: profiles cannot use it`]

@@ -2,6 +2,7 @@
  * The release that this monitor acts as: its cluster's. Tools and managers parse its version, and a mixed quorum compares
  * it, so it is the version of Ceph whose behaviour is implemented.
  */
+import { NEWEST_RELEASE_FIELD } from '../codec/type/mon-metadata.ts'
 import { byBytes, sortedEntries } from '../base/ordered.ts'
 import { releaseName } from '../codec/type/release.ts'
 import type { PeerInfo } from '../election/state.ts'
@@ -28,14 +29,14 @@ export const ownMetadata = (state: Pick<MonitorState, 'monmap' | 'config'>): Rea
     ['ceph_version', printVersion(facts)],
     ['ceph_version_short', state.config.metadata.get('ceph_version_short') ?? facts.version],
     // Not in Ceph; `mon set-min-release` checks it.
-    ['monclave_newest_release', releaseName(NEWEST_TRIED)],
+    [NEWEST_RELEASE_FIELD, releaseName(NEWEST_TRIED)],
   ] as const
   return new Map(sortedEntries(new Map([...state.config.metadata, ...versions]), byBytes))
 }
 
 /** Whether the monitor was one of Ceph's when it last voted. */
 export const isCephs = ({ monmap, services }: MonitorState, name: string): boolean =>
-  services.monmap.metadata.get(monmap.ranks.indexOf(name))?.has('monclave_newest_release') === false
+  services.monmap.metadata.get(monmap.ranks.indexOf(name))?.has(NEWEST_RELEASE_FIELD) === false
 
 /** The facts that it sends with each vote. */
 export const ownInfo = (state: Pick<MonitorState, 'monmap' | 'config'>): PeerInfo => {

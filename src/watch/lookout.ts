@@ -7,6 +7,7 @@
  *
  * Limits: one question at a time to a peer, again after SILENT_MS without an answer.
  */
+import { NEWEST_RELEASE_FIELD } from '../codec/type/mon-metadata.ts'
 import { addrsOfRank, monOfAddrs } from '../map/mon-map/rank.ts'
 import type { Message } from '../message/message.ts'
 import type { MonitorEffect } from '../monitor/effect.ts'
@@ -16,8 +17,6 @@ import { parseWord, wordOf, type Proposal, type Word } from './word.ts'
 
 const QUESTION = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000
-/** A field of a monitor's metadata that a `ceph-mon` does not have. */
-const OWN_FACT = 'monclave_newest_release'
 const NOTHING = Buffer.alloc(0)
 
 interface LookoutOptions {
@@ -67,7 +66,7 @@ export class Lookout {
     for (const [rank, name] of monmap.ranks.entries()) {
       const peer = this.peers.get(name) ?? UNKNOWN
       const isWaiting = peer.asked !== undefined && now - peer.asked.atMs < SILENT_MS
-      const isOurs = services.monmap.metadata.get(rank)?.has(OWN_FACT) === true
+      const isOurs = services.monmap.metadata.get(rank)?.has(NEWEST_RELEASE_FIELD) === true
       if (name === config.name || !isOurs || lease.away.has(name) || isWaiting) continue
       const tid = this.nextTid++
       this.peers.set(name, { ...peer, asked: { tid, atMs: now, sinceMs: peer.asked?.sinceMs ?? now } })

@@ -15,3 +15,6 @@ export const decodeMonMetadata = (r: Reader): MonMetadata => r.map((k) => k.i32(
 
 export const encodeMonMetadata = (w: Writer, metadata: MonMetadata): void =>
   w.map(metadata, byNumber, (out, rank) => out.i32(rank), encodeStringMap)
+
+/** A field that only Monclave's monitors have: the newest release that they can act as. */
+export const NEWEST_RELEASE_FIELD = 'monclave_newest_release'

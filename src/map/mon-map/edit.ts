@@ -107,3 +107,13 @@ export const initialMonMap = (fsid: string, mons: readonly MonInfo[], now: Utime
     created: now,
     lastChanged: now,
   })
+
+/** The monitors that `moves` names are at other addresses. */
+export const moveMons = (map: MonMap, moves: ReadonlyMap<string, EntityAddrvec>): MonMap => {
+  let moved = map
+  for (const [name, publicAddrs] of moves) {
+    const mon = moved.mons.get(name)
+    if (mon !== undefined) moved = replaceMon(moved, { ...mon, publicAddrs })
+  }
+  return moved
+}

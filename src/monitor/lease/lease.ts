@@ -199,7 +199,7 @@ const startRound = (turn: Turn, ms: number): void =>
   turn.emit({ _tag: 'StartTimer', timer: 'strictLease', ms })
 
 /** The leader asks its quorum for the next lease. Source: spec AskLease. */
-const askForLease = (turn: Turn<'lease'>): void => {
+export const askForLease = (turn: Turn<'lease'>): void => {
   const { lease, quorum, rank, config } = turn.state
   if (lease.rule !== 'strict' || quorum.ranks.length === 1) return
   const length = lengthMs(config.options)
@@ -216,7 +216,7 @@ const askForLease = (turn: Turn<'lease'>): void => {
 }
 
 /** The leader tells a peon how long it may read by what the answers have proved. Source: spec Grant. */
-const grant = (turn: Turn, rank: number, number: number): void => {
+export const grant = (turn: Turn, rank: number, number: number): void => {
   const leftMs = Math.floor(turn.state.lease.readUntilMs - turn.bootMs)
   if (leftMs > 0) send(turn, rank, PAXOS_OP.LEASE, { ...NOTE, number, heard: number, leftMs })
 }

@@ -11,7 +11,7 @@
  */
 import { withEntry } from '../../base/ordered.ts'
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
-import { replaceMon } from '../../map/mon-map/edit.ts'
+import { moveMons } from '../../map/mon-map/edit.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import type { MMonProbe } from '../../message/mon-probe.ts'
@@ -47,14 +47,7 @@ const isDue = (monmap: MonMap, name: string, { from }: Move): boolean =>
   sameAddrvec(monmap.mons.get(name)?.publicAddrs ?? [], from)
 
 /** The monmap with the addresses at which the monitors are. It is never stored or sent. */
-export const reachedMap = (state: MonitorState): MonMap => {
-  let map = state.monmap
-  for (const [name, publicAddrs] of believedMoves(state)) {
-    const mon = map.mons.get(name)
-    if (mon !== undefined) map = replaceMon(map, { ...mon, publicAddrs })
-  }
-  return map
-}
+export const reachedMap = (state: MonitorState): MonMap => moveMons(state.monmap, believedMoves(state))
 
 /** Forgets the moves that a new monmap has made, or overtaken. */
 export const settleMoves = (turn: Turn<'quorum'>): void => {

@@ -4,6 +4,7 @@
  *
  * Source: ceph doc/releases/squid.rst, tentacle.rst.
  */
+import { NEWEST_RELEASE_FIELD } from '../../codec/type/mon-metadata.ts'
 import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
 import { MON_FEATURE } from '../../map/mon-map/mon-feature.ts'
 import type { Context } from '../contract.ts'
@@ -34,7 +35,7 @@ export const isKnownToAll = (context: Context, feature: bigint): boolean => {
 }
 
 const knows = (metadata: ReadonlyMap<string, string>, feature: bigint): boolean => {
-  const newest = releaseOfName(metadata.get('monclave_newest_release') ?? '')
+  const newest = releaseOfName(metadata.get(NEWEST_RELEASE_FIELD) ?? '')
   if (newest !== undefined) return newest >= RELEASE.tentacle
   const version = (metadata.get('ceph_version_short') ?? '').split(/[.-]/).map(Number)
   const first = FIRST_VERSIONS.get(feature)?.get(version[0] ?? 0)

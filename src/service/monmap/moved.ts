@@ -13,7 +13,7 @@ import * as t from 'io-ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { type EntityAddrvec, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import { replaceMon } from '../../map/mon-map/edit.ts'
+import { moveMons } from '../../map/mon-map/edit.ts'
 import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
 import { monOfAddr } from '../../map/mon-map/rank.ts'
 import { osdExists, osdIds, osdIsUp } from '../../map/osd-map/osd-map.ts'
@@ -92,12 +92,7 @@ const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult 
   const osds = isOneLeft ? (before?.osds ?? []) : osdIds(map).filter((osd) => osdIsUp(map, osd))
   const monmaps = [...(before?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
   const moved = { until: new Date(now + KEEP_MS).toISOString(), monmaps, osds }
-  const changed = withMonmap(pendings.monmap, (next) =>
-    [...next.mons.values()].reduce(
-      (all, mon) => replaceMon(all, { ...mon, publicAddrs: moves.get(mon.name) ?? mon.publicAddrs }),
-      next,
-    ),
-  )
+  const changed = withMonmap(pendings.monmap, (next) => moveMons(next, moves))
   return {
     _tag: 'Prepared',
     pendings: { monmap: changed, ...recording(pendings, moved) },

@@ -4,6 +4,7 @@
  * Differs (accepts): Ceph has no command `mon set-min-release`: its monitors raise the cluster's release by themselves as soon
  *          as all of them are newer. Monclave's monitors can act as any release, and wait for this command.
  */
+import { NEWEST_RELEASE_FIELD } from '../../../codec/type/mon-metadata.ts'
 import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
 import { raisedTo } from '../../../map/mon-map/edit.ts'
 import { factsOfRelease } from '../../../map/release.ts'
@@ -57,7 +58,7 @@ const obstacleTo = (context: Context, release: number): string | undefined => {
 
 // A Ceph monitor has one release; a Monclave monitor can act as several.
 const newestOf = (metadata: ReadonlyMap<string, string> = new Map()): number =>
-  releaseOfName(metadata.get('monclave_newest_release') ?? metadata.get('ceph_release') ?? '') ?? 0
+  releaseOfName(metadata.get(NEWEST_RELEASE_FIELD) ?? metadata.get('ceph_release') ?? '') ?? 0
 
 const warningOf = (release: number): string =>
   `There is no way back: monitors older than ${releaseName(release)} can neither join this cluster nor open its stores ` +

@@ -73,6 +73,7 @@ describe('an OSD that is marked down before it has heard that it is up', () => {
       const quorum = withOsd(3)
       const { upFrom } = osdOf(quorum.mon(LEADER).state.services.osdmap.map, 0).info
       quorum.ask(LEADER, { prefix: 'osd down', ids: ['0'] })
+      quorum.wait(500)
       const lastsFor = (peer?: Parameters<SimulatedQuorum['client']>[1]): readonly number[] => {
         const client = quorum.client(PEON, peer)
         client.subscribe('osdmap', BigInt(upFrom - 1), onetime)

@@ -3,6 +3,8 @@ import { releaseOfCluster } from '../map/release.ts'
 import { optionsOfRelease } from '../config/release-defaults.ts'
 import type { OptionsView } from '../config/view.ts'
 import type { Context, Session } from '../service/contract.ts'
+import { WAITING_MAX } from '../service/patience.ts'
+import { isRush } from './lease/rush.ts'
 import type { MonitorState } from './state.ts'
 import { osdsAheadOf } from './osds-ahead.ts'
 import type { Turn } from './turn.ts'
@@ -78,5 +80,6 @@ export const contextOf = (turn: Turn): Context => {
     otherQuorum: state.otherQuorum,
     moves: believedMoves(state),
     osdsAhead: osdsAheadOf(state),
+    load: state.waiters.size > WAITING_MAX ? 'behind' : isRush(turn) ? 'rush' : 'usual',
   }
 }

@@ -48,6 +48,7 @@ import type { MgrstatPending, MgrstatState } from './mgrstat/state.ts'
 import type { MonmapPending, MonmapState } from './monmap/state.ts'
 import type { NvmeofgwPending, NvmeofgwState } from './nvmeofgw/state.ts'
 import type { OsdmapPending, OsdmapState } from './osdmap/state.ts'
+import type { Load } from './patience.ts'
 
 /** Committed state of every service, keyed by its store prefix. */
 export interface ServiceStates {
@@ -161,6 +162,7 @@ export interface Context {
   }
   /** On the leader: OSDs with a newer osdmap than its own. */
   readonly osdsAhead: OsdsAhead
+  readonly load: Load
   readonly otherQuorum: OtherQuorum
   /** Name → addresses, of the monitors that are elsewhere than the monmap says. */
   readonly moves: ReadonlyMap<string, EntityAddrvec>

@@ -16,6 +16,7 @@ import { DISASTERS, endure, FIRST_START, NOT_REACHED, type Outcome } from './end
 import { leaveFigures, type Table } from './figures.ts'
 import { type Cell, IMPLEMENTATIONS, printComparison } from './report.ts'
 
+const USUAL_OSDS = 1000
 const FIRST_PORT = 22_600
 const PORTS = 20
 const METRICS_OFFSET = 10
@@ -26,7 +27,7 @@ const BEACON_S = 10
 const { values: options } = parseArgs({
   options: {
     only: { type: 'string' },
-    osds: { type: 'string', default: '1000' },
+    osds: { type: 'string', default: String(USUAL_OSDS) },
     clients: { type: 'string' },
     rows: { type: 'string', default: '' },
     limit: { type: 'string', default: '600' },
@@ -91,5 +92,5 @@ for (const [heading, target, cell] of figures) {
   tables.push(printComparison(`${osds} OSDs, ${clients} clients: ${heading}`, titles, cells))
   process.stdout.write('\n')
 }
-if (options.only === undefined && options.rows === '') leaveFigures('disaster', tables)
+if (options.only === undefined && options.rows === '') leaveFigures(osds === USUAL_OSDS ? 'disaster' : `disaster-${osds}`, tables)
 process.exit()

@@ -89,6 +89,7 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   otherQuorum: new Map(),
   moves: new Map(),
   osdsAhead: new Map(),
+  load: 'usual',
   ...changes,
 })
 

@@ -12,6 +12,7 @@ import { daemonOf, filesystemOfDaemon, replacementFor } from '../../map/fs-map/f
 import { MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-info.ts'
 import { isFrozen, isJoinable, isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { Context } from '../contract.ts'
+import { extraForOthersMs } from '../patience.ts'
 import { withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
 import { mapOf, overFilesystems, said, type Progress, type Step } from './progress.ts'
@@ -31,7 +32,7 @@ const patienceMsOf = ({ now, options, quorum, monmap }: Context): number => {
 export const replaceSilent: Step = (context, progress) => {
   const { now, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')
-  const patienceMs = patienceMsOf(context)
+  const patienceMs = patienceMsOf(context) + extraForOthersMs(context.load)
   const { beacons } = progress.pendings.mdsmap.notes
   const silent = [...beacons]
     .filter(([, atMs]) => now - atMs >= patienceMs)

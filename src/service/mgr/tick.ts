@@ -8,6 +8,7 @@ import { alwaysOnModulesOf, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
 import { storedHealth } from '../health/gather.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
+import { extraForOthersMs } from '../patience.ts'
 import { dropActive, dropStandby, type Managers, promoteStandby, withMap } from './fail-over.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
@@ -42,7 +43,7 @@ type Dropped = Managers & { readonly effects: readonly ServiceEffect[] }
 
 const dropSilent = (context: Context, managers: Managers): Dropped => {
   const { beacons } = managers.mgr.notes
-  const cutoff = context.now - context.options.ms('mon_mgr_beacon_grace')
+  const cutoff = context.now - context.options.ms('mon_mgr_beacon_grace') - extraForOthersMs(context.load)
   const isSilent = (gid: bigint): boolean => (beacons.get(gid) ?? context.now) < cutoff
   // Silent standbys are dropped first, so that none of them takes over.
   const silent = [...managers.mgr.map.standbys.keys()].filter(isSilent)

@@ -20,6 +20,7 @@ import {
 } from '../../map/osd-map/osd-map.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
+import { extraForOsdsMs } from '../patience.ts'
 import { checkFailure } from './osd/failure.ts'
 import { purgeReported } from './pool/purge-reported.ts'
 import { emptyTrash } from './pool/remove-pool.ts'
@@ -71,7 +72,7 @@ const markSilentDown: Step = (context, { pending, effects }) => {
       continue
     }
     const silentMs = now - beacon.atMs
-    if (silentMs <= Math.max(timeoutSec, 2 * beacon.intervalSec) * MS) continue
+    if (silentMs <= Math.max(timeoutSec, 2 * beacon.intervalSec) * MS + extraForOsdsMs(context.load)) continue
     if (!canMarkDown(options, map, goingDown, osd)) continue
     if (((inc.newState.get(osd) ?? 0) & OSD_STATE.UP) === 0) goingDown++
     silent.push(osd)

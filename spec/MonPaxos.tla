@@ -404,8 +404,12 @@ OnCommit(s, msg) ==
   IN  Step([s EXCEPT !.store = Extend(@, values)],
            IF values = <<>> THEN <<>> ELSE <<Learn(values)>>)
 
+\* A lease that arrives between a BEGIN and its COMMIT is an old one that has come again. No model repeats messages; the
+\* simulations do.
 OnLease(s, from, msg, newest) ==
-  IF msg.last # Last(s.store) /\ ~ Mutant("LeaseForAnotherVersion") THEN Step(s, <<>>)
+  IF /\ msg.last # Last(s.store) \/ (s.mode = "peon.updating" /\ HasAccepted(s.store))
+     /\ ~ Mutant("LeaseForAnotherVersion")
+  THEN Step(s, <<>>)
   ELSE Step([s EXCEPT !.mode = "peon.active", !.lease = Granted(s.epoch, newest)],
             <<[Blank("LEASE_ACK", s.epoch) EXCEPT !.to = from, !.first = s.store.first,
                                                   !.last = Last(s.store)]>>)

@@ -50,10 +50,12 @@ export const leaseRenewTimeout = (
 }
 
 /**
- * A lease from the leader. It is valid only if this peon has the same last committed version.
+ * A lease from the leader. It is valid only if this peon has the same last committed version, and has not accepted the next one
+ * since: then it has come again after a connection was reset, and that version may be committed by now.
  *
  * The lease ends at a time on the leader's clock: the peon's clock plus a length would extend it by the time in transit.
  *
+ * Differs (safe): A peon that has accepted a value ignores a lease that arrives again. Ceph's would answer reads with the old value.
  * Source: ceph src/mon/Paxos.cc Paxos::handle_lease; spec HandleLease.
  */
 export const handleLease = (
@@ -62,7 +64,8 @@ export const handleLease = (
   { options }: PaxosContext,
 ): PaxosStep => {
   const { firstCommitted, lastCommitted } = state.stored
-  if (message.lastCommitted !== lastCommitted)
+  const isOvertaken = state.mode === 'peon.updating' && state.stored.accepted !== undefined
+  if (message.lastCommitted !== lastCommitted || isOvertaken)
     return [{ ...state, mode: nextMode(state.mode, 'HandleLease') }, []]
   const next: PaxosState = {
     ...state,

@@ -3,7 +3,23 @@ import { utimeOfMs } from '../../src/codec/type/utime.ts'
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
 import { isReadable, isWriteable } from '../../src/paxos/readable.ts'
 import type { PaxosEvent } from '../../src/paxos/event.ts'
-import { A, B, C, follows, heard, leads, NOW, recovered, sent, steps, storeWith, tags, v } from './fixture.ts'
+import {
+  A,
+  B,
+  C,
+  follows,
+  heard,
+  leads,
+  NOW,
+  pn,
+  recovered,
+  sent,
+  steps,
+  storeWith,
+  tags,
+  v,
+  value,
+} from './fixture.ts'
 
 const view = storeWith(1n, 5n)
 const lease = (last: bigint, untilMs = NOW + 5000, now = NOW): PaxosEvent =>
@@ -53,6 +69,17 @@ describe('a lease', () => {
     assert.equal(isWriteable(leader, NOW), true)
     assert.equal(isWriteable(leader, NOW + 5000), false)
     assert.equal(isWriteable(peon, NOW), false)
+  })
+
+  it('that arrives again after the next value was accepted allows no reads', () => {
+    const begin = heard(A, PAXOS_OP.BEGIN, {
+      lastCommitted: v(5n),
+      pn: pn(100n),
+      values: new Map([[v(6n), value('six')]]),
+    })
+    const collect = heard(A, PAXOS_OP.COLLECT, { firstCommitted: v(1n), lastCommitted: v(5n), pn: pn(100n) })
+    const [peon] = steps(view, [follows(B), collect, lease(5n), begin, lease(5n)])
+    assert.deepEqual([peon.mode, isReadable(peon, NOW)], ['peon.updating', false])
   })
 
   it('allows no reads before the first version', () => {

@@ -132,8 +132,9 @@ export const countSilence = (turn: Turn<'lease'>): void => {
   const silentRounds = new Map(needed.map((member) => [member, (lease.silentRounds.get(member) ?? 0) + 1]))
   turn.update({ lease: { ...lease, silentRounds } })
   const round = roundMs(turn.state.config.options, isIdle(turn))
-  // In the first round that is counted, the member may still have answered at the beginning.
-  const most = isLeader ? Math.max(1, patienceMs(turn) / round) : 1
+  // In the first round that is counted, the member may still have answered at the beginning. Idle peons answer only as
+  // often as rounds come, but by another timer, so two rounds can fall between two answers.
+  const most = isLeader ? Math.max(isIdle(turn) ? 2 : 1, patienceMs(turn) / round) : 1
   const silent = needed.filter((member) => (silentRounds.get(member) ?? 0) > most)
   if (silent.length === 0) {
     if (!isLeader) awaitLeader(turn, 0)

@@ -135,6 +135,18 @@ describe('with strict leases', () => {
       }
     })
 
+  // Then the leader looks for silence as seldom as its peons answer, and two looks can fall between two answers.
+  it('an idle quorum holds no election when answers are a little late', () => {
+    const quorum = strictQuorum(1)
+    const { epoch } = quorum.mon(0).state.quorum
+    quorum.lateness = { chance: 0.5, msMax: 100 }
+    for (let i = 0; i < 30; i++) {
+      writeMs(quorum, 0)
+      quorum.wait(20_000)
+    }
+    assert.equal(quorum.mon(0).state.quorum.epoch, epoch, quorum.describe())
+  })
+
   it('repeated short outages of a monitor cause no more elections after the first few', () => {
     const quorum = strictQuorum(1)
     const epochs = Array.from({ length: 6 }, () => {

@@ -17,8 +17,8 @@ const PEON = 2
 
 const mapOf = (quorum: SimulatedQuorum): OsdMap => quorum.mon(0).state.services.osdmap.map
 
-const allDown = (): SimulatedQuorum => {
-  const quorum = new SimulatedQuorum({ size: 3, seed: 3, writeMsMax: [4, 4, 4] })
+const allDown = (options: Readonly<Record<string, string>> = {}): SimulatedQuorum => {
+  const quorum = new SimulatedQuorum({ size: 3, seed: 3, writeMsMax: [4, 4, 4], options })
   const mkfs = put('mkfs', 'osdmap', osdMapBytes(largeMap(OSDS, 0)))
   const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs]))
   for (const { index } of quorum.mons) quorum.start(index, store)
@@ -39,6 +39,19 @@ const asOsd = (quorum: SimulatedQuorum, osd: number, fields: Readonly<Record<str
 }
 
 describe('in a cluster of a thousand OSDs', () => {
+  it('none is marked down for late beacons while they keep the leader busy, and the silent ones are afterwards', () => {
+    const quorum = allDown({ mon_osd_report_timeout: '10', mon_osd_min_up_ratio: '0' })
+    boot(quorum, 0)
+    quorum.until(() => countUpOsds(mapOf(quorum)) === 1)
+    const other = quorum.client(0, osdPeer(1))
+    for (let seconds = 0; seconds < 30; seconds += 5) {
+      for (let i = 0; i < 400; i++) other.send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })
+      quorum.wait(5000)
+    }
+    assert.equal(countUpOsds(mapOf(quorum)), 1)
+    quorum.until(() => countUpOsds(mapOf(quorum)) === 0, 20_000)
+  })
+
   it('the first boot is committed at once, and the next hundred in a few epochs', () => {
     const quorum = allDown()
     const { epoch } = mapOf(quorum)

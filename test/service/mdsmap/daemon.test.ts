@@ -8,6 +8,7 @@ import { MDS_STATE } from '../../../src/map/fs-map/mds-info.ts'
 import { decodeMdsMap, type MdsMap } from '../../../src/map/fs-map/mds-map.ts'
 import type { Message } from '../../../src/message/message.ts'
 import type { ServiceEffect } from '../../../src/service/contract.ts'
+import type { Load } from '../../../src/service/patience.ts'
 import { Daemon } from './daemon.ts'
 import { FsCluster } from './fs-cluster.ts'
 
@@ -123,6 +124,20 @@ describe('a metadata server', () => {
     assert.equal(lastFailureOsdEpoch, cluster.context.committed.osdmap.map.epoch)
     b.become(RECONNECT, REJOIN, CLIENTREPLAY, ACTIVE)
     assert.equal(b.state, ACTIVE)
+  })
+
+  it('is replaced only when the leader has caught up with its requests, among which its beacon may be', () => {
+    const { cluster, a, b } = served()
+    const pass = (load: Load): void => {
+      cluster.context = { ...cluster.context, load }
+      cluster.wait(5000)
+      b.beacon()
+      cluster.tick()
+    }
+    for (let t = 0; t <= 8 * GRACE_MS; t += 5000) pass('behind')
+    assert.equal(a.state, ACTIVE)
+    pass('usual')
+    assert.equal(a.info, undefined)
   })
 
   it('stays in the map, marked laggy, while no standby can replace it', () => {

@@ -78,6 +78,18 @@ describe('a silent manager', () => {
     assert.equal(cluster.osdmap?.inc.newBlocklist.size, 2)
   })
 
+  it('gets five minutes more while the leader is behind, and none in a mere rush of logins', () => {
+    for (const [load, seconds] of [
+      ['behind', 330],
+      ['rush', 30],
+    ] as const) {
+      const cluster = withTwo()
+      cluster.harness.context = { ...cluster.harness.context, load }
+      assert.deepEqual(cluster.pass(seconds, [beaconOf('y', 11n)]), [])
+      assert.equal(cluster.pass(5, [beaconOf('y', 11n)]).length, 1)
+    }
+  })
+
   it('is removed from the standbys, and does not take over', () => {
     const cluster = withTwo()
     assert.deepEqual(cluster.pass(40, []), [

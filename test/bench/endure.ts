@@ -206,13 +206,12 @@ const longestStep = async ({ cluster, metricsPort }: Scene): Promise<number | un
 
 const LOG_LINES = 20
 
-/** A monitor that has ended makes every figure worthless. */
-const assertAlive = ({ cluster }: Scene): void => {
-  for (const name of cluster.names) {
-    if (existsSync(`/proc/${pidOf(cluster, name)}`)) continue
-    const lines = cluster.log(name).trimEnd().split('\n').slice(-LOG_LINES)
-    throw new Error(`mon.${name} has ended:\n${lines.join('\n')}`)
-  }
+/** A monitor that has ended makes every figure of its row worthless. */
+const endedMonitor = ({ cluster, tell }: Scene): Outcome | undefined => {
+  const name = cluster.names.find((each) => !existsSync(`/proc/${pidOf(cluster, each)}`))
+  if (name === undefined) return undefined
+  tell(`mon.${name} has ended:\n${cluster.log(name).trimEnd().split('\n').slice(-LOG_LINES).join('\n')}`)
+  return { ...NOT_REACHED, recovery: { text: `mon.${name} has ended`, figure: NaN } }
 }
 
 const RESET_PEAK = '5'
@@ -282,7 +281,8 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   isOver = true
   const { epoch, wholeEpoch = epoch } = await watched
   stopProgress()
-  assertAlive(scene)
+  const ended = endedMonitor(scene)
+  if (ended !== undefined) return ended
   const seconds = await longestStep(scene)
   const all = Math.ceil((epoch - before.epoch) / 2)
   const late = Math.ceil((epoch - (disaster.restartsMonitors ? wholeEpoch : before.epoch)) / 2)

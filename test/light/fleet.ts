@@ -30,12 +30,12 @@ const MEMORY_MB = 4096
 const BUFFER_OPTIONS = process.version.startsWith('v26.')
   ? [
       '--external-memory-accounted-in-global-limit',
-      '--external-memory-max-growing-factor=8',
-      '--heap-growing-percent=300',
+      '--external-memory-max-growing-factor=4',
+      '--heap-growing-percent=150',
     ]
   : []
 /** glibc keeps the memory of freed maps for the next ones, instead of asking the system for new pages. Source: mallopt(3). */
-const MALLOC = { MALLOC_MMAP_THRESHOLD_: String(32 << 20), MALLOC_TRIM_THRESHOLD_: String(1 << 30) }
+const MALLOC = { MALLOC_MMAP_THRESHOLD_: String(32 << 20), MALLOC_TRIM_THRESHOLD_: String(256 << 20) }
 const NONE: FleetCounts = { active: 0, stopped: 0, served: 0, epoch: 0, boots: 0 }
 
 interface Member {

@@ -18,7 +18,7 @@ RELEASE ?=
 KEY_TYPE ?=
 # For `make bench-disaster`: the number of OSDs, 1000 by default.
 OSDS ?=
-# For `make qa`: a checkout of Ceph 16, and the names of the cases to run.
+# For `make qa`: a checkout of Ceph 16, and the names of the cases to run; for `make mutants`, those of the bugs.
 CEPH_QA ?=
 ONLY ?=
 # For `make spec`: a model's name, or all models up to a tier: check, everyday (default) or nightly.
@@ -30,7 +30,7 @@ TSX := node --import=tsx
 SOURCES = $(shell find src -type f) $(wildcard spec/*.tla) spec/names.md
 
 .PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-steps bench-store bench-watch \
-  spec conformance interop package clean
+  spec sim mutants conformance interop package clean
 
 help: ## print this list
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 14
@@ -113,6 +113,13 @@ bench-page: build ## measure the page of a trace in Chromium: make bench-page [A
 
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name] [TIER=check]
 	$(TSX) spec/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
+
+sim: install ## simulate quorums under random faults, with new seeds: make sim [ARGS="--minutes 480 --kinds lease,copy"]
+	esbuild test/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
+	node --enable-source-maps .cache/sim.mjs $(ARGS)
+
+mutants: install ## put known bugs into the code, and print which test finds each: make mutants [ONLY=leases]
+	@$(TSX) test/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 conformance: build ## check traces of simulated and real quorums against the specification
 	$(TSX) conformance/run.ts $(ARGS)

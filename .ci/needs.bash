@@ -36,6 +36,9 @@ make_newer_ceph() {
 # For tests in which the network between monitors fails.
 have_ip() { command -v ip >/dev/null; }
 
+# Records and delays the syncs of a store.
+have_strace() { command -v strace >/dev/null; }
+
 # Deploys monitors, as in production.
 have_cephadm() { command -v cephadm >/dev/null; }
 

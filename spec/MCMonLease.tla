@@ -43,6 +43,11 @@ TypeOK ==
 \* S3. A monitor that may read has the newest version that any client can know of.
 NoStaleRead == \A m \in Monitors : CanRead(m) => mon[m].version = newest
 
+\* Why that holds: for as long as a monitor may read by the slowest clock, every quorum without it has a member that waits for
+\* it by the fastest one.
+LeaseIsBacked ==
+  \A m \in Monitors : Majority({m} \cup { n \in Monitors : mon[n].hold[m] >= Drift * mon[m].lease })
+
 \* A restart waits as long as the monitor would have waited without it.
 RestartWaitsEnough ==
   \A m \in Monitors : \A n \in Monitors : mon[m].hold[n] <= Wait(mon[m].length)

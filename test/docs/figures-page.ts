@@ -39,6 +39,13 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'measured by the clock, so it includes the time in which other programs had the processors.',
   },
   {
+    name: 'disaster-10000',
+    title: 'Disasters of 10,000 OSDs',
+    command: 'make bench-disaster OSDS=10000',
+    about:
+      'The same with ten times as many. The two processors are the limit here, for the monitors and the light daemons together.',
+  },
+  {
     name: 'store',
     title: 'A large store',
     command: 'make bench-store',

@@ -8,6 +8,8 @@ const SLEPT_MS = 3_600_000
 export class SimulatedMachine {
   /** 1.1 is a tenth too fast. */
   readonly rate: number
+  /** By how much its time of day is wrong. */
+  aheadMs = 0
   private readonly originMs: number
   private sleptMs = SLEPT_MS
   private asleepSinceMs: number | undefined

@@ -134,7 +134,9 @@ export const monitorOf = (
   name: string,
   index: number,
   store: StoreView,
-  settings: Pick<SimulationOptions, 'options' | 'hosts' | 'haveMoved' | 'followsMonmap'> & { readonly startedMs: number },
+  settings: Pick<SimulationOptions, 'options' | 'hosts' | 'haveMoved' | 'followsMonmap'> & {
+    readonly startedMs: number
+  },
 ): MonitorState => {
   const monmap = loadMonmap(store)
   assert.ok(E.isRight(monmap))
@@ -144,7 +146,7 @@ export const monitorOf = (
   const listed = monmap.right.mons.get(name)?.publicAddrs ?? addrsOf(index)
   const config = {
     name,
-    fsid: FSID,
+    fsid: monmap.right.fsid,
     addrs: settings.followsMonmap === true ? listed : addrsOf(index),
     movedFrom: settings.haveMoved === true && !sameAddrvec(listed, addrsOf(index)) ? listed : undefined,
     hosts: (settings.hosts ?? []).map(addrsOf),

@@ -18,7 +18,6 @@ import type { Peer } from '../../src/net/contract.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
 import { MonSender } from '../../src/node/mon-sender.ts'
 import type { StoreView } from '../../src/store/view.ts'
-import { FSID } from '../service/context.ts'
 import { Agreement } from './agreement.ts'
 import { SimulatedClient } from './simulated-client.ts'
 import { SimulatedDisk } from './simulated-disk.ts'
@@ -64,7 +63,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
     super(options.seed)
     this.settings = options
     const names = Array.from({ length: options.size }, (_, i) => String.fromCharCode(97 + i))
-    this.store = firstStore(names.slice(0, options.founders), options.monmap)
+    this.store = options.firstStore ?? firstStore(names.slice(0, options.founders), options.monmap)
     this.mons = names.map((name, index) =>
       stoppedMon({
         index,
@@ -145,7 +144,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
   client(index: number, peer?: Partial<Peer>): SimulatedClient {
     const mon = this.mon(index)
     const connection = this.nextConnection++
-    const client = new SimulatedClient(index, connection, FSID, (message, tid) =>
+    const client = new SimulatedClient(index, connection, mon.state.config.fsid, (message, tid) =>
       this.clock.after(this.latency(), () => this.receive(mon, connection, encodeMessage(message, { tid }))),
     )
     mon.clients.set(connection, client)
@@ -164,7 +163,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
   /** What the clocks of a monitor show now. */
   stampOf({ machine }: SimulatedMon, entropy: Buffer = Buffer.alloc(32)): Stamp {
     const { now } = this
-    return { now, bootMs: machine.bootMs(now), awakeMs: machine.awakeMs(now), entropy }
+    return { now: now + machine.aheadMs, bootMs: machine.bootMs(now), awakeMs: machine.awakeMs(now), entropy }
   }
 
   private handle(mon: SimulatedMon, happening: Happening): void {
@@ -317,7 +316,8 @@ export class SimulatedQuorum extends SimulatedNetwork {
       client.received.push({ message: decoded.right, tid })
       return
     }
-    for (const [peer, held] of mon.peers) if (held === connection) this.transmit(mon, this.mon(peer), message, tid)
+    for (const [peer, held] of mon.peers)
+      if (held === connection) this.transmit(mon, this.mon(peer), message, tid)
   }
 
   private close(mon: SimulatedMon, connection: number, reason: string): void {

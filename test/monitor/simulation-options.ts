@@ -1,4 +1,5 @@
 import type { MonMap } from '../../src/map/mon-map/mon-map.ts'
+import type { StoreView } from '../../src/store/view.ts'
 
 /** Options of a simulated quorum; its seed decides everything else. */
 export interface SimulationOptions {
@@ -8,6 +9,8 @@ export interface SimulationOptions {
   readonly seed: number
   /** Fields of the monmap with which the cluster is created. */
   readonly monmap?: Partial<MonMap>
+  /** What mkfs has left, in place of a store with only a monmap. */
+  readonly firstStore?: StoreView
   readonly options?: Readonly<Record<string, string>>
   /** The longest write of each monitor's disk; drawn from the seed when left out. */
   readonly writeMsMax?: readonly number[]

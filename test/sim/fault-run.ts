@@ -44,7 +44,7 @@ export class FaultRun {
   private readonly stores: StoreRules
   private writes: Pending[] = []
   private reads: Pending[] = []
-  private readonly acknowledged: string[] = []
+  readonly acknowledged: string[] = []
   private readonly patient: PatientClients
   private nextKey = 1
   answers = 0
@@ -142,7 +142,10 @@ export class FaultRun {
     const { quorum } = this
     quorum.heal()
     quorum.lateness = { chance: 0, msMax: 0 }
-    for (const mon of quorum.mons) mon.writeMsMax = Math.min(mon.writeMsMax, SOUND_WRITE_MS)
+    for (const mon of quorum.mons) {
+      mon.writeMsMax = Math.min(mon.writeMsMax, SOUND_WRITE_MS)
+      mon.machine.aheadMs = 0
+    }
     this.startAll()
     this.untilWhole()
     this.pass(6000)
@@ -262,7 +265,8 @@ export const endure = (world: World, rounds: number): FaultRun => {
     run.settle()
     return run
   } catch (error) {
-    if (error instanceof Error && !error.message.includes('still not')) error.message += `\n${run.quorum.describe()}`
+    if (error instanceof Error && !error.message.includes('still not'))
+      error.message += `\nseed ${world.simulation.seed}\n${run.quorum.describe()}`
     throw error
   }
 }

@@ -1,5 +1,6 @@
 /**
- * Commits one transaction after the other to the store named by its argument until it is killed. When the commit of a synced
+ * Commits one transaction after the other to the store named by its argument until it is killed; by itself, after
+ * the last one that a third argument names. When the commit of a synced
  * transaction has ended, the writer acknowledges it by printing its number.
  *
  * Transaction n puts n under `last`, and under KEYS_PER_TRANSACTION keys of its own; every tenth erases the keys of the ten
@@ -10,7 +11,7 @@ import { openKv } from '../../src/node/open-kv.ts'
 import { eraseRange, put, transactionOf } from '../../src/store/transaction.ts'
 import { KEYS_PER_TRANSACTION, paddedKey } from './crash-key.ts'
 
-const [path = '', firstText = '1'] = process.argv.slice(2)
+const [path = '', firstText = '1', lastText = 'Infinity'] = process.argv.slice(2)
 const IN_FLIGHT = 8
 
 const run = async (): Promise<void> => {
@@ -18,7 +19,7 @@ const run = async (): Promise<void> => {
   if (E.isLeft(store)) throw new Error(JSON.stringify(store.left))
   let next = Number(firstText)
   const worker = async (): Promise<void> => {
-    for (;;) {
+    while (next <= Number(lastText)) {
       const n = next++
       const value = Buffer.from(String(n))
       const ops = Array.from({ length: KEYS_PER_TRANSACTION }, (_, i) => put('data', paddedKey(n, i), value))
@@ -32,6 +33,7 @@ const run = async (): Promise<void> => {
     }
   }
   await Promise.all(Array.from({ length: IN_FLIGHT }, worker))
+  process.kill(process.pid, 'SIGKILL')
 }
 
 run().catch((error: unknown) => {

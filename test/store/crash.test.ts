@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openKv } from '../../src/node/open-kv.ts'
-import { KEYS_PER_TRANSACTION, paddedKey } from './crash-key.ts'
+import { entriesAfter } from './crash-key.ts'
 import { entriesOf } from './entries.ts'
 import { right } from './kv-contract.ts'
 
@@ -52,13 +52,10 @@ describe('rocks-kv under SIGKILL', () => {
       await right(kv.close)
       last = Number(entries.get('p\0last')?.toString())
       assert.ok(last >= acknowledged, `acknowledged ${acknowledged}, found ${last}`)
-      entries.delete('p\0last')
-      // The store has all keys of every transaction that is not yet erased, with its number, and no keys of the erased ones.
-      const erasedBelow = last - (last % 10)
-      const expected = new Map<string, string>()
-      for (let n = Math.max(erasedBelow, 1); n <= last; n++)
-        for (let i = 0; i < KEYS_PER_TRANSACTION; i++) expected.set(`data\0${paddedKey(n, i)}`, String(n))
-      assert.deepEqual(new Map([...entries].map(([key, value]) => [key, value.toString()])), expected)
+      assert.deepEqual(
+        new Map([...entries].map(([key, value]) => [key, value.toString()])),
+        entriesAfter(last),
+      )
     }
   }).timeout(60_000)
 })

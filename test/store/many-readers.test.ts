@@ -8,12 +8,13 @@ import koffi, { type KoffiFunc } from 'koffi'
 import { rocksdbLibrary } from '../../src/node/rocksdb.ts'
 import { combinedKey } from '../../src/store/key.ts'
 import type { Kv, StoreError } from '../../src/store/kv.ts'
-const READS_MAX = 2
 import { openRocksKv } from '../../src/store/rocks-kv.ts'
 import type { RocksdbLibrary } from '../../src/store/rocksdb-library.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { right } from './kv-contract.ts'
+import { withAsync } from './with-async.ts'
 
+const READS_MAX = 2
 const READERS = 1000
 const KOFFI_CALLS_MAX = 256
 const INT_BYTES = 4
@@ -59,10 +60,6 @@ const blockedCalls = () => {
     },
   }
 }
-
-/** `call`, with another way to make it in the pool. */
-const withAsync = <A extends { readonly async: unknown }>(call: A, async: A['async']): A =>
-  new Proxy(call, { get: (of, name) => (name === 'async' ? async : Reflect.get(of, name)) })
 
 describe('a store with many readers', () => {
   const folder = mkdtempSync(join(tmpdir(), 'many-readers-'))

@@ -6,7 +6,7 @@
  * trimming is told so and starts again.
  *
  * Limits: mon_sync_max_payload_size bytes and mon_sync_max_payload_keys keys a chunk; PROVIDERS_MAX peers.
- * Source: ceph src/mon/Monitor.cc handle_sync_get_cookie, handle_sync_get_chunk.
+ * Source: spec/MonSync.tla; ceph src/mon/Monitor.cc handle_sync_get_cookie, handle_sync_get_chunk.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'

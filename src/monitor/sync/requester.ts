@@ -5,7 +5,7 @@
  * deleted, at once or at the next start, and probing starts the copy again. A copy of the recent values needs no such care:
  * after each chunk the store is at a version that the quorum had.
  *
- * Source: ceph src/mon/Monitor.cc sync_start, handle_sync_cookie, handle_sync_chunk, sync_finish.
+ * Source: spec/MonSync.tla; ceph src/mon/Monitor.cc sync_start, handle_sync_cookie, handle_sync_chunk, sync_finish.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom } from '../../codec/reader.ts'

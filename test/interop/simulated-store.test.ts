@@ -1,0 +1,85 @@
+/**
+ * Ceph's own monitors continue a cluster from what simulated monitors of ours have left on their disks, after a power failure of
+ * all. So the simulation also answers for the keys that only other programs read.
+ */
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { openKv } from '../../src/node/open-kv.ts'
+import { erase, put, transactionOf } from '../../src/store/transaction.ts'
+import type { StoreView } from '../../src/store/view.ts'
+import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
+import { FaultRun } from '../sim/fault-run.ts'
+import { worldOf } from '../sim/world.ts'
+import { copyOf } from '../store/entries.ts'
+import { right } from '../store/kv-contract.ts'
+import { firstPort } from './ports.ts'
+import { makeQuorum, type QuorumCluster, waitForQuorum } from './quorum-cluster.ts'
+import { haveCeph } from './real-mon.ts'
+
+const PORT = firstPort(import.meta.filename)
+
+/** Returns the store as it was, and replaces it with `next` if there is one. */
+const swapStore = async (cluster: QuorumCluster, name: string, next?: StoreView): Promise<StoreView> => {
+  const kv = await right(openKv(join(cluster.dataFolder(name), 'store.db'), { create: false }))
+  const before = copyOf(kv)
+  if (next !== undefined) {
+    const erased = [...before.after(undefined)].map(([prefix, key]) => erase(prefix, key))
+    const written = [...next.after(undefined)].map((entry) => put(...entry))
+    await right(kv.commit(transactionOf([...erased, ...written]), { sync: true }))
+  }
+  await right(kv.close)
+  return before
+}
+
+describe('real monitors on the disks of simulated ones', () => {
+  let cluster: QuorumCluster | undefined
+  let firstStore: StoreView
+
+  beforeEach(async function () {
+    if (!haveCeph()) this.skip()
+    cluster = makeQuorum(PORT, ['real', 'real', 'real'], ['mon election timeout = 1'])
+    firstStore = await swapStore(cluster, 'a')
+  })
+
+  afterEach(() => cluster?.stop())
+
+  const takeOver = async (simulated: SimulatedQuorum): Promise<QuorumCluster> => {
+    assert.ok(cluster)
+    for (const { index, name } of simulated.mons) {
+      simulated.crash(index)
+      await swapStore(cluster, name, simulated.mon(index).disk.synced)
+    }
+    for (const name of cluster.names) cluster.start(name)
+    await waitForQuorum(cluster)
+    cluster.ok(['config-key', 'set', 'later', 'x'])
+    return cluster
+  }
+
+  // The first value is the monmap, the second has all other maps.
+  for (const version of [1n, 2n])
+    it(`finish a cluster whose power failed when the leader had committed version ${version}`, async () => {
+      const simulated = new SimulatedQuorum({ size: 3, seed: 1, firstStore, followsMonmap: true })
+      simulated.startAll()
+      simulated.until(() => simulated.mon(0).state.paxos.stored.lastCommitted >= version)
+      assert.match((await takeOver(simulated)).ok(['auth', 'ls']), /client\.admin/)
+    })
+
+  it('have every acknowledged write after crashes, trims and store copies', async () => {
+    const world = worldOf('copy', 1)
+    const run = new FaultRun({
+      ...world,
+      simulation: { ...world.simulation, size: 3, firstStore, followsMonmap: true },
+    })
+    for (let round = 0; round < 15; round++) run.round()
+    run.settle()
+    assert.ok(run.quorum.log.some((line) => line.includes('store sync finished')))
+    const real = await takeOver(run.quorum)
+    const keys = new Set(JSON.parse(real.ok(['config-key', 'ls'])) as string[])
+    assert.ok(run.acknowledged.length > 20)
+    assert.deepEqual(
+      run.acknowledged.filter((key) => !keys.has(key)),
+      [],
+    )
+    for (const command of ['status', 'report']) real.ok([command])
+  })
+})

@@ -1,0 +1,101 @@
+/**
+ * The production code of leases and spec/MonLease.tla have the same graph of states, within the bounds below. Steps that change
+ * nothing are left out. Needs Java and the model checker's jar.
+ */
+import assert from 'node:assert/strict'
+import * as E from 'fp-ts/lib/Either.js'
+import { edgeCountOf, enumerate, graphDifference, type TextGraph } from '../../../conformance/graph.ts'
+import { leaseSpecText, leaseText } from '../../../conformance/lease-text.ts'
+import {
+  initialLeaseWorld,
+  type LeaseBounds,
+  leaseSuccessors,
+  seenWorld,
+} from '../../../conformance/lease-world.ts'
+import { specGraph } from '../../../conformance/spec-graph.ts'
+import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+
+interface Model {
+  readonly bounds: LeaseBounds
+  readonly constants: Readonly<Record<string, string>>
+  readonly counts: readonly [states: number, edges: number]
+}
+
+/** With no version, the search ends before the last election. */
+const LOST: LeaseBounds = {
+  size: 3,
+  elections: [[[0, [0, 1, 2]]], [[1, [1, 2]]]],
+  lengths: [1],
+  drift: 1,
+  rates: [[1, 1, 1]],
+  maxVersion: 0,
+  maxRestarts: 0,
+}
+const OF_LOST = { Schedule: '"lost"', MaxVersion: '0' }
+
+const MODELS: Readonly<Record<string, Model>> = {
+  'the others continue without the first leader, and commit': {
+    bounds: { ...LOST, maxVersion: 1 },
+    constants: { ...OF_LOST, MaxVersion: '1' },
+    counts: [0, 0],
+  },
+  'one clock is twice as fast as the others': {
+    bounds: { ...LOST, lengths: [2], drift: 2, rates: [[1, 1, 2]] },
+    constants: { ...OF_LOST, Lengths: '{2}', Drift: '2', Clocks: '"apart"' },
+    counts: [0, 0],
+  },
+  'leases differ in length': {
+    bounds: { ...LOST, lengths: [1, 2] },
+    constants: { ...OF_LOST, Lengths: '{1, 2}' },
+    counts: [0, 0],
+  },
+  'a monitor restarts': {
+    bounds: { ...LOST, lengths: [2], maxRestarts: 1 },
+    constants: { ...OF_LOST, Lengths: '{2}', MaxRestarts: '1' },
+    counts: [0, 0],
+  },
+  'a quorum has three of five monitors': {
+    bounds: { ...LOST, size: 5, elections: [[[0, [0, 1, 2]]], []], rates: [[1, 1, 1, 1, 1]] },
+    constants: { ...OF_LOST, Monitors: '{a, b, c, d, e}', Schedule: '"one shared"' },
+    counts: [0, 0],
+  },
+}
+
+const withoutLoops = (graph: TextGraph): TextGraph =>
+  new Map(
+    [...graph].map(([text, edges]) => [
+      text,
+      new Set([...edges].filter((edge) => !edge.endsWith(`\t${text}`))),
+    ]),
+  )
+
+describe('leases and their specification have the same states and steps', function () {
+  this.timeout(600_000)
+
+  before(async function () {
+    if (E.isLeft(await tla2toolsJar())) this.skip()
+  })
+
+  for (const [title, { bounds, constants, counts }] of Object.entries(MODELS))
+    it(`when ${title}`, async () => {
+      const found = await specGraph({
+        module: 'MCMonLease',
+        constants,
+        textOf: leaseSpecText,
+        textFiles: ['lease-text.ts'],
+        isSmall: true,
+      })
+      if (E.isLeft(found)) assert.fail(found.left)
+      const ofSpec = withoutLoops(found.right)
+      const ofCode = withoutLoops(
+        enumerate(
+          initialLeaseWorld(bounds),
+          (world) => leaseText(seenWorld(world)),
+          (world) => leaseSuccessors(world, bounds),
+          2 * ofSpec.size,
+        ),
+      )
+      assert.deepEqual(graphDifference(ofSpec, ofCode, 1), { onlyInLeft: [], onlyInRight: [] })
+      assert.deepEqual([ofCode.size, edgeCountOf(ofCode)], counts)
+    })
+})

@@ -1,0 +1,141 @@
+/**
+ * `make mutants`: puts known bugs into a copy of the source, one at a time, and prints which test finds each.
+ *
+ *   npx tsx test/mutant/main.ts [--only REGEXP] [--jobs N]
+ *
+ * REGEXP selects by the name of a bug or of its kind. The tests must pass without a bug: `make check`.
+ * The exit code is 1 when a bug of safety is not found, or fewer than 95 % of all.
+ */
+import { execFile } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join, resolve } from 'node:path'
+import { parseArgs, promisify } from 'node:util'
+import { KINDS } from './kinds.ts'
+import type { Check, Mutant, MutantKind } from './mutant.ts'
+
+const ROOT = resolve(import.meta.dirname, '../..')
+const COPIED = ['src', 'test', 'spec', 'conformance', 'bin', 'build.mjs', 'package.json', 'tsconfig.json']
+const CHECK_MS_MAX = 900_000
+const SHARE_MIN = 0.95
+
+const { values: options } = parseArgs({
+  options: {
+    only: { type: 'string', default: '' },
+    jobs: { type: 'string', default: String(availableParallelism()) },
+  },
+})
+
+interface Result {
+  readonly kind: MutantKind
+  readonly mutant: Mutant
+  /** The check that has found it, and the first line of its failure. */
+  readonly found: { readonly by: Check; readonly says: string } | undefined
+}
+
+/** The same folder each time, so that tsx finds what it has compiled before. */
+const makeCopy = (job: number): string => {
+  const folder = join(ROOT, '.cache/mutant', String(job))
+  rmSync(folder, { recursive: true, force: true })
+  for (const name of COPIED) cpSync(join(ROOT, name), join(folder, name), { recursive: true })
+  mkdirSync(join(ROOT, '.cache/graph'), { recursive: true })
+  mkdirSync(join(folder, '.cache'))
+  for (const name of ['node_modules', '.cache/graph']) symlinkSync(join(ROOT, name), join(folder, name))
+  return folder
+}
+
+interface Report {
+  readonly stats: { readonly passes: number }
+  readonly failures: readonly { readonly err: { readonly message?: string } }[]
+}
+
+/** The first line of the first failure. Errors: when no test has run, which a mutant that does not compile would cause. */
+const failureOf = async (folder: string, check: Check): Promise<string | undefined> => {
+  const run = (...args: readonly string[]): Promise<unknown> =>
+    promisify(execFile)(process.execPath, args, { cwd: folder, timeout: CHECK_MS_MAX, maxBuffer: 1 << 28 })
+  if (check.some((word) => word.startsWith('test/interop/'))) await run('build.mjs')
+  const output = join(folder, 'report.json')
+  rmSync(output, { force: true })
+  const mocha = [
+    'node_modules/mocha/bin/mocha.js',
+    '--no-config',
+    '--bail',
+    '--exit',
+    '--timeout=300000',
+    '--reporter=json',
+  ]
+  const error = await run('--import=tsx', ...mocha, `--reporter-option=output=${output}`, ...check).then(
+    () => undefined,
+    (cause: unknown) => cause,
+  )
+  if (!existsSync(output)) throw new Error(`${check.join(' ')} has not come to its end`, { cause: error })
+  // Mocha has written it.
+  const { stats, failures } = JSON.parse(readFileSync(output, 'utf8')) as Report
+  const [first] = failures
+  if (first === undefined && stats.passes === 0)
+    throw new Error(`${check.join(' ')} was skipped: .ci/packages says what is missing`)
+  return first && (first.err.message?.split('\n')[0] ?? '')
+}
+
+const tryMutant = async (folder: string, kind: MutantKind, mutant: Mutant): Promise<Result> => {
+  const file = join(folder, 'src', mutant.file)
+  const text = readFileSync(file, 'utf8')
+  writeFileSync(
+    file,
+    text.replaceAll(mutant.from, () => mutant.to),
+  )
+  try {
+    for (const check of kind.checks) {
+      const says = await failureOf(folder, check)
+      if (says !== undefined) return { kind, mutant, found: { by: check, says } }
+    }
+    return { kind, mutant, found: undefined }
+  } finally {
+    writeFileSync(file, text)
+  }
+}
+
+const nameOf = (check: Check): string =>
+  check[1] === '--fgrep' ? `simulation ${String(check[2])}` : String(check[0])
+
+const chosen = KINDS.flatMap((kind) => kind.mutants.map((mutant) => ({ kind, mutant }))).filter(
+  ({ kind, mutant }) => [kind.title, mutant.name].some((name) => new RegExp(options.only).test(name)),
+)
+if (chosen.length === 0)
+  throw new Error(
+    `--only ${options.only} matches no bug; the kinds are ${KINDS.map(({ title }) => title).join(', ')}`,
+  )
+const results: Result[] = []
+const queue = chosen.values()
+await Promise.all(
+  Array.from({ length: Number(options.jobs) }, async (_, job) => {
+    const folder = makeCopy(job)
+    for (const { kind, mutant } of queue) {
+      const result = await tryMutant(folder, kind, mutant)
+      const how =
+        result.found === undefined
+          ? 'NOT FOUND'
+          : `${nameOf(result.found.by)}: ${result.found.says.slice(0, 100)}`
+      console.log(`${results.push(result)}/${chosen.length} ${kind.title}, ${mutant.name}: ${how}`)
+    }
+  }),
+)
+
+const share = (of: readonly Result[]): string => `${of.filter(({ found }) => found).length} of ${of.length}`
+const ofSafety = (of: readonly Result[]): readonly Result[] =>
+  of.filter(({ mutant }) => mutant.isLiveness !== true)
+console.log(`\n${'kind'.padEnd(20)}${'found'.padEnd(12)}${'of safety'.padEnd(12)}found by`)
+for (const kind of KINDS) {
+  const own = results.filter((result) => result.kind === kind)
+  const by = kind.checks.flatMap((check) => {
+    const count = own.filter(({ found }) => found?.by === check).length
+    return count === 0 ? [] : [`${nameOf(check)} ${count}`]
+  })
+  if (own.length > 0)
+    console.log(
+      `${kind.title.padEnd(20)}${share(own).padEnd(12)}${share(ofSafety(own)).padEnd(12)}${by.join(', ')}`,
+    )
+}
+console.log(`${'all'.padEnd(20)}${share(results).padEnd(12)}${share(ofSafety(results))}`)
+const missed = results.filter(({ found }) => found === undefined)
+process.exitCode = ofSafety(missed).length > 0 || missed.length > (1 - SHARE_MIN) * results.length ? 1 : 0

@@ -1,0 +1,128 @@
+/** What can happen to a simulated quorum, and what its operator can do. */
+import { printAddr, printAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
+import { known } from '../../src/base/assert.ts'
+import type { SimulatedMon } from '../monitor/simulated-mon.ts'
+import { addrsOf } from '../monitor/simulated-peer.ts'
+import type { FaultRun } from './fault-run.ts'
+import { secondPlace } from './world.ts'
+
+/** `victim` is a random monitor of the newest monmap. */
+type Fault = (run: FaultRun, victim: SimulatedMon) => void
+
+const FEWEST = 2
+const MOST = 5
+
+/** A firewall refuses connections between a running monitor and the others, so the others continue at once. */
+const shutOut: Fault = ({ quorum }, victim) => {
+  quorum.partition(victim.index)
+  for (const mon of quorum.mons) if (mon.up && mon !== victim) quorum.refuse(mon, victim)
+}
+
+const restart = (run: FaultRun, mon: SimulatedMon): void => {
+  run.quorum.crash(mon.index)
+  run.start(mon)
+}
+
+/** A machine that has never been a monitor, if the monmap has room. */
+const unused = (run: FaultRun): SimulatedMon | undefined =>
+  run.members.length >= MOST
+    ? undefined
+    : run.quorum.mons.find((mon) => mon.life === 0 && !run.members.includes(mon))
+
+export const FAULTS = {
+  none: () => undefined,
+  crash: ({ quorum }, { index }) => quorum.crash(index),
+  stop: ({ quorum }, { index }) => quorum.stop(index),
+  suspend: (run, { index }) => {
+    run.quorum.suspend(index)
+    run.pass(run.random.below(3000))
+    run.quorum.resume(index)
+  },
+  startAll: (run) => run.startAll(),
+  partition: (run, { index }) => run.quorum.partition(index, run.anyMember().index),
+  cutPair: (run, { index }) => run.quorum.cutPair(index, run.anyMember().index),
+  cutWire: (run, { index }) => run.quorum.cutWire(index, run.anyMember().index),
+  heal: ({ quorum }) => quorum.heal(),
+  shutOut,
+
+  /** All lose power at the moment when a client has its answer, and the leader stays down: the write must be on other disks. */
+  powerFailure: (run) => {
+    const { quorum } = run
+    const lost = quorum.leader()
+    run.untilAcknowledged()
+    for (const { index } of quorum.mons) quorum.crash(index)
+    for (const mon of run.members) if (mon !== lost) run.start(mon)
+  },
+
+  /** The victim reads on, while all that have promised to wait for it forget their promises. */
+  restartOthers: (run, victim) => {
+    run.quorum.partition(victim.index)
+    for (const mon of run.members) if (mon !== victim) restart(run, mon)
+    shutOut(run, victim)
+  },
+
+  /** The strict rule does not depend on the time of day. */
+  setClock: ({ random }, { machine }) => {
+    machine.aheadMs = random.pick([-3_600_000, -2000, 0, 2000, 3_600_000])
+  },
+
+  leaseLength: (run, { name }) => {
+    const value = run.random.pick(['0.1', '0.4', '1'])
+    run.command({ prefix: 'config set', who: `mon.${name}`, name: 'monclave_lease', value })
+  },
+
+  /** Messages that have arrived arrive again, a while later. */
+  repeat: (run) => {
+    for (let i = 0; i < 20; i++) {
+      run.quorum.repeat(run.anyMember().index, run.anyMember().index, 1 + run.random.below(4))
+      run.pass(run.random.below(100))
+    }
+  },
+
+  /** The victim starts again with the other rule for leases, as when Ceph's monitor replaces this one, or the reverse. */
+  otherRule: (run, victim) => {
+    const isStrict = victim.options['monclave_strict_lease'] === 'false'
+    victim.options = { monclave_strict_lease: String(isStrict) }
+    restart(run, victim)
+  },
+
+  /** The victim misses so many versions that it has to copy a store; the next faults strike during that copy. */
+  fallBehind: (run, victim) => {
+    run.startAll()
+    run.quorum.heal()
+    run.quorum.crash(victim.index)
+    run.pass(1500 + run.random.below(6000))
+    run.start(victim)
+    run.quorum.waitFor(() => victim.state.phase === 'synchronizing', 3000)
+  },
+
+  slowDisk: ({ random }, victim) => {
+    victim.writeMsMax = random.pick([4, 60, 600])
+  },
+
+  add: (run) => {
+    const mon = unused(run)
+    if (mon !== undefined)
+      run.command({ prefix: 'mon add', name: mon.name, addr: printAddr(known(mon.addrs[0], 'an address')) })
+  },
+
+  /** A new monitor asks the leader to add it. */
+  join: (run) => {
+    const mon = unused(run)
+    if (mon !== undefined) run.start(mon)
+  },
+
+  remove: (run, { name }) => {
+    if (run.members.length >= FEWEST) run.command({ prefix: 'mon rm', name })
+  },
+
+  move: (run, { name, index, addrs }) => {
+    const place = sameAddrvec(addrs, addrsOf(index)) ? secondPlace(index) : index
+    run.command({ prefix: 'mon set-addrs', name, addrs: printAddrvec(addrsOf(place)) })
+  },
+
+  rank: (run, { name }) =>
+    run.command({ prefix: 'mon set-rank', name, rank: run.random.below(run.members.length) }),
+} satisfies Record<string, Fault>
+
+export type FaultName = keyof typeof FAULTS

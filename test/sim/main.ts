@@ -1,0 +1,118 @@
+/**
+ * `make sim`: random runs of whole quorums on all processors, until the time is over; prints how much time they have simulated.
+ *
+ *   npx tsx test/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N]
+ *
+ * With `--runs N` instead of the time, it ends after N seeds of each kind. Without `--seed` the seeds are new ones.
+ */
+import { fork } from 'node:child_process'
+import { randomInt } from 'node:crypto'
+import { once } from 'node:events'
+import { availableParallelism } from 'node:os'
+import { parseArgs } from 'node:util'
+import { START_MS } from '../monitor/simulated-network.ts'
+import { endure } from './fault-run.ts'
+import { WORLD_KINDS, type WorldKind, worldOf } from './world.ts'
+
+interface Order {
+  readonly kind: WorldKind
+  readonly seed: number
+}
+
+interface Outcome extends Order {
+  readonly simulatedMs: number
+  readonly versions: number
+  readonly failure?: string
+}
+
+const PROGRESS_MS = 10_000
+const NIGHT_HOURS = 8
+const DAY_MS = 86_400_000
+
+const { values: options } = parseArgs({
+  options: {
+    minutes: { type: 'string', default: '1' },
+    runs: { type: 'string' },
+    kinds: { type: 'string', default: WORLD_KINDS.join() },
+    seed: { type: 'string', default: String(randomInt(1, 1_000_000)) },
+    rounds: { type: 'string', default: '25' },
+    jobs: { type: 'string', default: String(availableParallelism()) },
+  },
+})
+
+const simulate = (order: Order): Outcome => {
+  try {
+    const { quorum } = endure(worldOf(order.kind, order.seed), Number(options.rounds))
+    return { ...order, simulatedMs: quorum.now - START_MS, versions: quorum.agreement.chosen.size }
+  } catch (error) {
+    const failure =
+      error instanceof Error
+        ? `${error.message}\n${error.stack?.match(/^ +at .*$/gm)?.join('\n') ?? ''}`
+        : String(error)
+    return { ...order, simulatedMs: 0, versions: 0, failure }
+  }
+}
+
+function* ordersOf(kinds: readonly WorldKind[]): Generator<Order> {
+  const endMs = performance.now() + Number(options.minutes) * 60_000
+  for (let i = 0; options.runs === undefined ? performance.now() < endMs : i < Number(options.runs); i++)
+    for (const kind of kinds) yield { kind, seed: Number(options.seed) + i }
+}
+
+const report = (kinds: readonly WorldKind[], outcomes: readonly Outcome[], tookMs: number): void => {
+  const sum = (of: readonly Outcome[], field: 'simulatedMs' | 'versions'): number =>
+    of.reduce((all, one) => all + one[field], 0)
+  console.log('world     runs  failed  simulated hours  commits')
+  for (const kind of kinds) {
+    const own = outcomes.filter((outcome) => outcome.kind === kind)
+    const failed = own.filter(({ failure }) => failure !== undefined).length
+    const hours = (sum(own, 'simulatedMs') / 3_600_000).toFixed(2)
+    const cells = [
+      String(own.length).padStart(6),
+      String(failed).padStart(6),
+      hours.padStart(15),
+      String(sum(own, 'versions')).padStart(7),
+    ]
+    console.log([kind.padEnd(6), ...cells].join('  '))
+  }
+  const speed = sum(outcomes, 'simulatedMs') / tookMs
+  const days = (speed * NIGHT_HOURS * 3_600_000) / DAY_MS
+  console.log(
+    `${speed.toFixed(0)} times real time on ${options.jobs} processors: ${days.toFixed(0)} days, or ${(days / 365.25).toFixed(2)} years, in a night of ${NIGHT_HOURS} hours`,
+  )
+}
+
+const lead = async (): Promise<void> => {
+  const kinds = WORLD_KINDS.filter((kind) => options.kinds.split(',').includes(kind))
+  if (kinds.length !== options.kinds.split(',').length)
+    throw new Error(`--kinds ${options.kinds}: choose from ${WORLD_KINDS.join()}`)
+  const orders = ordersOf(kinds)
+  const outcomes: Outcome[] = []
+  const beganMs = performance.now()
+  const progress = setInterval(
+    () => console.error(`${outcomes.length} runs, from seed ${options.seed}`),
+    PROGRESS_MS,
+  )
+  const work = async (): Promise<void> => {
+    const worker = fork(import.meta.filename, process.argv.slice(2))
+    worker.on('exit', (code) => {
+      if (code !== 0) throw new Error(`a simulation has ended with code ${String(code)}`)
+    })
+    for (let next = orders.next(); next.done !== true; next = orders.next()) {
+      worker.send(next.value)
+      // The worker is this program.
+      const [outcome] = (await once(worker, 'message')) as [Outcome]
+      outcomes.push(outcome)
+      const again = `make sim ARGS="--kinds ${outcome.kind} --seed ${outcome.seed} --runs 1 --rounds ${options.rounds}"`
+      if (outcome.failure !== undefined) console.log(`FAILED: ${again}\n${outcome.failure}\n`)
+    }
+    worker.disconnect()
+  }
+  await Promise.all(Array.from({ length: Number(options.jobs) }, work))
+  clearInterval(progress)
+  report(kinds, outcomes, performance.now() - beganMs)
+  process.exitCode = outcomes.some(({ failure }) => failure !== undefined) ? 1 : 0
+}
+
+if (process.send === undefined) await lead()
+else process.on('message', (order: Order) => process.send?.(simulate(order)))

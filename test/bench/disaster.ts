@@ -64,7 +64,9 @@ const measure = async (implementation: Implementation): Promise<readonly Outcome
     const outcomes: Outcome[] = []
     for (const disaster of [FIRST_START, ...rows]) {
       const outcome = outcomes.every(({ isWhole }) => isWhole) ? await endure(disaster, scene) : NOT_REACHED
-      tell(`${implementation}: ${disaster.title}: ${outcome.recovery.text}; elections ${outcome.elections.text}`)
+      tell(
+        `${implementation}: ${disaster.title}: ${outcome.recovery.text}; elections ${outcome.elections.text}`,
+      )
       outcomes.push(outcome)
     }
     return outcomes
@@ -92,5 +94,6 @@ for (const [heading, target, cell] of figures) {
   tables.push(printComparison(`${osds} OSDs, ${clients} clients: ${heading}`, titles, cells))
   process.stdout.write('\n')
 }
-if (options.only === undefined && options.rows === '') leaveFigures(osds === USUAL_OSDS ? 'disaster' : `disaster-${osds}`, tables)
+if (options.only === undefined && options.rows === '')
+  leaveFigures(osds === USUAL_OSDS ? 'disaster' : `disaster-${osds}`, tables)
 process.exit()

@@ -78,7 +78,8 @@ export abstract class SimulatedNetwork {
 
   /** The last `count` messages of a wire arrive again, as after a reset of the connection. */
   repeat(from: number, to: number, count: number): void {
-    for (let i = this.wires.repeat(from, to, count); i > 0; i--) this.deliverSoon(this.mon(from), this.mon(to))
+    for (let i = this.wires.repeat(from, to, count); i > 0; i--)
+      this.deliverSoon(this.mon(from), this.mon(to))
   }
 
   /** `mon` connects to a peer, and is refused. */
@@ -166,7 +167,8 @@ export abstract class SimulatedNetwork {
   private dropWire(a: SimulatedMon, b: SimulatedMon): void {
     this.wires.drop(a.index, b.index)
     const connection = b.peers.get(a.index)
-    if (connection !== undefined) this.afterInLife(b, 0, () => this.happen(b, { _tag: 'RemoteReset', connection }))
+    if (connection !== undefined)
+      this.afterInLife(b, 0, () => this.happen(b, { _tag: 'RemoteReset', connection }))
   }
 
   private deliverSoon(from: SimulatedMon, to: SimulatedMon): void {

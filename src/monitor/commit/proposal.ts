@@ -78,7 +78,8 @@ const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.late
  */
 export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
-  if ((state.dirty.size === 0 && !state.mustPropose) || !mayPropose(turn) || !isProposable(state.paxos)) return
+  if ((state.dirty.size === 0 && !state.mustPropose) || !mayPropose(turn) || !isProposable(state.paxos))
+    return
   if (state.proposeDueMs !== undefined && state.proposeDueMs <= turn.awakeMs) return
   const delayMs = proposeDelayMs(turn)
   if (delayMs <= 0 && !turn.isBusy) propose(turn)

@@ -37,27 +37,27 @@ const MODELS: Readonly<Record<string, Model>> = {
   'the others continue without the first leader, and commit': {
     bounds: { ...LOST, maxVersion: 1 },
     constants: { ...OF_LOST, MaxVersion: '1' },
-    counts: [0, 0],
+    counts: [21_355, 105_159],
   },
   'one clock is twice as fast as the others': {
     bounds: { ...LOST, lengths: [2], drift: 2, rates: [[1, 1, 2]] },
     constants: { ...OF_LOST, Lengths: '{2}', Drift: '2', Clocks: '"apart"' },
-    counts: [0, 0],
+    counts: [4464, 16_890],
   },
   'leases differ in length': {
     bounds: { ...LOST, lengths: [1, 2] },
     constants: { ...OF_LOST, Lengths: '{1, 2}' },
-    counts: [0, 0],
+    counts: [33_042, 142_431],
   },
   'a monitor restarts': {
     bounds: { ...LOST, lengths: [2], maxRestarts: 1 },
     constants: { ...OF_LOST, Lengths: '{2}', MaxRestarts: '1' },
-    counts: [0, 0],
+    counts: [14_324, 65_167],
   },
   'a quorum has three of five monitors': {
     bounds: { ...LOST, size: 5, elections: [[[0, [0, 1, 2]]], []], rates: [[1, 1, 1, 1, 1]] },
     constants: { ...OF_LOST, Monitors: '{a, b, c, d, e}', Schedule: '"one shared"' },
-    counts: [0, 0],
+    counts: [347, 1042],
   },
 }
 

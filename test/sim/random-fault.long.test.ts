@@ -35,7 +35,12 @@ describe('quorums under random faults', function () {
   ][])
     it(`keep every rule in the world "${kind}", seeds 1 to ${seeds}`, () => {
       const lines: string[] = []
-      for (let seed = 1; seed <= seeds; seed++) lines.push(...endure(worldOf(kind, seed), ROUNDS).quorum.log)
+      for (let seed = 1; seed <= seeds; seed++) {
+        const { answers, quorum } = endure(worldOf(kind, seed), ROUNDS)
+        assert.ok(answers > 10, `only ${answers} requests were answered, seed ${seed}`)
+        if (kind === 'lease') assert.ok(quorum.mons.every(({ state }) => state.lease.rule === 'strict'))
+        lines.push(...quorum.log)
+      }
       assert.deepEqual(
         reaches.filter((pattern) => !lines.some((line) => pattern.test(line))),
         [],

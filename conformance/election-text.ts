@@ -13,6 +13,7 @@ import {
   asItems,
   asRecord,
   asString,
+  byRank,
   type TlaState,
   type TlaValue,
 } from '../spec/tla-value.ts'
@@ -118,10 +119,6 @@ const optionalRank = (value: TlaValue | undefined): number | null => {
   const found = asInt(value)
   return found === NONE ? null : found
 }
-
-/** The images of a function on ranks, in the order of ranks. */
-const byRank = (value: TlaValue | undefined): readonly TlaValue[] =>
-  [...asFunction(value)].sort(([a], [b]) => Number(a) - Number(b)).map(([, image]) => image)
 
 /** Scores by rank; the spec omits those that are 0. */
 const scoresOf = (value: TlaValue | undefined): readonly number[] => {

@@ -6,11 +6,11 @@
  */
 import {
   asBool,
-  asFunction,
   asInt,
   asItems,
   asRecord,
   asString,
+  byRank,
   formatValue,
   type TlaState,
   type TlaValue,
@@ -73,13 +73,11 @@ export const leaseText = ({ mon, net, newest, epoch, restarts }: LeaseSeen): str
 const rankOf = (value: TlaValue | undefined): number =>
   'abcde'.indexOf(value === undefined ? '?' : formatValue(value))
 const ranksOf = (value: TlaValue | undefined): readonly number[] => asItems(value).map(rankOf).sort()
-const imagesOf = (value: TlaValue | undefined): readonly TlaValue[] =>
-  [...asFunction(value)].sort(([a], [b]) => a.localeCompare(b)).map(([, image]) => image)
 
 const monitorOf = (value: TlaValue): MonitorSeen => {
   const field = asRecord(value)
   const int = (name: string): number => asInt(field.get(name))
-  const [quorum, hold] = [ranksOf(field.get('quorum')), imagesOf(field.get('hold')).map(asInt)]
+  const [quorum, hold] = [ranksOf(field.get('quorum')), byRank(field.get('hold')).map(asInt)]
   return {
     version: int('version'),
     accepted: int('accepted'),
@@ -94,7 +92,7 @@ const monitorOf = (value: TlaValue): MonitorSeen => {
     hold,
     asked: int('asked'),
     ackedBy: ranksOf(field.get('ackedBy')),
-    heard: imagesOf(field.get('heard')).map(asInt),
+    heard: byRank(field.get('heard')).map(asInt),
   }
 }
 
@@ -113,7 +111,7 @@ const messageOf = (value: TlaValue): MessageSeen => {
 
 export const leaseSpecText = (state: TlaState): string =>
   leaseText({
-    mon: imagesOf(state.get('mon')).map(monitorOf),
+    mon: byRank(state.get('mon')).map(monitorOf),
     net: asItems(state.get('net')).map(messageOf),
     newest: asInt(state.get('newest')),
     epoch: asInt(state.get('epoch')),

@@ -14,11 +14,11 @@ import { u64Of } from '../src/store/key.ts'
 import type { StoreView } from '../src/store/view.ts'
 import {
   asBool,
-  asFunction,
   asInt,
   asItems,
   asRecord,
   asString,
+  byRank,
   type TlaState,
   type TlaValue,
 } from '../spec/tla-value.ts'
@@ -190,10 +190,6 @@ export const paxosWorldText = (world: PaxosWorld): string =>
   )
 
 const ints = (value: TlaValue | undefined): readonly number[] => asItems(value).map(asInt)
-
-/** The images of a function on ranks, in the order of ranks. */
-const byRank = (value: TlaValue | undefined): readonly TlaValue[] =>
-  [...asFunction(value)].sort(([a], [b]) => Number(a) - Number(b)).map(([, image]) => image)
 
 const specStore = (value: TlaValue | undefined, mode: string): StoreText => {
   const record = asRecord(value)

@@ -249,3 +249,7 @@ export const asFunction = (value: TlaValue | undefined): ReadonlyMap<string, Tla
   invariant(value._tag === 'Function', `expected a function, found ${value._tag}`)
   return new Map(value.entries.map(([key, image]) => [formatValue(key), image]))
 }
+
+/** The images of a function on ranks, or on monitors named a, b, c, in that order. */
+export const byRank = (value: TlaValue | undefined): readonly TlaValue[] =>
+  [...asFunction(value)].sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1)).map(([, image]) => image)

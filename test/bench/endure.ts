@@ -249,18 +249,18 @@ const showProgress = ({ implementation, fleet, tell }: Scene, title: string): ((
 }
 
 /** Seconds until everything works, or what did not at the limit. */
-const recover = async (scene: Scene, began: number): Promise<Cell> => {
+const recover = async (scene: Scene, began: number): Promise<Pick<Outcome, 'isWhole' | 'recovery'>> => {
   const { fleet, limitMs } = scene
   for (;;) {
     const seconds = (performance.now() - began) / 1000
     // An OSD may not know yet that it is down, so the monitors have the last word.
     if (fleet.isWhole && (await upOsds(scene)) === fleet.size.osds)
-      return { text: `${seconds.toFixed(1)} s`, figure: seconds }
+      return { isWhole: true, recovery: { text: `${seconds.toFixed(1)} s`, figure: seconds } }
     if (seconds * 1000 > limitMs) {
       const { active, served } = fleet.counts
       const { osds, clients } = fleet.size
       const text = `not in ${seconds.toFixed(0)} s: ${active} of ${osds} up, ${served} of ${clients} served`
-      return { text, figure: seconds }
+      return { isWhole: false, recovery: { text, figure: seconds } }
     }
     await sleep(POLL_MS)
   }
@@ -277,7 +277,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   const began = performance.now()
   let isOver = false
   const watched = watchElections(scene, !disaster.restartsMonitors, () => isOver)
-  const recovery = await recover(scene, began)
+  const { isWhole, recovery } = await recover(scene, began)
   isOver = true
   const { epoch, wholeEpoch = epoch } = await watched
   stopProgress()
@@ -289,7 +289,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   const mib = peakMiB(scene)
   const processor = processorSince(scene, processorBefore)
   return {
-    isWhole: !recovery.text.startsWith('not in'),
+    isWhole,
     recovery: typeof unnoticed === 'string' ? { text: unnoticed, figure: NaN } : recovery,
     step:
       seconds === undefined

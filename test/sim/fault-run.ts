@@ -80,9 +80,12 @@ export class FaultRun {
   /** Starts a monitor that is down; a new one with the newest monmap, as `ceph-mon --mkfs` gets it from its operator. */
   start(mon: SimulatedMon): void {
     if (mon.up) return
+    if (mon.life > 0) {
+      this.quorum.start(mon.index)
+      return
+    }
     const monmap = monMapBytes(known(this.monmaps.newest, 'a monmap'))
-    if (mon.life > 0) this.quorum.start(mon.index)
-    else this.quorum.start(mon.index, StoreView.empty.apply(transactionOf([put('mkfs', 'monmap', monmap)])))
+    this.quorum.start(mon.index, StoreView.empty.apply(transactionOf([put('mkfs', 'monmap', monmap)])))
   }
 
   startAll(): void {

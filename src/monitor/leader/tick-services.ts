@@ -35,10 +35,11 @@ const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void 
  */
 export const catchUpServices = (turn: Turn<'commit' | 'request'>): void => {
   const { state } = turn
-  if (!state.areServicesActive || !isWriteable(turn)) return
+  const hasMoves = believedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false
+  if ((state.lateTick !== 'waits' && !hasMoves) || !state.areServicesActive || !isWriteable(turn)) return
   if (state.lateTick === 'waits') {
     turn.update({ lateTick: 'next' })
     turn.emit({ _tag: 'StartTimer', timer: 'lateTick', ms: 0 })
   }
-  if (believedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false) tickService(turn, 'monmap')
+  if (hasMoves) tickService(turn, 'monmap')
 }

@@ -3,7 +3,7 @@
  *
  *   npx tsx test/mutant/main.ts [--only REGEXP] [--jobs N]
  *
- * REGEXP selects by the name of a bug or of its kind. The tests must pass without a bug: `make check`.
+ * REGEXP selects by the name of a bug or of its kind. A test that finds one is run without a bug too, and must pass then.
  * The exit code is 1 when a bug of safety is not found, or fewer than 95 % of all.
  */
 import { execFile } from 'node:child_process'
@@ -11,6 +11,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, write
 import { availableParallelism } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
+import { wholeNumber } from '../whole-number.ts'
 import { KINDS } from './kinds.ts'
 import type { Check, Mutant, MutantKind } from './mutant.ts'
 
@@ -77,6 +78,17 @@ const failureOf = async (folder: string, check: Check): Promise<string | undefin
   return first && (first.err.message?.split('\n')[0] ?? '')
 }
 
+const firstFinding = async (folder: string, checks: readonly Check[]): Promise<Result['found']> => {
+  for (const check of checks) {
+    const says = await failureOf(folder, check)
+    if (says !== undefined) return { by: check, says }
+  }
+  return undefined
+}
+
+/** By the words of a check: how it fails without a bug. */
+const ownFailures = new Map<string, Promise<string | undefined>>()
+
 const tryMutant = async (folder: string, kind: MutantKind, mutant: Mutant): Promise<Result> => {
   const file = join(folder, 'src', mutant.file)
   const text = readFileSync(file, 'utf8')
@@ -84,15 +96,14 @@ const tryMutant = async (folder: string, kind: MutantKind, mutant: Mutant): Prom
     file,
     text.replaceAll(mutant.from, () => mutant.to),
   )
-  try {
-    for (const check of kind.checks) {
-      const says = await failureOf(folder, check)
-      if (says !== undefined) return { kind, mutant, found: { by: check, says } }
-    }
-    return { kind, mutant, found: undefined }
-  } finally {
-    writeFileSync(file, text)
-  }
+  const found = await firstFinding(folder, kind.checks)
+  writeFileSync(file, text)
+  if (found === undefined) return { kind, mutant, found }
+  const words = found.by.join(' ')
+  if (!ownFailures.has(words)) ownFailures.set(words, failureOf(folder, found.by))
+  const own = await ownFailures.get(words)
+  if (own !== undefined) throw new Error(`${words} fails without a bug too: ${own}`)
+  return { kind, mutant, found }
 }
 
 const nameOf = (check: Check): string =>
@@ -108,7 +119,7 @@ if (chosen.length === 0)
 const results: Result[] = []
 const queue = chosen.values()
 await Promise.all(
-  Array.from({ length: Number(options.jobs) }, async (_, job) => {
+  Array.from({ length: wholeNumber('jobs', options.jobs) }, async (_, job) => {
     const folder = makeCopy(job)
     for (const { kind, mutant } of queue) {
       const result = await tryMutant(folder, kind, mutant)

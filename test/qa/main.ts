@@ -13,6 +13,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Implementation } from '../interop/quorum-cluster.ts'
+import { wholeNumber } from '../whole-number.ts'
 import { casesIn, isChosen, type QaCase } from './case.ts'
 import { type Result, runCase } from './run-case.ts'
 
@@ -119,7 +120,7 @@ const queue = due.entries()
 const work = async (): Promise<void> => {
   for (const [i, qaCase] of queue) for (const as of chosen) await run(qaCase, as, `${i + 1}/${due.length}`)
 }
-await Promise.all(Array.from({ length: Number(options.jobs) }, work))
+await Promise.all(Array.from({ length: wholeNumber('jobs', options.jobs) }, work))
 
 const width = Math.max(...cases.map(({ name }) => name.length))
 console.log(`\n${'case'.padEnd(width)}  ${'this monitor'.padEnd(14)}  ceph-mon 16.2.15`)

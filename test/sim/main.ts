@@ -11,6 +11,7 @@ import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { START_MS } from '../monitor/simulated-network.ts'
+import { wholeNumber } from '../whole-number.ts'
 import { endure } from './fault-run.ts'
 import { WORLD_KINDS, type WorldKind, worldOf } from './world.ts'
 
@@ -39,6 +40,8 @@ const { values: options } = parseArgs({
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
 })
+
+for (const [option, text] of Object.entries(options)) if (option !== 'kinds') wholeNumber(option, text)
 
 const simulate = (order: Order): Outcome => {
   try {

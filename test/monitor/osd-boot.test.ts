@@ -69,7 +69,7 @@ describe('an OSD that was killed and starts again while the map still has it up'
 
 describe('an OSD that is marked down before it has heard that it is up', () => {
   for (const onetime of [true, false])
-    it(`gets maps that end with the one in which it is up, when it subscribes ${onetime ? 'once' : 'for good'}`, () => {
+    it(`gets a message that ends with the map in which it is up, and then the rest, when it subscribes ${onetime ? 'once' : 'for good'}`, () => {
       const quorum = withOsd(3)
       const { upFrom } = osdOf(quorum.mon(LEADER).state.services.osdmap.map, 0).info
       quorum.ask(LEADER, { prefix: 'osd down', ids: ['0'] })
@@ -81,10 +81,7 @@ describe('an OSD that is marked down before it has heard that it is up', () => {
         return client.all('MOSDMap').map(({ incrementals }) => Math.max(...incrementals.keys()))
       }
       const { peerType: type, num, identity } = sessionOf(0)
-      assert.deepEqual(
-        lastsFor({ type, num, identity, addrs: [addrOf(1)] }),
-        onetime ? [upFrom] : [upFrom, upFrom + 1],
-      )
+      assert.deepEqual(lastsFor({ type, num, identity, addrs: [addrOf(1)] }), [upFrom, upFrom + 1])
       assert.deepEqual(lastsFor(), [upFrom + 1], 'for others nothing changes')
     })
 })

@@ -2,7 +2,7 @@
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Message } from '../../message/message.ts'
-import { isUpAtSender, osdOfRequest } from '../../service/osdmap/message/sender.ts'
+import { isKnownSender, isUpAtSender, osdOfRequest } from '../../service/osdmap/message/sender.ts'
 import { SERVICES } from '../../service/registry.ts'
 import type { SessionState } from './state.ts'
 import type { Turn } from '../turn.ts'
@@ -39,22 +39,41 @@ export const newestIn = (messages: readonly Message[], before: number): number =
     before,
   )
 
+/** The others get the map from these, which they ping. */
+export const DOWN_OSDS_TOLD_MAX = 16
+
 /**
  * Sends the newest map to one OSD that is up, which shares it with the others: OSDs do not subscribe, and without clients
  * that have the map they would not get it.
  *
- * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::share_map_with_random_osd.
+ * Differs (safe): When none of its OSDs is up, this monitor sends the map to some that are down but still connected. Ceph
+ * tells nobody, so after `osd down all` running OSDs can stay down until their next beacon, five minutes later.
+ *
+ * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::share_map_with_random_osd; src/osd/OSD.cc OSD::heartbeat, which asks for
+ * maps only while the OSD has no peers.
  */
 export const shareOsdmap = (turn: Turn): void => {
   const { sessions, services } = turn.state
   const { map } = services.osdmap
   // Start at a random session number, to avoid a scan of all sessions.
   const from = turn.entropy.readUInt32LE() % ((sessions.lastKey ?? 0) + 1)
-  const chosen =
+  const up =
     firstUpOsd(map, sessions.values(from)) ?? (from === 0 ? undefined : firstUpOsd(map, sessions.values()))
-  if (chosen === undefined) return
   // This does not count as sent, because the OSD may lack earlier ones.
-  for (const message of osdmapsFrom(turn, chosen, BigInt(map.epoch - 1))) turn.send(chosen.id, message)
+  for (const chosen of up === undefined ? justDownOsds(map, sessions.values()) : [up])
+    for (const message of osdmapsFrom(turn, chosen, BigInt(map.epoch - 1))) turn.send(chosen.id, message)
+}
+
+/** Sessions of OSDs that this epoch has marked down. */
+const justDownOsds = (map: OsdMap, sessions: Iterable<SessionState>): readonly SessionState[] => {
+  const found: SessionState[] = []
+  for (const session of sessions) {
+    if (session.peerType !== ENTITY_TYPE.osd) continue
+    const osd = osdOfRequest({ session })
+    if (map.osds[osd]?.info.downAt === map.epoch && isKnownSender(map, osd, { session })) found.push(session)
+    if (found.length === DOWN_OSDS_TOLD_MAX) break
+  }
+  return found
 }
 
 const firstUpOsd = (map: OsdMap, sessions: Iterable<SessionState>): SessionState | undefined => {

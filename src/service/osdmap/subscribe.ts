@@ -44,7 +44,8 @@ interface Asked {
 
 /**
  * An OSD that boots looks only at the last map of a message. If it was marked up and down again within one, it would wait
- * for ever. So its message ends where it is up; then it asks for the rest, finds that it is down, and boots again.
+ * for ever. So its message ends where it is up; from the next it finds that it is down, and boots again. The next is always sent:
+ * an OSD that has the first already drops it and asks for nothing (OSD::handle_osd_map).
  *
  * Differs (safe): An OSD that is marked down before it has heard that it is up boots again. With Ceph's monitors it may stay in
  *          the state `booting` until it is restarted.
@@ -131,7 +132,7 @@ const latestFull = (reading: Reading): MOSDMap => {
 
 /**
  * Incrementals from `start` on, at most osd_map_message_max per message. If `start` is already trimmed, the oldest full map
- * is sent before them. A onetime subscription gets only the first message of incrementals.
+ * is sent before them. A onetime subscription gets only the first message of incrementals, and the one after a pause.
  */
 const mapsFrom = (reading: Reading, { start, onetime, pause }: Asked): readonly MOSDMap[] => {
   const { context } = reading
@@ -148,7 +149,7 @@ const mapsFrom = (reading: Reading, { start, onetime, pause }: Asked): readonly 
     const end = Math.min(epoch + perMessage - 1, pause >= epoch ? pause : last)
     messages.push(incrementalMessage(reading, epoch, end))
     epoch = end + 1
-    if (onetime) break
+    if (onetime && end !== pause) break
   }
   return messages
 }

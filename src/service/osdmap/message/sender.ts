@@ -25,7 +25,7 @@ export const isUpAtSender = (map: OsdMap, osd: number, { session }: Pick<Request
   osdIsUp(map, osd) && sameLegacyAddrs(unpackAddrs(osdOf(map, osd).clientAddrs), session.addrs)
 
 /** Whether the OSD's last addresses in the map are the sender's, whether it is up or down. */
-export const isKnownSender = (map: OsdMap, osd: number, { session }: Request): boolean =>
+export const isKnownSender = (map: OsdMap, osd: number, { session }: Pick<Request, 'session'>): boolean =>
   osdExists(map, osd) && sameLegacyAddrs(unpackAddrs(osdOf(map, osd).clientAddrs), session.addrs)
 
 type Answered = Extract<QueryResult, { readonly _tag: 'Answered' }>

@@ -21,12 +21,16 @@ const SETTINGS = [
 ]
 
 const [as = 'ours', program = 'true', ...args] = process.argv.slice(2)
+const isAutoscaler = program.endsWith('pg_autoscaler.sh')
 // Every OSD takes seconds to start, so only the cases that need more than three in memory get them.
-const OSDS = Array.from({ length: program.endsWith('pg_autoscaler.sh') ? 6 : 3 }, (_, id) => String(id))
+const OSDS = Array.from({ length: isAutoscaler ? 6 : 3 }, (_, id) => String(id))
 const STORE = args.includes('mon_mds') ? ['osd objectstore = bluestore', 'bluestore block size = 4G'] : []
 const monitor: Implementation = as === 'real' ? 'real' : 'ours'
 const cluster = startQuorum(PORT, [monitor, monitor, monitor], [...DAEMON_SETTINGS, ...SETTINGS, ...STORE])
 await waitForQuorum(cluster)
+// As Ceph's own suite does for the script that wants no pool at its start: the manager would make one.
+if (isAutoscaler)
+  cluster.ok(['config', 'set', 'mgr', 'mgr/devicehealth/enable_monitoring', 'false', '--force'])
 const daemons = new Daemons(cluster)
 daemons.make('mgr', 'x')
 daemons.start('mgr', 'x')

@@ -15,6 +15,7 @@ const PURE = [
   'monitor',
   'trace',
   'report',
+  'replay',
 ]
 const PURE_PATHS = [
   `^src/(${PURE.join('|')})/`,
@@ -49,6 +50,17 @@ const MAY_IMPORT = {
   net: ['codec', 'auth/contract[.]ts', 'message/raw[.]ts'],
   trace: [],
   report: ['trace'],
+  replay: [
+    'codec',
+    'message',
+    'map',
+    'auth',
+    'store/(disk|key|transaction|unread|view)[.]ts',
+    'config',
+    'paxos',
+    'service',
+    'monitor',
+  ],
   admin: ['service/errno[.]ts'],
   watch: ['codec', 'message', 'map', 'auth/refusal[.]ts', 'service', 'monitor', 'store/(kv|unread)[.]ts'],
 }

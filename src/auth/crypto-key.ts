@@ -4,6 +4,7 @@
  * Grammar: CryptoKey = u16 type, utime created, u16 length, secret. Its text is that in base64.
  * Source:  ceph src/auth/Crypto.h, Crypto.cc CryptoKey.
  */
+import { witnessed } from '../base/witness.ts'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../codec/type/utime.ts'
@@ -63,7 +64,8 @@ export const generateKey = (
   label: string,
   created: Utime,
   type: number = CRYPTO_TYPE.aes,
-): CryptoKey => ({ type, created, secret: entropyBytes(entropy, label, secretBytes(type)) })
+): CryptoKey =>
+  witnessed(label, () => ({ type, created, secret: entropyBytes(entropy, label, secretBytes(type)) }))
 
 /** The base64 text of keyrings and of `auth get-key`. */
 export const printCryptoKey = (key: CryptoKey): string =>

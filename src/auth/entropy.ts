@@ -1,5 +1,6 @@
 /** Random bytes without a random source: each event carries 32, and all bytes drawn while handling it derive from them. */
 import { createHmac } from 'node:crypto'
+import { witnessed } from '../base/witness.ts'
 
 const HASH = 'sha256'
 const HASH_BYTES = 32
@@ -33,8 +34,12 @@ export const entropyBytes = (entropy: Buffer, label: string, count: number): Buf
   return Buffer.concat(blocks, count)
 }
 
-/** A u64 drawn from `entropy`; never 0, which Ceph's protocols read as "none". */
+/** The same for bytes that are no secret, such as a challenge: a recording keeps them. */
+export const publicBytes = (entropy: Buffer, label: string, count: number): Buffer =>
+  witnessed(label, () => entropyBytes(entropy, label, count))
+
+/** A public u64 drawn from `entropy`; never 0, which Ceph's protocols read as "none". */
 export const entropyU64 = (entropy: Buffer, label: string): bigint => {
-  const drawn = entropyBytes(entropy, label, 8).readBigUInt64LE()
+  const drawn = publicBytes(entropy, label, 8).readBigUInt64LE()
   return drawn === 0n ? 1n : drawn
 }

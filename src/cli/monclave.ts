@@ -14,6 +14,7 @@ import { argumentsOf } from '../client/find-conf.ts'
 import { statusOf } from '../launch/monitor-process.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from './recover/command.ts'
+import { replayCommand } from './replay/command.ts'
 import { restoreCommand } from './restore/command.ts'
 import { vaultCommand } from './vault/command.ts'
 import { runCommand } from './run-command.ts'
@@ -50,6 +51,7 @@ export const monclave = (finish: (code: number) => void): Command => {
       finish(await status(resolve(dir)))
     })
   addRunning(program, finish)
+  program.addCommand(replayCommand(finish))
   program
     .command('top')
     .description('show the monitors of a running cluster, updated every two seconds')

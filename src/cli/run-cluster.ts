@@ -41,6 +41,8 @@ interface RunOptions {
   readonly store: OsdStore
   /** A folder for a trace of each monitor; undefined for none. */
   readonly traceFolder: string | undefined
+  /** The same for monclave_recorder. */
+  readonly recorderFolder: string | undefined
   readonly screen: Screen
   readonly command: Supervision['command']
   readonly needsAll: Supervision['needsAll']
@@ -56,7 +58,7 @@ const ROOT_FILE = 'ceph-root'
 
 /** Runs until SIGINT, SIGTERM or SIGHUP, or until every monitor has ended; gives the exit code. */
 export const runCluster = async (options: RunOptions): Promise<number> => {
-  const { traceFolder, screen } = options
+  const { traceFolder, recorderFolder, screen } = options
   const began = now()
   const cluster = await readyCluster(options)
   const daemons = E.isLeft(cluster) ? cluster : plannedDaemons(cluster.right, options.daemons)
@@ -87,6 +89,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
       ...creationOptions(cluster.right),
       ...['--monclave-metrics-addr', pages.get(name) ?? ''],
       ...(traceFolder === undefined ? [] : ['--monclave-trace', join(traceFolder, `${name}.trace.ndjson`)]),
+      ...(recorderFolder === undefined ? [] : ['--monclave-recorder', recorderFolder]),
     ],
   })
 }

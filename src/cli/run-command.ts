@@ -33,6 +33,7 @@ interface RunArguments {
   readonly osdSize: string
   readonly cephRoot?: string
   readonly monclaveTrace?: string
+  readonly monclaveRecorder?: string
   readonly detach?: boolean
   /** Set in the process that --detach starts. */
   readonly detached?: boolean
@@ -78,6 +79,10 @@ export const runCommand = (finish: (code: number) => void): Command =>
     .option(
       '--monclave-trace <folder>',
       'record traces of the monitors in this folder, for the conformance check',
+    )
+    .option(
+      '--monclave-recorder <folder>',
+      'keep the last events of the monitors in this folder, for monclave replay',
     )
     .option('--detach', 'run in the background; return when the cluster can be used (see monclave stop)')
     .addOption(new Option('--detached').hideHelp())
@@ -138,6 +143,7 @@ const run = async (args: RunArguments, words?: readonly string[]): Promise<numbe
     cephRoot: absolute(args.cephRoot),
     store: { kind: args.osdStore, bytes: size.right },
     traceFolder: absolute(args.monclaveTrace),
+    recorderFolder: absolute(args.monclaveRecorder),
     screen,
   })
 }

@@ -19,9 +19,9 @@ import { readTrace, tracesIn } from './read-trace.ts'
 const PARTS = join(import.meta.dirname, '..', 'report')
 const MODULES = ['MonElection', 'MonPaxos', 'TraceMonPaxos']
 /** Beyond it browsers cannot scroll: the page's height has a limit. */
-const EVENTS_MAX = 500_000
+export const EVENTS_MAX = 500_000
 /** The same mode as that of a trace. */
-const OUTPUT_MODE = 0o600
+export const OUTPUT_MODE = 0o600
 
 interface Traces {
   readonly monitors: readonly string[]
@@ -100,20 +100,31 @@ export const writeReport = async (
   if (E.isLeft(files)) return files
   const traces = await readAll(files.right, say)
   if (E.isLeft(traces)) return traces
+  const [first = ''] = files.right
+  const about = { title: basename(dirname(resolve(first))), verdict: verdictOn(first, traces.right, say) }
+  const page = writePage(traces.right, about, out)
+  return E.isLeft(page) ? page : E.right(page.right.summary)
+}
+
+/** Gives a summary for the user, and the lines in the order of the page. Errors: a file that cannot be read or written. */
+export const writePage = (
+  traces: Traces,
+  about: { readonly title: string; readonly verdict: Verdict | undefined },
+  out: string,
+): E.Either<string, { readonly summary: string; readonly lines: readonly TraceLine[] }> => {
   const template = read(join(PARTS, 'page.html'))
   if (E.isLeft(template)) return template
   const spec = specText()
   if (E.isLeft(spec)) return spec
-  const [first = ''] = files.right
   const page = makePage({
-    ...traces.right,
-    title: basename(dirname(resolve(first))),
-    verdict: verdictOn(first, traces.right, say),
+    ...traces,
+    ...about,
     arrows: { election: electionArrows(electionMachine), paxos: paxosArrows(paxosMachine) },
     spec: spec.right,
   })
   const html = packPage(template.right, page)
   const written = systemError(() => writeFileSync(out, html, { mode: OUTPUT_MODE }))
   if (E.isLeft(written)) return E.left(`${out}: ${written.left}`)
-  return E.right(`${out}: ${page.lines.length} events, ${(html.length / 1e6).toFixed(1)} MB`)
+  const summary = `${out}: ${page.lines.length} events, ${(html.length / 1e6).toFixed(1)} MB`
+  return E.right({ summary, lines: page.lines })
 }

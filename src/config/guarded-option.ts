@@ -19,6 +19,7 @@ export const MONITOR_PATH_OPTIONS: ReadonlySet<string> = new Set([
   'keyring',
   'leveldb_log',
   'log_file',
+  'monclave_recorder',
   'monclave_trace',
   'mon_backup_path',
   'mon_cluster_log_file',

@@ -265,6 +265,22 @@ const OWN_OPTIONS: readonly Option[] = [
     desc: 'File for a trace: one line of JSON for each step of the election and of Paxos; empty to disable.',
   },
   {
+    name: 'monclave_recorder',
+    type: 'str',
+    level: 'advanced',
+    default: '',
+    desc: 'Folder in which the monitor keeps its last events, for `monclave replay`; empty to disable.',
+    seeAlso: ['monclave_recorder_size'],
+  },
+  {
+    name: 'monclave_recorder_size',
+    type: 'size',
+    level: 'advanced',
+    default: '134217728',
+    min: '1048576',
+    desc: 'The most that the files of one monitor take in the folder of monclave_recorder; the oldest are removed.',
+  },
+  {
     name: 'monclave_metrics_addr',
     type: 'str',
     level: 'advanced',

@@ -43,7 +43,8 @@ const builtInDefault = (name: string): OptionValue => {
 
 export class Options implements OptionsView {
   readonly identity: Identity
-  private readonly values: ReadonlyMap<string, LevelValues>
+  /** What is set, by option and level. */
+  readonly values: ReadonlyMap<string, LevelValues>
   // Cached results of `value`, which is called for the same few names again and again. Not part of the logical value.
   private readonly memo = new Map<string, OptionValue>()
 
@@ -52,9 +53,9 @@ export class Options implements OptionsView {
     this.values = values
   }
 
-  /** All options at their defaults. */
-  static of(identity: Identity): Options {
-    return new Options(identity, new Map())
+  /** All options at their defaults, except for `values`. */
+  static of(identity: Identity, values: Options['values'] = new Map()): Options {
+    return new Options(identity, values)
   }
 
   withIdentity(identity: Identity): Options {

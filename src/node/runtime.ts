@@ -45,6 +45,7 @@ import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
 import { limitMemory } from './os/memory-limit.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
+import { Recorder } from './recorder.ts'
 import { writeRelease } from './release-file.ts'
 import { tellReady, type ServiceManager } from './service-manager.ts'
 import type { Ending, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
@@ -62,6 +63,7 @@ class Runtime {
   private readonly sender = new MonSender()
   private readonly encoder = new Encoder()
   private readonly trace: TraceFile
+  private readonly recorder: Recorder | undefined
   private readonly clusterLog: ClusterLog
   private readonly chores: Chores
   private readonly entropy = new EntropyPool()
@@ -105,8 +107,10 @@ class Runtime {
       startedMs: now(),
       trace: this.trace.isOpen,
     }
-    this.state = initialMonitor(config, store, monmap)
-    const { kv } = setup
+    const { kv, logger } = setup
+    if (options.string('monclave_recorder') !== '')
+      this.recorder = new Recorder(config, kv.disk, (text) => logger.log('mon', 0, text))
+    this.state = this.recorder?.start(monmap) ?? initialMonitor(config, store, monmap)
     this.events = new EventQueue({
       handle: (happening) => this.handle(happening),
       onInternalError: (error) => this.crash(error),
@@ -206,7 +210,7 @@ class Runtime {
     const stamp: Stamp = { now: now(), bootMs: bootMs(), awakeMs: awakeMs(), entropy: this.entropy.next() }
     const before = this.state
     const event = Object.assign(stamp, happening)
-    const [state, effects] = step(before, event)
+    const [state, effects] = (this.recorder?.step ?? step)(before, event)
     const { options } = state.config
     if (options !== before.config.options) this.setup.logger.configure(options)
     this.state = state
@@ -373,10 +377,12 @@ class Runtime {
     if (this.isEnding) return
     this.isEnding = true
     this.timers.stopAll()
+    const recorded = this.recorder?.close()
     await this.messenger.shutdown()()
     await this.admin.close()
     await this.watch?.close()
     await this.trace.close()
+    await recorded
     await this.clusterLog.close()
     await this.setup.kv.close()
     this.manager?.ended(reason)

@@ -11,6 +11,8 @@
  *         Objecter::_pool_op_submit, src/msg/Messenger.cc Messenger::get_random_nonce,
  *         Messenger::get_pid_nonce.
  */
+import { witnessed } from '../../base/witness.ts'
+import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { fingerprint } from '../../auth/fingerprint.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
@@ -18,7 +20,7 @@ import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
 import type { Turn } from '../turn.ts'
 
 // A write is looked up when it arrives, and named when it is prepared.
-const identities = new WeakMap<Request, bigint>()
+const identities = new ForgetfulMap<Request, bigint>()
 
 /** Undefined for a request that may be carried out again: one that changes nothing, or whose sender does not number it. */
 const identityOf = (request: Request): bigint | undefined => {
@@ -26,9 +28,10 @@ const identityOf = (request: Request): bigint | undefined => {
   const from = content === undefined ? undefined : senderOf(request.session)
   if (content === undefined || from === undefined || request.tid === 0n) return undefined
   const { entityName } = request.session.identity
+  const numbered = `${from} ${request.tid}`
   const id =
     identities.get(request) ??
-    fingerprint([printEntityName(entityName), `${from} ${request.tid}`, ...content])
+    witnessed(numbered, () => fingerprint([printEntityName(entityName), numbered, ...content]))
   identities.set(request, id)
   return id
 }

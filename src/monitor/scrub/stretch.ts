@@ -5,6 +5,7 @@
  * Source: ceph src/mon/Monitor.cc Monitor::_scrub.
  */
 import { byBytes, sameEntries, sortedEntries } from '../../base/ordered.ts'
+import { witnessed } from '../../base/witness.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import type { ScrubResult } from '../../message/mon-scrub.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
@@ -28,7 +29,9 @@ export const stretchAfter = (
   place: ScrubPlace,
   keysMax: number,
   bytesMax = Infinity,
-): Stretch => {
+): Stretch => witnessed('scrub', () => checksums(store, place, keysMax, bytesMax))
+
+const checksums = (store: StoreView, place: ScrubPlace, keysMax: number, bytesMax: number): Stretch => {
   const prefixCrc = new Map<string, number>()
   const prefixKeys = new Map<string, bigint>()
   let keyCount = 0

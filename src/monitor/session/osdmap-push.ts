@@ -1,4 +1,5 @@
 /** Osdmaps sent to a daemon outside its subscription: to answer its message, or to have it share them with others. */
+import { publicBytes } from '../../auth/entropy.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Message } from '../../message/message.ts'
@@ -56,7 +57,7 @@ export const shareOsdmap = (turn: Turn): void => {
   const { sessions, services } = turn.state
   const { map } = services.osdmap
   // Start at a random session number, to avoid a scan of all sessions.
-  const from = turn.entropy.readUInt32LE() % ((sessions.lastKey ?? 0) + 1)
+  const from = publicBytes(turn.entropy, 'first session', 4).readUInt32LE() % ((sessions.lastKey ?? 0) + 1)
   const up =
     firstUpOsd(map, sessions.values(from)) ?? (from === 0 ? undefined : firstUpOsd(map, sessions.values()))
   // This does not count as sent, because the OSD may lack earlier ones.

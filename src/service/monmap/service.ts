@@ -5,7 +5,7 @@
  * Source: ceph src/mon/MonmapMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { entropyBytes } from '../../auth/entropy.ts'
+import { publicBytes } from '../../auth/entropy.ts'
 import { invariant } from '../../base/assert.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
@@ -79,7 +79,7 @@ const encodePending = (context: Context, { map }: MonmapPending): readonly Op[] 
         put(
           'monitor',
           'cluster_fingerprint',
-          entropyBytes(context.entropy, 'cluster fingerprint', FINGERPRINT_BYTES),
+          publicBytes(context.entropy, 'cluster fingerprint', FINGERPRINT_BYTES),
         ),
       ]),
   putHealth('monmap', checkMonMapHealth(map)),

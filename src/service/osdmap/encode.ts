@@ -9,6 +9,7 @@
  * (mon_osd_prime_pg_temp = false).
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending.
  */
+import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { known } from '../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
 import { finished, Job, type Work } from '../../base/work.ts'
@@ -50,7 +51,7 @@ interface Epoch {
 }
 
 // An epoch of a large cluster takes several steps. It has the time of the first one.
-const begun = new WeakMap<OsdmapPending, Job<Epoch>>()
+const begun = new ForgetfulMap<OsdmapPending, Job<Epoch>>()
 
 /** Does about `max` units of the work for the next epoch; returns how many, which is less than `max` when nothing is left. */
 export const workAhead = (context: Context, pending: OsdmapPending, max: number): number => {

@@ -1,5 +1,6 @@
 /** The osdmap of the epoch that a command asks about. */
 import * as E from 'fp-ts/lib/Either.js'
+import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { invariant, known } from '../../base/assert.ts'
 import { osdMapOf } from '../../map/osd-map/codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -11,7 +12,7 @@ import { fullMapBytes } from './version.ts'
 /** Maximum number of cached replies per map. */
 const KEPT_REPLIES_MAX = 8
 
-const keptReplies = new WeakMap<OsdMap, Map<string, CommandReply>>()
+const keptReplies = new ForgetfulMap<OsdMap, Map<string, CommandReply>>()
 
 /** The reply that `make` builds from `map`; for a command without arguments it is cached per map, format and `release`. */
 export const oncePerMap = (

@@ -3,6 +3,7 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_osdmap_sub, send_incremental, build_incremental.
  */
+import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { known } from '../../base/assert.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { readsOldMaps } from '../../codec/type/feature.ts'
@@ -74,7 +75,7 @@ interface SentMaps {
 }
 
 /** Answers by what was asked for, the least recently used first. */
-const lastSent = new WeakMap<OsdmapState, { readonly answers: Map<string, SentMaps>; bytes: number }>()
+const lastSent = new ForgetfulMap<OsdmapState, { readonly answers: Map<string, SentMaps>; bytes: number }>()
 
 const bytesIn = (messages: readonly MOSDMap[]): number =>
   messages

@@ -1,0 +1,55 @@
+/** Finds and replays the files of a recording. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { systemError } from '../../node/os/system-error.ts'
+import { parseFile, parseFileName } from '../../replay/file.ts'
+import { MonitorReplay, type ReplayResult, type ReplaySettings } from '../../replay/replay.ts'
+
+export interface RecordedMonitor {
+  readonly name: string
+  /** Oldest first. */
+  readonly paths: readonly string[]
+}
+
+/** In alphabetical order. Errors: those of the system, and a folder without a recording. */
+export const monitorsIn = (folder: string): E.Either<string, readonly RecordedMonitor[]> => {
+  const files = systemError(() => readdirSync(folder).sort())
+  if (E.isLeft(files)) return E.left(`${folder}: ${files.left}`)
+  const names = [...new Set(files.right.flatMap((file) => parseFileName(file)?.name ?? []))]
+  if (names.length === 0)
+    return E.left(
+      `${folder} has no files NAME.NUMBER.recording: name the folder that monclave_recorder was set to`,
+    )
+  return E.right(
+    names.map((name) => ({
+      name,
+      paths: files.right
+        .filter((file) => parseFileName(file)?.name === name)
+        .map((file) => join(folder, file)),
+    })),
+  )
+}
+
+/** `goesOn` is asked every few hundred steps. Errors: the first file that cannot be read, and why. */
+export const replayFiles = (
+  paths: readonly string[],
+  settings: ReplaySettings = {},
+  goesOn: (result: ReplayResult) => boolean = () => true,
+): E.Either<string, ReplayResult> => {
+  const replay = new MonitorReplay(settings)
+  for (const path of paths) {
+    const file = E.flatMap(
+      systemError(() => readFileSync(path)),
+      parseFile,
+    )
+    if (E.isLeft(file)) return E.left(`${path}: ${file.left}`)
+    if (file.right === undefined) continue
+    const blocks = replay.play(file.right)
+    let next = blocks.next()
+    for (; next.done !== true; next = blocks.next()) if (!goesOn(replay.result)) return E.right(replay.result)
+    if (next.value !== undefined)
+      return E.left(`${path}: ${next.value}; it was recorded by Monclave ${file.right.head.version}`)
+  }
+  return E.right(replay.result)
+}

@@ -1,0 +1,249 @@
+/** Does what `monclave replay` is asked for, and says what came of it. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { Options } from '../../config/options.ts'
+import { screenOn } from '../../launch/screen.ts'
+import { systemError } from '../../node/os/system-error.ts'
+import { outcomeLines, printCause, printFinding, printResult } from '../../replay/describe.ts'
+import type { ReplayedStep, ReplayResult, ReplaySettings } from '../../replay/replay.ts'
+import type { TraceLine } from '../../trace/line.ts'
+import { TRACE_SUFFIX } from '../read-trace.ts'
+import { EVENTS_MAX, OUTPUT_MODE, writePage } from '../write-report.ts'
+import type { ReplayArguments } from './command.ts'
+import { monitorsIn, type RecordedMonitor, replayFiles } from './folder.ts'
+
+const EXIT = { same: 0, differs: 1, trouble: 2 } as const
+const CHANGED_LINES_MAX = 12
+const STACK_LINES_MAX = 6
+
+const { say } = screenOn(1, () => undefined)
+const errors = screenOn(2, () => process.stderr.columns)
+
+type OptionTexts = ReadonlyMap<string, string>
+
+/** Gives the exit code. */
+export const runReplay = (folder: string, args: ReplayArguments): number => {
+  const code = E.flatMap(optionsOf(args.option ?? []), (options) =>
+    E.flatMap(monitorsIn(folder), (monitors) =>
+      args.show === undefined
+        ? replayAll(basename(resolve(folder)), monitors, options, args)
+        : show(monitors, options, args.show),
+    ),
+  )
+  if (E.isLeft(code)) errors.say(code.left)
+  return E.isLeft(code) ? EXIT.trouble : code.right
+}
+
+const optionsOf = (words: readonly string[]): E.Either<string, OptionTexts> => {
+  const options = new Map<string, string>()
+  const defaults = Options.of({ cluster: 'ceph', type: 'mon', id: '', host: '', pid: 0 })
+  for (const word of words) {
+    const at = word.indexOf('=')
+    if (at < 0) return E.left(`--option ${word}: expected NAME=VALUE, such as mon_lease=2`)
+    const [name, text] = [word.slice(0, at).trim().replace(/[ -]/g, '_'), word.slice(at + 1).trim()]
+    const set = defaults.with('override', name, text)
+    if (E.isLeft(set))
+      return E.left(
+        set.left._tag === 'InvalidValue'
+          ? `--option ${word}: not a value of this option${set.left.why === '' ? '' : `: ${set.left.why}`}`
+          : `--option ${word}: there is no such option; monclave ceph config ls lists them`,
+      )
+    options.set(name, text)
+  }
+  return E.right(options)
+}
+
+/** Replays a monitor up to the step `last`, and shows how far it is. */
+const replay = (
+  { name, paths }: RecordedMonitor,
+  settings: ReplaySettings,
+  last = Infinity,
+): E.Either<string, ReplayResult> => {
+  const result = replayFiles(paths, settings, ({ stepCount }) => {
+    errors.show(`mon.${name}: step ${stepCount}`)
+    return stepCount <= last
+  })
+  errors.show('')
+  return result
+}
+
+const show = (
+  monitors: readonly RecordedMonitor[],
+  options: OptionTexts,
+  asked: string,
+): E.Either<string, number> => {
+  const [, name, from, to = from] = /^(?:mon\.)?([^:]+):(\d+)(?:-(\d+))?$/.exec(asked) ?? []
+  const monitor = monitors.find((one) => one.name === name)
+  if (monitor === undefined)
+    return E.left(
+      `--show ${asked}: expected MONITOR:STEP or MONITOR:FIRST-LAST; the monitors are ${monitors.map((one) => one.name).join(', ')}`,
+    )
+  let shownCount = 0
+  const onStep = (step: ReplayedStep): void => {
+    if (step.number < Number(from) || step.number > Number(to)) return
+    if (shownCount++ === 0) errors.show('')
+    say([printCause(step), ...outcomeLines(step)].join('\n  '))
+  }
+  return E.flatMap(replay(monitor, { options, onStep }, Number(to)), () =>
+    shownCount > 0
+      ? E.right(EXIT.same)
+      : E.left(`--show ${asked}: no such step is replayed; without --show, the replay says which are`),
+  )
+}
+
+/** The last lines of a monitor's trace. */
+class Trace {
+  private lines: TraceLine[] = []
+  /** The number of the step of each line. */
+  private steps: number[] = []
+  private readonly linesMax: number
+  private n = 0
+  private lastStep = -1
+
+  constructor(linesMax: number) {
+    this.linesMax = linesMax
+  }
+
+  add(node: string, { number, before, effects }: ReplayedStep): void {
+    // As in a monitor's own trace, the count begins again where the lines before do not lead to the state.
+    if (before === undefined || number !== this.lastStep + 1) this.n = 0
+    this.lastStep = number
+    for (const effect of effects) {
+      if (effect._tag !== 'Trace') continue
+      this.lines.push({ node, n: this.n++, ...effect.line })
+      this.steps.push(number)
+    }
+    if (this.lines.length > 2 * this.linesMax) this.kept()
+  }
+
+  kept(): readonly TraceLine[] {
+    const dropped = this.lines.length - this.linesMax
+    if (dropped <= 0) return this.lines
+    this.steps = this.steps.slice(dropped)
+    let n = 0
+    this.lines = this.lines.slice(dropped).map((line) => {
+      if (line.n === 0) n = 0
+      return { ...line, n: n++ }
+    })
+    this.n = n
+    return this.lines
+  }
+
+  /** The last line up to this step. */
+  lineAt(step: number): TraceLine | undefined {
+    return this.lines[this.steps.findLastIndex((number) => number <= step)]
+  }
+}
+
+interface Replayed {
+  readonly name: string
+  readonly result: ReplayResult
+  readonly trace: Trace
+}
+
+const replayAll = (
+  title: string,
+  monitors: readonly RecordedMonitor[],
+  options: OptionTexts,
+  { out, traces }: ReplayArguments,
+): E.Either<string, number> => {
+  const all: Replayed[] = []
+  for (const monitor of monitors) {
+    const { name } = monitor
+    const trace = new Trace(Math.floor(EVENTS_MAX / monitors.length))
+    const result = replay(monitor, { options, trace: true, onStep: (step) => trace.add(name, step) })
+    if (E.isLeft(result)) return result
+    say(printResult(name, result.right))
+    for (const line of explained(monitor, options, result.right)) say(`  ${line}`)
+    all.push({ name, result: result.right, trace })
+  }
+  if (all.every(({ result }) => result.replayedCount === 0))
+    return E.left(
+      'no step can be replayed: a file needs the start of its process, a whole state, or the file before it',
+    )
+  const written = traces === undefined ? E.right(undefined) : writeTraces(traces, all)
+  if (E.isLeft(written)) return E.left(`${traces ?? ''}: ${written.left}`)
+  const changed = [...options].map(([name, text]) => `${name}=${text}`).join(' ')
+  const page = writeReplayPage(changed === '' ? title : `${title} with ${changed}`, all, out)
+  return E.map(() => (all.some(({ result }) => result.findingCount > 0) ? EXIT.differs : EXIT.same))(page)
+}
+
+/** For each finding its step; with options, also what the step does without them. */
+const explained = (
+  monitor: RecordedMonitor,
+  options: OptionTexts,
+  { findings }: ReplayResult,
+): readonly string[] => {
+  if (findings.length === 0) return []
+  const numbers = findings.map(({ number }) => number)
+  const stepsWith = (chosen: OptionTexts): ReadonlyMap<number, ReplayedStep> => {
+    const steps = new Map<number, ReplayedStep>()
+    const onStep = (step: ReplayedStep): unknown =>
+      numbers.includes(step.number) && steps.set(step.number, step)
+    replay(monitor, { options: chosen, onStep }, Math.max(...numbers))
+    return steps
+  }
+  const [changed, unchanged] = [stepsWith(options), options.size === 0 ? undefined : stepsWith(new Map())]
+  return findings.flatMap((finding) => {
+    const step = changed.get(finding.number)
+    const other = unchanged?.get(finding.number)
+    const details =
+      finding._tag === 'Fails' && finding.error instanceof Error
+        ? (finding.error.stack ?? '')
+            .split('\n')
+            .filter((line) => /^ +at /.test(line))
+            .slice(0, STACK_LINES_MAX)
+        : finding._tag === 'Differs' && step !== undefined
+          ? limited(
+              other === undefined ? outcomeLines(step) : changes(outcomeLines(other), outcomeLines(step)),
+              `${monitor.name}:${finding.number}`,
+            )
+          : []
+    return [
+      step === undefined ? `step ${finding.number}` : printCause(step),
+      ...[printFinding(finding), ...details.map((line) => line.trim())].map((line) => `  ${line}`),
+    ]
+  })
+}
+
+const changes = (without: readonly string[], withOptions: readonly string[]): readonly string[] => {
+  const only = (lines: readonly string[], others: ReadonlySet<string>): readonly string[] =>
+    lines.filter((line) => !others.has(line))
+  return [
+    ...only(without, new Set(withOptions)).map((line) => `- ${line}`),
+    ...only(withOptions, new Set(without)).map((line) => `+ ${line}`),
+  ]
+}
+
+const limited = (lines: readonly string[], step: string): readonly string[] =>
+  lines.length <= CHANGED_LINES_MAX
+    ? lines
+    : [
+        ...lines.slice(0, CHANGED_LINES_MAX),
+        `… and ${lines.length - CHANGED_LINES_MAX} more lines: --show ${step}`,
+      ]
+
+const writeTraces = (folder: string, all: readonly Replayed[]): E.Either<string, void> =>
+  systemError(() => {
+    mkdirSync(folder, { recursive: true })
+    for (const { name, trace } of all) {
+      const text = trace.kept().map((line) => `${JSON.stringify(line)}\n`)
+      writeFileSync(join(folder, name + TRACE_SUFFIX), text.join(''), { mode: OUTPUT_MODE })
+    }
+  })
+
+const writeReplayPage = (title: string, all: readonly Replayed[], out: string): E.Either<string, void> => {
+  const shown = all.filter(({ trace }) => trace.kept().length > 0)
+  if (shown.length === 0) return E.right(void say('no page: no step of the election or of Paxos is replayed'))
+  const traces = { monitors: shown.map(({ name }) => name), perNode: shown.map(({ trace }) => trace.kept()) }
+  return E.map(({ summary, lines }: { summary: string; lines: readonly TraceLine[] }) => {
+    say(summary)
+    for (const { name, result, trace } of shown) {
+      const [first] = result.findings
+      const line = first && trace.lineAt(first.number)
+      if (first !== undefined && line !== undefined)
+        say(`${out}#${lines.indexOf(line) + 1}: the last event of mon.${name} up to step ${first.number}`)
+    }
+  })(writePage(traces, { title, verdict: undefined }, out))
+}

@@ -1,0 +1,114 @@
+/**
+ * The files of one monitor in the folder of a recording. They are written in the background, so that a slow disk holds up no
+ * step, and only the monitor's user can read them.
+ *
+ * Limits: `bytesMax` bytes in FILES_MAX files, of which the oldest are removed first; BACKLOG_BYTES_MAX that wait for the disk.
+ */
+import { type FileHandle, mkdir, open, readdir, rm, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { fileName, parseFileName } from '../replay/file.ts'
+import { describeSystemError } from './os/system-error.ts'
+
+const FILES_MAX = 256
+const BACKLOG_BYTES_MAX = 64 << 20
+const FILE_MODE = 0o600
+const FOLDER_MODE = 0o700
+
+interface Written {
+  readonly number: number
+  bytes: number
+}
+
+export class RecorderFiles {
+  /** Of the newest file, including what waits for the disk. */
+  currentBytes = 0
+  private readonly folder: string
+  private readonly name: string
+  private readonly bytesMax: number
+  private readonly onProblem: (why: string) => void
+  /** Oldest first. */
+  private files: Written[] = []
+  /** Undefined after a problem, until the next file. */
+  private handle: FileHandle | undefined
+  private backlogBytes = 0
+  private done: Promise<void> = Promise.resolve()
+
+  constructor(folder: string, name: string, bytesMax: number, onProblem: RecorderFiles['onProblem']) {
+    this.folder = folder
+    this.name = name
+    this.bytesMax = bytesMax
+    this.onProblem = onProblem
+  }
+
+  /** Begins the next file. */
+  begin(): void {
+    this.currentBytes = 0
+    this.later(async () => {
+      await this.closeFile()
+      await mkdir(this.folder, { recursive: true, mode: FOLDER_MODE })
+      this.files = await this.list()
+      const number = (this.files.at(-1)?.number ?? 0) + 1
+      this.handle = await open(this.pathOf(number), 'ax', FILE_MODE)
+      this.files.push({ number, bytes: 0 })
+    })
+  }
+
+  /** After a problem, nothing may be appended until the next file has begun. */
+  append(bytes: Buffer): void {
+    this.currentBytes += bytes.length
+    if (this.currentBytes > this.bytesMax)
+      this.onProblem(
+        `the state and the steps since need more than ${this.bytesMax} bytes: raise monclave_recorder_size`,
+      )
+    else if (this.backlogBytes > BACKLOG_BYTES_MAX)
+      this.onProblem('the disk does not keep up: use a faster one')
+    else {
+      this.backlogBytes += bytes.length
+      this.later(() => this.write(bytes).finally(() => (this.backlogBytes -= bytes.length)))
+    }
+  }
+
+  /** Ends when all that was appended is written. */
+  close(): Promise<void> {
+    this.later(() => this.closeFile())
+    return this.done
+  }
+
+  private later(work: () => Promise<void>): void {
+    this.done = this.done.then(work).catch(async (error: unknown) => {
+      this.onProblem(`${describeSystemError(error)}: check the folder, or set monclave_recorder to another`)
+      // The problem is reported already.
+      await this.closeFile().catch(() => undefined)
+    })
+  }
+
+  private async write(bytes: Buffer): Promise<void> {
+    const { files, handle } = this
+    const current = files.at(-1)
+    if (handle === undefined || current === undefined) return
+    current.bytes += bytes.length
+    const isFull = (): boolean =>
+      files.length > FILES_MAX || files.reduce((sum, file) => sum + file.bytes, 0) > this.bytesMax
+    while (files.length > 1 && isFull()) await rm(this.pathOf(files.shift()?.number ?? 0), { force: true })
+    await handle.writeFile(bytes)
+  }
+
+  private async closeFile(): Promise<void> {
+    const { handle } = this
+    this.handle = undefined
+    await handle?.close()
+  }
+
+  private async list(): Promise<Written[]> {
+    const files: Written[] = []
+    for (const file of (await readdir(this.folder)).sort()) {
+      const { name, number = 0 } = parseFileName(file) ?? {}
+      if (name === this.name) files.push({ number, bytes: (await stat(this.pathOf(number))).size })
+    }
+    return files
+  }
+
+  private pathOf(number: number): string {
+    return join(this.folder, fileName(this.name, number))
+  }
+}

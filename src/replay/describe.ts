@@ -1,0 +1,127 @@
+/** Replayed steps and the results of a replay as text. */
+import { isMap } from '../base/shared-map.ts'
+import { oneLine } from '../base/text.ts'
+import { crc32c } from '../codec/crc32c.ts'
+import { printAddrvec } from '../codec/type/entity-addr.ts'
+import { printEntityName } from '../codec/type/entity-name.ts'
+import type { Message } from '../message/message.ts'
+import { PAXOS_OP } from '../message/mon-paxos.ts'
+import { type MonitorEffect, printLogText } from '../monitor/effect.ts'
+import type { MonitorState } from '../monitor/state.ts'
+import { splitKey } from '../store/key.ts'
+import type { Op } from '../store/transaction.ts'
+import { factsOf, partOf } from './digest.ts'
+import type { Finding, ReplayedStep, ReplayResult } from './replay.ts'
+
+/** Recorded text comes from clients too. */
+const LINE_CHARS_MAX = 400
+const DEPTH_MAX = 2
+
+const brief = (value: unknown, depth = DEPTH_MAX): string => {
+  if (typeof value !== 'object' || value === null) return String(value)
+  if (Buffer.isBuffer(value)) return `${value.length} bytes`
+  if (isMap(value) || value instanceof Set) return `${value.size} entries`
+  if (depth === 0) return '…'
+  return Array.isArray(value)
+    ? `[${value.map((item) => brief(item, depth - 1)).join(', ')}]`
+    : `{${fields(value, depth - 1)}}`
+}
+
+const EMPTY = ['', '0', '0 bytes', '0 entries', 'undefined']
+
+const fields = (object: object, depth = DEPTH_MAX): string =>
+  Object.entries(object)
+    .map(([name, value]) => [name, brief(value, depth)] as const)
+    .filter(([name, text]) => name !== 'fsid' && !EMPTY.includes(text))
+    .map(([name, text]) => (name === '_tag' ? text : `${name}=${text}`))
+    .join(' ')
+
+const printMessage = (message: Message): string =>
+  message._tag === 'MMonPaxos'
+    ? fields({
+        ...message,
+        op: Object.entries(PAXOS_OP).find(([, op]) => op === message.op)?.[0] ?? message.op,
+      })
+    : fields(message)
+
+const peerOf = (state: MonitorState | undefined, connection: number): string => {
+  const session = state?.sessions.get(connection)
+  return session === undefined
+    ? `connection ${connection}`
+    : `${printEntityName(session.identity.entityName)} ${printAddrvec(session.addrs)}`
+}
+
+/** The step's number, time and event. */
+export const printCause = ({ number, cause, before }: ReplayedStep): string => {
+  if (cause._tag === 'Start')
+    return `step ${number}, ${printTime(cause.config.startedMs)}: the process starts`
+  const { now, bootMs: _bootMs, awakeMs: _awakeMs, entropy: _entropy, ...happening } = cause
+  const event =
+    happening._tag === 'MessageReceived'
+      ? `from ${peerOf(before, happening.connection)}: ${printMessage(happening.message)}`
+      : fields(happening)
+  return `step ${number}, ${printTime(now)}: ${oneLine(event, LINE_CHARS_MAX)}`
+}
+
+const printTime = (ms: number): string => new Date(ms).toISOString()
+
+const hex = (hash: number): string => hash.toString(16).padStart(8, '0')
+
+const printOp = (op: Op): string =>
+  `${op.type} ${op.prefix}/${op.key}${op.type === 'put' ? `, ${op.value.length} bytes, crc ${hex(crc32c(0, op.value))}` : ''}`
+
+const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): readonly string[] => {
+  switch (effect._tag) {
+    case 'Send':
+      return [`to ${peerOf(state, effect.connection)}: ${printMessage(effect.message)}`]
+    case 'SendToMon':
+      return [`to mon. ${printAddrvec(effect.addrs)}: ${printMessage(effect.message)}`]
+    case 'Write':
+      return effect.transaction.ops.map((op) => `${effect.durable ? 'synced ' : ''}write: ${printOp(op)}`)
+    case 'Log':
+      return [`log ${effect.level}: ${printLogText(effect.text)}`]
+    default:
+      return partOf(effect) === undefined ? [] : [fields(effect)]
+  }
+}
+
+/** What a step has changed in the part of the state that is hashed, and its effects, with the log at every level. */
+export const outcomeLines = ({ before, after, effects }: ReplayedStep): readonly string[] => {
+  if (after === undefined) return ['the step does not come to its end']
+  const earlier = before && factsOf(before)
+  return [
+    ...Object.entries(factsOf(after)).flatMap(([name, is]) =>
+      earlier?.[name] === is ? [] : `state: ${name}=${is}`,
+    ),
+    ...effects.flatMap((effect) => effectLines(effect, after)),
+  ].map((line) => oneLine(line, LINE_CHARS_MAX))
+}
+
+export const printFinding = (finding: Finding): string => {
+  switch (finding._tag) {
+    case 'Differs':
+      return `differs in its ${finding.parts.join(', ')}`
+    case 'StateDiffers':
+      return `begins with a state that differs in ${finding.field}`
+    case 'ReadsMore':
+      return `reads ${oneLine(splitKey(finding.key).join('/'), LINE_CHARS_MAX)} from the store, which the recording does not have`
+    case 'Fails':
+      return `fails, ${finding.isRecorded ? 'as it did' : 'but did not'} when it was recorded: ${oneLine(String(finding.error), LINE_CHARS_MAX)}`
+    case 'FailsNoMore':
+      return 'failed when it was recorded, and does not fail now'
+    case 'SnapshotUnreadable':
+      return `begins with a state that this release cannot read: ${finding.why}`
+  }
+}
+
+/** One line about a monitor's whole replay. */
+export const printResult = (name: string, result: ReplayResult): string => {
+  const { stepCount, replayedCount, findingCount, hash, fromMs, untilMs } = result
+  if (stepCount === 0) return `mon.${name}: no steps`
+  const steps = replayedCount === stepCount ? `${stepCount} steps` : `${replayedCount} of ${stepCount} steps`
+  const verdict =
+    hash.recorded === hash.replayed
+      ? `hash ${hex(hash.replayed)}, as recorded`
+      : `hash ${hex(hash.replayed)}, recorded ${hex(hash.recorded)}, ${findingCount} ${findingCount === 1 ? 'step differs' : 'steps differ'}`
+  return `mon.${name}: ${steps} from ${printTime(fromMs)}, ${((untilMs - fromMs) / 1000).toFixed(1)} s: ${verdict}`
+}

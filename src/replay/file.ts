@@ -1,0 +1,114 @@
+/**
+ * A file of a recording: the steps of one monitor, from the start of its process or from a snapshot on.
+ *
+ * Grammar: file  = "monclave recording 1\n", frame*; the number is the version of the format
+ *          frame = u8 kind, u8 is deflated, u32 length, u32 crc32c, payload
+ *          The first frame is the head, as JSON. Pieces of the snapshot (snapshot.ts) and blocks of steps (step-record.ts) follow in
+ *          any order. An empty frame says that the snapshot is complete.
+ */
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { crc32c, CRC_SEED } from '../codec/crc32c.ts'
+import { Reader } from '../codec/reader.ts'
+import { encoded } from '../codec/writer.ts'
+
+const FORMAT = 1
+const FIRST_LINE = /^monclave recording (\d+)\n/
+export const FRAME = { head: 1, piece: 2, complete: 3, steps: 4 } as const
+export type FrameKind = (typeof FRAME)[keyof typeof FRAME]
+
+const Head = t.readonly(
+  t.type({
+    /** Of the monitor. */
+    name: t.string,
+    /** Of Monclave. */
+    version: t.string,
+    /** Unix time in ms at which the process started. */
+    startedMs: t.number,
+    /** How many steps the process had made before; 0 in a file that needs no snapshot. */
+    firstStep: t.number,
+  }),
+)
+export type Head = t.TypeOf<typeof Head>
+
+const FILE_NAME = /^(.+)\.(\d{8})\.recording$/
+const NUMBER_DIGITS = 8
+
+export const fileName = (name: string, number: number): string =>
+  `${name}.${String(number).padStart(NUMBER_DIGITS, '0')}.recording`
+
+/** Inverse of `fileName`; undefined for other files. */
+export const parseFileName = (
+  file: string,
+): { readonly name: string; readonly number: number } | undefined => {
+  const [, name, number] = FILE_NAME.exec(file) ?? []
+  return name === undefined ? undefined : { name, number: Number(number) }
+}
+
+export const frameBytes = (kind: FrameKind, payload: Buffer, deflate: boolean): Buffer => {
+  const body = deflate ? deflateRawSync(payload, { level: 1 }) : payload
+  return encoded((w) => {
+    w.u8(kind)
+    w.bool(deflate)
+    w.u32(body.length)
+    w.u32(crc32c(CRC_SEED, body))
+    w.raw(body)
+  })
+}
+
+export const headBytes = (head: Head): Buffer =>
+  Buffer.concat([
+    Buffer.from(`monclave recording ${FORMAT}\n`),
+    frameBytes(FRAME.head, Buffer.from(JSON.stringify(head)), false),
+  ])
+
+export interface RecordingFile {
+  readonly head: Head
+  /** Undefined if it has none, or if the process ended before all of it was written. */
+  readonly snapshot: Buffer | undefined
+  readonly blocks: readonly Buffer[]
+}
+
+/**
+ * Undefined for a file of which not even the head was written. A last frame that is cut short is left out: its process was killed.
+ * Errors: what is wrong with the file.
+ */
+export const parseFile = (bytes: Buffer): E.Either<string, RecordingFile | undefined> => {
+  if (bytes.length === 0) return E.right(undefined)
+  const [line, format] = FIRST_LINE.exec(bytes.toString('latin1', 0, 64)) ?? []
+  if (line === undefined) return E.left('not a recording of Monclave')
+  if (Number(format) !== FORMAT)
+    return E.left(
+      `its format is ${format} and this release reads ${FORMAT}: replay it with the release that recorded it`,
+    )
+  return E.flatMap(framesOf(bytes, line.length), (frames) => {
+    const of = (kind: FrameKind): readonly Buffer[] => frames.get(kind) ?? []
+    const [first] = of(FRAME.head)
+    if (first === undefined) return E.right(undefined)
+    const head = E.getOrElseW(() => undefined)(
+      E.tryCatch((): unknown => JSON.parse(first.toString()), String),
+    )
+    if (!Head.is(head)) return E.left('its head is malformed')
+    const snapshot = of(FRAME.complete).length > 0 ? Buffer.concat(of(FRAME.piece)) : undefined
+    return E.right({ head, snapshot, blocks: of(FRAME.steps) })
+  })
+}
+
+const framesOf = (bytes: Buffer, from: number): E.Either<string, ReadonlyMap<number, readonly Buffer[]>> => {
+  const frames = new Map<number, Buffer[]>()
+  const r = new Reader(bytes)
+  r.skip(from)
+  for (;;) {
+    const at = r.offset
+    const [kind, isDeflated, length, crc] = [r.u8(), r.bool(), r.u32(), r.u32()]
+    const body = r.raw(length)
+    if (r.failed) return E.right(frames)
+    const payload = E.tryCatch(() => (isDeflated ? inflateRawSync(body) : body), String)
+    if (crc32c(CRC_SEED, body) !== crc || E.isLeft(payload))
+      return E.left(`damaged at byte ${at}: to replay what comes before, cut it there with truncate -s ${at}`)
+    const same = frames.get(kind) ?? []
+    frames.set(kind, same)
+    same.push(payload.right)
+  }
+}

@@ -1,0 +1,78 @@
+/** The disk of a replay: it has the values that the recording has read so far, and what the replay has written. */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../base/assert.ts'
+import type { Disk, DiskEntry } from '../store/disk.ts'
+import { combinedKey, splitKey } from '../store/key.ts'
+import { erase, put, type Transaction, transactionOf } from '../store/transaction.ts'
+import { mustRead } from '../store/unread.ts'
+import { StoreView } from '../store/view.ts'
+import type { Failure, Listing, Note, StepRecord } from './step-record.ts'
+
+/** A read that the recording cannot answer is a miss, which ends the step. */
+const fail = (key: string, why: Failure): never =>
+  mustRead<never>(
+    E.left(
+      why === 'missed'
+        ? { _tag: 'StoreMiss', key, of: 'value' }
+        : {
+            _tag: 'StoreFailed',
+            path: 'recording',
+            cause: new Error('this read failed when it was recorded'),
+          },
+    ),
+  )
+
+export class RecordedDisk implements Disk {
+  private values = StoreView.empty
+  private readonly knownKeys = new Set<string>()
+  private notes: readonly Note[] = []
+
+  /** Before each step. */
+  learn({ values, notes }: StepRecord): void {
+    this.notes = notes
+    if (values.length === 0) return
+    const ops = values.map(([key, value]) =>
+      value === undefined ? erase(...splitKey(key)) : put(...splitKey(key), value),
+    )
+    this.write(transactionOf(ops))
+  }
+
+  /** May come before the write is done: until then the view does not ask for its keys. */
+  write(transaction: Transaction): void {
+    this.values = this.values.apply(transaction)
+    for (const { type, prefix, key } of transaction.ops)
+      if (type === 'put' || type === 'erase') this.knownKeys.add(combinedKey(prefix, key))
+  }
+
+  readonly get = (key: string): Buffer | undefined => {
+    for (const note of this.notes) if (note.of === 'failure' && note.key === key) fail(key, note.why)
+    return this.knownKeys.has(key) ? this.values.get(...splitKey(key)) : fail(key, 'missed')
+  }
+
+  readonly has = (key: string): boolean => {
+    for (const note of this.notes) if (note.of === 'has' && note.key === key) return note.is
+    return this.get(key) !== undefined
+  }
+
+  readonly keys = (prefix: string): Iterable<string> | undefined => {
+    const listing = this.listing('keys', prefix)
+    return listing.end === 'absent' ? undefined : listed(listing)
+  };
+
+  *entries(from: string): Generator<DiskEntry> {
+    for (const key of listed(this.listing('entries', from)))
+      yield { key, value: () => known(this.get(key), `the value of ${key}, which is listed`) }
+  }
+
+  /** Of several with the same beginning, the one that went furthest. */
+  private listing(of: Listing['of'], from: string): Listing {
+    const reach = ({ keys, end }: Listing): number => keys.length + Number(end !== 'unknown')
+    const all = this.notes.filter((note): note is Listing => note.of === of && note.from === from)
+    return all.sort((a, b) => reach(b) - reach(a))[0] ?? fail(from, 'missed')
+  }
+}
+
+function* listed({ from, keys, end }: Listing): Generator<string> {
+  yield* keys
+  if (end !== 'end') fail(keys.at(-1) ?? from, end === 'unreadable' ? end : 'missed')
+}

@@ -1,0 +1,217 @@
+/**
+ * Runs the recorded steps of one monitor again, and compares what each leads to with the recording.
+ *
+ * Later events are the world's answers to what the monitor did then. So after a step that leaves another state or writes something
+ * else, the replay goes on only where the next file begins. After other messages or timers it goes on at once.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../base/assert.ts'
+import { forgetAll } from '../base/forgetful-map.ts'
+import { setWitness, type Witness } from '../base/witness.ts'
+import { decodeFrom } from '../codec/reader.ts'
+import { decodeMonMap } from '../map/mon-map/mon-map.ts'
+import type { MonitorEffect } from '../monitor/effect.ts'
+import { initialMonitor } from '../monitor/start.ts'
+import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
+import { step } from '../monitor/step.ts'
+import { UnreadError } from '../store/unread.ts'
+import { StoreView } from '../store/view.ts'
+import { type Digest, digestOf, mixed, type Part, PARTS } from './digest.ts'
+import type { RecordingFile } from './file.ts'
+import { RecordedDisk } from './recorded-disk.ts'
+import { firstDifference, stateIn } from './snapshot.ts'
+import { type Cause, readSteps, type StepRecord } from './step-record.ts'
+import type { Stepped } from './tape.ts'
+
+export interface ReplayedStep {
+  /** Counts all steps of the monitor's files, from 0. */
+  readonly number: number
+  readonly cause: Cause
+  /** Undefined before the first step of a process. */
+  readonly before: MonitorState | undefined
+  /** Undefined after a step that has not come to its end. */
+  readonly after: MonitorState | undefined
+  readonly effects: readonly MonitorEffect[]
+}
+
+export interface ReplaySettings {
+  /** Options by name, which override all others. They must be valid. */
+  readonly options?: ReadonlyMap<string, string>
+  /** Whether steps also give the lines of a trace. */
+  readonly trace?: boolean
+  readonly onStep?: (step: ReplayedStep) => void
+  /** In place of the monitor's own. */
+  readonly step?: typeof step
+}
+
+export type Finding =
+  | { readonly _tag: 'Differs'; readonly parts: readonly Part[] }
+  /** Before this step, where a file begins. */
+  | { readonly _tag: 'StateDiffers'; readonly field: string }
+  | { readonly _tag: 'ReadsMore'; readonly key: string }
+  | { readonly _tag: 'Fails'; readonly error: unknown; readonly isRecorded: boolean }
+  | { readonly _tag: 'FailsNoMore' }
+  | { readonly _tag: 'SnapshotUnreadable'; readonly why: string }
+
+export interface ReplayResult {
+  stepCount: number
+  /** The others follow a difference, or are in a file whose beginning is lost. */
+  replayedCount: number
+  findingCount: number
+  /** The first FINDINGS_MAX, of which no two are alike. */
+  readonly findings: (Finding & { readonly number: number })[]
+  /** Of all replayed steps in order. */
+  readonly hash: { recorded: number; replayed: number }
+  /** Unix time in ms of the first and the last event. */
+  fromMs: number
+  untilMs: number
+}
+
+const FINDINGS_MAX = 8
+
+const likeness = (finding: Finding): string =>
+  finding._tag === 'Differs'
+    ? finding.parts.join()
+    : finding._tag === 'Fails'
+      ? String(finding.error)
+      : finding._tag
+
+const withDigest = (hash: number, digest: Digest): number =>
+  PARTS.reduce((all, part) => mixed(all, digest[part]), mixed(hash, 1)) >>> 0
+
+/** A result that was not recorded is computed, from stand-ins. */
+const witnessOf = ({ witnessed }: StepRecord): Witness => {
+  const results = new Map<string, unknown[]>()
+  for (const [label, result] of witnessed.toReversed()) {
+    const same = results.get(label) ?? []
+    same.push(result)
+    results.set(label, same)
+  }
+  // The same label stands for the same computation as when it was recorded.
+  return <A>(label: string, compute: () => A): A => (results.get(label)?.pop() as A | undefined) ?? compute()
+}
+
+export class MonitorReplay {
+  readonly result: ReplayResult = {
+    stepCount: 0,
+    replayedCount: 0,
+    findingCount: 0,
+    findings: [],
+    hash: { recorded: 0, replayed: 0 },
+    fromMs: Infinity,
+    untilMs: 0,
+  }
+  private readonly settings: ReplaySettings
+  private disk = new RecordedDisk()
+  private state: MonitorState | undefined
+  /** What the head of a file says that continues the last one. */
+  private next = { startedMs: 0, firstStep: 0 }
+
+  constructor(settings: ReplaySettings = {}) {
+    this.settings = settings
+  }
+
+  /** Replays the monitor's next file, and pauses after each block. Errors: what is wrong with the bytes of a block. */
+  *play(file: RecordingFile): Generator<undefined, string | undefined> {
+    this.begin(file)
+    for (const block of file.blocks) {
+      const records = E.flatten(E.tryCatch(() => readSteps(block), String))
+      if (E.isLeft(records))
+        return `step ${this.result.stepCount} or a later one cannot be read: ${records.left}`
+      for (const record of records.right) this.replay(record)
+      yield
+    }
+    return undefined
+  }
+
+  private begin({ head: { startedMs, firstStep }, snapshot }: RecordingFile): void {
+    if (startedMs !== this.next.startedMs || firstStep !== this.next.firstStep) this.state = undefined
+    this.next = { startedMs, firstStep }
+    const field = this.state && snapshot && firstDifference(this.state, snapshot)
+    if (field !== undefined) this.found({ _tag: 'StateDiffers', field })
+    forgetAll()
+    if (this.state !== undefined && field === undefined) return
+    this.disk = new RecordedDisk()
+    const state = snapshot === undefined ? E.right(undefined) : stateIn(snapshot, this.disk)
+    if (E.isLeft(state)) this.found({ _tag: 'SnapshotUnreadable', why: state.left })
+    const read = E.isLeft(state) ? undefined : state.right
+    this.state = read && { ...read, config: this.changed(read.config) }
+  }
+
+  private changed(config: MonitorConfig): MonitorConfig {
+    const { options = new Map<string, string>(), trace = false } = this.settings
+    return { ...config, trace, options: config.options.withAll('override', options).options }
+  }
+
+  private replay(record: StepRecord): void {
+    const { cause, outcome } = record
+    const { result, state: before } = this
+    const nowMs = cause._tag === 'Start' ? cause.config.startedMs : cause.now
+    result.fromMs = Math.min(result.fromMs, nowMs)
+    result.untilMs = Math.max(result.untilMs, nowMs)
+    if (before !== undefined || cause._tag === 'Start') {
+      const stepped = this.run(record)
+      // A step that has missed a value has had no effect, except on caches.
+      const [after, effects] = E.isLeft(stepped) || outcome === 'missed' ? [undefined, []] : stepped.right
+      if (outcome !== 'missed') this.state = this.compared(stepped, outcome)
+      this.settings.onStep?.({ number: result.stepCount, cause, before, after, effects })
+      result.replayedCount++
+    }
+    result.stepCount++
+    this.next.firstStep++
+  }
+
+  private run(record: StepRecord): E.Either<unknown, Stepped> {
+    const { cause } = record
+    this.disk.learn(record)
+    setWitness(witnessOf(record))
+    const stepped = E.tryCatch(
+      (): Stepped => {
+        if (cause._tag !== 'Start') return (this.settings.step ?? step)(known(this.state, 'a state'), cause)
+        const monmap = E.getOrElseW(() => undefined)(decodeFrom(decodeMonMap, cause.monmap))
+        return [
+          initialMonitor(this.changed(cause.config), StoreView.over(this.disk), known(monmap, 'a monmap')),
+          [],
+        ]
+      },
+      (error) => error,
+    )
+    setWitness(undefined)
+    return stepped
+  }
+
+  /** The state with which the replay can go on. */
+  private compared(
+    stepped: E.Either<unknown, Stepped>,
+    recorded: Digest | 'failed',
+  ): MonitorState | undefined {
+    if (E.isLeft(stepped)) {
+      const error = stepped.left
+      if (error instanceof UnreadError && error.why._tag === 'StoreMiss')
+        this.found({ _tag: 'ReadsMore', key: error.why.key })
+      else this.found({ _tag: 'Fails', error, isRecorded: recorded === 'failed' })
+      return undefined
+    }
+    if (recorded === 'failed') {
+      this.found({ _tag: 'FailsNoMore' })
+      return undefined
+    }
+    const [state, effects] = stepped.right
+    const digest = digestOf(state, effects)
+    const { hash } = this.result
+    hash.recorded = withDigest(hash.recorded, recorded)
+    hash.replayed = withDigest(hash.replayed, digest)
+    const parts = PARTS.filter((part) => digest[part] !== recorded[part])
+    if (parts.length > 0) this.found({ _tag: 'Differs', parts })
+    if (parts.includes('state') || parts.includes('writes')) return undefined
+    for (const effect of effects) if (effect._tag === 'Write') this.disk.write(effect.transaction)
+    return state
+  }
+
+  private found(finding: Finding): void {
+    const { findings, stepCount } = this.result
+    this.result.findingCount++
+    if (findings.length < FINDINGS_MAX && findings.every((other) => likeness(other) !== likeness(finding)))
+      findings.push({ ...finding, number: stepCount })
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * The state of a monitor between two steps, with which a file of a recording begins in the middle of a run. The store is not part
+ * of it, only the writes that are not on disk yet: what later steps read is recorded with them.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { forgetAll } from '../base/forgetful-map.ts'
+import { describeDecodeError } from '../codec/error.ts'
+import { Reader } from '../codec/reader.ts'
+import { Writer } from '../codec/writer.ts'
+import { monCommands } from '../monitor/command/registry.ts'
+import { releaseOf } from '../monitor/context.ts'
+import { initialMonitor } from '../monitor/start.ts'
+import type { MonitorState } from '../monitor/state.ts'
+import type { Disk } from '../store/disk.ts'
+import type { Transaction } from '../store/transaction.ts'
+import { StoreView } from '../store/view.ts'
+import { hideKeyTexts } from './stand-in.ts'
+import { type Maker, readValue, ValueWriter } from './value.ts'
+
+/** A piece takes about a millisecond to make. */
+const PIECE_BYTES = 32 << 10
+
+interface Snapshot {
+  /** Without the table of commands if it is that of the monitor's own release. */
+  readonly state: Omit<MonitorState, 'store' | 'leaderCommands'> &
+    Partial<Pick<MonitorState, 'leaderCommands'>>
+  readonly unflushed: readonly Transaction[]
+}
+
+/** Work that several steps continue is a generator, which cannot be recorded. */
+export const isBetweenJobs = ({ longAnswers, isEncoding }: MonitorState): boolean =>
+  longAnswers.size === 0 && !isEncoding
+
+/** The state is immutable, so the monitor may go on between the pieces. Grammar: u32 release, value of a Snapshot. */
+export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
+  forgetAll()
+  const { store: _store, leaderCommands, ...rest } = whole
+  const release = releaseOf(whole)
+  const state = leaderCommands === monCommands(release) ? rest : { ...rest, leaderCommands }
+  return piecesOf(release, { state, unflushed })
+}
+
+function* piecesOf(release: number, snapshot: Snapshot): Generator<Buffer> {
+  const writer = new ValueWriter(snapshot)
+  let w = new Writer(PIECE_BYTES)
+  w.u32(release)
+  for (let isDone = false; !isDone; w = new Writer(PIECE_BYTES)) {
+    isDone = writer.write(w, PIECE_BYTES)
+    const piece = w.done()
+    hideKeyTexts(piece)
+    yield piece
+  }
+}
+
+const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: number, Snapshot]> => {
+  const r = new Reader(bytes)
+  const release = r.u32()
+  // Commands are found by their signature only in a table that has been made.
+  monCommands(release)
+  return E.flatMap(
+    // The value has the type that it had when it was recorded, unless the code has changed; a replay then differs or fails.
+    E.tryCatch(() => readValue(r, make) as Snapshot, String),
+    (snapshot) => E.mapLeft(describeDecodeError)(r.doneWhole([release, snapshot] as const)),
+  )
+}
+
+/** Parts that the recording's release did not have are as in a new monitor. Errors: what cannot be read. */
+export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
+  E.flatMap(read(bytes), ([release, { state, unflushed }]) =>
+    E.tryCatch(
+      () => ({
+        ...initialMonitor(state.config, StoreView.empty, state.monmap),
+        leaderCommands: monCommands(release),
+        ...state,
+        store: unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),
+      }),
+      String,
+    ),
+  )
+
+/** The first field in which `state` differs from a snapshot, such as `paxos.stored.lastPn`. Options are not compared. */
+export const firstDifference = (state: MonitorState, recorded: Buffer): string | undefined => {
+  const [ours, theirs] = [Buffer.concat([...snapshotOf(state, [])]), recorded].map((bytes) =>
+    E.getOrElseW(() => undefined)(read(bytes, (_name, parts) => parts)),
+  )
+  if (ours === undefined || theirs === undefined) return 'the encoding'
+  const seen = new Map<object, unknown>()
+  const pairs: (readonly [path: string, unknown, unknown])[] = [
+    ['', { ...ours[1].state, config: 0 }, { ...theirs[1].state, config: 0 }],
+  ]
+  for (let pair = pairs.pop(); pair !== undefined; pair = pairs.pop()) {
+    const [path, a, b] = pair
+    if (Object.is(a, b)) continue
+    if (!isObject(a) || !isObject(b) || a['length'] !== b['length']) return path.slice(1)
+    if (seen.get(a) === b) continue
+    seen.set(a, b)
+    if (Buffer.isBuffer(a)) {
+      if (!Buffer.isBuffer(b) || !a.equals(b)) return path.slice(1)
+    } else {
+      // A field that only one side has is from another version of the code.
+      for (const name of Object.keys(a)) if (name in b) pairs.push([`${path}.${name}`, a[name], b[name]])
+    }
+  }
+  return undefined
+}
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null

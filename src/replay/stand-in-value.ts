@@ -1,0 +1,66 @@
+/**
+ * Stand-ins for the secrets in the monitor's state and in events, which are recognized by the fields of their objects; see
+ * stand-in.ts. test/replay/secrets.test.ts looks for secrets in the state after every step, so it finds a new place that is missing
+ * here.
+ */
+import type { CryptoKey } from '../auth/crypto-key.ts'
+import { wireLength } from '../base/text.ts'
+import type { RawMessage } from '../message/raw.ts'
+import type { ParsedCommand } from '../service/contract.ts'
+import { KV_PREFIX } from '../service/kv/state.ts'
+import { HIDDEN, hideStored, standInKey } from './stand-in.ts'
+import { hasHiddenValue, hiddenText, hideInCommand, hideInRaw } from './stand-in-message.ts'
+
+type Fields = Readonly<Record<string, unknown>>
+
+const isKey = (o: Fields): o is Fields & CryptoKey => Buffer.isBuffer(o['secret']) && 'created' in o
+const isRaw = (o: Fields): o is Fields & RawMessage => Buffer.isBuffer(o['front']) && 'compat' in o
+const isCommand = (o: Fields): o is Fields & ParsedCommand => Buffer.isBuffer(o['input']) && 'fields' in o
+
+/** A plain object itself, or a copy of it with stand-ins. The objects inside it are left to the caller. */
+export const withStandIns = (o: Fields): Fields => {
+  if (isKey(o)) return { ...standInKey(o) }
+  if (isRaw(o)) {
+    const copy = { front: Buffer.from(o.front), data: Buffer.from(o.data) }
+    hideInRaw(o, copy)
+    return { ...o, ...copy }
+  }
+  if (isCommand(o)) return hiddenCommand(o)
+  const { prefix, key, value, cmd, data, changes } = o
+  // An operation of a transaction.
+  if (typeof prefix === 'string' && typeof key === 'string' && Buffer.isBuffer(value))
+    return { ...o, value: hiddenValue(prefix, key, value) }
+  // A message with a command.
+  if (Array.isArray(cmd) && Buffer.isBuffer(data))
+    return { ...o, cmd: cmd.map(String).map(hiddenText), data: hiddenData(cmd.join(''), data) }
+  // The pending changes of `config-key`.
+  if (changes instanceof Map) return { ...o, changes: new Map([...changes].map(hiddenChange)) }
+  return o
+}
+
+const hiddenValue = (prefix: string, key: string, value: Buffer): Buffer => {
+  const copy = Buffer.from(value)
+  hideStored(prefix, key, copy)
+  return copy
+}
+
+const hiddenChange = ([key, value]: readonly [unknown, unknown]): readonly [unknown, unknown] => [
+  key,
+  typeof key === 'string' && Buffer.isBuffer(value) ? hiddenValue(KV_PREFIX, key, value) : value,
+]
+
+const hiddenData = (text: string, original: Buffer): Buffer => {
+  const data = Buffer.from(original)
+  hideInCommand(text, { front: Buffer.alloc(0), data })
+  return data
+}
+
+const hiddenCommand = (command: Fields & ParsedCommand): Fields => {
+  const { text, fields, args } = command
+  const hidden = { ...command, text: hiddenText(text), input: hiddenData(text, command.input) }
+  const given = fields.get('val')
+  if (typeof given !== 'string' || !hasHiddenValue(text)) return hidden
+  const val = HIDDEN.repeat(wireLength(given))
+  const decoded = typeof args === 'object' ? { args: { ...args, val } } : {}
+  return { ...hidden, fields: new Map(fields).set('val', val), ...decoded }
+}

@@ -1,0 +1,133 @@
+/** The objects in a monitor's state that are more than their fields, and the plain data of which each is made again. */
+import { known } from '../base/assert.ts'
+import { JsonNumber, JsonSections } from '../base/json.ts'
+import { SharedMap } from '../base/shared-map.ts'
+import { Table } from '../base/table.ts'
+import { Options } from '../config/options.ts'
+import { knownOf } from '../monitor/command/registry.ts'
+import { RequestTable } from '../monitor/request/request-table.ts'
+import { WaiterTable } from '../monitor/request/waiter-table.ts'
+import { HIDDEN } from './stand-in.ts'
+
+export interface Kind {
+  /** In recordings. */
+  readonly name: string
+  /** Undefined for an object of another kind. */
+  readonly partsOf: (value: object) => readonly unknown[] | undefined
+  readonly make: (parts: readonly unknown[]) => unknown
+}
+
+const kind = <A, Part>(
+  name: string,
+  is: (value: unknown) => value is A,
+  partsOf: (value: A) => readonly Part[],
+  make: (parts: readonly Part[]) => unknown,
+): Kind => ({
+  name,
+  partsOf: (value) => (is(value) ? partsOf(value) : undefined),
+  // The parts are those that `partsOf` gave when they were recorded.
+  make: (parts) => make(parts as readonly Part[]),
+})
+
+/** Keys and values in turn, which take less room than pairs. */
+const flat = (entries: Iterable<readonly [unknown, unknown]>): readonly unknown[] => {
+  const parts: unknown[] = []
+  for (const [key, value] of entries) parts.push(key, value)
+  return parts
+}
+
+const ofEntries = (
+  name: string,
+  is: (value: unknown) => value is Iterable<readonly [unknown, unknown]>,
+  make: (entries: (readonly [never, never])[]) => unknown,
+): Kind =>
+  kind(name, is, flat, (parts) =>
+    // The keys and values go back into the kind of collection that they were taken from.
+    make(
+      Array.from({ length: parts.length / 2 }, (_, i) => [parts[2 * i], parts[2 * i + 1]] as [never, never]),
+    ),
+  )
+
+const SECRET_OPTION = 'monclave_metrics_token'
+
+const optionParts = ({ identity, values }: Options): readonly Pick<Options, 'identity' | 'values'>[] => {
+  const token = [...(values.get(SECRET_OPTION) ?? [])]
+  const hidden = new Map(token.map(([level, text]) => [level, HIDDEN.repeat(String(text).length)]))
+  return [{ identity, values: token.length === 0 ? values : new Map(values).set(SECRET_OPTION, hidden) }]
+}
+
+/** A command's functions are not recorded, only its signature. */
+const isCommand = (value: unknown): value is { readonly signature: string } =>
+  typeof value === 'object' &&
+  value !== null &&
+  'signature' in value &&
+  Object.values(value).some((field) => typeof field === 'function')
+
+const only = <A>([part]: readonly A[]): A => known(part, 'the one part of an object')
+
+export const COMMAND: Kind = kind(
+  'Command',
+  isCommand,
+  ({ signature }) => [signature],
+  (parts) => known(knownOf({ signature: only(parts) }), `the command '${only(parts)}'`),
+)
+
+export const KINDS: readonly Kind[] = [
+  kind(
+    'Array',
+    Array.isArray,
+    (items): readonly unknown[] => items,
+    (items) => items,
+  ),
+  ofEntries(
+    'Map',
+    (value) => value instanceof Map,
+    (entries) => new Map(entries),
+  ),
+  kind(
+    'Set',
+    (value) => value instanceof Set,
+    (set): readonly unknown[] => [...set],
+    (items) => new Set(items),
+  ),
+  ofEntries(
+    'Table',
+    (value) => value instanceof Table,
+    (entries) => Table.of(entries),
+  ),
+  ofEntries(
+    'SharedMap',
+    (value) => value instanceof SharedMap,
+    (entries) => SharedMap.of(entries),
+  ),
+  ofEntries(
+    'RequestTable',
+    (value) => value instanceof RequestTable,
+    (entries) => RequestTable.of(entries),
+  ),
+  kind(
+    'WaiterTable',
+    (value) => value instanceof WaiterTable,
+    (table) => [...table.values()],
+    (waiters) => WaiterTable.of(waiters),
+  ),
+  kind(
+    'Options',
+    (value) => value instanceof Options,
+    optionParts,
+    (parts) => Options.of(only(parts).identity, only(parts).values),
+  ),
+  kind(
+    'JsonNumber',
+    (value) => value instanceof JsonNumber,
+    ({ text }) => [text],
+    (parts) => new JsonNumber(only(parts)),
+  ),
+  kind(
+    'JsonSections',
+    (value) => value instanceof JsonSections,
+    ({ name, items }) => [{ name, items }],
+    (parts) => new JsonSections(only(parts).name, only(parts).items),
+  ),
+  COMMAND,
+]

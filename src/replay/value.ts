@@ -1,0 +1,207 @@
+/**
+ * Any value of the core as bytes, with stand-ins for its secrets. An object that occurs twice is written once, because the core
+ * compares parts of its state by identity. Neither direction is recursive: a queue is as deep as it is long.
+ *
+ * Grammar: value = item*, END. An item pushes a value onto a stack; OBJECT and MADE first pop their parts.
+ *          OBJECT has the u32 number of a list of field names, MADE that of a name in value-kinds.ts and a u32 count of parts.
+ *          NAMES gives the next number to such a list. Objects and bytes are numbered as they are pushed, for AGAIN.
+ */
+import { invariant, known } from '../base/assert.ts'
+import type { Reader } from '../codec/reader.ts'
+import type { Writer } from '../codec/writer.ts'
+import { hideInTransaction, isTransaction } from './stand-in.ts'
+import { withStandIns } from './stand-in-value.ts'
+import { COMMAND, KINDS } from './value-kinds.ts'
+
+const TAG = {
+  end: 0,
+  undefined: 1,
+  null: 2,
+  false: 3,
+  true: 4,
+  byte: 5,
+  float: 6,
+  u64: 7,
+  bigint: 8,
+  text: 9,
+  bytes: 10,
+  names: 11,
+  object: 12,
+  made: 13,
+  again: 14,
+} as const
+
+/** An object whose parts are being written. */
+interface Open {
+  readonly value: object
+  readonly tag: typeof TAG.object | typeof TAG.made
+  readonly names: readonly string[]
+  readonly parts: readonly unknown[]
+  at: number
+}
+
+/** Writes one value, in as many portions as the caller likes: the value must not change meanwhile. */
+export class ValueWriter {
+  private readonly numbers = new Map<object, number>()
+  private readonly nameLists = new Map<string, number>()
+  private readonly open: Open[] = []
+  private first: readonly [unknown] | undefined
+
+  constructor(value: unknown) {
+    this.first = [value]
+  }
+
+  /** Writes until `w` has `bytes` bytes; true when the value is complete. Errors: asserts on a function or an unknown class. */
+  write(w: Writer, bytes = Infinity): boolean {
+    if (this.first !== undefined) this.begin(w, this.first[0])
+    this.first = undefined
+    for (let top = this.open.at(-1); top !== undefined; top = this.open.at(-1)) {
+      if (w.length >= bytes) return false
+      if (top.at < top.parts.length) this.begin(w, top.parts[top.at++])
+      else this.finish(w, top)
+    }
+    w.u8(TAG.end)
+    return true
+  }
+
+  private begin(w: Writer, value: unknown): void {
+    if (typeof value !== 'object' || value === null) {
+      writePrimitive(w, value)
+      return
+    }
+    const number = this.numbers.get(value)
+    if (number !== undefined) {
+      w.u8(TAG.again)
+      w.u32(number)
+    } else if (Buffer.isBuffer(value)) {
+      w.u8(TAG.bytes)
+      writeCopy(w, value, (copy) => isTransaction(copy) && hideInTransaction(copy))
+      this.numbers.set(value, this.numbers.size)
+    } else this.open.push(opened(value))
+  }
+
+  private finish(w: Writer, { value, tag, names, parts }: Open): void {
+    const joined = names.join()
+    let number = this.nameLists.get(joined)
+    if (number === undefined) {
+      number = this.nameLists.size
+      this.nameLists.set(joined, number)
+      w.u8(TAG.names)
+      w.array(names, (out, name) => out.string(name))
+    }
+    w.u8(tag)
+    w.u32(number)
+    if (tag === TAG.made) w.u32(parts.length)
+    this.numbers.set(value, this.numbers.size)
+    this.open.pop()
+  }
+}
+
+/** A blob; `hide` may change the copy that is written. */
+export const writeCopy = (w: Writer, bytes: Buffer, hide: (copy: Buffer) => unknown): void => {
+  w.u32(bytes.length)
+  w.fixed(bytes.length, (out, at) => {
+    out.set(bytes, at)
+    hide(out.subarray(at, at + bytes.length))
+  })
+}
+
+const isPlain = (value: object): value is Readonly<Record<string, unknown>> =>
+  Object.getPrototypeOf(value) === Object.prototype
+
+const opened = (value: object): Open => {
+  // Reading the other fields of an unfinished output would finish it: see service/long-reply.ts.
+  invariant(!('job' in value && value.job !== undefined), 'the output of a command is being made')
+  if (isPlain(value) && COMMAND.partsOf(value) === undefined) {
+    const shown = withStandIns(value)
+    return { value, tag: TAG.object, names: Object.keys(shown), parts: Object.values(shown), at: 0 }
+  }
+  for (const { name, partsOf } of KINDS) {
+    const parts = partsOf(value)
+    if (parts !== undefined) return { value, tag: TAG.made, names: [name], parts, at: 0 }
+  }
+  invariant(false, `an object of class ${value.constructor.name} cannot be recorded`)
+}
+
+const U64_END = 1n << 64n
+
+const writePrimitive = (w: Writer, value: unknown): void => {
+  if (typeof value === 'number') {
+    const isByte = Object.is(value, value & 0xff)
+    w.u8(isByte ? TAG.byte : TAG.float)
+    if (isByte) w.u8(value)
+    else w.f64(value)
+  } else if (typeof value === 'string') {
+    w.u8(TAG.text)
+    w.string(value)
+  } else if (typeof value === 'bigint') {
+    const isU64 = value >= 0n && value < U64_END
+    w.u8(isU64 ? TAG.u64 : TAG.bigint)
+    if (isU64) w.u64(value)
+    else w.string(value.toString(16))
+  } else if (typeof value === 'boolean') w.u8(value ? TAG.true : TAG.false)
+  else {
+    invariant(value === undefined || value === null, `a ${typeof value} cannot be recorded`)
+    w.u8(value === null ? TAG.null : TAG.undefined)
+  }
+}
+
+export const writeValue = (w: Writer, value: unknown): void => void new ValueWriter(value).write(w)
+
+/** Makes an object of value-kinds.ts from its parts. */
+export type Maker = (name: string, parts: readonly unknown[]) => unknown
+
+const makeKind: Maker = (name, parts) =>
+  known(
+    KINDS.find((kind) => kind.name === name),
+    `a way to make a ${name}`,
+  ).make(parts)
+
+/** Inverse of `writeValue`. Errors: in `r` for malformed bytes; asserts on an object that this release cannot make. */
+export const readValue = (r: Reader, make = makeKind): unknown => {
+  const stack: unknown[] = []
+  const numbered: unknown[] = []
+  const nameLists: (readonly string[])[] = []
+  const push = (value: unknown): void => {
+    stack.push(value)
+    numbered.push(value)
+  }
+  const pop = (count: number): readonly unknown[] => stack.splice(stack.length - count)
+  for (let tag = r.u8(); tag !== TAG.end; tag = r.u8())
+    if (tag === TAG.names) nameLists.push(r.array(r.string))
+    else if (tag === TAG.again) stack.push(numbered[r.u32()])
+    else if (tag === TAG.bytes) push(r.blob())
+    else if (tag === TAG.made) push(make(nameLists[r.u32()]?.[0] ?? '', pop(r.u32())))
+    else if (tag === TAG.object) {
+      const names = nameLists[r.u32()] ?? []
+      const parts = pop(names.length)
+      push(Object.fromEntries(names.map((name, i) => [name, parts[i]])))
+    } else stack.push(readPrimitive(r, tag))
+  if (stack.length !== 1) r.bad(`${stack.length} values instead of one`)
+  return stack[0]
+}
+
+const readPrimitive = (r: Reader, tag: number): unknown => {
+  switch (tag) {
+    case TAG.null:
+      return null
+    case TAG.false:
+    case TAG.true:
+      return tag === TAG.true
+    case TAG.byte:
+      return r.u8()
+    case TAG.float:
+      return r.f64()
+    case TAG.u64:
+      return r.u64()
+    case TAG.bigint: {
+      const text = r.string()
+      return text.startsWith('-') ? -BigInt(`0x0${text.slice(1)}`) : BigInt(`0x0${text}`)
+    }
+    case TAG.text:
+      return r.string()
+    default:
+      if (tag !== TAG.undefined) r.bad(`unknown kind of value ${tag}`)
+      return undefined
+  }
+}

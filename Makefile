@@ -27,7 +27,7 @@ TIER ?=
 
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 TSX := node --import=tsx
-SOURCES = $(shell find src -type f) $(wildcard spec/*.tla) spec/names.md
+SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
 .PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-steps bench-store bench-watch \
   spec sim mutants conformance interop package clean

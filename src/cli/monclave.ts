@@ -12,6 +12,7 @@ import { ERRNO } from '../service/errno.ts'
 import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
 import { argumentsOf } from '../client/find-conf.ts'
 import { statusOf } from '../launch/monitor-process.ts'
+import type { CheckOptions } from './check-logs.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from './recover/command.ts'
 import { replayCommand } from './replay/command.ts'
@@ -79,18 +80,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .action(async (socket: string, words: readonly string[]) => {
       finish(print(await askDaemon(socket, words)))
     })
-  program
-    .command('report')
-    .description('create an HTML page from traces of monitors (see monclave run --monclave-trace)')
-    .argument('<trace...>', 'trace files, or folders with traces')
-    .option('-o, --out <file>', 'the page', 'report.html')
-    .action(async (traces: readonly string[], { out }: { out: string }) => {
-      // Loaded only here: no other command needs the page generator.
-      const { writeReport } = await import('./write-report.ts')
-      const report = await writeReport(traces, out, write)
-      write(E.isLeft(report) ? report.left : report.right, E.isLeft(report) ? STDERR : STDOUT)
-      finish(E.isLeft(report) ? 1 : 0)
-    })
+  addTraces(program, finish)
   program
     .command('ceph')
     .summary('send a command to the quorum, as with Ceph’s own client, such as -s; -h lists the commands')
@@ -116,6 +106,40 @@ const addLifecycle = (program: Command, finish: (code: number) => void): void =>
   program.addCommand(newCommand(finish, write))
   for (const command of [vaultCommand, recoverCommand, restoreCommand])
     program.addCommand(command(finish, write, sayError))
+}
+
+/** Adds the commands that read traces and logs. */
+const addTraces = (program: Command, finish: (code: number) => void): void => {
+  program
+    .command('report')
+    .description('create an HTML page from traces of monitors (see monclave run --monclave-trace)')
+    .argument('<trace...>', 'trace files, or folders with traces')
+    .option('-o, --out <file>', 'the page', 'report.html')
+    .action(async (traces: readonly string[], { out }: { out: string }) => {
+      // Loaded only here: no other command needs the page generator.
+      const { writeReport } = await import('./write-report.ts')
+      const report = await writeReport(traces, out, write)
+      write(E.isLeft(report) ? report.left : report.right, E.isLeft(report) ? STDERR : STDOUT)
+      finish(E.isLeft(report) ? 1 : 0)
+    })
+  program
+    .command('check-logs')
+    .summary('check the elections and Paxos in logs of Ceph’s own monitors against the specification')
+    .description(
+      'check the elections and Paxos in logs of Ceph’s own monitors against the specification\n\n' +
+        'The monitors must log with debug_mon = 10, debug_paxos = 10, debug_ms = 1.\n' +
+        'Exit code: 0 if the logs conform, 1 if they do not, 2 if they or a part of them cannot be checked.',
+    )
+    .argument('<log...>', 'the files of all monitors, also rotated ones and .gz')
+    .option('--since <time>', 'skip earlier lines; a time as in the logs')
+    .option('--until <time>', 'skip later lines')
+    .action(async (logs: readonly string[], options: CheckOptions) => {
+      // Loaded only here: no other command needs the checker.
+      const { checkLogs, EXIT } = await import('./check-logs.ts')
+      const code = await checkLogs(logs, options, write)
+      if (E.isLeft(code)) sayError(code.left)
+      finish(E.isLeft(code) ? EXIT.notChecked : code.right)
+    })
 }
 
 /** Adds the commands for a cluster that runs in the background. */

@@ -110,14 +110,19 @@ const isOrder = ({ _tag }: PaxosEvent): boolean =>
  * Handles one event: returns the next state and the effects to run, in order.
  *
  * Shape:  a late event (of another epoch, of a timer that was stopped, the completion of an abandoned write) changes
- *         nothing.
+ *         nothing. `check` is another one only for states of Ceph's monitor, which differ from ours.
  * Errors: asserts when a command arrives in a mode that does not expect it, or when the next state is inconsistent.
  * Source: ceph src/mon/Paxos.cc Paxos::dispatch; spec Next.
  */
-export const stepPaxos = (state: PaxosState, event: PaxosEvent, context: PaxosContext): PaxosStep => {
+export const stepPaxos = (
+  state: PaxosState,
+  event: PaxosEvent,
+  context: PaxosContext,
+  check = checkPaxosState,
+): PaxosStep => {
   const late = !expects(state.mode, event._tag) && !isOrder(event)
   if (late || !isHeard(state, event) || !isArmed(state, event)) return [state, []]
   const [next, effects] = handle(state, event, context)
-  checkPaxosState(next)
+  check(next)
   return [next, [...stoppedTimers(state, next), ...effects]]
 }

@@ -1,0 +1,99 @@
+/**
+ * Checks the steps in the logs of Ceph's monitors, with the walk and the handlers that check our own traces.
+ *
+ * What a log does not show is taken from the line that shows it later, so there is one candidate at any time. The two
+ * machines keep it, and change it only when they take a step.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../src/base/assert.ts'
+import { microsecondsOf } from '../../src/ceph-log/entry.ts'
+import { LoggedStep } from '../../src/ceph-log/step.ts'
+import type { LoggedQuorum } from '../../src/ceph-log/survey.ts'
+import { longWalk, type LongReport, type Portions } from '../long-walk.ts'
+import type { Adapter, Answer } from '../walk.ts'
+import { LoggedElection } from './election.ts'
+import { refusal, type Assumed, type Refusal } from './finding.ts'
+import { LoggedPaxos } from './paxos.ts'
+
+export interface MonitorSteps {
+  readonly name: string
+  readonly rank: number
+  readonly steps: Portions
+}
+
+export interface Refused extends Refusal {
+  readonly step: LoggedStep
+}
+
+export interface LogVerdict {
+  readonly verdict: LongReport['verdict']
+  /** The steps that were taken, by machine and action. */
+  readonly actions: Readonly<Record<LoggedStep['machine'], ReadonlyMap<string, number>>>
+  /** The statements of the logs in those steps. */
+  readonly factCount: number
+  readonly assumed: Assumed
+  /** The next step of each monitor that cannot go on, the most likely cause first. */
+  readonly refused: readonly Refused[]
+}
+
+const byCause = (a: Refused, b: Refused): number =>
+  Number(a.isWaiting) - Number(b.isWaiting) ||
+  microsecondsOf(a.step.entry.time) - microsecondsOf(b.step.entry.time)
+
+export const checkSteps = async (
+  monitors: readonly MonitorSteps[],
+  { size, isClassic }: LoggedQuorum,
+  onProgress?: (takenCount: number) => void,
+): Promise<LogVerdict> => {
+  const assumed: Assumed = { messages: 0, states: 0, electionSteps: 0, values: 0 }
+  const rankOf = new Map(monitors.map(({ name, rank }) => [name, rank]))
+  const election = new LoggedElection(size, isClassic, assumed)
+  const paxos = new LoggedPaxos(size, new Set(rankOf.values()), assumed)
+  const actions = { election: new Map<string, number>(), paxos: new Map<string, number>() }
+  const refused = new Map<string, Refused>()
+
+  const take = (step: LoggedStep, node: number, hidden: boolean): Answer<null> => {
+    if (step.action === 'LogEnd') {
+      election.endProcess(node)
+      paxos.endProcess(node, step.args['isLast'] === true)
+      return { _tag: 'Fits', worlds: [null], fieldCount: 0 }
+    }
+    if (step.action === 'MonmapChanged') {
+      const reason = 'monitors are added or removed, or their ranks change'
+      refused.clear()
+      refused.set(step.node, { ...refusal(step, reason), step })
+      return { _tag: 'OutOfModel', reason }
+    }
+    const machine = step.machine === 'paxos' ? paxos : election
+    const adopted = assumed.electionSteps
+    const taken = E.tryCatch(() => machine.take(step, node, hidden), String)
+    const problem = E.isLeft(taken) ? refusal(step, taken.left) : taken.right
+    if (problem !== undefined) {
+      refused.set(step.node, { ...problem, step })
+      return { _tag: 'Rejects', reason: problem.reason }
+    }
+    refused.delete(step.node)
+    if (step.action === 'ProcessStart') election.startProcess(node)
+    if (assumed.electionSteps > adopted) return { _tag: 'Fits', worlds: [null], fieldCount: 0 }
+    actions[step.machine].set(step.action, (actions[step.machine].get(step.action) ?? 0) + 1)
+    return { _tag: 'Fits', worlds: [null], fieldCount: step.facts.length }
+  }
+  const adapter: Adapter<null> = {
+    machine: 'paxos',
+    initial: null,
+    textOf: () => '',
+    successors: () => [],
+    accept: (_, line, hidden) =>
+      take(
+        known(line instanceof LoggedStep ? line : undefined, 'a step of a log'),
+        known(rankOf.get(line.node), 'a rank'),
+        hidden,
+      ),
+  }
+  const { verdict, fieldCount } = await longWalk(
+    adapter,
+    monitors.map(({ steps }) => steps),
+    onProgress,
+  )
+  return { verdict, actions, factCount: fieldCount, assumed, refused: [...refused.values()].sort(byCause) }
+}

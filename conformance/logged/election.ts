@@ -1,0 +1,176 @@
+/**
+ * The production handlers of the election repeat the steps in the logs of Ceph's monitors.
+ *
+ * Where Ceph differs on purpose (docs/divergence.md), the model follows Ceph: it writes an epoch before it goes on, does not
+ * store epoch 1, sends no reminders, and keeps the timer of an election that a bootstrap has ended.
+ *
+ * Source: ceph src/mon/ElectionLogic.cc; Monitor.cc bootstrap, start_election.
+ */
+import { epoch, rank } from '../../src/base/brand.ts'
+import type { LoggedStep } from '../../src/ceph-log/step.ts'
+import type { ElectionEvent } from '../../src/election/event.ts'
+import { equalScores } from '../../src/election/scores.ts'
+import type { ElectionState } from '../../src/election/state.ts'
+import { downElection, electionStep } from '../../src/election/step.ts'
+import { outOf, projectElection } from '../../src/election/trace.ts'
+import { messageEvent, type ElectionMessage } from '../election-world.ts'
+import { at } from '../traced-paxos.ts'
+import { contradiction, Gaps, refusal, type Assumed, type Modelled, type Refusal } from './finding.ts'
+
+interface Node {
+  /** Undefined while the log has not shown it. */
+  state: ElectionState | undefined
+  /** The state before a bootstrap, while its timer may still fire. */
+  interrupted: ElectionState | undefined
+  /** By the sender's rank. */
+  readonly inbox: ElectionMessage[][]
+  readonly gaps: Gaps
+}
+
+/** Messages to a monitor that are kept; it may be down for ever. */
+const INBOX_MAX = 100_000
+
+const kindOf = (kind: unknown): ElectionMessage['kind'] =>
+  kind === 'ack' || kind === 'victory' ? kind : 'propose'
+const ranksOf = (value: unknown): readonly number[] => (Array.isArray(value) ? value.map(Number) : [])
+
+const written = (state: ElectionState): ElectionState => {
+  const stored = state.storedEpoch === 1 ? epoch(0) : state.storedEpoch
+  return { ...state, storedEpoch: stored, persistedEpoch: stored }
+}
+
+export class LoggedElection {
+  private readonly nodes: readonly Node[]
+  private readonly isClassic: boolean
+  private readonly assumed: Assumed
+
+  constructor(size: number, isClassic: boolean, assumed: Assumed) {
+    this.nodes = Array.from({ length: size }, () => ({
+      state: undefined,
+      interrupted: undefined,
+      inbox: Array.from({ length: size }, () => []),
+      gaps: new Gaps(),
+    }))
+    this.isClassic = isClassic
+    this.assumed = assumed
+  }
+
+  /** The log of a process ends. */
+  endProcess(node: number): void {
+    at(this.nodes, node).gaps.open()
+  }
+
+  startProcess(node: number): void {
+    const own = at(this.nodes, node)
+    own.state = { ...downElection, storedEpoch: own.state?.storedEpoch ?? epoch(0) }
+    own.interrupted = undefined
+  }
+
+  /** Takes a step, or changes nothing. Throws when the step violates an assertion of the handlers. */
+  take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
+    const own = at(this.nodes, node)
+    if (!this.isClassic || own.state === undefined) return void this.adopt(step, node)
+    if (own.state.mode === 'down' && step.action === 'Bootstrap') return undefined
+    const before = this.before(step, node, own.state)
+    if (before === undefined)
+      return refusal(step, `its store had epoch ${own.state.storedEpoch} before the restart`)
+    const inbox = own.inbox[Number(step.args['from'])]
+    const index = inbox?.findIndex(
+      (message) => message.kind === step.args['kind'] && message.epoch === step.args['epoch'],
+    )
+    if (index === -1 && !(hidden && this.mayLack(step)))
+      return refusal(step, `rank ${String(step.args['from'])} has not sent this message`, true)
+    const event = this.eventOf(step, before, inbox?.[index ?? -1])
+    if (event === undefined) return refusal(step, `the model has no such step in mode ${before.mode}`)
+    const [after, effects] = electionStep(before, event)
+    const isReminder = event._tag === 'ReceivePropose' && after === before
+    const out = isReminder ? [] : effects.flatMap(outOf).filter(({ kind }) => kind !== 'write')
+    const lastSeen = [before.storedEpoch, step.args['epoch']]
+    const shown = { before: projectElection(before), after: projectElection(after) }
+    const problem = contradiction(step, { args: step.args, ...shown, during: { lastSeen }, out })
+    if (problem !== undefined) return problem
+    if (after.mode !== before.mode && step.after['mode'] === undefined && step.action !== 'Bootstrap')
+      return refusal(step, `the model becomes ${after.mode}`)
+    if (index === -1) this.assumed.messages++
+    else inbox?.splice(0, (index ?? 0) + 1)
+    if (step.action !== 'Bootstrap') own.interrupted = undefined
+    else if (before.mode === 'candidate' || before.mode === 'deferring') own.interrupted = before
+    this.settle(node, written(after), out)
+    return undefined
+  }
+
+  private mayLack({ args }: LoggedStep): boolean {
+    return at(this.nodes, Number(args['from'])).gaps.has(Number(args['epoch']))
+  }
+
+  /** The state in which the step begins; undefined when a store has lost its epoch. */
+  private before(step: LoggedStep, node: number, state: ElectionState): ElectionState | undefined {
+    const place = { rank: rank(node), size: this.nodes.length }
+    if (state.mode === 'down') {
+      const persistedEpoch = epoch(Number(step.said('during.lastSeen') ?? state.storedEpoch))
+      if (persistedEpoch !== 0 && persistedEpoch < state.storedEpoch) return undefined
+      const [started] = electionStep(downElection, {
+        _tag: 'Restart',
+        persistedEpoch,
+        ...place,
+        self: state.self,
+      })
+      // Ceph reads the epoch only now, and the handlers of a candidacy round it up again.
+      return { ...started, storedEpoch: persistedEpoch }
+    }
+    if (step.action === 'ElectionTimeout') return at(this.nodes, node).interrupted ?? state
+    return step.action === 'StartElection' ? electionStep(state, { _tag: 'Bootstrap', ...place })[0] : state
+  }
+
+  private eventOf(step: LoggedStep, state: ElectionState, sent?: ElectionMessage): ElectionEvent | undefined {
+    const { action, args, after } = step
+    const scores = equalScores(state.size)
+    if (action === 'Bootstrap') return { _tag: action, rank: state.rank, size: state.size }
+    if (action === 'StartElection') return { _tag: action, scores }
+    if (action === 'StandaloneVictory') return { _tag: action }
+    if (action === 'ElectionTimeout')
+      return state.mode === 'candidate' || state.mode === 'deferring'
+        ? { _tag: action, hasEverJoined: after['mode'] !== 'probing', scores }
+        : undefined
+    if (args['epoch'] === undefined) return undefined
+    const logged = {
+      kind: kindOf(args['kind']),
+      epoch: Number(args['epoch']),
+      quorum: ranksOf(after['quorum']),
+      scores,
+    }
+    return messageEvent(Number(args['from']), sent ?? logged, scores)
+  }
+
+  /** Takes the state from a step that shows all of it. */
+  private adopt(step: LoggedStep, node: number): void {
+    this.assumed.electionSteps++
+    const { mode, epoch: shown, leader, leaderAcked, quorum } = step.after
+    if (!this.isClassic || shown === undefined) return
+    if (mode !== 'candidate' && mode !== 'deferring' && mode !== 'peon' && mode !== 'leader') return
+    const state: ElectionState = {
+      ...downElection,
+      mode,
+      rank: rank(node),
+      size: this.nodes.length,
+      epoch: epoch(Number(shown)),
+      storedEpoch: epoch(Number(shown)),
+      leaderAcked: leaderAcked === undefined ? null : rank(Number(leaderAcked)),
+      ackedMe: new Map(mode === 'candidate' ? [[rank(node), downElection.self]] : []),
+      leader: leader === undefined ? null : rank(Number(leader)),
+      quorum: ranksOf(quorum).map(rank),
+    }
+    this.settle(node, written(state), step.out)
+  }
+
+  private settle(node: number, state: ElectionState, out: Modelled['out']): void {
+    const own = at(this.nodes, node)
+    own.state = state
+    own.gaps.see(state.epoch)
+    for (const { to, kind } of out) {
+      const inbox = this.nodes[Number(to)]?.inbox[node]
+      const message = { kind: kindOf(kind), epoch: state.epoch, quorum: state.quorum, scores: [] }
+      if ((inbox?.push(message) ?? 0) > INBOX_MAX) inbox?.shift()
+    }
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Compares what a log says about a step with what the model does, and counts what logs do not show.
+ */
+import type { Place } from '../../src/ceph-log/entry.ts'
+import type { LoggedStep } from '../../src/ceph-log/step.ts'
+
+/** Why a step cannot be taken now. */
+export interface Refusal {
+  readonly place: Place
+  readonly reason: string
+  /** The step needs a step of another monitor, so the fault may be in that monitor's log. */
+  readonly isWaiting: boolean
+}
+
+export const refusal = (step: LoggedStep, reason: string, isWaiting = false): Refusal => ({
+  // The first statement of a step that receives is the line of its message.
+  place: (isWaiting ? step.facts[0]?.place : undefined) ?? step.entry.place,
+  reason,
+  isWaiting,
+})
+
+/** What was taken from the logs without a check. */
+export interface Assumed {
+  /** Messages that were received, from a monitor whose log does not cover the time. */
+  messages: number
+  /** States of Paxos at the start of a log or a process, or after a store copy. */
+  states: number
+  /** Steps of elections whose state before was not known, or whose strategy is not the classic one. */
+  electionSteps: number
+  /** Values that were proposed; a log shows only their length. */
+  values: number
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** What the model does in a step; see `Fact`. Each field of `during` lists the values that it may have. */
+export interface Modelled {
+  readonly args: Fields
+  readonly before: Fields
+  readonly after: Fields
+  readonly during: Readonly<Record<string, readonly unknown[]>>
+  readonly out: readonly Fields[]
+}
+
+const same = (left: unknown, right: unknown): boolean =>
+  left === right || (Array.isArray(left) && JSON.stringify(left) === JSON.stringify(right))
+
+const text = (value: unknown): string =>
+  value === undefined || value === null ? 'none' : JSON.stringify(value).replaceAll('"', '')
+
+const messageText = ({ kind, to }: Fields): string =>
+  to === undefined ? text(kind) : `${text(kind)} to rank ${text(to)}`
+
+const WHEN = {
+  args: 'of what is received',
+  before: 'before the step',
+  after: 'after the step',
+  during: 'in the step',
+}
+
+/** What is wrong with one statement; undefined when it is right, or not one for this function. */
+const wrong = (path: string, value: unknown, model: Modelled): string | undefined => {
+  const [part, name = '', field = ''] = path.split('.')
+  const differs = (what: string, allowed: readonly unknown[]): string | undefined =>
+    allowed.some((one) => same(one, value))
+      ? undefined
+      : `${what} is ${text(value)}, the model has ${[...new Set(allowed.map(text))].join(' or ')}`
+  switch (part) {
+    case 'out': {
+      const sent = model.out[Number(name)]
+      if (sent === undefined) return `this message is not sent by the model`
+      return same(sent[field], value) ? undefined : differs(`${field} of ${messageText(sent)}`, [sent[field]])
+    }
+    case 'during':
+      return differs(`${name} ${WHEN[part]}`, model.during[name] ?? [value])
+    case 'args':
+    case 'before':
+    case 'after':
+      return same(model[part][name], value)
+        ? undefined
+        : differs(`${name} ${WHEN[part]}`, [model[part][name]])
+    default:
+      return undefined
+  }
+}
+
+/** The first line of the step that the model contradicts. */
+export const contradiction = (step: LoggedStep, model: Modelled): Refusal | undefined => {
+  for (const { path, value, place } of step.facts) {
+    const reason = wrong(path, value, model)
+    if (reason !== undefined) return { place, reason, isWaiting: false }
+  }
+  const missing = model.out[step.out.length]
+  return missing && refusal(step, `the model also sends ${messageText(missing)}`)
+}
+
+/** The epochs for which a monitor's log may lack what the monitor has sent. */
+export class Gaps {
+  private readonly closed: (readonly [from: number, to: number])[] = []
+  private openFrom: number | undefined = 0
+  private last = 0
+
+  /** The log shows the monitor in this epoch. */
+  see(epoch: number): void {
+    if (this.openFrom !== undefined) this.closed.push([this.openFrom, epoch])
+    this.openFrom = undefined
+    this.last = epoch
+  }
+
+  /** The log of a process ends. */
+  open(): void {
+    this.openFrom ??= this.last
+  }
+
+  get isOpen(): boolean {
+    return this.openFrom !== undefined
+  }
+
+  has(epoch: number): boolean {
+    return (
+      epoch >= (this.openFrom ?? Infinity) ||
+      this.closed.some(([from, to]) => epoch === from || (from < epoch && epoch < to))
+    )
+  }
+}

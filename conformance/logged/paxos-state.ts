@@ -1,0 +1,106 @@
+/**
+ * The state of Paxos in a log of Ceph's monitor: what a log shows of it, and how a part that is not known yet is taken
+ * from the first step that shows it.
+ */
+import { epoch, proposalNumber, rank, version, type Version } from '../../src/base/brand.ts'
+import type { LoggedStep } from '../../src/ceph-log/step.ts'
+import { loadPaxos, type PaxosState, type Stored } from '../../src/paxos/state.ts'
+import { StoreView } from '../../src/store/view.ts'
+
+/** The parts of a state that may be unknown. */
+export type Unknown = ReadonlySet<'firstCommitted' | 'lastPn' | 'acceptedPn' | 'accepted'>
+
+/** The epoch of the term in which logs begin. Messages of Paxos are logged without theirs, and real ones are higher. */
+export const FIRST_EPOCH = 1
+
+const FRESH = loadPaxos(StoreView.empty)
+/** Proposal numbers of one monitor are this far apart. */
+const ROUND = 100n
+
+export const numberIn = (field: unknown): bigint => (typeof field === 'string' ? BigInt(field) : 0n)
+
+const storedIn = (fields: LoggedStep['after']): Stored => ({
+  firstCommitted: version(numberIn(fields['firstCommitted'])),
+  lastCommitted: version(numberIn(fields['lastCommitted'])),
+  lastPn: proposalNumber(numberIn(fields['lastPn'])),
+  acceptedPn: proposalNumber(numberIn(fields['acceptedPn'])),
+  accepted: undefined,
+})
+
+/** The state of a monitor that has read its store. */
+export const loadedIn = ({ after }: LoggedStep): PaxosState => ({ ...FRESH, stored: storedIn(after) })
+
+/** The state before the first step of a log that begins in the life of a process: at a lease or in an election. */
+export const firstState = (step: LoggedStep, node: number, size: number, of: number): PaxosState => {
+  const electing = { ...FRESH, stored: storedIn(step.before) }
+  if (step.args['leaseEnd'] === undefined) return electing
+  const leads = step.action !== 'HandleLease'
+  // A peon does not use the quorum.
+  const members = leads
+    ? [node, ...step.out.map(({ to }) => Number(to))]
+    : Array.from({ length: size }).keys()
+  const quorum = [...members].sort((a, b) => a - b).map(rank)
+  const leader = rank(leads ? node : Number(step.args['from']))
+  const term = { epoch: epoch(of), rank: rank(node), leader, quorum, monCount: size }
+  return { ...electing, mode: leads ? 'leader.active' : 'peon.active', term }
+}
+
+const promiseIn = ({ action, args, before, out }: LoggedStep): bigint | undefined => {
+  if (action === 'Propose') return numberIn(out[0]?.['pn'])
+  if (action === 'HandleBegin') return numberIn(args['pn'])
+  return action === 'HandleCollect' || action === 'LeaderInit' ? numberIn(before['acceptedPn']) : undefined
+}
+
+/** The number of the accepted value that the step passes on, 0 for none; undefined when it would not pass it on. */
+const acceptedIn = ({ action, args, after, out }: LoggedStep, last: Version): bigint | undefined => {
+  if (action === 'LeaderInit') return numberIn(after['valuePn'])
+  return action === 'HandleCollect' && numberIn(args['lastCommitted']) <= last
+    ? numberIn(out[0]?.['uncommittedPn'])
+    : undefined
+}
+
+/** The state with the unknown parts that the step shows, and the parts that are still unknown. */
+export const learned = (
+  state: PaxosState,
+  unknown: Unknown,
+  step: LoggedStep,
+  foreign: () => Buffer,
+): readonly [PaxosState, Unknown] => {
+  if (unknown.size === 0) return [state, unknown]
+  const left = new Set(unknown)
+  let { stored } = state
+  const first = step.before['firstCommitted']
+  if (first !== undefined && left.delete('firstCommitted'))
+    stored = { ...stored, firstCommitted: version(numberIn(first)) }
+  const promise = promiseIn(step)
+  if (promise !== undefined && left.delete('acceptedPn'))
+    stored = { ...stored, acceptedPn: proposalNumber(promise) }
+  if (step.action === 'Propose' && left.delete('lastPn')) stored = { ...stored, lastPn: stored.acceptedPn }
+  const created = numberIn(step.after['lastPn'])
+  if (created >= ROUND && left.delete('lastPn'))
+    stored = { ...stored, lastPn: proposalNumber(created - ROUND) }
+  const pn = acceptedIn(step, stored.lastCommitted)
+  // A value that is known to be accepted stays, so that the model objects if the monitor has lost it.
+  if (pn !== undefined && left.delete('accepted') && pn !== 0n && pn !== stored.accepted?.pn)
+    stored = { ...stored, accepted: { pn: proposalNumber(pn), value: foreign() } }
+  return [{ ...state, stored }, left]
+}
+
+/** A state in the terms of src/ceph-log/paxos-line.ts. */
+export const shownOf = (state: PaxosState): Readonly<Record<string, unknown>> => {
+  const { mode, stored, term, collecting } = state
+  return {
+    state: mode.split('.')[1] ?? 'recovering',
+    firstCommitted: stored.firstCommitted.toString(),
+    lastCommitted: stored.lastCommitted.toString(),
+    next: (stored.lastCommitted + 1n).toString(),
+    lastPn: stored.lastPn.toString(),
+    acceptedPn: stored.acceptedPn.toString(),
+    valuePn: stored.accepted?.pn.toString(),
+    answered: collecting === undefined ? term.quorum.length : collecting.lasts.length + 1,
+    acceptedBy: state.proposing?.acceptedBy,
+    unacknowledged: term.quorum.length - state.leaseAckedBy.length,
+    isWriting: mode.startsWith('leader.writing'),
+    mayRead: state.leaseExpireMs > 0 || term.quorum.length === 1,
+  }
+}

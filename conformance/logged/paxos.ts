@@ -1,0 +1,326 @@
+/**
+ * The production handlers of Paxos repeat the steps in the logs of Ceph's monitors.
+ *
+ * Where Ceph differs on purpose (docs/divergence.md), the model follows Ceph: a leader writes a value before it sends it,
+ * and does not store its own promise; one that is alone drops an accepted value; a full copy of a store brings the
+ * provider's promises.
+ *
+ * Source: ceph src/mon/Paxos.cc begin, collect, leader_init; Monitor.cc sync_start.
+ */
+import { epoch, proposalNumber, rank, version, type Version } from '../../src/base/brand.ts'
+import { placeText, type Place } from '../../src/ceph-log/entry.ts'
+import type { LoggedStep } from '../../src/ceph-log/step.ts'
+import { utimeOfMs } from '../../src/codec/type/utime.ts'
+import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
+import type { PaxosEffect, PaxosStep } from '../../src/paxos/effect.ts'
+import { messageEvent, type PaxosEvent } from '../../src/paxos/event.ts'
+import { checkPaxosState } from '../../src/paxos/invariant.ts'
+import { paxosMessage, type PaxosMessage } from '../../src/paxos/message.ts'
+import { PAXOS_OPTIONS, type PaxosState } from '../../src/paxos/state.ts'
+import { stepPaxos } from '../../src/paxos/step.ts'
+import { outOf } from '../../src/paxos/trace.ts'
+import { NOW_MS, ownEvent } from '../paxos-event.ts'
+import { at } from '../traced-paxos.ts'
+import { contradiction, Gaps, refusal, type Assumed, type Refusal } from './finding.ts'
+import { FIRST_EPOCH, firstState, learned, loadedIn, numberIn, shownOf, type Unknown } from './paxos-state.ts'
+import { LoggedValues } from './values.ts'
+
+interface Sent {
+  readonly message: PaxosMessage
+  readonly place: Place
+  readonly leaseEnd: unknown
+}
+
+interface Node {
+  /** Undefined while the log has not shown it. */
+  state: PaxosState | undefined
+  unknown: Unknown
+  /** The promise in its store. */
+  promised: bigint
+  /** Why the model has called for a bootstrap, until that has happened. */
+  leaving: string | undefined
+  /** By the sender's rank. */
+  readonly inbox: Sent[][]
+  /** Whether its log has more steps. */
+  isListening: boolean
+  readonly gaps: Gaps
+}
+
+/** A step's message, and how many leave the inbox with it; 0 for one that is assumed. */
+interface Arrival {
+  readonly sent: Sent
+  readonly count: number
+}
+
+/** The most versions that one message may bring; a monitor that lacks more than a few copies a store. */
+const SHARED_MAX = 100_000n
+
+const distance = (a: bigint, b: bigint): bigint => (a > b ? a - b : b - a)
+
+/** Ceph's monitor may have promised less than the number of a value that it has proposed before a restart. */
+const checkAsCeph = (state: PaxosState): void =>
+  checkPaxosState({ ...state, stored: { ...state.stored, accepted: undefined } })
+
+const fieldsOf = (message: PaxosMessage): Readonly<Record<string, unknown>> =>
+  outOf({ _tag: 'Send', to: rank(0), message })[0] ?? {}
+
+export class LoggedPaxos {
+  private readonly nodes: readonly Node[]
+  private readonly values = new LoggedValues()
+  private readonly assumed: Assumed
+
+  /** `logged`: the ranks whose logs there are. */
+  constructor(size: number, logged: ReadonlySet<number>, assumed: Assumed) {
+    this.nodes = Array.from({ length: size }, (_, node) => ({
+      state: undefined,
+      unknown: new Set(['lastPn', 'acceptedPn', 'accepted'] as const),
+      promised: 0n,
+      leaving: undefined,
+      inbox: Array.from({ length: size }, () => []),
+      isListening: logged.has(node),
+      gaps: new Gaps(),
+    }))
+    this.assumed = assumed
+  }
+
+  /** The log of a process ends. */
+  endProcess(node: number, isLast: boolean): void {
+    const own = at(this.nodes, node)
+    own.gaps.open()
+    own.isListening = !isLast
+  }
+
+  /** Takes a step, or changes nothing. Throws when the step violates an assertion of the handlers. */
+  take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
+    if (step.action === 'ProcessStart' || step.action === 'StoreReplaced')
+      return this.load(step, node, hidden)
+    const own = at(this.nodes, node)
+    if (own.leaving !== undefined && step.action !== 'Restart')
+      return refusal(step, `the model has left the quorum: ${own.leaving}`)
+    const arrival = step.action.startsWith('Handle') ? this.arrival(step, own, hidden) : undefined
+    if (arrival !== undefined && 'reason' in arrival) return arrival
+    const known =
+      own.state ?? firstState(step, node, this.nodes.length, arrival?.sent.message.epoch ?? FIRST_EPOCH)
+    const [before, unknown] = learned(known, own.unknown, step, () => this.values.foreign())
+    const event = this.eventOf(step, node, before, arrival)
+    if (event === undefined) return refusal(step, `the model has no such step in mode ${before.mode}`)
+    const message = arrival?.sent.message
+    const commits = (after: PaxosState): readonly (readonly [Version, Buffer])[] =>
+      committedBy(before, after, message)
+    let [after, effects] = this.run(before, event)
+    const isBlind = commits(after).some(([, value]) => this.values.isForeign(value))
+    const first = version(numberIn(step.said('during.firstCommitted')))
+    // What the step sends may depend on what a foreign value has trimmed.
+    if (isBlind)
+      [after, effects] = this.run({ ...before, stored: { ...before.stored, firstCommitted: first } }, event)
+    const problem =
+      this.compare(step, before, [after, effects], arrival) ??
+      this.compareValues(step, after, effects, commits(after))
+    if (problem !== undefined) return problem
+
+    if (own.state === undefined) this.assumed.states++
+    if (step.action === 'Propose') this.assumed.values++
+    if (arrival?.count === 0) this.assumed.messages++
+    own.inbox[Number(step.args['from'])]?.splice(0, arrival?.count ?? 0)
+    for (const [of, value] of commits(after)) this.values.commit(of, value)
+    const isOvertaken = after.stored.accepted !== before.stored.accepted || commits(after).length > 0
+    own.unknown = new Set([...unknown].filter((part) => part !== 'accepted' || !isOvertaken))
+    if (isBlind) own.unknown = new Set(own.unknown).add('firstCommitted')
+    this.settle(step, node, before, [after, effects])
+    return undefined
+  }
+
+  /** A store is read. It has not lost anything, unless it is new or emptied, and a copy has only committed versions. */
+  private load(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
+    const own = at(this.nodes, node)
+    const state = loadedIn(step)
+    const { lastCommitted, acceptedPn, lastPn } = state.stored
+    const old = lastCommitted === 0n && acceptedPn === 0n ? undefined : own.state?.stored
+    const shown = shownOf(state)
+    const during = { firstCommitted: [shown['firstCommitted']], lastCommitted: [shown['lastCommitted']] }
+    const problem = contradiction(step, { args: {}, before: {}, after: shown, during, out: [] })
+    if (problem !== undefined) return problem
+    if (old !== undefined && lastCommitted < old.lastCommitted)
+      return refusal(step, `its store has lost versions: it had committed ${old.lastCommitted}`)
+    if (
+      old !== undefined &&
+      (acceptedPn < own.promised || (lastPn < old.lastPn && !own.unknown.has('lastPn')))
+    )
+      return refusal(
+        step,
+        `its store has lost numbers: it had promised ${own.promised} and created ${old.lastPn}`,
+      )
+    const mayLack = hidden && this.nodes.some(({ gaps }, other) => other !== node && gaps.isOpen)
+    if (step.action === 'StoreReplaced' && lastCommitted > this.values.highest && !mayLack)
+      return refusal(step, `no monitor has committed version ${lastCommitted}`, true)
+    const accepted = old?.lastCommitted === lastCommitted ? old.accepted : undefined
+    own.state = { ...state, stored: { ...state.stored, accepted } }
+    own.unknown = new Set(['accepted'])
+    own.promised = acceptedPn
+    own.leaving = undefined
+    this.values.reach(lastCommitted)
+    this.assumed.states++
+    return undefined
+  }
+
+  /** The oldest message of the monitor's term; for a log's first step, the lease with which it begins. */
+  private arrival(step: LoggedStep, { state, inbox }: Node, hidden: boolean): Arrival | Refusal {
+    const { from, leaseEnd, kind } = step.args
+    const [queue, sender] = [inbox[Number(from)], this.nodes[Number(from)]]
+    if (queue === undefined || sender === undefined || kind === undefined)
+      return refusal(step, 'no line before it shows that such a message has come from another monitor')
+    const index = queue.findIndex((sent) =>
+      state === undefined ? sent.leaseEnd === leaseEnd : sent.message.epoch === state.term.epoch,
+    )
+    const sent = queue[index]
+    if (sent !== undefined) return { sent, count: index + 1 }
+    const of = state?.term.epoch ?? FIRST_EPOCH
+    // A lease from before the first one in the logs may be acknowledged late.
+    const isLate = of === FIRST_EPOCH && kind === 'LEASE_ACK'
+    const mayLack = state === undefined ? sender.gaps.isOpen : isLate || sender.gaps.has(of)
+    const last = state?.stored.lastCommitted ?? numberIn(step.before['lastCommitted'])
+    const message = hidden && mayLack ? this.assumedMessage(step, of, last) : undefined
+    return message === undefined
+      ? refusal(step, `rank ${String(from)} has not sent this message`, true)
+      : { sent: { message, place: step.entry.place, leaseEnd }, count: 0 }
+  }
+
+  /** The message as its receiver has logged it; `last` is the receiver's last committed version. */
+  private assumedMessage({ args }: LoggedStep, of: number, last: bigint): PaxosMessage | undefined {
+    const op = Object.entries(PAXOS_OP).find(([name]) => name === args['kind'])?.[1]
+    const lastCommitted = version(numberIn(args['lastCommitted']))
+    const uncommittedPn = proposalNumber(numberIn(args['uncommittedPn']))
+    if (op === undefined || distance(last, lastCommitted) > SHARED_MAX) return undefined
+    const values = new Map<Version, Buffer>()
+    if (op === PAXOS_OP.COMMIT || op === PAXOS_OP.LAST)
+      for (let v = last + 1n; v <= lastCommitted; v++) values.set(version(v), this.values.read(version(v)))
+    if (op === PAXOS_OP.BEGIN || uncommittedPn > 0n)
+      values.set(version(lastCommitted + 1n), this.values.foreign())
+    return paxosMessage(epoch(of), op, NOW_MS, {
+      firstCommitted: version(numberIn(args['firstCommitted'])),
+      lastCommitted,
+      pn: proposalNumber(numberIn(args['pn'])),
+      uncommittedPn,
+      leaseTimestamp: utimeOfMs(NOW_MS + PAXOS_OPTIONS.leaseMs),
+      values,
+    })
+  }
+
+  private eventOf(
+    step: LoggedStep,
+    node: number,
+    state: PaxosState,
+    arrival?: Arrival,
+  ): PaxosEvent | undefined {
+    const { action, args } = step
+    if (arrival !== undefined)
+      return messageEvent(rank(Number(args['from'])), arrival.sent.message, Buffer.alloc(0), NOW_MS)
+    if (action === 'Propose') return { _tag: action, value: this.values.proposed(args['trim']), now: NOW_MS }
+    const { lastCommitted } = state.stored
+    const written = {
+      epoch: state.term.epoch,
+      version: action === 'RefreshDone' ? lastCommitted : lastCommitted + 1n,
+    }
+    return ownEvent(action, { ...written, ...args }, state, node, this.nodes.length)
+  }
+
+  /** The step, and the end of the write with which a leader begins. */
+  private run(state: PaxosState, event: PaxosEvent): PaxosStep {
+    const { firstCommitted } = state.stored
+    const read = (of: Version): Buffer | undefined => (of < firstCommitted ? undefined : this.values.read(of))
+    const context = { log: { read }, options: PAXOS_OPTIONS }
+    const isAlone = event._tag === 'LeaderInit' && event.term.quorum.length === 1
+    const begun = isAlone ? { ...state, stored: { ...state.stored, accepted: undefined } } : state
+    const [next, effects] = stepPaxos(begun, event, context, checkAsCeph)
+    const then = effects.flatMap((effect) => (effect._tag === 'Store' ? (effect.then ?? []) : []))[0]
+    return [
+      then?._tag === 'BeginWritten' ? stepPaxos(next, { ...then, now: NOW_MS }, context)[0] : next,
+      effects,
+    ]
+  }
+
+  private compare(
+    step: LoggedStep,
+    before: PaxosState,
+    [after, effects]: PaxosStep,
+    arrival?: Arrival,
+  ): Refusal | undefined {
+    const [was, is] = [shownOf(before), shownOf(after)]
+    const isOwn = step.action === 'CommitWritten' || step.action === 'RefreshDone'
+    if (isOwn && after === before) return refusal(step, `the model has no such step in mode ${before.mode}`)
+    const problem = contradiction(step, {
+      args:
+        arrival === undefined ? step.args : { ...fieldsOf(arrival.sent.message), from: step.args['from'] },
+      before: was,
+      after: is,
+      during: {
+        firstCommitted: [was['firstCommitted'], is['firstCommitted']],
+        lastCommitted: [was['lastCommitted'], is['lastCommitted']],
+      },
+      out: effects.flatMap((effect) => (effect._tag === 'Send' ? outOf(effect) : [])),
+    })
+    return problem === undefined || arrival === undefined || arrival.count === 0
+      ? problem
+      : { ...problem, reason: `${problem.reason}; the message is that of ${placeText(arrival.sent.place)}` }
+  }
+
+  /** Values have the lengths that other lines have shown, and a version has one value. */
+  private compareValues(
+    step: LoggedStep,
+    { stored }: PaxosState,
+    effects: readonly PaxosEffect[],
+    commits: readonly (readonly [Version, Buffer])[],
+  ): Refusal | undefined {
+    const [twice] = commits.find(([of, value]) => this.values.conflicts(of, value)) ?? []
+    if (twice !== undefined)
+      return refusal(step, `another monitor has committed another value as version ${twice}`)
+    for (const { path, value: size, place } of step.facts) {
+      if (!path.startsWith('size.')) continue
+      const of = version(BigInt(path.slice('size.'.length)))
+      const sent = effects.flatMap((effect) =>
+        effect._tag === 'Send' ? (effect.message.values.get(of) ?? []) : [],
+      )
+      const value = sent[0] ?? (of === stored.lastCommitted + 1n ? stored.accepted?.value : undefined)
+      // The first value grows each time that it is proposed.
+      const known = value && (of === 1n ? size : this.values.sizeOf(value, Number(size)))
+      const has = typeof known === 'number' ? `has one of ${known}` : 'passes on none'
+      if (known !== size)
+        return {
+          place,
+          reason: `version ${of} has ${String(size)} bytes, the model ${has}`,
+          isWaiting: false,
+        }
+    }
+    return undefined
+  }
+
+  private settle(step: LoggedStep, node: number, before: PaxosState, [after, effects]: PaxosStep): void {
+    const own = at(this.nodes, node)
+    own.state = after
+    own.leaving = undefined
+    if (step.action === 'HandleCollect' && after.stored.acceptedPn !== before.stored.acceptedPn)
+      own.promised = after.stored.acceptedPn
+    if (after.mode !== 'electing') own.gaps.see(after.term.epoch)
+    this.values.reach(after.stored.lastCommitted)
+    for (const effect of effects)
+      if (effect._tag === 'CallBootstrap') own.leaving = effect.reason
+      else if (effect._tag === 'Send' && at(this.nodes, effect.to).isListening)
+        at(at(this.nodes, effect.to).inbox, node).push({
+          message: effect.message,
+          place: step.entry.place,
+          leaseEnd: step.args['leaseEnd'],
+        })
+  }
+}
+
+/** The versions that a step has committed, with their values: those of its message, or the leader's own. */
+const committedBy = (
+  before: PaxosState,
+  after: PaxosState,
+  message: PaxosMessage | undefined,
+): readonly (readonly [Version, Buffer])[] => {
+  const [was, is] = [before.stored.lastCommitted, after.stored.lastCommitted]
+  if (was === is) return []
+  if (before.proposing !== undefined) return [[is, before.proposing.value]]
+  return [...(message?.values ?? [])].filter(([of]) => was < of && of <= is)
+}

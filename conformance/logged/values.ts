@@ -1,0 +1,59 @@
+/**
+ * Stand-ins for the values of Paxos, of which a log shows only the length. A value is foreign when no log shows how it
+ * was proposed: then it is not known which versions it trims.
+ */
+import { version, type Version } from '../../src/base/brand.ts'
+import { proposedValue } from '../paxos-value.ts'
+
+/** How many of the last versions are remembered; older ones are foreign. Ceph keeps at most 1,000 by default. */
+const VERSIONS_KEPT = 20_000n
+
+export class LoggedValues {
+  /** The highest version that a monitor has committed. */
+  highest = 0n
+  private readonly committed = new Map<bigint, Buffer>()
+  private readonly sizes = new WeakMap<Buffer, number>()
+  private readonly foreigners = new WeakSet<Buffer>()
+
+  /** `trim`: the first version that is kept when the value is committed. */
+  proposed(trim: unknown): Buffer {
+    const end = typeof trim === 'string' ? version(BigInt(trim)) : undefined
+    return proposedValue(1, end === undefined ? undefined : { firstCommitted: end, end })
+  }
+
+  foreign(): Buffer {
+    const value = this.proposed(undefined)
+    this.foreigners.add(value)
+    return value
+  }
+
+  isForeign(value: Buffer): boolean {
+    return this.foreigners.has(value)
+  }
+
+  read(of: Version): Buffer {
+    return this.committed.get(of) ?? this.foreign()
+  }
+
+  /** Whether another value is known to be committed as this version. */
+  conflicts(of: Version, value: Buffer): boolean {
+    const old = this.committed.get(of) ?? value
+    return old !== value && !this.isForeign(old) && !this.isForeign(value)
+  }
+
+  commit(of: Version, value: Buffer): void {
+    if (!this.committed.has(of) || !this.isForeign(value)) this.committed.set(of, value)
+    this.committed.delete(of - VERSIONS_KEPT)
+    this.reach(of)
+  }
+
+  reach(of: bigint): void {
+    if (of > this.highest) this.highest = of
+  }
+
+  /** The length that a log has shown for the value; the first one that is asked about. */
+  sizeOf(value: Buffer, shown: number): number {
+    if (!this.sizes.has(value)) this.sizes.set(value, shown)
+    return this.sizes.get(value) ?? shown
+  }
+}

@@ -1,0 +1,250 @@
+/**
+ * Turns the entries of one monitor's log into steps.
+ *
+ * Ceph's handlers run under one lock, so their lines are not mixed, with two exceptions. A message is logged as received
+ * before its handler waits for the lock. And a handler of the election lets a commit finish that is under way. So each of the
+ * two machines has one step that is open, until its next one begins.
+ *
+ * A log is written by a thread of its own, so a process that is killed loses its last lines. The steps that are open then
+ * are left out, and `LogEnd` says that anything may have followed.
+ *
+ * Source: ceph src/mon/Monitor.cc ms_dispatch, wait_for_paxos_write, win_election, lose_election; Elector.cc; ElectionLogic.cc.
+ */
+import { endpointsIn, isProcessStart, leaseEndIn, microsecondsOf, type Entry, type EntryOf } from './entry.ts'
+import { actionOpenedBy, noteBefore, notePaxos } from './paxos-line.ts'
+import { LoggedStep, ranksIn } from './step.ts'
+import { monmapSizeIn, type LoggedQuorum, type Survey } from './survey.ts'
+
+type Machine = LoggedStep['machine']
+
+const RECEIVE: Readonly<Record<string, string>> = {
+  propose: 'ReceivePropose',
+  ack: 'ReceiveAck',
+  victory: 'ReceiveVictory',
+}
+const STANDS = 'start -- '
+const RESULT =
+  /^(?:win_election epoch (\d+) quorum|lose_election, epoch (\d+) leader is mon(\d+) quorum is) ([\d,]+)/
+
+export class Converter {
+  /** What was left out, by kind. */
+  readonly leftOut = { outside: 0, cutOff: 0, unhandled: 0 }
+  private readonly survey: Survey
+  private readonly quorum: LoggedQuorum
+  private count = 0
+  private last: Entry | undefined
+  /** Whether a line has come from which on the monitor's state can be followed. */
+  private isFollowed = false
+  /** In the order of their first lines. */
+  private steps: LoggedStep[] = []
+  private readonly open = new Map<Machine, LoggedStep>()
+  private received: EntryOf<'Received'> | undefined
+  /** The last change of the epoch in the election's open step. */
+  private bump: { readonly epoch: number; readonly entry: Entry } | undefined
+  /** The first version that is kept after the next proposal. */
+  private trim: string | undefined
+  private isWriting = false
+
+  constructor(survey: Survey, quorum: LoggedQuorum) {
+    this.survey = survey
+    this.quorum = quorum
+  }
+
+  take(entry: Entry): void {
+    const at = this.count++
+    const isInside = at >= (this.survey.begin ?? Infinity) && at <= this.survey.end()
+    // A peon's first step needs the line before it.
+    if (isInside && entry._tag === 'Received') this.receive(entry)
+    this.isFollowed ||= isInside && this.isBeginning(entry)
+    if (!isInside || !this.isFollowed) {
+      if (entry._tag === 'Received' && entry.message !== undefined) this.leftOut.outside++
+      return
+    }
+    this.last = entry
+    if ('rank' in entry && entry.rank >= 0 && entry.rank !== this.survey.rank) this.monmapChanged(entry)
+    if (entry._tag === 'Sent') this.send(entry)
+    else if (entry._tag === 'Paxos') this.paxos(entry)
+    else if (entry._tag === 'Election') this.election(entry)
+    else if (entry._tag === 'Monitor') this.monitor(entry)
+  }
+
+  /** There are no more entries. */
+  end(): void {
+    if (this.last !== undefined) this.endProcess(this.last).args['isLast'] = true
+  }
+
+  /** The steps that are complete and have not been handed out yet. */
+  drain(): readonly LoggedStep[] {
+    const open = this.steps.findIndex((step) => this.open.get(step.machine) === step)
+    return this.steps.splice(0, open < 0 ? this.steps.length : open)
+  }
+
+  private isBeginning(entry: Entry): boolean {
+    const { end = Infinity, loggedAt = 0 } = this.quorum.commonLease ?? {}
+    if (entry._tag === 'Paxos' && (leaseEndIn(entry) ?? 0) >= end) return true
+    const begins =
+      entry._tag === 'Paxos'
+        ? isProcessStart(entry)
+        : entry._tag === 'Election' && entry.text.startsWith(STANDS)
+    return begins && microsecondsOf(entry.time) >= loggedAt
+  }
+
+  private add(machine: Machine, action: string, entry: Entry): LoggedStep {
+    const step = new LoggedStep(this.survey.name ?? '', machine, action, entry)
+    this.steps.push(step)
+    return step
+  }
+
+  private begin(machine: Machine, action: string, entry: Entry): LoggedStep {
+    if (machine === 'election' || action.startsWith('Handle')) this.closeElection()
+    const step = this.add(machine, action, entry)
+    this.open.set(machine, step)
+    const { received } = this
+    if (/^(?:Handle|Receive)/.test(action) && received?.message?.machine === machine) {
+      step.say('args', { from: received.from, ...received.message.fields }, received.place)
+      this.received = undefined
+    }
+    return step
+  }
+
+  private closeElection(): void {
+    const { bump } = this
+    if (bump !== undefined) this.open.get('election')?.say('after', { epoch: bump.epoch }, bump.entry.place)
+    this.bump = undefined
+    this.open.delete('election')
+  }
+
+  private discard(machine: Machine): void {
+    this.steps = this.steps.filter((step) => step !== this.open.get(machine))
+    this.open.delete(machine)
+  }
+
+  private endProcess(entry: Entry): LoggedStep {
+    this.leftOut.cutOff += this.open.size
+    this.discard('paxos')
+    this.discard('election')
+    this.received = this.bump = this.trim = undefined
+    this.isWriting = false
+    return this.add('paxos', 'LogEnd', entry)
+  }
+
+  private monmapChanged(entry: Entry): void {
+    if (this.steps.at(-1)?.action !== 'MonmapChanged') this.add('paxos', 'MonmapChanged', entry)
+  }
+
+  private receive(entry: EntryOf<'Received'>): void {
+    if (this.isFollowed && this.received?.message !== undefined) this.leftOut.unhandled++
+    this.received = entry
+    if (this.open.get('election')?.entry.thread === entry.thread) this.closeElection()
+  }
+
+  private send(entry: EntryOf<'Sent'>): void {
+    const { message, place, to, isAnnounced } = entry
+    const [rank] = endpointsIn(to).flatMap((endpoint) => this.quorum.ranks.get(endpoint) ?? [])
+    const fields = rank === undefined ? message.fields : { ...message.fields, to: rank }
+    const step = this.open.get(message.machine) ?? this.begin(message.machine, 'Unexplained', entry)
+    if (isAnnounced) step.announce(fields, place)
+    else step.send(fields, place)
+  }
+
+  private paxos(entry: EntryOf<'Paxos'>): void {
+    const { text } = entry
+    const action = this.paxosAction(entry)
+    if (action === 'ProcessStart') this.endProcess(entry)
+    if (action !== undefined) {
+      const step = this.begin('paxos', action, entry)
+      if (action === 'Propose' && this.trim !== undefined) step.args['trim'] = this.trim
+      if (action === 'Propose' || action === 'Restart') this.trim = undefined
+      if (action === 'CommitWritten') this.isWriting = false
+      else if (!text.startsWith('init ')) noteBefore(step, entry)
+    }
+    const step = this.open.get('paxos')
+    if (step !== undefined) notePaxos(step, entry)
+    // These steps are one line, so the end of a log does not cut them off.
+    if (action !== undefined && text.startsWith('init ')) this.open.delete('paxos')
+    if (text.startsWith('commit_start ')) this.isWriting = true
+    if (text.startsWith('trim to ')) this.trim = /\d+/.exec(text)?.[0]
+  }
+
+  private paxosAction(entry: EntryOf<'Paxos'>): string | undefined {
+    const { text, state } = entry
+    if (text.startsWith('init last_pn')) return isProcessStart(entry) ? 'ProcessStart' : 'StoreReplaced'
+    // The commit has no first line at level 10.
+    if (this.isWriting && text.startsWith('sending commit')) return 'CommitWritten'
+    if (this.isWriting && state === 'refresh' && !text.startsWith('commit_proposal')) return 'CommitWritten'
+    if (this.isWriting && text.startsWith('commit_proposal')) {
+      this.begin('paxos', 'CommitWritten', entry)
+      this.isWriting = false
+    }
+    if (!text.startsWith('extend_lease ')) return actionOpenedBy(text)
+    const open = this.open.get('paxos')
+    return open?.action === 'RefreshDone' && open.args['leaseEnd'] === undefined
+      ? undefined
+      : 'LeaseRenewTimeout'
+  }
+
+  /** The election's open step, if this thread is in it and it has not decided anything yet. */
+  private undecided({ thread }: Entry): LoggedStep | undefined {
+    const step = this.open.get('election')
+    return step?.entry.thread === thread && step.after['mode'] === undefined ? step : undefined
+  }
+
+  private election(entry: EntryOf<'Election'>): void {
+    const { text, place, epoch } = entry
+    const [, kind = '', from] = /^handle_(propose|ack|victory) from mon\.(\d+)/.exec(text) ?? []
+    const action = RECEIVE[kind] ?? (text === 'election period ended' ? 'ElectionTimeout' : undefined)
+    if (action !== undefined) {
+      const step = this.begin('election', action, entry)
+      step.say('before', { epoch }, place)
+      if (from !== undefined) step.say('args', { kind, from: Number(from) }, place)
+      this.bump = { epoch, entry }
+    } else if (text.startsWith(STANDS))
+      (this.undecided(entry) ?? this.begin('election', 'StartElection', entry)).say(
+        'after',
+        { mode: 'candidate' },
+        place,
+      )
+    else if (/^ignoring (?:propose|ack) from mon/.test(text)) {
+      this.discard('election')
+      this.leftOut.unhandled++
+    } else this.electionDetail(entry)
+  }
+
+  private electionDetail(entry: EntryOf<'Election'>): void {
+    const { text, place } = entry
+    const step = this.open.get('election')
+    const [, what, value = ''] =
+      /^(bump_epoch ?\d* to |init, last seen epoch |init, first boot, initializing epoch at |defer to |I win! acked_me=)([\d,]*\d)/.exec(
+        text,
+      ) ?? []
+    if (what === undefined || step === undefined) return
+    if (what.startsWith('bump')) this.bump = { epoch: Number(value), entry }
+    else if (what.startsWith('defer'))
+      step.say('after', { mode: 'deferring', leaderAcked: Number(value) }, place)
+    else if (what.startsWith('I win')) step.say('after', { mode: 'leader', quorum: ranksIn(value) }, place)
+    else if (what.includes('last seen')) step.say('during', { lastSeen: Number(value) }, place)
+    else {
+      step.say('during', { lastSeen: 0 }, place)
+      this.bump = { epoch: Number(value), entry }
+    }
+  }
+
+  private monitor(entry: EntryOf<'Monitor'>): void {
+    const { text, place } = entry
+    const [result, won, lost, leader = entry.rank, ranks = ''] = RESULT.exec(text) ?? []
+    if (result !== undefined) {
+      const term = { epoch: Number(won ?? lost), leader: Number(leader), quorum: ranksIn(ranks) }
+      const step = this.open.get('election') ?? this.begin('election', 'Unexplained', entry)
+      step.say('after', { mode: won === undefined ? 'peon' : 'leader', ...term }, place)
+      this.closeElection()
+      this.begin('paxos', won === undefined ? 'PeonInit' : 'LeaderInit', entry).say('args', term, place)
+    } else if (text === 'win_standalone_election') this.begin('election', 'StandaloneVictory', entry)
+    else if (text === 'bootstrap') {
+      const step = this.undecided(entry)
+      if (step?.action === 'ElectionTimeout') step.say('after', { mode: 'probing' }, place)
+      else this.begin('election', 'Bootstrap', entry)
+      this.closeElection()
+    } else if (text.startsWith('monmap e') && (monmapSizeIn(entry) ?? this.quorum.size) !== this.quorum.size)
+      this.monmapChanged(entry)
+  }
+}

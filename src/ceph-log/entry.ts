@@ -1,0 +1,181 @@
+/**
+ * The lines in the log of Ceph's monitor that tell of elections and Paxos, split into their parts.
+ *
+ * Source: ceph src/log/Log.cc Log::_flush; `_prefix` in src/mon/Monitor.cc, Elector.cc, ElectionLogic.cc and Paxos.cc;
+ *         src/msg/DispatchQueue.cc pre_dispatch; src/msg/async/AsyncConnection.cc send_message; `print` of MMonPaxos and
+ *         MMonElection. Compared with logs of 16.2, 18.2 and 20.2.
+ */
+
+/** A line of a file, counted from 1. */
+export interface Place {
+  readonly file: string
+  readonly line: number
+}
+
+export const placeText = ({ file, line }: Place): string => `${file}:${line}`
+
+/** A message, with the names that a trace has for its fields. */
+export interface LoggedMessage {
+  readonly machine: 'election' | 'paxos'
+  readonly fields: Readonly<Record<string, string | number>>
+}
+
+interface Speaker {
+  readonly name: string
+  /** -1 until the monitor has found itself in the monmap. */
+  readonly rank: number
+  /** `probing`, `leader`, …; `???` while the process starts. */
+  readonly phase: string
+}
+
+type Body =
+  /** `isAnnounced`: the line that some messages have before the one that every message has. */
+  | {
+      readonly _tag: 'Sent'
+      readonly to: string
+      readonly isAnnounced: boolean
+      readonly message: LoggedMessage
+    }
+  | {
+      readonly _tag: 'Received'
+      readonly from: number
+      readonly address: string
+      readonly message: LoggedMessage | undefined
+    }
+  /** Any other line of the messenger. */
+  | { readonly _tag: 'Messenger' }
+  | ({ readonly _tag: 'Monitor'; readonly text: string } & Speaker)
+  | { readonly _tag: 'Election'; readonly epoch: number; readonly text: string }
+  | ({
+      readonly _tag: 'Paxos'
+      readonly state: string
+      readonly first: string
+      readonly last: string
+      readonly text: string
+    } & Speaker)
+
+export type Entry = Body & {
+  readonly place: Place
+  readonly time: string
+  readonly thread: string
+  readonly level: number
+}
+
+export type EntryOf<Tag extends Entry['_tag']> = Extract<Entry, { readonly _tag: Tag }>
+
+// Containers put a word in front of each line. After a crash, recent lines are repeated behind a number and `>`.
+const HEAD = /^[^>]{0,200}?(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) +([\da-f]+) +(-?\d+) /
+const SPEAKER = /^mon\.([^@ ]+)@(-?\d+)\(([a-z?]+)\)/
+const PAXOS = /^\.paxos\(paxos ([a-z-]+) c (\d+)\.\.(\d+)\) +/
+const ELECTOR = /^\.elector\((\d+)\) +/
+const MONITOR = /^ e\d+ +/
+const LOGIC = /^paxos\.-?\d+\)\.electionLogic\((\d+)\) +/
+const SENT = /^-- \S+ (send_to--> mon|-->) (\S+) -- /
+const RECEIVED = /^-- \S+ <== mon\.(\d+) (\S+) \d+ ==== /
+const PAXOS_MESSAGE = /^paxos\(([a-z_]+) lc (\d+) fc (\d+) pn (\d+) opn (\d+)/
+const ELECTION_MESSAGE = /^election\(\S+ (propose|ack|victory) rel \d+ e(\d+)\)/
+
+/** The message with which `text` begins; undefined when it is not one of elections or Paxos. */
+export const messageIn = (text: string): LoggedMessage | undefined => {
+  const paxos = PAXOS_MESSAGE.exec(text)
+  if (paxos !== null) {
+    const [, op = '', lastCommitted = '', firstCommitted = '', pn = '', uncommittedPn = ''] = paxos
+    return {
+      machine: 'paxos',
+      fields: { kind: op.toUpperCase(), lastCommitted, firstCommitted, pn, uncommittedPn },
+    }
+  }
+  const [, kind, epoch] = ELECTION_MESSAGE.exec(text) ?? []
+  return kind === undefined ? undefined : { machine: 'election', fields: { kind, epoch: Number(epoch) } }
+}
+
+const messengerBody = (text: string): Body => {
+  const [received, from, address = ''] = RECEIVED.exec(text) ?? []
+  if (received !== undefined)
+    return { _tag: 'Received', from: Number(from), address, message: messageIn(text.slice(received.length)) }
+  const [sent, arrow, to = ''] = SENT.exec(text) ?? []
+  const message = sent === undefined ? undefined : messageIn(text.slice(sent.length))
+  return message === undefined
+    ? { _tag: 'Messenger' }
+    : { _tag: 'Sent', to, isAnnounced: arrow !== '-->', message }
+}
+
+const monitorBody = (text: string): Body | undefined => {
+  const [head, name = '', rank, phase = ''] = SPEAKER.exec(text) ?? []
+  if (head === undefined) return undefined
+  const rest = text.slice(head.length)
+  const speaker = { name, rank: Number(rank), phase }
+  const [paxos, state = '', first = '', last = ''] = PAXOS.exec(rest) ?? []
+  if (paxos !== undefined)
+    return { _tag: 'Paxos', ...speaker, state, first, last, text: rest.slice(paxos.length) }
+  const [elector, epoch] = ELECTOR.exec(rest) ?? []
+  if (elector !== undefined)
+    return { _tag: 'Election', epoch: Number(epoch), text: rest.slice(elector.length) }
+  const [monitor] = MONITOR.exec(rest) ?? []
+  return monitor === undefined ? undefined : { _tag: 'Monitor', ...speaker, text: rest.slice(monitor.length) }
+}
+
+const bodyOf = (text: string): Body | undefined => {
+  if (text.startsWith('-- ')) return messengerBody(text)
+  const [logic, epoch] = LOGIC.exec(text) ?? []
+  return logic === undefined
+    ? monitorBody(text)
+    : { _tag: 'Election', epoch: Number(epoch), text: text.slice(logic.length) }
+}
+
+/** Undefined for a line of another part of the monitor. */
+const parseEntry = (text: string, place: Place): Entry | undefined => {
+  const [head, time = '', thread = '', level] = HEAD.exec(text) ?? []
+  const body = head === undefined ? undefined : bodyOf(text.slice(head.length))
+  return body && Object.assign(body, { place, time, thread, level: Number(level) })
+}
+
+const MEMBER = /^(?:debug )?\d+: \S+ mon\./
+
+/** Reads the lines of one file. Release 20 prints a monmap on many lines; it gets the one line that it has in others. */
+export class EntryReader {
+  private readonly file: string
+  private line = 0
+  private monmap: { readonly entry: EntryOf<'Monitor'>; size: number } | undefined
+
+  constructor(file: string) {
+    this.file = file
+  }
+
+  /** The entries in the next lines. */
+  read(lines: readonly string[]): readonly Entry[] {
+    const entries: Entry[] = []
+    for (const text of lines) {
+      const entry = parseEntry(text, { file: this.file, line: ++this.line })
+      const { monmap } = this
+      if (monmap !== undefined && MEMBER.test(text)) monmap.size++
+      if (entry === undefined) continue
+      if (monmap !== undefined && monmap.size > 0)
+        entries.push({ ...monmap.entry, text: `monmap e0: ${monmap.size} mons at ` })
+      this.monmap =
+        entry._tag === 'Monitor' && entry.text.startsWith('monmap epoch ') ? { entry, size: 0 } : undefined
+      entries.push(entry)
+    }
+    return entries
+  }
+}
+
+/** Units: microseconds since 1970; NaN when `text` is not a time. */
+export const microsecondsOf = (text: string): number =>
+  Date.parse(text) * 1000 + Number(/\.\d{3}(\d{3})/.exec(text)?.[1] ?? 0)
+
+const LEASE = /^(?:extend_lease now\+\S+ \(|handle_lease on \d+ now )([^\s)]+)/
+
+/** When the lease ends that a line gives or takes. It is the same number in the logs of all monitors. */
+export const leaseEndIn = ({ text }: EntryOf<'Paxos'>): number | undefined => {
+  const end = LEASE.exec(text)?.[1]
+  return end === undefined ? undefined : microsecondsOf(end)
+}
+
+/** Whether this is a process's first line of Paxos. */
+export const isProcessStart = ({ phase, text }: EntryOf<'Paxos'>): boolean =>
+  phase === '???' && text.startsWith('init last_pn')
+
+/** The `IP:PORT` in an address or in a list of them. */
+export const endpointsIn = (addresses: string): readonly string[] =>
+  addresses.match(/(?:[\d.]{7,15}|\[[\da-f:.]{2,45}\]):\d{1,5}(?=\/)/g) ?? []

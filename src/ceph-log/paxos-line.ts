@@ -1,0 +1,104 @@
+/**
+ * What the lines of Ceph's Paxos say, in the terms of a trace.
+ *
+ * Beside the fields of a trace there are `state`, Ceph's name of a mode; `next`, the version after the last committed one;
+ * `answered`, how many monitors have promised; `unacknowledged`, how many have not acknowledged the lease.
+ *
+ * Source: ceph src/mon/Paxos.cc, the lines of levels up to 10.
+ */
+import { leaseEndIn, messageIn, type EntryOf } from './entry.ts'
+import { ranksIn, type LoggedStep } from './step.ts'
+
+/** The first lines of steps. */
+const OPENERS: readonly (readonly [start: string, action: string])[] = [
+  ['handle_collect paxos(', 'HandleCollect'],
+  ['handle_last paxos(', 'HandleLast'],
+  ['handle_begin ', 'HandleBegin'],
+  ['handle_accept ', 'HandleAccept'],
+  ['handle_commit ', 'HandleCommit'],
+  ['handle_lease ', 'HandleLease'],
+  ['handle_lease_ack ', 'HandleLeaseAck'],
+  ['propose_pending ', 'Propose'],
+  ['commit_proposal', 'RefreshDone'],
+  ["that's everyone.  active!", 'RefreshDone'],
+  ['restart -- ', 'Restart'],
+  ['collect timeout', 'CollectTimeout'],
+  ['accept timeout', 'AcceptTimeout'],
+  ['lease_ack_timeout ', 'LeaseAckTimeout'],
+  ['lease_timeout ', 'LeaseTimeout'],
+]
+
+/** The action that always begins with this text. */
+export const actionOpenedBy = (text: string): string | undefined =>
+  OPENERS.find(([start]) => text.startsWith(start))?.[1]
+
+type Said = Partial<Record<Parameters<LoggedStep['say']>[0] | 'next', Readonly<Record<string, unknown>>>>
+
+const sizeOf = (version = '', bytes = ''): Said => ({ size: { [version]: Number(bytes) } })
+
+const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => Said])[] = [
+  [/^is_readable = 1 /, () => ({ after: { mayRead: true } })],
+  [/^is_readable = .* lc (\d+)$/, (lastCommitted) => ({ during: { lastCommitted } })],
+  [/^handle_(?:commit|lease) on (\d+)/, (lastCommitted) => ({ args: { lastCommitted } })],
+  [/^handle_lease_ack from mon\.(\d+)/, (from) => ({ args: { from: Number(from) } })],
+  [/^handle_lease_ack .* got everyone/, () => ({ after: { unacknowledged: 0 } })],
+  [/^handle_lease_ack .* still need (\d+)/, (count) => ({ after: { unacknowledged: Number(count) } })],
+  [
+    /^init last_pn: (\d+) accepted_pn: (\d+) last_committed: (\d+) first_committed: (\d+)/,
+    (lastPn, acceptedPn, lastCommitted, firstCommitted) => ({
+      after: { lastPn, acceptedPn, lastCommitted, firstCommitted },
+    }),
+  ],
+  [/^get_new_proposal_number = (\d+)/, (lastPn) => ({ after: { lastPn } })],
+  [/^(?:collect with|accepting) pn (\d+)/, (acceptedPn) => ({ after: { acceptedPn } })],
+  [
+    /^NOT accepting pn (\d+) from \d+, we already accepted (\d+)/,
+    (pn, acceptedPn) => ({ args: { pn }, before: { acceptedPn } }),
+  ],
+  [/^learned uncommitted (\d+) pn (\d+)/, (next, valuePn) => ({ after: { next, valuePn } })],
+  [
+    /^(?:we learned an|ignoring) uncommitted value for \d+ pn (\d+)/,
+    (uncommittedPn) => ({ args: { uncommittedPn } }),
+  ],
+  [/^they accepted our pn, we now have (\d+)/, (count) => ({ after: { answered: Number(count) } })],
+  [/^sharing (?:our accepted but uncommitted value for )?(\d+) \((\d+) bytes/, sizeOf],
+  [
+    /^store_state \[(\d+)\.\.(\d+)\]/,
+    (next, lastCommitted) => ({ before: { next }, after: { lastCommitted } }),
+  ],
+  [
+    /^(?:propose_pending|begin for) (\d+) (\d+) bytes/,
+    (next, bytes) => ({ after: { next }, ...sizeOf(next, bytes) }),
+  ],
+  [/^sending (?:begin|commit) to mon\.(\d+)/, (to) => ({ next: { to: Number(to) } })],
+  [/^accepting value for (\d+) pn (\d+)/, (next, valuePn) => ({ after: { next, valuePn } })],
+  [/^now ([\d,]+) have accepted/, (ranks = '') => ({ after: { acceptedBy: ranksIn(ranks) } })],
+  [/^commit_start (\d+)/, (next) => ({ after: { next, isWriting: true } })],
+]
+
+/** Records what a line says about the step to which it belongs. */
+export const notePaxos = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
+  const { text, place, first, last } = entry
+  step.say('during', { firstCommitted: first, lastCommitted: last }, place)
+  const leaseEnd = leaseEndIn(entry)
+  if (leaseEnd !== undefined) step.args['leaseEnd'] = leaseEnd
+  const message = text.startsWith('handle_') ? messageIn(text.slice(text.indexOf(' ') + 1)) : undefined
+  if (message !== undefined) step.say('args', message.fields, place)
+  for (const [pattern, meaning] of RULES) {
+    const found = pattern.exec(text)
+    if (found === null) continue
+    const said = meaning(...found.slice(1))
+    for (const part of ['args', 'before', 'after', 'during', 'size'] as const)
+      step.say(part, said[part] ?? {}, place)
+    step.announce(said.next ?? {}, place)
+  }
+}
+
+/** Actions whose first line is written when Ceph's state has another name than the mode before the step. */
+const LATE_STATE: ReadonlySet<string> = new Set(['HandleLease', 'RefreshDone', 'LeaseRenewTimeout'])
+
+/** Records the state before a step, which its first line shows. */
+export const noteBefore = (step: LoggedStep, { first, last, state, place }: EntryOf<'Paxos'>): void => {
+  step.say('before', { firstCommitted: first, lastCommitted: last }, place)
+  if (!LATE_STATE.has(step.action) && step.action !== 'Restart') step.say('before', { state }, place)
+}

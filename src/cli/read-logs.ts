@@ -1,0 +1,135 @@
+/** Finds out whose logs some files are, and reads the steps in them. */
+import * as E from 'fp-ts/lib/Either.js'
+import type { Converter } from '../ceph-log/convert.ts'
+import { EntryReader, microsecondsOf, type Entry } from '../ceph-log/entry.ts'
+import type { LoggedStep } from '../ceph-log/step.ts'
+import { LEVELS, Survey } from '../ceph-log/survey.ts'
+import { describeSystemError } from '../node/os/system-error.ts'
+import { linesOf } from './read-lines.ts'
+
+/** The part of the logs that is read. Units: microseconds since 1970. */
+export interface Period {
+  readonly since: number
+  readonly until: number
+}
+
+export interface MonitorLog {
+  readonly name: string
+  readonly rank: number
+  /** Oldest first. */
+  readonly files: readonly string[]
+  readonly survey: Survey
+}
+
+export const SETTINGS = Object.entries(LEVELS)
+  .map(([option, level]) => `${option} = ${level}`)
+  .join(', ')
+
+async function* entriesOf(
+  files: readonly string[],
+  { since, until }: Period,
+): AsyncGenerator<readonly Entry[]> {
+  const isWhole = since === -Infinity && until === Infinity
+  // Threads read the clock before they log, so times are not quite in order; the period must have no holes.
+  let hasBegun = false
+  for (const file of files) {
+    const reader = new EntryReader(file)
+    for await (const lines of linesOf(file)) {
+      const entries = reader.read(lines)
+      const times = isWhole ? [] : entries.map(({ time }) => microsecondsOf(time))
+      const begin: number = isWhole || hasBegun ? 0 : times.findIndex((time) => time >= since)
+      const end = times.findIndex((time) => time > until)
+      hasBegun = begin >= 0
+      if (hasBegun) yield entries.slice(begin, end < 0 ? undefined : end)
+      if (end >= 0) return
+    }
+  }
+}
+
+/** The file's monitor, and the time of its first line. */
+const ownerOf = async (
+  file: string,
+): Promise<{ readonly name: string; readonly time: number } | undefined> => {
+  for await (const entries of entriesOf([file], { since: -Infinity, until: Infinity }))
+    for (const entry of entries)
+      if ('name' in entry) return { name: entry.name, time: microsecondsOf(entry.time) }
+  return undefined
+}
+
+const surveyed = async (
+  name: string,
+  files: readonly string[],
+  period: Period,
+): Promise<E.Either<string, MonitorLog>> => {
+  const survey = new Survey()
+  for await (const entries of entriesOf(files, period))
+    for (const entry of entries) {
+      if ('name' in entry && entry.name !== name)
+        return E.left(
+          `${entry.place.file}:${entry.place.line}: a line of mon.${entry.name} in the log of mon.${name}; give each monitor its own file`,
+        )
+      survey.take(entry)
+    }
+  const [lacking, where] = [survey.lacking(), files.join(', ')]
+  if (lacking.length > 0)
+    return E.left(`${where}: no lines of ${lacking.join(', ')} at the level needed; log with ${SETTINGS}`)
+  if (survey.rank === undefined) return E.left(`${where}: mon.${name} never has a rank; leave its log out`)
+  return E.right({ name, rank: survey.rank, files, survey })
+}
+
+/** Gives a failure to read `what` as a Left. */
+export const reading = <A>(
+  what: string,
+  result: Promise<E.Either<string, A>>,
+): Promise<E.Either<string, A>> =>
+  result.catch((error: unknown) => E.left(`${what}: ${describeSystemError(error)}`))
+
+/** The logs by rank. Errors: the first file that cannot be read, is not a monitor's log, or has too little detail. */
+export const surveyLogs = async (
+  paths: readonly string[],
+  period: Period,
+  say: (text: string) => void,
+): Promise<E.Either<string, readonly MonitorLog[]>> => {
+  const owned: { readonly file: string; readonly name: string; readonly time: number }[] = []
+  for (const file of paths) {
+    const owner = await reading(file, ownerOf(file).then(E.right))
+    if (E.isLeft(owner)) return owner
+    if (owner.right === undefined)
+      return E.left(`${file}: not the log of a ceph-mon; it must log to a file, with ${SETTINGS}`)
+    const { name, time } = owner.right
+    const same = owned.find((other) => other.name === name && other.time === time)
+    if (same !== undefined) return E.left(`${file}: the same log as ${same.file}; give it once`)
+    owned.push({ file, name, time })
+  }
+  const logs: MonitorLog[] = []
+  for (const name of new Set(owned.map((one) => one.name))) {
+    const files = owned
+      .filter((one) => one.name === name)
+      .sort((a, b) => a.time - b.time)
+      .map(({ file }) => file)
+    const log = await reading(files.join(', '), surveyed(name, files, period))
+    if (E.isLeft(log)) return log
+    const other = logs.find(({ rank }) => rank === log.right.rank)
+    if (other !== undefined)
+      return E.left(
+        `mon.${other.name} and mon.${name} both have rank ${other.rank}; use logs of one cluster and, with --since, of one monmap`,
+      )
+    say(`mon.${name}, rank ${log.right.rank}: ${files.join(', ')}`)
+    logs.push(log.right)
+  }
+  return E.right(logs.sort((a, b) => a.rank - b.rank))
+}
+
+/** Reads a log for the second time. */
+export async function* stepsOf(
+  { files }: MonitorLog,
+  period: Period,
+  converter: Converter,
+): AsyncGenerator<readonly LoggedStep[]> {
+  for await (const entries of entriesOf(files, period)) {
+    for (const entry of entries) converter.take(entry)
+    yield converter.drain()
+  }
+  converter.end()
+  yield converter.drain()
+}

@@ -27,7 +27,7 @@ const brief = (value: unknown, depth = DEPTH_MAX): string => {
     : `{${fields(value, depth - 1)}}`
 }
 
-const EMPTY = ['', '0', '0 bytes', '0 entries', 'undefined']
+const EMPTY = ['', '0', '0 bytes', '0 entries', 'undefined', '{}']
 
 const fields = (object: object, depth = DEPTH_MAX): string =>
   Object.entries(object)

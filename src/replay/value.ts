@@ -81,7 +81,7 @@ export class ValueWriter {
   }
 
   private finish(w: Writer, { value, tag, names, parts }: Open): void {
-    const joined = names.join()
+    const joined = `${names.length} ${names.join('\0')}`
     let number = this.nameLists.get(joined)
     if (number === undefined) {
       number = this.nameLists.size

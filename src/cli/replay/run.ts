@@ -14,7 +14,7 @@ import type { ReplayArguments } from './command.ts'
 import { monitorsIn, type RecordedMonitor, replayFiles } from './folder.ts'
 
 const EXIT = { same: 0, differs: 1, trouble: 2 } as const
-const CHANGED_LINES_MAX = 12
+const CHANGED_LINES_MAX = 8
 const STACK_LINES_MAX = 6
 
 const { say } = screenOn(1, () => undefined)
@@ -186,43 +186,46 @@ const explained = (
   }
   const [changed, unchanged] = [stepsWith(options), options.size === 0 ? undefined : stepsWith(new Map())]
   return findings.flatMap((finding) => {
-    const step = changed.get(finding.number)
-    const other = unchanged?.get(finding.number)
+    const { number } = finding
+    const step = changed.get(number)
     const details =
-      finding._tag === 'Fails' && finding.error instanceof Error
-        ? (finding.error.stack ?? '')
-            .split('\n')
-            .filter((line) => /^ +at /.test(line))
-            .slice(0, STACK_LINES_MAX)
+      finding._tag === 'Fails'
+        ? stackOf(finding.error)
         : finding._tag === 'Differs' && step !== undefined
-          ? limited(
-              other === undefined ? outcomeLines(step) : changes(outcomeLines(other), outcomeLines(step)),
-              `${monitor.name}:${finding.number}`,
-            )
+          ? changes(unchanged?.get(number), step, `--show ${monitor.name}:${number}`)
           : []
     return [
-      step === undefined ? `step ${finding.number}` : printCause(step),
-      ...[printFinding(finding), ...details.map((line) => line.trim())].map((line) => `  ${line}`),
+      step === undefined ? `step ${number}` : printCause(step),
+      ...[printFinding(finding), ...details].map((line) => `  ${line}`),
     ]
   })
 }
 
-const changes = (without: readonly string[], withOptions: readonly string[]): readonly string[] => {
-  const only = (lines: readonly string[], others: ReadonlySet<string>): readonly string[] =>
-    lines.filter((line) => !others.has(line))
-  return [
-    ...only(without, new Set(withOptions)).map((line) => `- ${line}`),
-    ...only(withOptions, new Set(without)).map((line) => `+ ${line}`),
-  ]
-}
+const stackOf = (error: unknown): readonly string[] =>
+  (error instanceof Error ? (error.stack ?? '') : '')
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line.startsWith('at '))
+    .slice(0, STACK_LINES_MAX)
 
-const limited = (lines: readonly string[], step: string): readonly string[] =>
-  lines.length <= CHANGED_LINES_MAX
-    ? lines
-    : [
-        ...lines.slice(0, CHANGED_LINES_MAX),
-        `… and ${lines.length - CHANGED_LINES_MAX} more lines: --show ${step}`,
-      ]
+/** What only one of two replays of a step does. A recording has hashes, so without options there is nothing to compare with. */
+const changes = (
+  unchanged: ReplayedStep | undefined,
+  changed: ReplayedStep,
+  more: string,
+): readonly string[] => {
+  const [before = [], after = []] = [unchanged, changed].map((step) =>
+    (step === undefined ? [] : outcomeLines(step)).filter((line) => !line.startsWith('log ')),
+  )
+  const only = (sign: string, lines: readonly string[], others: ReadonlySet<string>): readonly string[] => {
+    const own = lines.filter((line) => !others.has(line))
+    const left = own.length - CHANGED_LINES_MAX
+    return [...own.slice(0, CHANGED_LINES_MAX), ...(left > 0 ? [`… and ${left} more: ${more}`] : [])].map(
+      (line) => `${sign} ${line}`,
+    )
+  }
+  return [...only('-', before, new Set(after)), ...only('+', after, new Set(before))]
+}
 
 const writeTraces = (folder: string, all: readonly Replayed[]): E.Either<string, void> =>
   systemError(() => {

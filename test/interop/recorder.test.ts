@@ -1,0 +1,42 @@
+/** The recording of a whole cluster, with Ceph's own daemons and clients, replays as recorded. */
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { startCluster } from '../../src/library/monclave.ts'
+import { assertFolderReplays } from '../replay/chaos.ts'
+import { haveCeph } from './real-mon.ts'
+
+const RECORDER_BYTES = 8 << 20
+
+describe('the recording of a cluster with an OSD and a manager', function () {
+  this.timeout(600_000)
+
+  it('replays as recorded from every file on, and has none of their keys', async function () {
+    if (!haveCeph()) this.skip()
+    const folder = mkdtempSync(join(tmpdir(), 'recording-'))
+    const options = { monclave_recorder: folder, monclave_recorder_size: RECORDER_BYTES }
+    const cluster = await startCluster({ osds: 1, managers: 1, options })
+    const ceph = async (...args: readonly string[]): Promise<string> =>
+      (await promisify(execFile)('ceph', ['-c', cluster.conf, ...args])).stdout
+    let keys: readonly string[]
+    try {
+      await ceph('osd', 'pool', 'create', 'rbd', '8')
+      await cluster.kill((await cluster.quorum()).leader)
+      // Enough for a further file.
+      for (let i = 0; i < 250; i++)
+        await cluster.command('log', { logtext: [randomBytes(10_000).toString('base64')] })
+      await ceph('pg', 'stat')
+      keys = (await ceph('auth', 'ls')).match(/(?<=key: )\S+/g) ?? []
+    } finally {
+      await cluster.stop()
+    }
+    assert.ok(keys.length > 3)
+    const secrets = keys.flatMap((key) => [key, Buffer.from(key, 'base64').subarray(-16)])
+    assert.ok(assertFolderReplays(folder, secrets, RECORDER_BYTES).snapshotCount > 0)
+    rmSync(folder, { recursive: true })
+  })
+})

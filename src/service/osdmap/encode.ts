@@ -5,8 +5,6 @@
  * Order of the operations, as Ceph writes them: pruned full maps, `osd_pg_creating/creating`, cleaned-out snapshot keys with the
  * first Octopus map, `osdmap/full_N`, `osdmap/N`, last_committed, OSD metadata, purged snapshots, `health/osdmap`.
  *
- * Differs (timing): This monitor does not prime pg_temp; OSDs request it themselves, as they do when Ceph skips that step
- * (mon_osd_prime_pg_temp = false).
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending.
  */
 import { ForgetfulMap } from '../../base/forgetful-map.ts'
@@ -31,7 +29,7 @@ import { type CreatingPgs, encodeCreatingPgs, stillCreatingPool } from './pg/cre
 import { updateCreatingPgs } from './pg/creating-pgs/update.ts'
 import { checkOfRelease } from './health-release.ts'
 import { checkOsdMapHealth } from './health.ts'
-import { withCleanTemps } from './pg/clean-temps.ts'
+import { withCleanTemps, withPrimedTemps } from './pg/clean-temps.ts'
 import { withoutOldLags } from './osd/old-lag.ts'
 import { noteProposed, projectedMap } from './projected.ts'
 import { withFullPools } from './pool/pool-fullness.ts'
@@ -96,10 +94,11 @@ function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
   )
   const wanted = projectedMap(map, asked)
   yield pass
-  const stamped = stampChanges(
-    map,
-    yield* withCleanUpmaps(map, wanted, yield* withCleanTemps(map, wanted, asked)),
-  )
+  const cleaned = yield* withCleanTemps(map, wanted, asked)
+  const primed = context.options.bool('mon_osd_prime_pg_temp')
+    ? yield* withPrimedTemps(map, wanted, cleaned)
+    : cleaned
+  const stamped = stampChanges(map, yield* withCleanUpmaps(map, wanted, primed))
   yield pass
   const draft = projectedMap(map, stamped)
   const creating = updateCreatingPgs(context, {

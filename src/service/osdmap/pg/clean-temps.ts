@@ -1,4 +1,9 @@
-/** Removes temporary mappings that are no longer needed. Source: ceph src/osd/OSDMap.cc OSDMap::clean_temps. */
+/**
+ * What an epoch does to temporary mappings unasked: it removes those that are no longer needed, and takes OSDs that come back
+ * out of the others.
+ *
+ * Source: ceph src/osd/OSDMap.cc OSDMap::clean_temps; src/mon/OSDMonitor.cc OSDMonitor::prime_pg_temp.
+ */
 import type { Work } from '../../../base/work.ts'
 import { type PgKey, pgOfKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
@@ -64,4 +69,34 @@ export function* withCleanTemps(old: OsdMap, next: OsdMap, inc: Incremental): Wo
       judgePrimaryTemp(old, next, pg, osd),
     ),
   }
+}
+
+/** The mapping of `pg` in `next`, in which an OSD of its old mapping is up again; undefined to leave it. */
+const primed = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undefined => {
+  const served = placementOf(old, pg).acting
+  const minSize = next.pools.get(poolOfPgKey(pg))?.minSize ?? 0
+  // A group that had too few OSDs to work needs the one that comes back.
+  if (served.filter((osd) => osdIsUp(old, osd)).length < minSize) return undefined
+  const { up, acting } = placementOf(next, pg)
+  return sameOsds(up, acting) || sameOsds(up, served) ? NOBODY : served
+}
+
+/**
+ * `inc`, changed so that an OSD which comes back does not serve a group only because a temporary mapping still names it. It
+ * has missed writes; the group's primary asks for it when it wants it (src/osd/PeeringState.cc Active::react(MNotifyRec)).
+ *
+ * Differs (timing): This monitor primes pg_temp only when an OSD of the mapping comes up. Ceph also rewrites the mapping when one
+ *          goes down or the group moves, without a change of the OSDs that serve it, and skips all of this when it is busy.
+ */
+export function* withPrimedTemps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
+  if (inc.newUpClient.size === 0) return inc
+  const newPgTemp = new Map(inc.newPgTemp)
+  for (const [pg, osds] of old.pgTemp) {
+    const before = crushWork.done
+    const isDue = osds.some((osd) => inc.newUpClient.has(osd)) && !newPgTemp.has(pg)
+    const mapping = isDue ? primed(old, next, pg) : undefined
+    if (mapping !== undefined) newPgTemp.set(pg, mapping)
+    yield JUDGE_WORK + crushWork.done - before
+  }
+  return newPgTemp.size === inc.newPgTemp.size ? inc : { ...inc, newPgTemp }
 }

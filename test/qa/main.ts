@@ -15,7 +15,8 @@ import { parseArgs } from 'node:util'
 import type { Implementation } from '../interop/quorum-cluster.ts'
 import { wholeNumber } from '../whole-number.ts'
 import { casesIn, isChosen, type QaCase } from './case.ts'
-import { type Result, runCase } from './run-case.ts'
+import { runCase } from './run-case.ts'
+import { hasPassed, printTables, type Results, shown } from './table.ts'
 
 /** What Ceph's scripts call, besides Ceph itself and the usual tools. */
 const PROGRAMS = [
@@ -80,8 +81,6 @@ if (options.list) {
   process.exit()
 }
 
-type Results = Record<string, Result>
-
 const resultsFile = (as: Implementation): string => join(CACHE, `${as}.json`)
 
 const savedResults = (as: Implementation): Results => {
@@ -98,11 +97,6 @@ const results: Readonly<Record<Implementation, Results>> = {
   real: savedResults('real'),
 }
 
-const hasPassed = (as: Implementation, { name }: QaCase): boolean => results[as][name]?.outcome === 'passed'
-
-const shown = (result: Result | undefined): string =>
-  result === undefined ? '-' : `${result.outcome} ${result.seconds.toFixed(0)} s`
-
 const run = async (qaCase: QaCase, as: Implementation, nth: string): Promise<void> => {
   const folder = join(CACHE, as, qaCase.name.replace(/\W+/g, '-'))
   const result = await runCase(root, qaCase, as, folder, Number(options.timeout))
@@ -115,20 +109,17 @@ const run = async (qaCase: QaCase, as: Implementation, nth: string): Promise<voi
 
 mkdirSync(CACHE, { recursive: true })
 const chosen = (['real', 'ours'] as const).filter((as) => options.as.split(',').includes(as))
-const due = cases.filter((qaCase) => !(options.rest && hasPassed('ours', qaCase)))
+const due = cases.filter((qaCase) => !(options.rest && hasPassed(results.ours, qaCase)))
 const queue = due.entries()
 const work = async (): Promise<void> => {
   for (const [i, qaCase] of queue) for (const as of chosen) await run(qaCase, as, `${i + 1}/${due.length}`)
 }
 await Promise.all(Array.from({ length: wholeNumber('jobs', options.jobs) }, work))
 
-const width = Math.max(...cases.map(({ name }) => name.length))
-console.log(`\n${'case'.padEnd(width)}  ${'this monitor'.padEnd(14)}  ceph-mon 16.2.15`)
-for (const { name } of cases)
-  console.log(`${name.padEnd(width)}  ${shown(results.ours[name]).padEnd(14)}  ${shown(results.real[name])}`)
+console.log(`\n${printTables(cases, results.ours, results.real)}`)
 
-const left = cases.filter((qaCase) => !hasPassed('ours', qaCase))
-const failingToo = left.filter((qaCase) => qaCase.name in results.real && !hasPassed('real', qaCase))
+const left = cases.filter((qaCase) => !hasPassed(results.ours, qaCase))
+const failingToo = left.filter((qaCase) => qaCase.name in results.real && !hasPassed(results.real, qaCase))
 console.log(
   `\n${cases.length - left.length} of ${cases.length} cases pass with this monitor; ` +
     `of the other ${left.length}, ${failingToo.length} do not pass with ceph-mon either`,

@@ -4,6 +4,7 @@ import { format, resolveConfig } from 'prettier'
 import { accessPage } from './access-page.ts'
 import { divergencePage, EFFECTS, NOTES } from './divergence-page.ts'
 import { figureLines, figuresPage } from './figures-page.ts'
+import { findingsPage } from './findings-page.ts'
 import { withParts } from './markdown.ts'
 import { modelList, models } from './models.ts'
 import { ownOptions } from './own-options.ts'
@@ -32,6 +33,7 @@ const PAGES: Readonly<Record<string, () => string>> = {
   'docs/access.md': accessPage,
   'docs/divergence.md': divergencePage,
   'docs/figures.md': figuresPage,
+  'docs/findings.md': findingsPage,
   ...Object.fromEntries(
     Object.entries(PARTS).map(([path, parts]) => [path, () => withFreshParts(path, parts)]),
   ),

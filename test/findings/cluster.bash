@@ -1,0 +1,71 @@
+# What the scripts of this folder share: Ceph's own monitors on 127.0.0.1, in a temporary folder, without authentication.
+# PORT is the first of four ports. A script ends with 0 if it has shown its finding, with 3 if Ceph has behaved otherwise.
+set -eEuo pipefail
+trap 'echo "line $LINENO failed: $BASH_COMMAND" >&2' ERR
+PORT=${PORT:-19700}
+DIR=$(mktemp -d)
+export CEPH_CONF=$DIR/ceph.conf
+declare -A pid
+
+stop_all() {
+  local name
+  for name in "${!pid[@]}"; do stop "$name"; done
+}
+trap 'stop_all; rm -rf "$DIR"' EXIT
+
+# make_cluster 'a b c' [OPTION=VALUE]...
+make_cluster() {
+  local names=$1 name port=$PORT members=() hosts=()
+  shift
+  stop_all
+  rm -rf "${DIR:?}"/*
+  for name in $names; do
+    members+=(--addv "$name" "v2:127.0.0.1:$port")
+    hosts+=("v2:127.0.0.1:$((port++))")
+  done
+  printf '%s\n' '[global]' "mon_host=${hosts[*]}" auth_{cluster,service,client}_required=none "run_dir=$DIR" \
+    '[mon]' "mon_data=$DIR/\$id" "log_file=$DIR/\$id.log" "admin_socket=$DIR/\$id.asok" mon_cluster_log_to_file=false \
+    mon_data_avail_crit=0 debug_mon=10 debug_paxos=10 "$@" >"$CEPH_CONF"
+  monmaptool --create "${members[@]}" "$DIR/monmap" >/dev/null
+  for name in $names; do ceph-mon -i "$name" --mkfs --monmap "$DIR/monmap" >/dev/null; done
+}
+
+# start NAME [ARGUMENT]...: with an empty log
+start() {
+  : >"$DIR/$1.log"
+  ceph-mon -f -i "$@" >/dev/null 2>&1 &
+  pid[$1]=$!
+}
+
+stop() {
+  { kill -KILL "${pid[$1]}" && wait "${pid[$1]}"; } 2>/dev/null || true
+  unset "pid[$1]"
+}
+
+pause() { kill -STOP "${pid[$1]}"; }
+resume() { kill -CONT "${pid[$1]}"; }
+
+# eventually COMMAND...: repeats it until it succeeds, for at most two minutes
+eventually() {
+  local end=$((SECONDS + 120))
+  until "$@"; do
+    ((SECONDS < end)) || { echo "in vain: $*" >&2 && exit 1; }
+    sleep 0.05
+  done
+}
+
+logged() { grep -qE "$2" "$DIR/$1.log"; }
+
+# last_logged NAME PATTERN: the last text in a monitor's log that matches
+last_logged() { grep -oE "$2" "$DIR/$1.log" | tail -n 1; }
+
+# field NAME: a number in the JSON on stdin
+field() { grep -oE "\"$1\": ?[0-9]+" | sed -n '1s/.*: *//p'; }
+
+in_quorum() { [[ $(ceph --connect-timeout 5 quorum_status -f json 2>/dev/null) == *"\"quorum\":[$1]"* ]]; }
+
+# shown_if CONDITION...: ends the script
+shown_if() {
+  if "$@"; then echo 'shown' && exit 0; fi
+  echo 'not shown' && exit 3
+}

@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# `osd crush swap-bucket` leaves wrong sums in a weight set
+#
+# Two hosts exchange their OSDs. The CRUSH weights of the hosts follow, but their weights in the balancer's weight set stay
+# as they were, until some weight is changed. Data is placed by the weight set.
+#
+# Monclave: src/map/crush/swap.ts
+# Seen in: 16 18 20
+source "$(dirname "$0")/cluster.bash"
+
+make_cluster a
+start a
+{
+  ceph osd create && ceph osd create
+  ceph osd crush add osd.0 1 host=small root=default
+  ceph osd crush add osd.1 5 host=large root=default
+  ceph osd crush weight-set create-compat
+  ceph osd crush swap-bucket small large --yes-i-really-mean-it
+} &>/dev/null
+
+ceph osd crush tree | tee "$DIR/tree"
+shown_if awk '/host/ && $2 != $3 { differs = 1 } END { exit !differs }' "$DIR/tree"

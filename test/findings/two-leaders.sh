@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# Two monitors win the same election
+#
+# A monitor may change its vote to a better candidate, and both candidates count it. Only the first victory that reaches
+# the voter has a quorum that answers, so the other leader commits nothing. But both call themselves the leader of one epoch.
+#
+# Model: MonElection-two-leaders
+# Seen in: 16 18 20
+source "$(dirname "$0")/cluster.bash"
+
+make_cluster 'a b c' mon_election_timeout=15
+start b && start c
+eventually logged b 'handle_ack from mon.2'
+pause b
+start a
+eventually logged a 'win_election'
+pause a && resume b
+eventually logged b '(win|lose)_election'
+
+for name in a b; do echo "mon.$name: $(grep -m 1 -oE 'win_election epoch [0-9]+ quorum [0-9,]+' "$DIR/$name.log")"; done
+both_won() { logged a 'win_election epoch 2 ' && logged b 'win_election epoch 2 '; }
+shown_if both_won

@@ -15,6 +15,7 @@ const PURE = [
   'monitor',
   'trace',
   'report',
+  'ceph-log',
   'replay',
 ]
 const PURE_PATHS = [
@@ -50,6 +51,7 @@ const MAY_IMPORT = {
   net: ['codec', 'auth/contract[.]ts', 'message/raw[.]ts'],
   trace: [],
   report: ['trace'],
+  'ceph-log': ['trace'],
   replay: [
     'codec',
     'message',
@@ -120,6 +122,13 @@ module.exports = {
       from: { path: `^src/${folder}/` },
       to: { path: `^src/(${later})/` },
     })),
+    {
+      name: 'checkers-only-in-commands',
+      severity: 'error',
+      comment: 'conformance/ checks the monitor, so only the commands that check logs and traces import it.',
+      from: { path: '^src/', pathNot: '^src/cli/check-(logs|traces)[.]ts$' },
+      to: { path: '^conformance/' },
+    },
     {
       name: 'library-is-for-others',
       severity: 'error',

@@ -29,7 +29,7 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 TSX := node --import=tsx
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
-.PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-steps bench-store bench-watch \
+.PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-steps bench-store bench-trace bench-watch \
   spec sim mutants conformance interop package clean
 
 help: ## print this list
@@ -110,6 +110,9 @@ bench-watch: build ## measure how soon the live page shows that a leader was kil
 
 bench-page: build ## measure the page of a trace in Chromium: make bench-page [ARGS="--events 100000"]
 	$(TSX) test/bench/page.ts $(ARGS)
+
+bench-trace: build ## record a long trace of real processes, and measure its check: make bench-trace [ARGS=1000000]
+	$(TSX) conformance/bench.ts $(ARGS)
 
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name] [TIER=check]
 	$(TSX) spec/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)

@@ -99,6 +99,8 @@ export const longWalk = async <World>(
       if (!seen.isPaused) return { ...report, lineCount, fieldCount }
       const taken = new Set(report.taken)
       for (const window of windows) window.lines = window.lines.filter((line) => !taken.has(line))
+      // The walk prefers the first monitor. None may fall behind, because a model forgets old values.
+      windows.push(...windows.splice(0, 1))
       takenCount += taken.size
       onProgress(takenCount)
     }

@@ -9,9 +9,9 @@
 import { dropOps } from '../src/monitor/sync/drop.ts'
 import { loadPaxos, PAXOS_PREFIX } from '../src/paxos/state.ts'
 import { projectPaxos } from '../src/paxos/trace.ts'
-import { put, putU64, transactionOf, type Op } from '../src/store/transaction.ts'
+import { put, putU64, type Op } from '../src/store/transaction.ts'
 import type { TraceLine } from '../src/trace/line.ts'
-import { at, set, type Node, type TracedPaxos } from './traced-paxos.ts'
+import { at, set, withWrite, type Node, type TracedPaxos } from './traced-paxos.ts'
 import { unify, type Names, type Unified } from './unify.ts'
 import type { Answer } from './walk.ts'
 
@@ -27,8 +27,8 @@ const compared = (
 
 /** The monitor with another store. The process uses it at once, and it is on disk before any later message is sent. */
 const withStore = (own: Node, ops: readonly Op[]): Node => {
-  const view = own.view.apply(transactionOf(ops))
-  return { ...own, state: loadPaxos(view), view, writes: [...own.writes, { ops, isDurable: true }] }
+  const written = withWrite(own, ops, true)
+  return { ...written, state: loadPaxos(written.view) }
 }
 
 const answer = (
@@ -48,13 +48,13 @@ export const replaced = (world: TracedPaxos, line: TraceLine, node: number): Ans
   const hasProvider = world.nodes.some(
     ({ state }, other) => other !== node && state.stored.lastCommitted >= last,
   )
-  const newest = world.log[last - 1]
+  const newest = world.log.get(last)
   if (!hasProvider || newest === undefined || last < own.state.stored.lastCommitted)
     return { _tag: 'Rejects', reason: 'no other monitor has such a store' }
-  const values = world.log.slice(0, last).map(({ value }, i) => put(PAXOS_PREFIX, String(i + 1), value))
+  const values = world.log.getRange(Number(newest.first), last, true)
   const copy = withStore(own, [
     ...dropOps(own.state.stored),
-    ...values.slice(Number(newest.first) - 1),
+    ...values.map(([v, { value }]) => put(PAXOS_PREFIX, String(v), value)),
     putU64(PAXOS_PREFIX, 'first_committed', newest.first),
     putU64(PAXOS_PREFIX, 'last_committed', BigInt(last)),
   ])

@@ -10,10 +10,9 @@ import { stepPaxos } from '../src/paxos/step.ts'
 import { armedTimers } from '../src/paxos/timer.ts'
 import { argsOf, outOf, projectPaxos } from '../src/paxos/trace.ts'
 import type { Successor } from '../src/report/page-data.ts'
+import { NOW_MS } from './paxos-event.ts'
 import { proposedValue } from './paxos-value.ts'
-import { at, type TracedPaxos } from './traced-paxos.ts'
-
-const NOW_MS = 1
+import { at, nextValueNumber, type TracedPaxos } from './traced-paxos.ts'
 
 /** The oldest message from each peer in the monitor's term. */
 const deliveries = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
@@ -33,7 +32,7 @@ const ownEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
     { _tag: 'BeginWritten', ...next },
     { _tag: 'CommitWritten', ...next },
     { _tag: 'RefreshDone', ...next, version: stored.lastCommitted },
-    { _tag: 'Propose', value: proposedValue(world.values.size + 1, undefined), now: NOW_MS },
+    { _tag: 'Propose', value: proposedValue(nextValueNumber(world), undefined), now: NOW_MS },
     ...armedTimers(state).map((timer) => timerEvent(timer, NOW_MS)),
   ]
   return [

@@ -15,8 +15,8 @@ export const NO_TRIMS: Trims = new Map()
 export const isTrim = ({ before, after }: TraceLine): boolean =>
   before['firstCommitted'] !== '0' && before['firstCommitted'] !== after['firstCommitted']
 
-// Actions in which a leader commits its own value, or leaves the quorum during the commit.
-const COMMITS: ReadonlySet<string> = new Set(['CommitWritten', 'Restart', 'Shutdown'])
+/** Actions in which a leader commits its own value, or leaves the quorum during the commit. */
+export const COMMITS: readonly string[] = ['CommitWritten', 'Restart', 'Shutdown']
 
 const acceptedName = ({ before }: TraceLine): string | undefined => {
   const accepted = before['accepted']
@@ -29,7 +29,7 @@ const acceptedName = ({ before }: TraceLine): string | undefined => {
 export const trimsOf = (perNode: readonly (readonly TraceLine[])[]): Trims =>
   new Map(
     perNode.flat().flatMap((line) => {
-      if (line.machine !== 'paxos' || !COMMITS.has(line.action) || !isTrim(line)) return []
+      if (line.machine !== 'paxos' || !COMMITS.includes(line.action) || !isTrim(line)) return []
       const name = acceptedName(line)
       const [firstCommitted, end] = [line.before, line.after].map((fields) =>
         version(BigInt(String(fields['firstCommitted']))),

@@ -9,20 +9,33 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../src/base/assert.ts'
-import { epoch, rank, version } from '../src/base/brand.ts'
+import { rank } from '../src/base/brand.ts'
 import type { PaxosStep } from '../src/paxos/effect.ts'
-import { messageEvent, timerEvent, type PaxosEvent, type PaxosTimer } from '../src/paxos/event.ts'
+import { messageEvent, type PaxosEvent } from '../src/paxos/event.ts'
 import { PAXOS_OPTIONS, paxosLog } from '../src/paxos/state.ts'
 import { stepPaxos } from '../src/paxos/step.ts'
-import { armedTimers } from '../src/paxos/timer.ts'
 import { argsOf, outOf, projectPaxos, valueName } from '../src/paxos/trace.ts'
-import { transactionOf } from '../src/store/transaction.ts'
 import { dropped, replaced } from './paxos-copy.ts'
+import { NOW_MS, ownEvent, TIMER_OF } from './paxos-event.ts'
 import { isTrim, NO_TRIMS, type Trims } from './paxos-trims.ts'
 import { paxosNext } from './paxos-next.ts'
 import { proposedValue } from './paxos-value.ts'
 import type { TraceLine } from '../src/trace/line.ts'
-import { at, initial, logWith, restarts, set, type Elected, type TracedPaxos } from './traced-paxos.ts'
+import {
+  at,
+  awaitedCount,
+  initial,
+  logWith,
+  nextValueNumber,
+  restarts,
+  set,
+  withDurable,
+  withValue,
+  withWrite,
+  type Elected,
+  type Node,
+  type TracedPaxos,
+} from './traced-paxos.ts'
 import { matchNames, unify, type Unified } from './unify.ts'
 import type { Adapter, Answer } from './walk.ts'
 
@@ -52,16 +65,6 @@ export const PAXOS_ACTIONS: readonly string[] = [
   'StoreDropped',
 ]
 
-const TIMER_OF: Readonly<Record<string, PaxosTimer>> = {
-  CollectTimeout: 'collect',
-  AcceptTimeout: 'accept',
-  LeaseAckTimeout: 'leaseAck',
-  LeaseRenewTimeout: 'leaseRenew',
-  LeaseTimeout: 'lease',
-}
-
-// The time of every event: a monitor has a lease or not, and leases end by timer events only.
-const NOW_MS = 1
 const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 const ELECTION_RESULT: readonly unknown[] = ['leader', 'peon']
 
@@ -89,90 +92,52 @@ const receives = (world: TracedPaxos, line: TraceLine, node: number): readonly S
   if (sent === undefined) return []
   const event = messageEvent(rank(from), sent.message, Buffer.alloc(0), NOW_MS)
   if (event._tag !== line.action) return []
-  const sender = at(world.nodes, from)
-  const durableCount = Math.max(sender.durableCount, sent.writeCount)
   const net = set(world.net, from, set(at(world.net, from), node, queue.slice(index + 1)))
-  const nodes = set(world.nodes, from, { ...sender, durableCount })
+  const nodes = set(world.nodes, from, withDurable(at(world.nodes, from), sent.writeCount))
   return [{ world: { ...world, net, nodes }, event }]
 }
 
 const same = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right)
 
-/** The start of a term, which must be the one in the election's last line. */
-const term = (world: TracedPaxos, line: TraceLine, node: number): readonly Start[] => {
-  const { elected } = at(world.nodes, node)
-  const { epoch: of, leader, quorum } = line.args
-  const mode = line.action === 'LeaderInit' ? 'leader' : 'peon'
-  if (!same(elected, { mode, epoch: of, leader, quorum })) return []
-  const event: PaxosEvent = {
-    _tag: mode === 'leader' ? 'LeaderInit' : 'PeonInit',
-    term: {
-      epoch: epoch(Number(of)),
-      rank: rank(node),
-      leader: rank(Number(leader)),
-      quorum: (quorum as readonly number[]).map(rank),
-      monCount: world.nodes.length,
-    },
-    now: NOW_MS,
-  }
-  return [{ world, event }]
+/** Whether a term begins that is the one in the election's last line. */
+const isElected = ({ elected }: Node, { action, args }: TraceLine): boolean => {
+  const { epoch, leader, quorum } = args
+  return same(elected, { mode: action === 'LeaderInit' ? 'leader' : 'peon', epoch, leader, quorum })
 }
 
 const proposal = (world: TracedPaxos, line: TraceLine, trims: Trims): readonly Start[] => {
   const name = String(line.args['value'])
   const old = world.values.get(world.names.modelOf.get(name) ?? '')
-  const value = old ?? proposedValue(world.values.size + 1, trims.get(name))
-  const names = matchNames(world.names, valueName(value), name)
-  if (names === null) return []
-  const values = new Map(world.values).set(valueName(value), value)
-  return [{ world: { ...world, names, values }, event: { _tag: 'Propose', value, now: NOW_MS } }]
+  const value = old ?? proposedValue(nextValueNumber(world), trims.get(name))
+  const holding = old === undefined ? withValue(world, valueName(value), value) : world
+  const names = matchNames(holding.names, valueName(value), name)
+  return names === null
+    ? []
+    : [{ world: { ...holding, names }, event: { _tag: 'Propose', value, now: NOW_MS } }]
 }
 
 const starts = (world: TracedPaxos, line: TraceLine, node: number, trims: Trims): readonly Start[] => {
   const { action, args } = line
-  const timer = TIMER_OF[action]
-  if (timer !== undefined)
-    return armedTimers(at(world.nodes, node).state).includes(timer)
-      ? [{ world, event: timerEvent(timer, NOW_MS) }]
-      : []
-  switch (action) {
-    case 'LeaderInit':
-    case 'PeonInit':
-      return term(world, line, node)
-    case 'Propose':
-      return proposal(world, line, trims)
-    case 'BeginWritten':
-    case 'CommitWritten':
-    case 'RefreshDone': {
-      const written = {
-        epoch: epoch(Number(args['epoch'])),
-        version: version(BigInt(String(args['version']))),
-      }
-      return [{ world, event: { _tag: action, ...written, now: NOW_MS } }]
-    }
-    case 'Restart':
-    case 'Shutdown':
-      return [{ world, event: { _tag: action, now: NOW_MS } }]
-    default:
-      return receives(world, line, node)
-  }
+  if (action === 'Propose') return proposal(world, line, trims)
+  if (action.startsWith('Handle')) return receives(world, line, node)
+  const own = at(world.nodes, node)
+  if (BEGINS.has(action) && !isElected(own, line)) return []
+  const event = ownEvent(action, args, own.state, node, world.nodes.length)
+  if (event === undefined) return []
+  if (action !== 'BeginWritten') return [{ world, event }]
+  return [{ world: { ...world, nodes: set(world.nodes, node, withDurable(own, awaitedCount(own))) }, event }]
 }
 
 /** The world after a step: its writes ordered, its messages under way. */
 const after = (world: TracedPaxos, node: number, [state, effects]: PaxosStep): TracedPaxos => {
-  const old = at(world.nodes, node)
-  let { view } = old
+  let own: Node = { ...at(world.nodes, node), state }
   let queues = at(world.net, node)
-  const writes = [...old.writes]
   for (const effect of effects)
-    if (effect._tag === 'Store') {
-      view = view.apply(transactionOf(effect.ops))
-      writes.push({ ops: effect.ops, isDurable: effect.durable })
-    } else if (effect._tag === 'Send') {
-      const writeCount = writes.findLastIndex(({ isDurable }) => isDurable) + 1
-      queues = set(queues, effect.to, [...at(queues, effect.to), { message: effect.message, writeCount }])
+    if (effect._tag === 'Store') own = withWrite(own, effect.ops, effect.durable)
+    else if (effect._tag === 'Send') {
+      const sent = { message: effect.message, writeCount: awaitedCount(own) }
+      queues = set(queues, effect.to, [...at(queues, effect.to), sent])
     }
-  const own = { ...old, state, view, writes }
   const nodes = set(world.nodes, node, own)
   return { ...world, nodes, net: set(world.net, node, queues), log: logWith(world.log, own) }
 }
@@ -195,7 +160,8 @@ const replay = ({ world, event }: Start, line: TraceLine, node: number): Answer<
     : { _tag: 'Fits', worlds: [{ ...after(world, node, done), names }], fieldCount }
 }
 
-const textOf = ({ nodes, net, names }: TracedPaxos): string =>
+// Candidates have taken the same proposals, so they have matched the same names.
+const textOf = ({ nodes, net }: TracedPaxos): string =>
   [
     ...nodes.map(
       ({ state, writes, durableCount, elected }) =>
@@ -209,7 +175,6 @@ const textOf = ({ nodes, net, names }: TracedPaxos): string =>
         ),
       ),
     ),
-    JSON.stringify([...names.modelOf].sort()),
   ].join('\n')
 
 /** Why a line has no possible start in the model. */

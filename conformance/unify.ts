@@ -5,13 +5,18 @@
  * stand-ins. So names on the two sides are matched one to one, and stay matched.
  */
 
+import { BTree } from '../src/base/btree.ts'
+
+/** A map of which a changed copy shares almost all memory, so that a step costs the same in a trace of any length. */
+export type SharedMap<Key, Value> = InstanceType<typeof BTree<Key, Value>>
+
 /** Matched names, in both directions. */
 export interface Names {
-  readonly modelOf: ReadonlyMap<string, string>
-  readonly traceOf: ReadonlyMap<string, string>
+  readonly modelOf: SharedMap<string, string>
+  readonly traceOf: SharedMap<string, string>
 }
 
-export const NO_NAMES: Names = { modelOf: new Map(), traceOf: new Map() }
+export const NO_NAMES: Names = { modelOf: new BTree(), traceOf: new BTree() }
 
 const NAME = /^\d+:\d+$/
 
@@ -22,11 +27,14 @@ export const matchNames = (names: Names, model: string, trace: string): Names | 
   const known = names.modelOf.get(trace)
   if (known === model) return names
   if (known !== undefined || names.traceOf.has(model)) return null
-  return {
-    modelOf: new Map(names.modelOf).set(trace, model),
-    traceOf: new Map(names.traceOf).set(model, trace),
-  }
+  return { modelOf: names.modelOf.with(trace, model), traceOf: names.traceOf.with(model, trace) }
 }
+
+/** Names in which the model's name is not matched any more. */
+export const withoutName = (names: Names, model: string): Names => ({
+  modelOf: names.modelOf.without(names.traceOf.get(model) ?? ''),
+  traceOf: names.traceOf.without(model),
+})
 
 /** The result of a comparison so far: the matched names, the differences, and how many fields were compared. */
 export interface Unified {
@@ -43,8 +51,21 @@ const differs = (so: Unified, path: string, model: unknown, trace: unknown): Uni
   problems: [...so.problems, `${path} is ${JSON.stringify(trace)}, the model has ${JSON.stringify(model)}`],
 })
 
+/** The number of fields if the two are equal under the names matched so far, else NaN. It builds no paths or messages. */
+const equalFields = (names: Names, model: unknown, trace: unknown): number => {
+  if (!isObject(model) || !isObject(trace))
+    return (isName(model) ? names.traceOf.get(model) : model) === trace ? 1 : NaN
+  if (Array.isArray(model) !== Array.isArray(trace)) return NaN
+  const keys = Object.keys(model)
+  let count = keys.length === Object.keys(trace).length ? 0 : NaN
+  for (const key of keys) count += key in trace ? equalFields(names, model[key], trace[key]) : NaN
+  return count
+}
+
 /** Compares `trace` with `model`; `so` holds what earlier comparisons found. */
 export const unify = (so: Unified, path: string, model: unknown, trace: unknown): Unified => {
+  const equalCount = isObject(model) ? equalFields(so.names, model, trace) : NaN
+  if (equalCount >= 0) return { ...so, fieldCount: so.fieldCount + equalCount }
   if (isName(model) && isName(trace)) {
     const names = matchNames(so.names, model, trace)
     const counted = { ...so, fieldCount: so.fieldCount + 1 }

@@ -8,17 +8,14 @@ import { checkSteps, type LogVerdict, type Refused } from '../../conformance/log
 import { Converter } from '../ceph-log/convert.ts'
 import { microsecondsOf, placeText } from '../ceph-log/entry.ts'
 import { quorumOf, type LoggedQuorum } from '../ceph-log/survey.ts'
-import { reading, stepsOf, surveyLogs, type MonitorLog, type Period } from './read-logs.ts'
-
-export const EXIT = { conforms: 0, violates: 1, notChecked: 2 } as const
+import { EXIT, progress } from './check-result.ts'
+import { reading } from './read-lines.ts'
+import { stepsOf, surveyLogs, type MonitorLog, type Period } from './read-logs.ts'
 
 export interface CheckOptions {
   readonly since?: string
   readonly until?: string
 }
-
-/** Steps between two lines of progress. */
-const PROGRESS_STEPS = 100_000
 
 const periodOf = ({ since, until }: CheckOptions): E.Either<string, Period> => {
   for (const [name, text] of Object.entries({ since, until }))
@@ -114,13 +111,7 @@ export const checkLogs = async (
     const converter = new Converter(log.survey, quorum)
     return { ...log, converter, steps: stepsOf(log, period.right, converter) }
   })
-  let told = 0
-  const onProgress = (count: number): void => {
-    if (count < told + PROGRESS_STEPS) return
-    told += PROGRESS_STEPS
-    say(`${told.toLocaleString('en')} steps so far`)
-  }
-  const found = await reading(paths.join(', '), checkSteps(monitors, quorum, onProgress).then(E.right))
+  const found = await reading(paths.join(', '), checkSteps(monitors, quorum, progress(say)).then(E.right))
   if (E.isLeft(found)) return found
   const [code, ...lines] = conclusion(found.right, quorum, logs.right)
   const counts = countsText(

@@ -13,6 +13,7 @@ import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
 import { argumentsOf } from '../client/find-conf.ts'
 import { statusOf } from '../launch/monitor-process.ts'
 import type { CheckOptions } from './check-logs.ts'
+import { EXIT } from './check-result.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from './recover/command.ts'
 import { replayCommand } from './replay/command.ts'
@@ -134,12 +135,25 @@ const addTraces = (program: Command, finish: (code: number) => void): void => {
     .option('--since <time>', 'skip earlier lines; a time as in the logs')
     .option('--until <time>', 'skip later lines')
     .action(async (logs: readonly string[], options: CheckOptions) => {
-      // Loaded only here: no other command needs the checker.
-      const { checkLogs, EXIT } = await import('./check-logs.ts')
-      const code = await checkLogs(logs, options, write)
-      if (E.isLeft(code)) sayError(code.left)
-      finish(E.isLeft(code) ? EXIT.notChecked : code.right)
+      // Loaded only here: other commands do not need the checker.
+      const { checkLogs } = await import('./check-logs.ts')
+      finish(checked(await checkLogs(logs, options, write)))
     })
+  program
+    .command('check-traces')
+    .description('check traces of any length against the specification; exit codes as those of check-logs')
+    .argument('<folder>', 'with one trace of each monitor, from its first start on')
+    .action(async (folder: string) => {
+      const { checkTraces } = await import('./check-traces.ts')
+      finish(checked(await checkTraces(folder, write)))
+    })
+}
+
+/** The exit code of a check; prints why there was none. */
+const checked = (result: E.Either<string, number>): number => {
+  if (E.isRight(result)) return result.right
+  sayError(result.left)
+  return EXIT.notChecked
 }
 
 /** Adds the commands for a cluster that runs in the background. */

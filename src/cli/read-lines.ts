@@ -2,6 +2,8 @@
 import { createReadStream } from 'node:fs'
 import { pipeline, type Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
+import * as E from 'fp-ts/lib/Either.js'
+import { describeSystemError } from '../node/os/system-error.ts'
 
 /** The rest of a longer line is dropped, so that a file without lines is not held in memory. */
 const LINE_CHARS_MAX = 16 * 1024 * 1024
@@ -27,3 +29,10 @@ export async function* linesOf(path: string): AsyncGenerator<readonly string[]> 
     yield lines
   }
 }
+
+/** Gives a failure to read `what` as a Left. */
+export const reading = <A>(
+  what: string,
+  result: Promise<E.Either<string, A>>,
+): Promise<E.Either<string, A>> =>
+  result.catch((error: unknown) => E.left(`${what}: ${describeSystemError(error)}`))

@@ -4,8 +4,7 @@ import type { Converter } from '../ceph-log/convert.ts'
 import { EntryReader, microsecondsOf, type Entry } from '../ceph-log/entry.ts'
 import type { LoggedStep } from '../ceph-log/step.ts'
 import { LEVELS, Survey } from '../ceph-log/survey.ts'
-import { describeSystemError } from '../node/os/system-error.ts'
-import { linesOf } from './read-lines.ts'
+import { linesOf, reading } from './read-lines.ts'
 
 /** The part of the logs that is read. Units: microseconds since 1970. */
 export interface Period {
@@ -76,13 +75,6 @@ const surveyed = async (
   if (survey.rank === undefined) return E.left(`${where}: mon.${name} never has a rank; leave its log out`)
   return E.right({ name, rank: survey.rank, files, survey })
 }
-
-/** Gives a failure to read `what` as a Left. */
-export const reading = <A>(
-  what: string,
-  result: Promise<E.Either<string, A>>,
-): Promise<E.Either<string, A>> =>
-  result.catch((error: unknown) => E.left(`${what}: ${describeSystemError(error)}`))
 
 /** The logs by rank. Errors: the first file that cannot be read, is not a monitor's log, or has too little detail. */
 export const surveyLogs = async (

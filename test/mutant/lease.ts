@@ -11,6 +11,7 @@ export const LEASES: MutantKind = {
   checks: [
     world('lease'),
     world('mixed'),
+    world('overlap'),
     ['test/monitor/lease/failover.test.ts'],
     ['test/monitor/lease/projection.long.test.ts'],
   ],

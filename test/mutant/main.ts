@@ -1,17 +1,20 @@
 /**
  * `make mutants`: puts known bugs into a copy of the source, one at a time, and prints which test finds each.
  *
- *   npx tsx test/mutant/main.ts [--only REGEXP] [--jobs N]
+ *   npx tsx test/mutant/main.ts [--only REGEXP] [--jobs N] [--remember]
  *
  * REGEXP selects by the name of a bug or of its kind. A test that finds one is run without a bug too, and must pass then.
+ * finder.json has the test, with its seed, that has found each bug before: it runs first, and the other checks of the kind only
+ * if it passes. `--remember` updates that file.
  * The exit code is 1 when a bug of safety is not found, or fewer than 95 % of all.
  */
 import { execFile } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join, relative, resolve } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
 import { wholeNumber } from '../whole-number.ts'
+import finders from './finder.json' with { type: 'json' }
 import { KINDS } from './kinds.ts'
 import type { Check, Mutant, MutantKind } from './mutant.ts'
 
@@ -24,15 +27,24 @@ const { values: options } = parseArgs({
   options: {
     only: { type: 'string', default: '' },
     jobs: { type: 'string', default: String(availableParallelism()) },
+    remember: { type: 'boolean', default: false },
   },
 })
+
+interface Failure {
+  /** Selects only the test that has failed. */
+  readonly by: Check
+  /** The first line of its message. */
+  readonly says: string
+}
 
 interface Result {
   readonly kind: MutantKind
   readonly mutant: Mutant
-  /** The check that has found it, and the first line of its failure. */
-  readonly found: { readonly by: Check; readonly says: string } | undefined
+  readonly found: Failure | undefined
 }
+
+const finderOf = new Map<string, Check>(Object.entries(finders))
 
 /** The same folder each time, so that tsx finds what it has compiled before. */
 const makeCopy = (job: number): string => {
@@ -47,11 +59,15 @@ const makeCopy = (job: number): string => {
 
 interface Report {
   readonly stats: { readonly passes: number }
-  readonly failures: readonly { readonly err: { readonly message?: string } }[]
+  readonly failures: readonly {
+    readonly file?: string
+    readonly fullTitle: string
+    readonly err: { readonly message?: string }
+  }[]
 }
 
-/** The first line of the first failure. Errors: when no test has run, which a mutant that does not compile would cause. */
-const failureOf = async (folder: string, check: Check): Promise<string | undefined> => {
+/** The first failure, or how many tests have passed. Errors: mocha has no result, as with a mutant that does not compile. */
+const outcomeOf = async (folder: string, check: Check): Promise<Failure | number> => {
   const run = (...args: readonly string[]): Promise<unknown> =>
     promisify(execFile)(process.execPath, args, { cwd: folder, timeout: CHECK_MS_MAX, maxBuffer: 1 << 28 })
   if (check.some((word) => word.startsWith('test/interop/'))) await run('build.mjs')
@@ -73,21 +89,39 @@ const failureOf = async (folder: string, check: Check): Promise<string | undefin
   // Mocha has written it.
   const { stats, failures } = JSON.parse(readFileSync(output, 'utf8')) as Report
   const [first] = failures
-  if (first === undefined && stats.passes === 0)
-    throw new Error(`${check.join(' ')} was skipped: .ci/packages says what is missing`)
-  return first && (first.err.message?.split('\n')[0] ?? '')
+  if (first === undefined) return stats.passes
+  const { file, fullTitle, err } = first
+  const isTest = file !== undefined && !/"(?:before|after) (?:all|each)" hook/.test(fullTitle)
+  return {
+    by: isTest ? [relative(folder, file), '--fgrep', fullTitle] : check,
+    says: err.message?.split('\n')[0] ?? '',
+  }
 }
 
-const firstFinding = async (folder: string, checks: readonly Check[]): Promise<Result['found']> => {
-  for (const check of checks) {
-    const says = await failureOf(folder, check)
-    if (says !== undefined) return { by: check, says }
+const failureOf = async (folder: string, check: Check): Promise<Failure | undefined> => {
+  const outcome = await outcomeOf(folder, check)
+  if (outcome === 0) throw new Error(`${check.join(' ')} was skipped: .ci/packages says what is missing`)
+  return typeof outcome === 'number' ? undefined : outcome
+}
+
+const firstFinding = async (
+  folder: string,
+  kind: MutantKind,
+  mutant: Mutant,
+): Promise<Failure | undefined> => {
+  const finder = finderOf.get(mutant.name)
+  // A test of that title may no longer exist.
+  const outcome = finder === undefined ? 0 : await outcomeOf(folder, finder)
+  if (typeof outcome !== 'number') return outcome
+  for (const check of kind.checks) {
+    const failure = await failureOf(folder, check)
+    if (failure !== undefined) return failure
   }
   return undefined
 }
 
 /** By the words of a check: how it fails without a bug. */
-const ownFailures = new Map<string, Promise<string | undefined>>()
+const ownFailures = new Map<string, Promise<Failure | undefined>>()
 
 const tryMutant = async (folder: string, kind: MutantKind, mutant: Mutant): Promise<Result> => {
   const file = join(folder, 'src', mutant.file)
@@ -96,18 +130,32 @@ const tryMutant = async (folder: string, kind: MutantKind, mutant: Mutant): Prom
     file,
     text.replaceAll(mutant.from, () => mutant.to),
   )
-  const found = await firstFinding(folder, kind.checks)
+  const found = await firstFinding(folder, kind, mutant)
   writeFileSync(file, text)
   if (found === undefined) return { kind, mutant, found }
   const words = found.by.join(' ')
   if (!ownFailures.has(words)) ownFailures.set(words, failureOf(folder, found.by))
   const own = await ownFailures.get(words)
-  if (own !== undefined) throw new Error(`${words} fails without a bug too: ${own}`)
+  if (own !== undefined) throw new Error(`${words} fails without a bug too: ${own.says}`)
   return { kind, mutant, found }
 }
 
-const nameOf = (check: Check): string =>
-  check[1] === '--fgrep' ? `simulation ${String(check[2])}` : String(check[0])
+const nameOf = ([file = '', , title = '']: Check): string => {
+  const [, world] = /the world ("\w+")/.exec(title) ?? []
+  return world === undefined ? file : `simulation ${world}`
+}
+
+const howFound = ({ by, says }: Failure): string =>
+  `${nameOf(by)}${/ with seed \d+/.exec(by.join(' '))?.[0] ?? ''}: ${says.slice(0, 100)}`
+
+const remember = (mutant: Mutant, { by }: Failure): void => {
+  finderOf.set(mutant.name, by)
+  const names = KINDS.flatMap(({ mutants }) => mutants.map(({ name }) => name))
+  const lines = names.flatMap((name) =>
+    finderOf.has(name) ? [`  "${name}": ${JSON.stringify(finderOf.get(name))}`] : [],
+  )
+  writeFileSync(join(import.meta.dirname, 'finder.json'), `{\n${lines.join(',\n')}\n}\n`)
+}
 
 const chosen = KINDS.flatMap((kind) => kind.mutants.map((mutant) => ({ kind, mutant }))).filter(
   ({ kind, mutant }) => [kind.title, mutant.name].some((name) => new RegExp(options.only).test(name)),
@@ -123,10 +171,8 @@ await Promise.all(
     const folder = makeCopy(job)
     for (const { kind, mutant } of queue) {
       const result = await tryMutant(folder, kind, mutant)
-      const how =
-        result.found === undefined
-          ? 'NOT FOUND'
-          : `${nameOf(result.found.by)}: ${result.found.says.slice(0, 100)}`
+      const how = result.found === undefined ? 'NOT FOUND' : howFound(result.found)
+      if (options.remember && result.found !== undefined) remember(mutant, result.found)
       console.log(`${results.push(result)}/${chosen.length} ${kind.title}, ${mutant.name}: ${how}`)
     }
   }),
@@ -138,10 +184,8 @@ const ofSafety = (of: readonly Result[]): readonly Result[] =>
 console.log(`\n${'kind'.padEnd(20)}${'found'.padEnd(12)}${'of safety'.padEnd(12)}found by`)
 for (const kind of KINDS) {
   const own = results.filter((result) => result.kind === kind)
-  const by = kind.checks.flatMap((check) => {
-    const count = own.filter(({ found }) => found?.by === check).length
-    return count === 0 ? [] : [`${nameOf(check)} ${count}`]
-  })
+  const names = own.flatMap(({ found }) => (found === undefined ? [] : [nameOf(found.by)]))
+  const by = [...new Set(names)].map((name) => `${name} ${names.filter((other) => other === name).length}`)
   if (own.length > 0)
     console.log(
       `${kind.title.padEnd(20)}${share(own).padEnd(12)}${share(ofSafety(own)).padEnd(12)}${by.join(', ')}`,

@@ -80,6 +80,7 @@ export const COPIES: MutantKind = {
     inFile('monitor/start.ts')('HalfCopyKept', '  dropHalfCopied(turn)\n', ''),
     requester('AbortedCopyKept', '  if (requester.full) dropStore(turn)\n', ''),
     inFile('monitor/sync/state.ts')('PrefixLeftOut', "  'health',\n", ''),
+    // The requester would apply one value more, to the same result. It is found because MonSync begins at the store's version.
     provider(
       'CookieOfPaxosVersion',
       'lastCommitted: last } = versionsIn(store)',

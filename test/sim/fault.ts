@@ -1,6 +1,7 @@
 /** What can happen to a simulated quorum, and what its operator can do. */
 import { printAddr, printAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { known } from '../../src/base/assert.ts'
+import { rank as toRank } from '../../src/base/brand.ts'
 import type { SimulatedMon } from '../monitor/simulated-mon.ts'
 import { addrsOf } from '../monitor/simulated-peer.ts'
 import type { FaultRun } from './fault-run.ts'
@@ -28,6 +29,17 @@ const unused = (run: FaultRun): SimulatedMon | undefined =>
   run.members.length >= MOST
     ? undefined
     : run.quorum.mons.find((mon) => mon.life === 0 && !run.members.includes(mon))
+
+const move: Fault = (run, { name, index, addrs }) => {
+  const place = sameAddrvec(addrs, addrsOf(index)) ? secondPlace(index) : index
+  run.command({ prefix: 'mon set-addrs', name, addrs: printAddrvec(addrsOf(place)) })
+}
+
+/** Lets time pass while a client of each monitor reads, so that all have leases. */
+const passReading = (run: FaultRun, ms: number): void => {
+  for (const { up, index } of run.members) if (up) run.quorum.client(index).getKey('x')
+  run.pass(ms)
+}
 
 export const FAULTS = {
   none: () => undefined,
@@ -59,6 +71,35 @@ export const FAULTS = {
     run.quorum.partition(victim.index)
     for (const mon of run.members) if (mon !== victim) restart(run, mon)
     shutOut(run, victim)
+  },
+
+  /** Two monitors are lost within one lease, so that the waits for them end at different times; then in the other order. */
+  oneAfterAnother: (run, victim) => {
+    const { quorum } = run
+    const pair = [victim, run.random.pick(run.members.filter((mon) => mon !== victim))]
+    for (const order of [pair, pair.toReversed()]) {
+      run.startAll()
+      passReading(run, 1200)
+      for (const { index } of order) {
+        quorum.crash(index)
+        quorum.waitFor(() => quorum.leader()?.state.quorum.ranks.includes(toRank(index)) === false, 300)
+        passReading(run, 50)
+      }
+      run.pass(600)
+    }
+  },
+
+  /** The victim starts again at once, just after it has acknowledged a lease that is longer than its own. */
+  restartUnderLongLease: (run, victim) => {
+    run.startAll()
+    run.command({
+      prefix: 'config set',
+      who: `mon.${run.quorum.leader()?.name ?? 'a'}`,
+      name: 'monclave_lease',
+      value: '1',
+    })
+    passReading(run, 1500)
+    restart(run, victim)
   },
 
   /** The strict rule does not depend on the time of day. */
@@ -116,9 +157,16 @@ export const FAULTS = {
     if (run.members.length >= FEWEST) run.command({ prefix: 'mon rm', name })
   },
 
-  move: (run, { name, index, addrs }) => {
-    const place = sameAddrvec(addrs, addrsOf(index)) ? secondPlace(index) : index
-    run.command({ prefix: 'mon set-addrs', name, addrs: printAddrvec(addrsOf(place)) })
+  move,
+
+  /** The victim learns of its new addresses from a peer's answer to its probe, not from a commit. */
+  moveWhileDown: (run, victim) => {
+    run.startAll()
+    run.quorum.crash(victim.index)
+    run.pass(2000)
+    move(run, victim)
+    run.pass(2000)
+    run.start(victim)
   },
 
   rank: (run, { name }) =>

@@ -59,19 +59,46 @@ describe('a store copy that takes long', function () {
     run.settle()
   })
 
+  it('begins again when the provider has trimmed values that it has not sent yet', () => {
+    const run = alone(1, 1)
+    const [provider, mon] = [run.quorum.mon(0), run.quorum.mon(1)]
+    const writer = run.quorum.client(0)
+    const commitUntil = (holds: () => boolean): void => {
+      for (let i = 0; !holds(); i++) {
+        assert.ok(i < 1000, run.quorum.describe())
+        writer.setKey('k', `${run.quorum.now}`)
+        run.pass(20)
+      }
+    }
+    commitUntil(() => provider.state.paxos.stored.firstCommitted > 1n)
+    run.start(mon)
+    run.quorum.until(() => (mon.state.sync.requester?.cookie ?? 0n) !== 0n)
+    const { lastCommitted } = provider.state.paxos.stored
+    // Its machine sleeps, so its own timer does not end the copy.
+    run.quorum.suspend(mon.index)
+    commitUntil(() => provider.state.paxos.stored.firstCommitted > lastCommitted + 5n)
+    assert.equal(provider.state.sync.providers.size, 1)
+    run.quorum.resume(mon.index)
+    grow(run, mon)
+    assert.equal(copiesOf(run, mon), 2)
+  })
+
   // A monitor alone syncs each commit, and its store is ahead of Paxos meanwhile.
   it('is right at whichever point of a commit it begins and ends, from a monitor alone', () => {
     for (let seed = 2; seed <= 13; seed++) {
-      const run = alone(seed, 3)
+      // In one chunk, the services' keys are read in the same step as the last version.
+      const run = alone(seed, seed % 2 === 0 ? 3 : 2000)
       const writer = run.quorum.client(0)
       // The next proposal is always waiting.
       run.quorum.onStep = ({ index, state }, before) => {
         if (index === 0 && state.paxos.stored.lastCommitted > before.paxos.stored.lastCommitted)
           writer.setKey(`k${run.random.below(5)}`, `${run.quorum.now}`)
       }
+      writer.setKey('k0', 'first')
       run.pass(200)
       run.start(run.quorum.mon(1))
       run.quorum.until(() => run.quorum.log.some((line) => line.includes('store sync finished')))
+      assert.ok(copiesOf(run, run.quorum.mon(1)) > 0, `seed ${seed} makes no full copy`)
     }
   })
 })

@@ -65,7 +65,7 @@ function* ordersOf(kinds: readonly WorldKind[]): Generator<Order> {
 const report = (kinds: readonly WorldKind[], outcomes: readonly Outcome[], tookMs: number): void => {
   const sum = (of: readonly Outcome[], field: 'simulatedMs' | 'versions'): number =>
     of.reduce((all, one) => all + one[field], 0)
-  console.log('world     runs  failed  simulated hours  commits')
+  console.log('world      runs  failed  simulated hours  commits')
   for (const kind of kinds) {
     const own = outcomes.filter((outcome) => outcome.kind === kind)
     const failed = own.filter(({ failure }) => failure !== undefined).length
@@ -76,7 +76,7 @@ const report = (kinds: readonly WorldKind[], outcomes: readonly Outcome[], tookM
       hours.padStart(15),
       String(sum(own, 'versions')).padStart(7),
     ]
-    console.log([kind.padEnd(6), ...cells].join('  '))
+    console.log([kind.padEnd(7), ...cells].join('  '))
   }
   const speed = sum(outcomes, 'simulatedMs') / tookMs
   const days = (speed * NIGHT_HOURS * 3_600_000) / DAY_MS

@@ -5,12 +5,19 @@
  */
 import assert from 'node:assert/strict'
 import { endure } from './fault-run.ts'
-import { type WorldKind, worldOf } from './world.ts'
+import { WORLD_KINDS, type WorldKind, worldOf } from './world.ts'
 
 const ROUNDS = 25
 
-/** The seeds of each world, and lines of the monitors' logs that show that its runs reach their subject. */
-const WORLDS: Readonly<Record<WorldKind, { readonly seeds: number; readonly reaches: readonly RegExp[] }>> = {
+interface Runs {
+  readonly seeds: number
+  /** Fewer are enough in a world whose faults all aim at its subject. */
+  readonly rounds?: number
+  /** Lines of the monitors' logs that show that the runs reach that subject. */
+  readonly reaches: readonly RegExp[]
+}
+
+const WORLDS: Readonly<Record<WorldKind, Runs>> = {
   plain: { seeds: 3, reaches: [/refuses connections/, /is silent/] },
   lease: { seeds: 8, reaches: [/fault: suspend/, /fault: restartOthers/, /is silent/] },
   mixed: { seeds: 5, reaches: [/fault: otherRule/, /LeaseTimeout/] },
@@ -23,27 +30,37 @@ const WORLDS: Readonly<Record<WorldKind, { readonly seeds: number; readonly reac
     reaches: [/monmap epoch 4 was committed/, /my rank is now \d \(was \d\)/, /a newer monmap/],
   },
   cold: { seeds: 3, reaches: [/store sync finished/] },
+  overlap: {
+    seeds: 2,
+    rounds: 6,
+    reaches: [/fault: oneAfterAnother/, /fault: restartUnderLongLease/, /fault: repeat/],
+  },
+  move: { seeds: 2, rounds: 12, reaches: [/fault: moveWhileDown/, /has monmap epoch/] },
 }
 
-describe('quorums under random faults', function () {
-  this.timeout(600_000)
+/** Makes one run, and returns which of the world's `reaches` it has reached. */
+const reachedIn = (kind: WorldKind, seed: number): readonly RegExp[] => {
+  const { answers, quorum } = endure(worldOf(kind, seed), WORLDS[kind].rounds ?? ROUNDS)
+  assert.ok(answers > 10, `only ${answers} requests were answered`)
+  if (kind === 'lease') assert.ok(quorum.mons.every(({ state }) => state.lease.rule === 'strict'))
+  return WORLDS[kind].reaches.filter((pattern) => quorum.log.some((line) => pattern.test(line)))
+}
 
-  // The keys are those of the type.
-  for (const [kind, { seeds, reaches }] of Object.entries(WORLDS) as [
-    WorldKind,
-    (typeof WORLDS)[WorldKind],
-  ][])
-    it(`keep every rule in the world "${kind}", seeds 1 to ${seeds}`, () => {
-      const lines: string[] = []
-      for (let seed = 1; seed <= seeds; seed++) {
-        const { answers, quorum } = endure(worldOf(kind, seed), ROUNDS)
-        assert.ok(answers > 10, `only ${answers} requests were answered, seed ${seed}`)
-        if (kind === 'lease') assert.ok(quorum.mons.every(({ state }) => state.lease.rule === 'strict'))
-        lines.push(...quorum.log)
-      }
+for (const kind of WORLD_KINDS)
+  describe(`quorums under the random faults of the world "${kind}"`, function () {
+    this.timeout(600_000)
+    const seeds = Array.from({ length: WORLDS[kind].seeds }, (_, at) => at + 1)
+    const bySeed = new Map<number, readonly RegExp[]>()
+
+    for (const seed of seeds)
+      it(`keep every rule with seed ${seed} of ${seeds.length}`, () =>
+        void bySeed.set(seed, reachedIn(kind, seed)))
+
+    it('reach its subject', () => {
+      const reached = seeds.flatMap((seed) => bySeed.get(seed) ?? reachedIn(kind, seed))
       assert.deepEqual(
-        reaches.filter((pattern) => !lines.some((line) => pattern.test(line))),
+        WORLDS[kind].reaches.filter((pattern) => !reached.includes(pattern)),
         [],
       )
     })
-})
+  })

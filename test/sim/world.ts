@@ -16,7 +16,7 @@ export interface World {
   readonly lateness?: { readonly chance: number; readonly msMax: number }
 }
 
-export const WORLD_KINDS = ['plain', 'lease', 'mixed', 'copy', 'monmap', 'cold'] as const
+export const WORLD_KINDS = ['plain', 'lease', 'mixed', 'copy', 'monmap', 'cold', 'overlap', 'move'] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
 /** The machines of a world whose monmap changes. Each has a second place, where `mon set-addrs` can move it. */
@@ -32,6 +32,19 @@ const OF_LEASES: readonly FaultName[] = [
   'leaseLength',
   'leaseLength',
   'repeat',
+  'startAll',
+  'heal',
+]
+const OF_MONMAPS: readonly FaultName[] = [
+  'add',
+  'add',
+  'add',
+  'join',
+  'remove',
+  'remove',
+  'move',
+  'rank',
+  'startAll',
   'startAll',
   'heal',
 ]
@@ -52,6 +65,17 @@ const drifting = (random: Random, size: number): Pick<SimulationOptions, 'option
     clockRates: Array.from({ length: size }, () => 1 + random.pick([-drift, drift])),
   }
 }
+
+/** More machines than monitors, and two places for each. */
+const movable = (random: Random, seed: number, founders: number): SimulationOptions => ({
+  size: MACHINES,
+  founders,
+  seed,
+  options: random.chance(0.5) ? small(7) : {},
+  monmap: { strategy: random.pick([ELECTION_STRATEGY.classic, ELECTION_STRATEGY.connectivity]) },
+  hosts: Array.from({ length: 2 * MACHINES }, (_, place) => place),
+  followsMonmap: true,
+})
 
 export const worldOf = (kind: WorldKind, seed: number): World => {
   const random = new Random(seed * 31 + WORLD_KINDS.indexOf(kind))
@@ -86,29 +110,8 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
       }
     case 'monmap':
       return {
-        simulation: {
-          size: MACHINES,
-          founders: random.pick([1, 3]),
-          seed,
-          options: random.chance(0.5) ? small(7) : {},
-          monmap: { strategy: random.pick([ELECTION_STRATEGY.classic, ELECTION_STRATEGY.connectivity]) },
-          hosts: Array.from({ length: 2 * MACHINES }, (_, place) => place),
-          followsMonmap: true,
-        },
-        faults: [
-          ...faults,
-          'add',
-          'add',
-          'add',
-          'join',
-          'remove',
-          'remove',
-          'move',
-          'rank',
-          'startAll',
-          'startAll',
-          'heal',
-        ],
+        simulation: movable(random, seed, random.pick([1, 3])),
+        faults: [...faults, ...OF_MONMAPS],
         requests: 2,
       }
     case 'cold':
@@ -116,6 +119,18 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
         simulation: { size: 3, seed, options: small(7), missChance: 0.1 },
         faults: [...faults, 'fallBehind'],
         requests: 3,
+      }
+    case 'overlap':
+      return {
+        simulation: { size: 5, seed, ...drifting(random, 5), writeMsMax: [4, 4, 4, 4, 4] },
+        faults: ['oneAfterAnother', 'restartUnderLongLease', 'leaseLength', 'repeat'],
+        requests: 2,
+      }
+    case 'move':
+      return {
+        simulation: movable(random, seed, 3),
+        faults: [...OUTAGES, 'moveWhileDown', 'move'],
+        requests: 2,
       }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The view's contract on the real store while its caches are full and its loads are late: whatever is cached, loaded or being
- * loaded, a read shows the last write, or misses.
+ * The view's contract on the real store while its caches are full and its loads are late: whatever is cached, loaded, being
+ * loaded or not on disk yet, a read shows the last write, or misses.
  */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -12,7 +12,14 @@ import { rocksdbLibrary } from '../../src/node/rocksdb.ts'
 import type { Kv } from '../../src/store/kv.ts'
 import { openRocksKv } from '../../src/store/rocks-kv.ts'
 import type { RocksdbLibrary } from '../../src/store/rocksdb-library.ts'
-import { erase, eraseRange, type Op, put, transactionOf } from '../../src/store/transaction.ts'
+import {
+  erase,
+  eraseRange,
+  type Op,
+  put,
+  type Transaction,
+  transactionOf,
+} from '../../src/store/transaction.ts'
 import { missOf } from '../../src/store/unread.ts'
 import { StoreView } from '../../src/store/view.ts'
 import { Random } from '../paxos/random.ts'
@@ -78,19 +85,29 @@ describe('a store with full caches and late loads', () => {
   }
 
   it('shows the last write in every read that does not miss', async () => {
-    const counts = { shown: 0, missed: 0, overlapped: 0 }
+    const counts = { shown: 0, missed: 0, overlapped: 0, overtaken: 0 }
     for (let seed = 1; seed <= SEEDS; seed++) {
       const random = new Random(seed)
       const held: (() => void)[] = []
       const kv = await open(join(folder, String(seed)), held)
-      const view = StoreView.over(kv.disk)
+      let view = StoreView.over(kv.disk)
       let model = StoreView.empty
       let loading = 0
-      const commit = async (ops: readonly Op[]): Promise<void> => {
-        model = model.apply(transactionOf(ops))
-        await right(kv.commit(transactionOf(ops), { sync: true }))
+      const unwritten: Transaction[] = []
+      const order = (count: number): void => {
+        const transaction = transactionOf(Array.from({ length: count }, () => anyOp(random)))
+        model = model.apply(transaction)
+        view = view.apply(transaction)
+        unwritten.push(transaction)
       }
-      await commit(Array.from({ length: 20 }, () => anyOp(random)))
+      const write = async (count: number): Promise<void> => {
+        for (const transaction of unwritten.splice(0, count)) {
+          await right(kv.commit(transaction, { sync: true }))
+          view = view.flushed()
+        }
+      }
+      order(20)
+      await write(1)
       await right(kv.compact)
       kv.readsWait(false)
       for (let step = 0; step < STEPS; step++) {
@@ -103,9 +120,11 @@ describe('a store with full caches and late loads', () => {
           loading++
           void right(kv.load(miss, random.pick([1, 10_000]))).then(() => loading--)
         }
-        if (random.chance(0.25)) {
+        if (random.chance(0.25)) order(2)
+        if (unwritten.length > 0 && random.chance(0.35)) {
           if (loading > 0) counts.overlapped++
-          await commit([anyOp(random), anyOp(random)])
+          if (unwritten.length > 1) counts.overtaken++
+          await write(1)
         }
         if (random.chance(0.002)) for (let i = 0; i < FILLERS; i++) missOf(() => view.get('c', String(i)))
         for (const end of held.splice(0, random.below(3))) end()

@@ -37,6 +37,8 @@ export class LeaseRules implements Watcher {
   private readonly cephsMs = new Map<string, number>()
   /** Name and epoch of a vote → from when that voter allows an election with short timers. */
   private readonly hastyFromMs = new Map<string, number>()
+  /** Name → for whom that monitor has promised to wait, and until when by its own clock. */
+  private readonly promises = new Map<string, MonitorState['lease']['readers']>()
 
   constructor(quorum: SimulatedQuorum) {
     this.quorum = quorum
@@ -49,6 +51,8 @@ export class LeaseRules implements Watcher {
     if (isNews) this.newest = paxos.stored.lastCommitted
     for (const reader of isNews ? running : [mon]) this.noStaleRead(reader)
     if (lease !== before.lease) for (const reader of running) this.leaseIsBacked(reader)
+    if (lease !== before.lease) this.promisesStay(mon)
+    if (lease.sent !== before.lease.sent) this.answersOnce(mon, before)
     if (effects.some(isAccept) || this.countsOwnAccept(mon, before)) this.mayAccept(mon)
     if (lease.rule !== before.lease.rule) this.ruleFitsMembers(mon)
     this.isCautious(mon, before)
@@ -99,6 +103,30 @@ export class LeaseRules implements Watcher {
     assert.ok(
       2 * backers.length > ranks.length,
       `LeaseIsBacked: mon.${reader.name} may read for ${ms} ms, and only ${backers.map(({ name }) => name).join()} would wait`,
+    )
+  }
+
+  /** Only time ends a promise: a restart does not, once the disk says that there may be any. Source: spec RestartWaitsEnough. */
+  private promisesStay(mon: SimulatedMon): void {
+    const { name, state, machine } = mon
+    const given = state.store.u64('monitor', 'strict_lease_epoch') > 0n ? this.promises.get(name) : undefined
+    const open = [...(given ?? [])].filter(([, untilMs]) => untilMs > machine.awakeMs(this.quorum.now))
+    for (const [reader, untilMs] of open) {
+      const earlyMs =
+        untilMs - Math.max(state.lease.readers.get(reader) ?? 0, state.lease.unknownReadersUntilMs)
+      assert.ok(earlyMs <= 0, `PromisesStay: mon.${name} ends its wait for mon.${reader} ${earlyMs} ms early`)
+    }
+    const later = [...state.lease.readers].filter(([reader, untilMs]) => untilMs > (given?.get(reader) ?? 0))
+    this.promises.set(name, new Map([...open, ...later]))
+  }
+
+  /** A grant names an answer by its number, so a number must stand for one moment. Source: spec TakeLeaseAgain. */
+  private answersOnce({ name, state }: SimulatedMon, before: MonitorState): void {
+    const [last, next] = [before.lease.sent.at(-1), state.lease.sent.at(-1)]
+    if (last === undefined || next === undefined || state.quorum.epoch !== before.quorum.epoch) return
+    assert.ok(
+      next.number > last.number,
+      `AnswersOnce: mon.${name} counts from LEASE ${next.number} after LEASE ${last.number}`,
     )
   }
 

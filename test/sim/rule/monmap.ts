@@ -1,6 +1,9 @@
 /** After every step, all that a monitor keeps by rank fits its monmap, and an epoch of the monmap has the same bytes everywhere. */
 import assert from 'node:assert/strict'
+import * as E from 'fp-ts/lib/Either.js'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
+import type { MonitorEffect } from '../../../src/monitor/effect.ts'
+import { loadMonmap } from '../../../src/monitor/start.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { SimulatedMon } from '../../monitor/simulated-mon.ts'
 import type { Watcher } from '../../monitor/watcher.ts'
@@ -11,8 +14,9 @@ export class MonmapRules implements Watcher {
   /** The newest monmap that any monitor has had. */
   newest: MonitorState['monmap'] | undefined
 
-  readonly stepped = (mon: SimulatedMon, before: MonitorState): void => {
+  readonly stepped = (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { monmap, phase, rank, tracker, election, paxos } = mon.state
+    if (effects.some((effect) => effect._tag === 'Exit' && effect.again === true)) this.checkNextStart(mon)
     if (phase === 'shutdown') return
     assert.equal(mon.rank, before.rank, `mon.${mon.name} announces a rank that it does not have`)
     if (monmap !== before.monmap || this.newest === undefined) this.checkBytes(mon, before)
@@ -23,6 +27,15 @@ export class MonmapRules implements Watcher {
       election !== before.election ||
       paxos.term !== before.paxos.term
     if (isChanged) this.checkRanks(mon, before)
+  }
+
+  /** A monitor that starts again because of its monmap finds that monmap; with an older one it would do so for ever. */
+  private checkNextStart({ name, state: { monmap, store } }: SimulatedMon): void {
+    const next = loadMonmap(store)
+    assert.ok(
+      E.isRight(next) && next.right.epoch >= monmap.epoch,
+      `mon.${name} starts again for monmap ${monmap.epoch}, which is not in its store`,
+    )
   }
 
   private checkBytes({ name, state: { monmap } }: SimulatedMon, before: MonitorState): void {

@@ -1,11 +1,14 @@
 /**
  * A store that is not marked as half copied is exactly the result of the committed values up to its version. This is checked when
- * a monitor starts, when a copy changes its version, and at the end of a run.
+ * a monitor starts, when a copy changes its version, and at the end of a run. What a provider sends is checked too, because the
+ * requester may be a ceph-mon, which applies it as it is.
  *
  * Source: spec/MCMonSync.tla WholeOrMarked, NothingAccepted, PromiseStays.
  */
 import assert from 'node:assert/strict'
 import { known } from '../../../src/base/assert.ts'
+import { type MMonSync, SYNC_OP } from '../../../src/message/mon-sync.ts'
+import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { isHalfCopied } from '../../../src/monitor/sync/drop.ts'
 import { decodeTransaction } from '../../../src/store/transaction.ts'
@@ -43,8 +46,10 @@ export class StoreRules implements Watcher {
     this.quorum = quorum
   }
 
-  readonly stepped = (mon: SimulatedMon, before: MonitorState): void => {
+  readonly stepped = (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { paxos, sync } = mon.state
+    for (const effect of effects)
+      if (effect._tag === 'Send' && effect.message._tag === 'MMonSync') this.checkAnswer(mon, effect.message)
     const wasCopying = before.sync.requester !== undefined
     const isNewer = paxos.stored.lastCommitted !== before.paxos.stored.lastCommitted
     if (before.election.mode === 'down' || (wasCopying && (isNewer || sync.requester === undefined)))
@@ -61,6 +66,24 @@ export class StoreRules implements Watcher {
         undefined,
         `NothingAccepted: mon.${mon.name} has copied a value that is not committed`,
       )
+  }
+
+  /** Source: spec/MonSync.tla SyncStart, TakeValue, SyncFinish. */
+  private checkAnswer({ name, state: { store, sync } }: SimulatedMon, m: MMonSync): void {
+    const last = store.u64('paxos', 'last_committed')
+    const beginsFull = m.op === SYNC_OP.COOKIE && sync.providers.get(m.cookie)?.full === true
+    if (beginsFull || m.op === SYNC_OP.LAST_CHUNK)
+      assert.ok(
+        m.lastCommitted >= last,
+        `CopyIsOfStore: mon.${name} names version ${m.lastCommitted}, and its store is at ${last}`,
+      )
+    if (m.op !== SYNC_OP.CHUNK && m.op !== SYNC_OP.LAST_CHUNK) return
+    for (const op of decoded(decodeTransaction, m.chunk).ops)
+      if (op.type === 'put' && op.prefix === 'paxos' && /^\d+$/.test(op.key) && BigInt(op.key) <= last)
+        assert.ok(
+          op.value.equals(this.quorum.agreement.chosen.get(BigInt(op.key)) ?? op.value),
+          `CopyIsOfStore: mon.${name} sends ${op.value.length} bytes that are not the value of version ${op.key}`,
+        )
   }
 
   check({ name, state: { store } }: SimulatedMon): void {

@@ -30,7 +30,7 @@ TSX := node --import=tsx
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
 .PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-steps bench-store bench-trace bench-watch \
-  spec sim mutants conformance interop package clean
+  spec nightly sim mutants conformance interop package clean
 
 help: ## print this list
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 14
@@ -117,11 +117,15 @@ bench-trace: build ## record a long trace of real processes, and measure its che
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name] [TIER=check]
 	$(TSX) spec/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
+nightly: install ## compare whole monitors with large models, then continue the largest: make nightly [ARGS="--minutes 480"]
+	$(TSX) conformance/quorum-graph.ts MonQuorum-return MonQuorum
+	$(TSX) spec/long-run.ts $(ARGS)
+
 sim: install ## simulate quorums under random faults, with new seeds: make sim [ARGS="--minutes 480 --kinds lease,copy"]
 	esbuild test/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
 	node --enable-source-maps .cache/sim.mjs $(ARGS)
 
-mutants: install ## put known bugs into the code, and print which test finds each: make mutants [ONLY=leases]
+mutants: install ## put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember]
 	@$(TSX) test/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 conformance: build ## check traces of simulated and real quorums against the specification

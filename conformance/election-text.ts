@@ -7,6 +7,7 @@
  */
 import { invariant } from '../src/base/assert.ts'
 import { byNumber } from '../src/base/ordered.ts'
+import type { ElectionState } from '../src/election/state.ts'
 import {
   asFunction,
   asInt,
@@ -81,6 +82,16 @@ const text = (
     `troubles ${troubles}`,
   ].join('\n')
 
+const ourMonitor = (state: ElectionState): MonitorText => ({
+  ...state,
+  stored: state.storedEpoch,
+  ackedMe: [...state.ackedMe.keys()],
+})
+
+/** One monitor with the epoch on its disk, for states that have more than the election. */
+export const ourElectionText = (state: ElectionState, disk: number): string =>
+  monitorText(ourMonitor(state), disk, [])
+
 /** The text of a world. Errors: asserts that every running monitor knows which epoch its store holds. */
 export const worldText = (world: ElectionWorld): string => {
   for (const [at, { mode, persistedEpoch }] of world.mon.entries())
@@ -88,30 +99,7 @@ export const worldText = (world: ElectionWorld): string => {
       mode === 'down' || persistedEpoch === world.disk[at],
       `mon ${at} believes epoch ${persistedEpoch} to be stored, ${world.disk[at] ?? 0} is`,
     )
-  const mon = world.mon.map(
-    ({
-      mode,
-      epoch,
-      storedEpoch,
-      leaderAcked,
-      ackedMe,
-      leader,
-      quorum,
-      scores,
-      leaderScores,
-    }): MonitorText => ({
-      mode,
-      epoch,
-      stored: storedEpoch,
-      leaderAcked,
-      ackedMe: [...ackedMe.keys()],
-      leader,
-      quorum,
-      scores,
-      leaderScores,
-    }),
-  )
-  return text(mon, world.disk, world.outbox, world.net, world.troubles)
+  return text(world.mon.map(ourMonitor), world.disk, world.outbox, world.net, world.troubles)
 }
 
 const NONE = -1
@@ -126,7 +114,7 @@ const scoresOf = (value: TlaValue | undefined): readonly number[] => {
   return Array.from({ length: Math.max(-1, ...told.keys()) + 1 }, (_, rank) => told.get(rank) ?? 0)
 }
 
-const monitorOf = (value: TlaValue): MonitorText => {
+const monitorOf = (value: TlaValue | undefined): MonitorText => {
   const record = asRecord(value)
   return {
     mode: asString(record.get('mode')),
@@ -140,6 +128,10 @@ const monitorOf = (value: TlaValue): MonitorText => {
     leaderScores: scoresOf(record.get('leaderScores')),
   }
 }
+
+/** The same as `ourElectionText`. */
+export const specElectionText = (value: TlaValue | undefined, disk: number): string =>
+  monitorText(monitorOf(value), disk, [])
 
 const messageOf = (record: ReadonlyMap<string, TlaValue>): ElectionMessage => {
   const kind = asString(record.get('kind'))

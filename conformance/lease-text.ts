@@ -33,6 +33,10 @@ export interface MonitorSeen {
   readonly asked: number
   readonly ackedBy: readonly number[]
   readonly heard: readonly number[]
+  readonly old: boolean
+  readonly ceph: boolean
+  readonly unsure: boolean
+  readonly caution: number
 }
 
 export interface MessageSeen {
@@ -58,6 +62,7 @@ const flag = (name: string, holds: boolean): string => (holds ? ` ${name}` : '')
 const monitorText = (m: MonitorSeen, size: number): string =>
   `e${m.epoch} {${m.quorum.join()}} v${m.version}/${m.accepted} by {${m.acceptedBy.join()}} lease ${m.lease} hold ${m.hold.join()}` +
   ` asked ${m.asked} acked ${2 * m.ackedBy.length > size ? 'majority' : m.ackedBy.join()} heard ${m.heard.join()}` +
+  ` caution ${m.caution}${flag('old', m.old)}${flag('ceph', m.ceph)}${flag('unsure', m.unsure)}` +
   `${flag('leads', m.leads)}${flag('again', m.again)}${flag('reads', m.reads)}${flag('waits', !m.mayAccept)}`
 
 const messageText = ({ op, from, to, epoch, isNewest, time, length }: MessageSeen): string =>
@@ -93,6 +98,10 @@ const monitorOf = (value: TlaValue): MonitorSeen => {
     asked: int('asked'),
     ackedBy: ranksOf(field.get('ackedBy')),
     heard: byRank(field.get('heard')).map(asInt),
+    old: asBool(field.get('old')),
+    ceph: asBool(field.get('ceph')),
+    unsure: asBool(field.get('unsure')),
+    caution: int('caution'),
   }
 }
 

@@ -1,15 +1,18 @@
 /**
  * spec/MonLease.tla with the production code of src/monitor/lease/ in the place of its rules. The code decides when a LEASE is
- * sent, what is acknowledged and granted, for how long a monitor reads and waits, and whether it may accept. This file supplies
- * what surrounds that in the specification: time, the network, elections and values as single steps.
+ * sent, what is acknowledged and granted, for how long a monitor reads and waits, whether it may accept, which rule a quorum
+ * follows, and whether an election may be faster than Ceph's. This file supplies what surrounds that in the specification: time,
+ * the network, elections and values as single steps, and the length of Ceph's leases.
  */
 import { known } from '../src/base/assert.ts'
-import { epoch as toEpoch } from '../src/base/brand.ts'
 import {
   ask,
-  ends,
+  counts,
   granted,
+  joins,
+  learnsRule,
   type LeaseMonitor,
+  leaves,
   mayAccept,
   restarts,
   seenOf,
@@ -21,8 +24,13 @@ import {
 import type { LeaseSeen, MessageSeen, MonitorSeen } from './lease-text.ts'
 import type { MMonPaxos } from '../src/message/mon-paxos.ts'
 
+/** The specification's CephLength; see the units of lease-code.ts. */
+const CEPH_LENGTH = 2
+
 export interface LeaseBounds {
   readonly size: number
+  /** The monitors that start without the strict rule. */
+  readonly old: readonly number[]
   /** Leader and quorum of the first election, the second, and so on. */
   readonly elections: readonly (readonly (readonly [leader: number, quorum: readonly number[]])[])[]
   readonly lengths: readonly number[]
@@ -62,8 +70,8 @@ const fresh = (code: LeaseMonitor, version: number, accepted: number, size: numb
   return { code, version, accepted, again: false, acceptedBy: [], heard: never, heardNumbers: never }
 }
 
-export const initialLeaseWorld = ({ size, drift }: LeaseBounds): LeaseWorld => ({
-  mon: Array.from({ length: size }, (_, rank) => fresh(startMonitor(rank, size, drift), 0, 0, size)),
+export const initialLeaseWorld = ({ size, drift, old }: LeaseBounds): LeaseWorld => ({
+  mon: Array.from({ length: size }, (_, rank) => fresh(startMonitor(rank, size, drift, old), 0, 0, size)),
   net: [],
   newest: 0,
   epoch: 0,
@@ -108,7 +116,7 @@ function* askLease(world: LeaseWorld, l: number, length: number): Generator<Leas
   )
   const leases = sent
     .filter(({ to }) => !isBusy(world, 'LEASE', l, to))
-    .map((one): Message => ({ ...one, op: 'LEASE', from: l, epoch, isNewest: true, time: 0 }))
+    .map((one): Message => ({ ...one, op: 'LEASE', from: l, epoch, isNewest: true }))
   yield useful(changed(world, l, { code }), [...before, ...leases])
 }
 
@@ -170,27 +178,42 @@ function* accept(
     }
 }
 
-const elect = (
+function* elect(
   world: LeaseWorld,
   l: number,
   quorum: readonly number[],
   { size, lengths }: LeaseBounds,
-): LeaseWorld => {
+): Generator<LeaseWorld> {
   const last = Math.max(...quorum.map((m) => at(world, m).version))
   const top = Math.max(...quorum.map((m) => at(world, m).accepted))
   const epoch = world.epoch + 1
+  const left = (m: number): LeaseMonitor => leaves(at(world, m).code)
+  const [candidate, isHasty] = counts(left(l), quorum.filter((m) => m !== l).map(left), epoch)
+  if (!isHasty && world.mon.some(({ code }, m) => !quorum.includes(m) && code.cephLease > 0)) return
   const mon = world.mon.map((monitor, m) => {
     if (!quorum.includes(m)) return monitor
-    const member = fresh(
-      ends(monitor.code, toEpoch(epoch), l, quorum),
-      last,
-      Math.max(monitor.accepted, last),
-      size,
-    )
+    const code = joins(m === l ? candidate : left(m), epoch, l, quorum)
+    const member = fresh(code, last, Math.max(monitor.accepted, last), size)
     const heard = member.heard.map((_, n) => (n !== l && quorum.includes(n) ? Math.max(...lengths) : 0))
     return m === l ? { ...member, again: top > last, heard } : member
   })
-  return useful({ ...world, mon, epoch })
+  yield useful({ ...world, mon, epoch })
+}
+
+/** The leases of Paxos: under Ceph's rule they let a quorum read, and under the strict rule they only name the rule. */
+function* leasesOfPaxos(world: LeaseWorld, l: number): Generator<Move> {
+  const { code: leader, again } = at(world, l)
+  const peons = leader.quorum.filter((m) => m !== l && at(world, m).code.epoch === leader.epoch)
+  if (leader.lease.rule === 'strict')
+    for (const p of leader.worldKind === 'mixed' ? peons : [])
+      yield [{ action: 'LearnRule' }, changed(world, p, { code: learnsRule(at(world, p).code, leader) })]
+  else if (!again && peons.length + 1 === leader.quorum.length) {
+    const withLease = (next: LeaseWorld, m: number): LeaseWorld =>
+      changed(next, m, {
+        code: { ...(m === l ? leader : learnsRule(at(world, m).code, leader)), cephLease: CEPH_LENGTH },
+      })
+    yield [{ action: 'CephLease' }, leader.quorum.reduce(withLease, world)]
+  }
 }
 
 const tick = (world: LeaseWorld, rates: readonly number[], { lengths }: LeaseBounds): LeaseWorld => {
@@ -212,6 +235,7 @@ const tick = (world: LeaseWorld, rates: readonly number[], { lengths }: LeaseBou
 
 function* movesOfLeader(world: LeaseWorld, l: number, bounds: LeaseBounds): Generator<Move> {
   const { code, version } = at(world, l)
+  yield* leasesOfPaxos(world, l)
   for (const length of bounds.lengths)
     for (const next of askLease(world, l, length)) yield [{ action: 'AskLease' }, next]
   for (const m of code.quorum) {
@@ -224,12 +248,17 @@ function* movesOfLeader(world: LeaseWorld, l: number, bounds: LeaseBounds): Gene
 
 function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move> {
   for (const [l, quorum] of bounds.elections[world.epoch] ?? [])
-    yield [{ action: 'Elect' }, elect(world, l, quorum, bounds)]
+    for (const next of elect(world, l, quorum, bounds)) yield [{ action: 'Elect' }, next]
   for (const [m, { code, version, accepted }] of world.mon.entries()) {
     if (code.leader === m) yield* movesOfLeader(world, m, bounds)
+    const outside = (next: LeaseMonitor): LeaseWorld =>
+      changed(world, m, fresh(next, version, accepted, bounds.size))
+    if (code.lease.rule === 'ceph') yield [{ action: 'Leave' }, outside(leaves(code))]
     if (world.restarts >= bounds.maxRestarts) continue
-    const next = changed(world, m, fresh(restarts(code), version, accepted, bounds.size))
-    yield [{ action: 'Restart' }, useful({ ...next, restarts: world.restarts + 1 })]
+    for (const isOld of bounds.old.length > 0 ? [false, true] : [false]) {
+      const next = outside(restarts(code, bounds.drift, isOld))
+      yield [{ action: 'Restart' }, useful({ ...next, restarts: world.restarts + 1 })]
+    }
   }
   for (const msg of world.net) yield* take(world, msg)
   for (const rates of bounds.rates) yield [{ action: 'Tick' }, tick(world, rates, bounds)]

@@ -11,6 +11,7 @@ import { PAXOS_OP } from '../src/message/mon-paxos.ts'
 import type { PaxosMessage } from '../src/paxos/message.ts'
 import { loadPaxos, type PaxosState, type Stored } from '../src/paxos/state.ts'
 import { u64Of } from '../src/store/key.ts'
+import type { Op } from '../src/store/transaction.ts'
 import type { StoreView } from '../src/store/view.ts'
 import {
   asBool,
@@ -109,7 +110,7 @@ const ourStore = (stored: Stored, view: StoreView): StoreText => ({
       : { pn: Number(stored.accepted.pn), value: nameIn(stored.accepted.value) },
 })
 
-const ourMonitor = (world: PaxosWorld, state: PaxosState, node: number): MonitorText => {
+const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boolean): MonitorText => {
   const { collecting, term } = state
   const uncommitted = collecting?.uncommitted
   return {
@@ -117,9 +118,9 @@ const ourMonitor = (world: PaxosWorld, state: PaxosState, node: number): Monitor
     epoch: term.epoch,
     leader: term.quorum.length === 0 ? NOBODY : term.leader,
     quorum: term.quorum,
-    store: ourStore(state.stored, known(world.view[node], 'a view')),
+    store: ourStore(state.stored, view),
     lasts: collecting?.lasts ?? [],
-    peers: world.mon.map((_, peer) =>
+    peers: Array.from({ length: size }, (_, peer) =>
       Number(collecting?.peers.find(({ rank }) => rank === peer)?.lastCommitted ?? NOBODY),
     ),
     uncommitted:
@@ -132,7 +133,7 @@ const ourMonitor = (world: PaxosWorld, state: PaxosState, node: number): Monitor
           },
     acceptedBy: state.proposing?.acceptedBy ?? [],
     leaseAckedBy: state.leaseAckedBy,
-    lease: hasLease(world, node),
+    lease,
   }
 }
 
@@ -153,18 +154,31 @@ const ourMessage = (m: PaxosMessage): MessageText => {
   }
 }
 
-const ourItem = (item: Outgoing): string => {
-  if (item._tag === 'Send') return `>${item.to} ${messageText(ourMessage(item.message))}`
+/** `epoch` is that of the write's completion event, or 0. */
+const ourWrite = (ops: readonly Op[], epoch: number): string => {
   const keys = new Map(
-    item.ops.flatMap((op) => (op.type === 'put' && op.prefix === 'paxos' ? [[op.key, op.value]] : [])),
+    ops.flatMap((op) => (op.type === 'put' && op.prefix === 'paxos' ? [[op.key, op.value]] : [])),
   )
   const pendingPn = keys.get('pending_pn')
   if (pendingPn !== undefined) {
     const value = known(keys.get(u64Of(keys.get('pending_v')).toString()), 'the accepted value')
-    return `accept ${u64Of(pendingPn)} ${nameIn(value)} ${item.then?.epoch ?? 0}`
+    return `accept ${u64Of(pendingPn)} ${nameIn(value)} ${epoch}`
   }
-  if (keys.has('last_committed')) return `learn ${list(namesIn(item.ops))}`
+  if (keys.has('last_committed')) return `learn ${list(namesIn(ops))}`
   return `promise ${u64Of(keys.get('accepted_pn'))} ${keys.has('last_pn') ? 'own' : 'given'}`
+}
+
+const ourItem = (item: Outgoing): string =>
+  item._tag === 'Send'
+    ? `>${item.to} ${messageText(ourMessage(item.message))}`
+    : ourWrite(item.ops, item.then?.epoch ?? 0)
+
+/** The parts of a text, for states that have more than Paxos. */
+export const ourTexts = {
+  monitor: (...of: Parameters<typeof ourMonitor>): string => monitorText(ourMonitor(...of)),
+  store: (stored: Stored, view: StoreView): string => storeText(ourStore(stored, view)),
+  message: (message: PaxosMessage): string => messageText(ourMessage(message)),
+  write: ourWrite,
 }
 
 /** The text of a world. */
@@ -173,10 +187,15 @@ export const paxosWorldText = (world: PaxosWorld): string =>
     world.mon.map((state, node) => {
       const disk = known(world.disk[node], 'a disk')
       const box = known(world.outbox[node], 'an outbox').map(ourItem)
-      const own = monitorText(ourMonitor(world, state, node))
-      return `${own} / ${storeText(ourStore(loadPaxos(disk).stored, disk))} | ${box.join('; ')}`
+      const own = ourTexts.monitor(
+        state,
+        known(world.view[node], 'a view'),
+        world.mon.length,
+        hasLease(world, node),
+      )
+      return `${own} / ${ourTexts.store(loadPaxos(disk).stored, disk)} | ${box.join('; ')}`
     }),
-    world.net.map((queues) => queues.map((queue) => queue.map((m) => messageText(ourMessage(m))))),
+    world.net.map((queues) => queues.map((queue) => queue.map(ourTexts.message))),
     [
       world.elections,
       world.proposals,
@@ -207,7 +226,7 @@ const specStore = (value: TlaValue | undefined, mode: string): StoreText => {
   }
 }
 
-const specMonitor = (value: TlaValue): MonitorText => {
+const specMonitor = (value: TlaValue | undefined): MonitorText => {
   const record = asRecord(value)
   const uncommitted = asRecord(record.get('uncommitted'))
   return {
@@ -254,6 +273,13 @@ const specItem = (value: TlaValue): string => {
   }
 }
 
+/** The same parts as `ourTexts`. */
+export const specTexts = {
+  monitor: (value: TlaValue | undefined): string => monitorText(specMonitor(value)),
+  store: (value: TlaValue | undefined): string => storeText(specStore(value, 'disk')),
+  item: specItem,
+}
+
 /** The text of a state that the model checker dumped. */
 export const paxosSpecText = (state: TlaState): string => {
   const disks = byRank(state.get('disk'))
@@ -261,7 +287,7 @@ export const paxosSpecText = (state: TlaState): string => {
   return worldLines(
     byRank(state.get('mon')).map((mon, node) => {
       const box = asItems(boxes[node]).map(specItem)
-      return `${monitorText(specMonitor(mon))} / ${storeText(specStore(disks[node], 'disk'))} | ${box.join('; ')}`
+      return `${specTexts.monitor(mon)} / ${specTexts.store(disks[node])} | ${box.join('; ')}`
     }),
     byRank(state.get('net')).map((queues) =>
       byRank(queues).map((queue) => asItems(queue).map((m) => messageText(specMessage(asRecord(m))))),

@@ -26,11 +26,14 @@ const TRIM_UNIT = 10_000
 /** The spec's name of value `id`, as in TrimValue. It includes the first version that the value keeps, 0 for all. */
 export const valueNumber = (id: number, kept: number): number => kept * TRIM_UNIT + id
 
+/** The operation by which a value carries its name. */
+export const nameOp = (name: number): Op => put(PREFIX, 'name', storedU64(BigInt(name)))
+
 /** The bytes of the value that is proposed as number `id`. */
 export const proposedValue = (id: number, trim: Trim | undefined): Buffer =>
   transactionBytes(
     transactionOf([
-      put(PREFIX, 'name', storedU64(BigInt(valueNumber(id, Number(trim?.end ?? 0n))))),
+      nameOp(valueNumber(id, Number(trim?.end ?? 0n))),
       ...(trim === undefined ? [] : trimOps(trim)),
     ]),
   )

@@ -1,14 +1,14 @@
 /**
  * The state graph of a module of the specification, found by the model checker and kept for the next who needs it.
  */
-import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
 import { readStateGraph, type StateGraph } from '../spec/dot.ts'
+import { modelHash } from '../spec/model-hash.ts'
 import type { TlaState } from '../spec/tla-value.ts'
 import { runTlc } from '../spec/tlc.ts'
 import { textGraph, type TextGraph } from './graph.ts'
@@ -27,16 +27,12 @@ interface Wanted {
   readonly isSmall: boolean
 }
 
-const fingerprintOf = async ({ module, constants, textFiles }: Wanted, folder: string): Promise<string> => {
-  const hash = createHash('sha256').update(module).update(JSON.stringify(constants))
-  const names = (await readdir(folder)).filter((name) => /\.(?:tla|cfg)$/.test(name)).sort()
-  const files = [
-    ...names.map((name) => join(folder, name)),
-    ...textFiles.map((name) => join(import.meta.dirname, name)),
-  ]
-  for (const file of files) hash.update('\0').update(await readFile(file))
-  return hash.digest('hex')
-}
+const fingerprintOf = ({ module, constants, textFiles }: Wanted, folder: string): Promise<string> =>
+  modelHash(
+    join(folder, `${module}.tla`),
+    constants,
+    textFiles.map((name) => join(import.meta.dirname, name)),
+  )
 
 const keptGraph = async (file: string): Promise<StateGraph<string> | undefined> =>
   // Only `keep` writes these files.

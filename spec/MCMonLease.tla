@@ -8,12 +8,15 @@ CONSTANTS
   Clocks          \* selects the possible speeds of their clocks
 
 \* "any": any elections. "lost": the others continue without the first leader. "one shared": of five monitors, two quorums
-\* that share one. "all first": a leads a quorum of all monitors, then any election.
+\* that share one. "all first": a leads a quorum of all monitors, then any election. "changing": a quorum without c, one with
+\* it, then any with a.
 MCElections(number) ==
   CASE Schedule = "any" -> Monitors \X SUBSET Monitors
     [] Schedule = "lost" -> IF number = 1 THEN {<<a, {a, b, c}>>} ELSE {<<b, {b, c}>>}
     [] Schedule = "one shared" -> IF number = 1 THEN {<<a, {a, b, c}>>} ELSE {c, d} \X {{c, d, e}}
     [] Schedule = "all first" -> IF number = 1 THEN {<<a, Monitors>>} ELSE Monitors \X SUBSET Monitors
+    [] Schedule = "changing" ->
+         <<{<<a, {a, b}>>}, {<<b, {b, c}>>}, {<<a, {a, b}>>, <<b, {a, b}>>, <<a, {a, c}>>}, {}>>[number]
 
 \* "any": each clock has any speed, chosen again in each Tick. "apart": the clocks of a and b are always slow, the others
 \* always fast.
@@ -25,7 +28,7 @@ MCRates ==
 Alike ==
   { p \in Permutations(Monitors) :
       CASE Schedule = "any" -> \A m \in Old : p[m] \in Old
-        [] Schedule \in {"lost", "one shared"} -> \A m \in Monitors : p[m] = m
+        [] Schedule \in {"lost", "one shared", "changing"} -> \A m \in Monitors : p[m] = m
         [] Schedule = "all first" -> p[a] = a }
 
 Times == 0 .. Drift * Most(Longest, CephLength)
@@ -36,7 +39,7 @@ TypeOK ==
        LET s == mon[m]
        IN  /\ s.version \in 0 .. MaxVersion
            /\ s.accepted - s.version \in 0 .. 1
-           /\ s.lease \in Times /\ s.asked \in Times
+           /\ s.lease \in Times /\ s.asked \in Times /\ s.caution \in Times
            /\ \A n \in Monitors : s.hold[n] \in Times /\ s.heard[n] \in Times
            /\ s.leads => m \in s.quorum /\ Majority(s.quorum)
 
@@ -44,9 +47,11 @@ TypeOK ==
 NoStaleRead == \A m \in Monitors : CanRead(m) => mon[m].version = newest
 
 \* Why that holds: for as long as a monitor may read by the slowest clock, every quorum without it has a member that waits for
-\* it by the fastest one.
-LeaseIsBacked ==
-  \A m \in Monitors : Majority({m} \cup { n \in Monitors : mon[n].hold[m] >= Drift * mon[m].lease })
+\* it by the fastest one; under Ceph's rule, a member that keeps Ceph's timers in force.
+Backs(n, m) ==
+  IF mon[m].ceph THEN mon[n].old \/ mon[n].ceph \/ mon[n].caution >= Drift * mon[m].lease
+  ELSE mon[n].hold[m] >= Drift * mon[m].lease
+LeaseIsBacked == \A m \in Monitors : Majority({m} \cup { n \in Monitors : Backs(n, m) })
 
 \* A restart waits as long as the monitor would have waited without it.
 RestartWaitsEnough ==

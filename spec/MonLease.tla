@@ -23,16 +23,18 @@
 (* epoch. Leases and their acknowledgements are messages with any delay. A *)
 (* monitor that is dead, paused, suspended or disconnected takes no steps. *)
 (*                                                                         *)
-(* Old monitors do not know this rule. Their safety is an assumption: with *)
-(* Ceph's timers, a change of the quorum takes longer than a lease. The    *)
-(* model assumes the same, unless another monitor in the quorum makes that *)
-(* change faster.                                                          *)
+(* Old monitors do not know this rule, and a quorum with one of them       *)
+(* follows Ceph's. Its safety is an assumption: an election with Ceph's    *)
+(* timers ends only when no monitor outside the new quorum can read by     *)
+(* Ceph's rule. What is proved is that those timers apply whenever one     *)
+(* can: an election is faster only if no voter is old or has `caution`     *)
+(* left.                                                                   *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
 
 CONSTANTS
   Monitors,     \* the monmap
-  Old,          \* monitors that start with a release without this rule
+  Old,          \* monitors that start without this rule; if there are any, each restart may change a monitor's rule
   Lengths,      \* the lease lengths that leaders may use: monclave_lease can be changed
   CephLength,   \* how long a monitor may read under Ceph's rule after its last contact with its quorum
   Elections(_), \* the possible results <<leader, quorum>> of an epoch's election; Elect uses only majorities
@@ -66,13 +68,16 @@ Never == [m \in Monitors |-> 0]
 -----------------------------------------------------------------------------
 (* Monitors *)
 
-\* A monitor in no quorum. `version`, `accepted` and `length` are on its disk.
-Fresh(old, version, accepted, length, hold) ==
+\* A monitor in no quorum. `version`, `accepted`, `length` and `unsure` are on its disk.
+Fresh(old, version, accepted, length, hold, unsure, caution) ==
   [old |-> old,
    version |-> version,      \* the last version that it knows to be committed
    accepted |-> accepted,    \* the last version that it has accepted
    length |-> length,        \* no lease that it gave or acknowledged, and that may still be valid, is longer
    hold |-> hold,            \* how long each other monitor may read under a lease that this one gave or acknowledged
+   unsure |-> unsure,        \* its last quorum may have followed Ceph's rule
+   caution |-> caution,      \* how long Ceph's timers stay in force
+   ceph |-> FALSE,           \* it knows that its quorum follows Ceph's rule
    lease |-> 0,              \* how long it may read itself
    epoch |-> 0, quorum |-> {}, leads |-> FALSE,
    \* Only used by a leader:
@@ -83,6 +88,12 @@ Fresh(old, version, accepted, length, hold) ==
    heard |-> Never]          \* time since each peon sent its last received answer, by the peon's clock
 
 Mixed(quorum) == \E m \in quorum : mon[m].old
+
+\* Monitor m after it has left its quorum.
+Outside(m) ==
+  LET s == mon[m]
+  IN  Fresh(s.old, s.version, s.accepted, s.length, s.hold, s.unsure,
+            IF s.ceph /\ ~ Mutant("MixedIsShort") THEN Drift * CephLength ELSE s.caution)
 
 \* A leader knows whether the value that it has accepted is committed. A peon does not, so it may not read until it learns
 \* that.
@@ -135,11 +146,12 @@ Granted(leader, p) ==
     [] Mutant("LeaseFromReceipt") -> leader.lease
     [] OTHER -> Left(leader.lease, leader.heard[p])
 
-\* The leader asks for no new lease while answers to the last request can still prove something.
+\* The leader asks for no new lease while answers to the last request can still prove something. The time in a LEASE is its
+\* caution, which only makes elections slower: Prompt leaves it out.
 AskLease(l, length) ==
   /\ mon[l].leads
   /\ mon[l].asked = 0 \/ Majority(mon[l].ackedBy)
-  /\ ~ Mixed(mon[l].quorum) \/ Mutant("OldAcksCount")
+  /\ ~ mon[l].ceph
   /\ mon' = [mon EXCEPT ![l].asked = length,
                         ![l].ackedBy = {l},
                         ![l].lease = IF Mutant("LeaseWithoutAcks") THEN length ELSE @,
@@ -148,7 +160,7 @@ AskLease(l, length) ==
   /\ \E before \in {Outdated(l, length)} :
        net' = Useful(mon', before \cup
                 { [op |-> "LEASE", from |-> l, to |-> p, epoch |-> mon[l].epoch, newest |-> TRUE,
-                   time |-> 0, length |-> length]
+                   time |-> IF Prompt THEN 0 ELSE mon[l].caution, length |-> length]
                   : p \in { n \in mon[l].quorum \ {l} :
                               ~ \E msg \in before : msg.op = "LEASE" /\ msg.from = l /\ msg.to = n } })
   /\ UNCHANGED <<newest, epoch, restarts>>
@@ -157,7 +169,9 @@ OnLease(msg) ==
   /\ ~ Busy("LEASE_ACK", msg.to, msg.from)
   /\ \/ /\ msg.epoch = mon[msg.to].epoch
         /\ mon' = [mon EXCEPT ![msg.to].hold = IF mon[msg.to].old THEN @ ELSE Noted(msg.to, msg.length),
-                              ![msg.to].length = Stored(msg.to, msg.length)]
+                              ![msg.to].length = Stored(msg.to, msg.length),
+                              ![msg.to].unsure = FALSE,
+                              ![msg.to].caution = Most(@, msg.time)]
      \/ /\ Mutant("AckAfterLeaving") /\ msg.epoch # mon[msg.to].epoch
         /\ mon' = [mon EXCEPT ![msg.to].hold[msg.from] = Most(@, Wait(msg.length))]
   /\ net' = Useful(mon', (net \ {msg}) \cup
@@ -235,20 +249,20 @@ TakeLease(l, p) ==
 TakeGrant(l, p) == \E msg \in net : msg.op = "GRANT" /\ msg.from = l /\ msg.to = p /\ OnGrant(msg)
 TakeAck(l, p) == \E msg \in net : msg.op = "LEASE_ACK" /\ msg.from = p /\ msg.to = l /\ OnAck(msg)
 
-\* All members of a quorum that contains an old monitor are in contact. For each of the other members this counts as a lease
-\* of Ceph's length. An old monitor waits that long without knowing it, unless another monitor makes it faster.
+\* A lease of Paxos tells a peon that its quorum follows the strict rule, perhaps before the first LEASE above.
+LearnRule(l, p) ==
+  /\ mon[l].leads /\ ~ mon[l].ceph
+  /\ mon[p].epoch = mon[l].epoch /\ mon[p].unsure
+  /\ mon' = [mon EXCEPT ![p].unsure = FALSE]
+  /\ UNCHANGED <<net, newest, epoch, restarts>>
+
+\* All members of a quorum that follows Ceph's rule are in contact, and have one of its leases.
 CephLease(l) ==
-  /\ mon[l].leads
-  /\ Mixed(mon[l].quorum)
+  /\ mon[l].leads /\ mon[l].ceph
   /\ ~ mon[l].again
   /\ \A m \in mon[l].quorum : mon[m].epoch = mon[l].epoch
   /\ mon' = [m \in Monitors |->
-              IF m \notin mon[l].quorum THEN mon[m]
-              ELSE [mon[m] EXCEPT !.lease = CephLength,
-                                  !.hold = CASE Mutant("MixedIsFast") /\ mon[m].old -> @
-                                             [] Mutant("MixedIsShort") /\ ~ mon[m].old -> Noted(m, Shortest)
-                                             [] OTHER -> Noted(m, CephLength),
-                                  !.length = Stored(m, CephLength)]]
+              IF m \in mon[l].quorum THEN [mon[m] EXCEPT !.lease = CephLength, !.ceph = TRUE] ELSE mon[m]]
   /\ UNCHANGED <<net, newest, epoch, restarts>>
 
 -----------------------------------------------------------------------------
@@ -283,30 +297,49 @@ Learn(l, p) ==
 -----------------------------------------------------------------------------
 (* Quorums, restarts, time *)
 
+\* Caution counts from here. Under the strict rule, a monitor that has left is like one that takes no steps.
+Leave(m) ==
+  /\ mon[m].ceph
+  /\ mon' = [mon EXCEPT ![m] = Outside(m)]
+  /\ UNCHANGED <<net, newest, epoch, restarts>>
+
+\* The caution of candidate l, when it has the votes of q. That of an old monitor says nothing.
+Told(l, q) ==
+  Max({ Outside(m).caution : m \in {l} \cup { n \in q : ~ mon[n].old /\ ~ Mutant("VoteHidesCaution") } })
+
+IsHasty(l, q) == Told(l, q) = 0 /\ ~ Mixed(IF Mutant("MixedIsFast") THEN {l} ELSE q)
+
+\* A peon does not know the rule yet. Without old monitors that could only make elections slower, and with Prompt it learns
+\* the rule at once.
 Elect(l, q) ==
   /\ epoch < MaxEpoch
   /\ l \in q
   /\ Majority(q)
   /\ <<l, q>> \in Elections(epoch + 1)
+  /\ (\E n \in Monitors \ q : mon[n].ceph /\ mon[n].lease > 0) => IsHasty(l, q)
   /\ epoch' = epoch + 1
   /\ \E last \in {Max({ mon[m].version : m \in q })} : \E top \in {Max({ mon[m].accepted : m \in q })} :
+     \E ceph \in {Mixed(IF Mutant("OldAcksCount") THEN {l} ELSE q)} :
        mon' = [m \in Monitors |->
                 IF m \notin q THEN mon[m]
                 ELSE [Fresh(mon[m].old, last, Most(mon[m].accepted, last), mon[m].length,
-                            IF Mutant("ElectionEndsLeases") THEN Never ELSE mon[m].hold)
+                            IF Mutant("ElectionEndsLeases") THEN Never ELSE mon[m].hold,
+                            ceph \/ (m # l /\ Old # {} /\ ~ Prompt),
+                            IF m = l THEN Told(l, q) ELSE Outside(m).caution)
                       EXCEPT !.epoch = epoch + 1, !.quorum = q, !.leads = m = l, !.again = m = l /\ top > last,
+                             !.ceph = m = l /\ ceph,
                              !.heard = IF m = l THEN [n \in Monitors |-> IF n \in q \ {l} THEN Longest ELSE 0] ELSE @]]
   /\ net' = Useful(mon', net)
   /\ UNCHANGED <<newest, restarts>>
 
-\* A process ends and starts again, perhaps as a newer release. It may have acknowledged a lease just before.
+\* A process ends and starts again, perhaps with the other rule. It may have acknowledged a lease just before.
 Restart(m, old) ==
   /\ restarts < MaxRestarts
-  /\ old => mon[m].old
+  /\ old => Old # {}
   /\ restarts' = restarts + 1
-  /\ \E length \in {IF Mutant("UpgradeForgets") /\ mon[m].old THEN Shortest ELSE mon[m].length} :
-       mon' = [mon EXCEPT ![m] = Fresh(old, @.version, @.accepted, length,
-                                       [n \in Monitors |-> IF n = m \/ Mutant("RestartForgets") THEN 0 ELSE Wait(length)])]
+  /\ mon' = [mon EXCEPT ![m] = Fresh(old, @.version, @.accepted, @.length,
+                                     [n \in Monitors |-> IF n = m \/ Mutant("RestartForgets") THEN 0 ELSE Wait(@.length)],
+                                     @.unsure, IF @.unsure /\ ~ Mutant("UpgradeForgets") THEN Drift * CephLength ELSE 0)]
   /\ net' = Useful(mon', net)
   /\ UNCHANGED <<newest, epoch>>
 
@@ -332,6 +365,7 @@ Tick ==
                    \* With the mutant, the clock of a suspended machine stops.
                    !.lease = Left(@, IF Mutant("SleepIsNotCounted") THEN rate[m] - 1 ELSE rate[m]),
                    !.asked = Left(@, rate[m]),
+                   !.caution = Left(@, rate[m]),
                    !.ackedBy = IF Prompt /\ mon[m].asked <= rate[m] THEN {} ELSE @,
                    !.hold = [n \in Monitors |-> Left(@[n], rate[m])],
                    !.heard = IF mon[m].leads
@@ -347,7 +381,7 @@ Tick ==
 -----------------------------------------------------------------------------
 
 Init ==
-  /\ mon = [m \in Monitors |-> Fresh(m \in Old, 0, 0, IF m \in Old THEN CephLength ELSE Shortest, Never)]
+  /\ mon = [m \in Monitors |-> Fresh(m \in Old, 0, 0, Shortest, Never, FALSE, 0)]
   /\ net = {}
   /\ newest = 0
   /\ epoch = 0
@@ -361,7 +395,9 @@ Next ==
   \/ \E l, p \in Monitors : Grant(l, p)
   \/ \E l, p \in Monitors : TakeGrant(l, p)
   \/ \E l, p \in Monitors : TakeLeaseAgain(l, p)
+  \/ \E l, p \in Monitors : LearnRule(l, p)
   \/ \E l \in Monitors : CephLease(l)
+  \/ \E m \in Monitors : Leave(m)
   \/ \E l, m \in Monitors : Accept(l, m)
   \/ \E l, p \in Monitors : Learn(l, p)
   \/ \E m \in Monitors : \E old \in BOOLEAN : Restart(m, old)

@@ -415,14 +415,14 @@ OnLease(s, from, msg, newest) ==
                                                   !.last = Last(s.store)]>>)
 
 \* Whether a timer runs. That follows from the monitor's state.
-Armed(m, timer) ==
-  LET s == mon[m]
-      alone == s.quorum = {m}
+Runs(m, s, timer) ==
+  LET alone == s.quorum = {m}
   IN  CASE timer = "collect" -> s.mode = "leader.recovering"
         [] timer = "accept" -> s.mode \in {"leader.updating", "leader.updating-previous"} /\ ~ alone
         [] timer = "leaseAck" -> s.mode = "leader.active" /\ ~ alone /\ s.leaseAckedBy # s.quorum
         [] timer = "leaseRenew" -> s.mode = "leader.active" /\ ~ alone
         [] timer = "lease" -> s.mode \in PeonModes /\ ~ (Mutant("LateLeaseTimer") /\ s.mode = "peon.recovering")
+Armed(m, timer) == Runs(m, mon[m], timer)
 
 OnLeaseAck(m, s, from) ==
   IF Armed(m, "leaseAck") THEN Step([s EXCEPT !.leaseAckedBy = @ \cup {from}], <<>>) ELSE Step(s, <<>>)

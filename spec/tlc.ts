@@ -39,6 +39,8 @@ export interface TlcOptions {
   readonly isSmall?: boolean
   /** The run is stopped after this; its verdict is then `Stopped`, unless it found a violation. */
   readonly stopAfterMs?: number
+  /** How often to write a checkpoint, and the folder of the one to continue from; see long-run.ts. */
+  readonly checkpoints?: { readonly everyMs: number; readonly from: string | undefined }
 }
 
 export interface TlcRun extends TlcResult {
@@ -104,7 +106,8 @@ const java = async (
     })
   })
 
-const tlcArguments = (
+/** The arguments for `java`. TLC keeps its states and temporary files in `folder`. */
+export const tlcArguments = (
   jar: string,
   folder: string,
   config: string,
@@ -114,12 +117,14 @@ const tlcArguments = (
   `-Xmx${HEAP_MB}m`,
   `-Djava.io.tmpdir=${folder}`,
   '-Dtlc2.value.impl.LazyValue.off=true',
+  ...(options.checkpoints === undefined ? [] : [`-Dtlc2.TLCGlobals.chkpt=${options.checkpoints.everyMs}`]),
   '-cp',
   jar,
   'tlc2.TLC',
   '-tool',
-  // A dump is wanted for its graph alone, and counting slows TLC down.
-  ...(options.dump === undefined ? ['-coverage', '1'] : []),
+  // Counting slows TLC down. A dump is wanted for its graph alone, and a checkpoint does not keep the counts.
+  ...(options.dump === undefined && options.checkpoints === undefined ? ['-coverage', '1'] : []),
+  ...(options.checkpoints?.from === undefined ? [] : ['-recover', options.checkpoints.from]),
   '-metadir',
   join(folder, 'states'),
   '-fp',

@@ -2,7 +2,15 @@
 import manifest from '../../spec/manifest.json' with { type: 'json' }
 import { code, table } from './markdown.ts'
 
-const SPECIFICATIONS = ['MonElection', 'MonPaxos', 'MonLease', 'MonSync', 'MonRequest', 'MonRecover']
+const SPECIFICATIONS = [
+  'MonElection',
+  'MonPaxos',
+  'MonQuorum',
+  'MonLease',
+  'MonSync',
+  'MonRequest',
+  'MonRecover',
+]
 
 const modelsOf = (name: string): readonly (typeof manifest.models)[number][] =>
   manifest.models.filter(({ module }) => module === `MC${name}.tla`)

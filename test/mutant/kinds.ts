@@ -1,6 +1,15 @@
 import { LEASES } from './lease.ts'
 import type { MutantKind } from './mutant.ts'
-import { CONSENSUS, MONMAPS, REQUESTS } from './quorum.ts'
+import { CONSENSUS, MONMAPS, PHASES, REQUESTS } from './quorum.ts'
 import { CACHES, COPIES, SYNCS } from './store.ts'
 
-export const KINDS: readonly MutantKind[] = [LEASES, SYNCS, COPIES, MONMAPS, CACHES, CONSENSUS, REQUESTS]
+export const KINDS: readonly MutantKind[] = [
+  LEASES,
+  SYNCS,
+  COPIES,
+  MONMAPS,
+  CACHES,
+  CONSENSUS,
+  PHASES,
+  REQUESTS,
+]

@@ -1,12 +1,13 @@
-/** Bugs of elections, Paxos, changing monmaps and repeated requests. */
+/** Bugs of elections, Paxos, what joins the two, changing monmaps and repeated requests. */
 import { inFile, type MutantKind, world } from './mutant.ts'
 
 const bootstrap = inFile('monitor/quorum/bootstrap.ts')
+const paxos = inFile('monitor/commit/paxos.ts')
 const ping = inFile('monitor/quorum/ping.ts')
 
 export const MONMAPS: MutantKind = {
   title: 'monmaps',
-  checks: [world('monmap'), ['test/monitor/address-change.test.ts']],
+  checks: [world('monmap'), world('move'), ['test/monitor/address-change.test.ts']],
   mutants: [
     bootstrap('RankStays', 'if (rank !== state.rank) {', 'if (state.rank < 0 && rank >= 0) {'),
     bootstrap('RankNotAnnounced', "    turn.emit({ _tag: 'SetRank', rank })\n", '', 'liveness'),
@@ -39,11 +40,7 @@ export const MONMAPS: MutantKind = {
       "  else turn.defer({ _tag: 'Bootstrap'",
       "  else if (turn.state.phase === 'leader') turn.defer({ _tag: 'Bootstrap'",
     ),
-    inFile('monitor/commit/paxos.ts')(
-      'MajorityOfQuorum',
-      'monCount: monmap.ranks.length',
-      'monCount: quorum.length',
-    ),
+    paxos('MajorityOfQuorum', 'monCount: monmap.ranks.length', 'monCount: quorum.length'),
     inFile('monitor/quorum/election-message.ts')(
       'VotesUnderOlderMonmap',
       'peerMap.right.epoch > state.monmap.epoch',
@@ -98,6 +95,43 @@ export const CONSENSUS: MutantKind = {
       '  leaderScores: senderScores,\n  ackedMe: OUTSIDE.ackedMe,\n',
       '  leaderScores: senderScores,\n',
     ),
+  ],
+}
+
+const election = inFile('monitor/quorum/election.ts')
+
+export const PHASES: MutantKind = {
+  title: 'phases',
+  checks: [['test/monitor/quorum/projection.long.test.ts']],
+  mutants: [
+    election(
+      'TermOutlivesQuorum',
+      '  leaveQuorum(turn)\n',
+      "  if (turn.state.phase !== 'peon') leaveQuorum(turn)\n",
+    ),
+    election('ProbeTimerStays', "  turn.emit({ _tag: 'StopTimer', timer: 'probe' })\n", '', 'liveness'),
+    paxos('MissedElectionIgnored', 'if (m.epoch > state.election.epoch) {', 'if (false) {', 'liveness'),
+    paxos(
+      'OldTermEndsQuorum',
+      'if (m.epoch > state.election.epoch) {',
+      'if (m.epoch !== state.election.epoch) {',
+      'liveness',
+    ),
+    bootstrap(
+      'QuorumNotJoined',
+      'if (m.quorum.size > 0) joinQuorum(turn, m)',
+      'if (m.quorum.size > 0) return',
+      'liveness',
+    ),
+    bootstrap('ProbesWaitForAll', '>= minQuorum(monmap.ranks.length)', '>= monmap.ranks.length', 'liveness'),
+    bootstrap('BootstrapKeepsTerm', '  leaveQuorum(turn)\n', ''),
+    election(
+      'LonelyCandidateNeverProbes',
+      'ranks.length) probePeers(turn)',
+      'ranks.length) void 0',
+      'liveness',
+    ),
+    inFile('monitor/order.ts')('ProposalOutlivesQuorum', '  endProposals,\n  forgetHealth', '  forgetHealth'),
   ],
 }
 

@@ -24,6 +24,7 @@ interface Model {
 /** With no version, the search ends before the last election. */
 const LOST: LeaseBounds = {
   size: 3,
+  old: [],
   elections: [[[0, [0, 1, 2]]], [[1, [1, 2]]]],
   lengths: [1],
   drift: 1,
@@ -32,6 +33,20 @@ const LOST: LeaseBounds = {
   maxRestarts: 0,
 }
 const OF_LOST = { Schedule: '"lost"', MaxVersion: '0' }
+const CHANGING: LeaseBounds = {
+  ...LOST,
+  old: [2],
+  elections: [
+    [[0, [0, 1]]],
+    [[1, [1, 2]]],
+    [
+      [0, [0, 1]],
+      [1, [0, 1]],
+      [0, [0, 2]],
+    ],
+  ],
+}
+const OF_CHANGING = { Schedule: '"changing"', Old: '{c}', CephLength: '2' }
 
 const MODELS: Readonly<Record<string, Model>> = {
   'the others continue without the first leader, and commit': {
@@ -58,6 +73,16 @@ const MODELS: Readonly<Record<string, Model>> = {
     bounds: { ...LOST, size: 5, elections: [[[0, [0, 1, 2]]], []], rates: [[1, 1, 1, 1, 1]] },
     constants: { ...OF_LOST, Monitors: '{a, b, c, d, e}', Schedule: '"one shared"' },
     counts: [347, 1042],
+  },
+  "the quorum changes to Ceph's rule and back, and commits": {
+    bounds: { ...CHANGING, maxVersion: 1 },
+    constants: { ...OF_CHANGING, MaxEpoch: '3', MaxVersion: '1' },
+    counts: [14_715, 49_582],
+  },
+  "the quorum changes to Ceph's rule and back, and a monitor restarts with either rule": {
+    bounds: { ...CHANGING, elections: [...CHANGING.elections, []], maxRestarts: 1 },
+    constants: { ...OF_CHANGING, MaxEpoch: '4', MaxVersion: '0', MaxRestarts: '1' },
+    counts: [17_525, 65_294],
   },
 }
 

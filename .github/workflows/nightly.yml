@@ -1,0 +1,31 @@
+name: nightly
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+
+# Two runs would continue from the same checkpoint.
+concurrency: nightly
+
+jobs:
+  model:
+    runs-on: ubuntu-latest
+    container: debian:bookworm
+    timeout-minutes: 350
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make maven default-jre-headless zstd
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: actions/cache@v4
+        with:
+          path: /var/cache/monclave
+          key: tla2tools-${{ hashFiles('spec/fetch-tla2tools.ts') }}
+      # A cache cannot be changed, so each night saves a new one, and begins with the newest.
+      - uses: actions/cache@v4
+        with:
+          path: .cache/long-run
+          key: long-run-${{ github.run_id }}
+          restore-keys: long-run-
+      - run: make nightly ARGS="--minutes 270"

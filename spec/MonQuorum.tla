@@ -1,0 +1,314 @@
+----------------------------- MODULE MonQuorum ------------------------------
+(***************************************************************************)
+(* Whole monitors: probing, the election and Paxos together, as `step` in  *)
+(* src/monitor joins them.                                                 *)
+(*                                                                         *)
+(* The handlers of the election and of Paxos are those of MonElection and  *)
+(* MonPaxos. This module adds what each of them leaves open: a monitor's   *)
+(* phase, when it probes and when it calls an election, that a term of     *)
+(* Paxos ends with its quorum and begins with a victory, which messages    *)
+(* reach Paxos, and which timers run. Both have one disk, whose writes are *)
+(* in one order, and one queue for each direction of each connection.      *)
+(*                                                                         *)
+(* A step is all that a monitor does for one event. So a leader commits,   *)
+(* gives leases and makes its next proposal in the step in which it has    *)
+(* the last accept. Each leader proposes one value by itself: the metadata *)
+(* of its quorum.                                                          *)
+(*                                                                         *)
+(* Messages and writes take any time. All else is a trouble, and happens   *)
+(* at any moment that Troubles allows: a timer, a crash, a start, a lost   *)
+(* message, a client's write.                                              *)
+(*                                                                         *)
+(* Abstractions. The cluster exists, with a fixed monmap and the classic   *)
+(* strategy. Nothing is trimmed, so nobody copies a store. Leases are      *)
+(* Ceph's and never expire; MonLease has their times.                      *)
+(***************************************************************************)
+EXTENDS Integers, Sequences, FiniteSets
+
+CONSTANTS
+  Size,      \* monitors in the map; ranks are 0 .. Size - 1
+  MaxEpoch,  \* no action enters a later epoch
+  Troubles,  \* for the first trouble, the second, and so on: the set of its possible <<kind, monitor>>
+  MutantId   \* "none", or the name of a bug that is injected here, in the election or in Paxos
+
+VARIABLES
+  node,      \* each monitor's phase and timers, see Down
+  election,  \* `mon` of MonElection
+  paxos,     \* `mon` of MonPaxos
+  stored,    \* `disk` of MonElection
+  disk,      \* `disk` of MonPaxos
+  outbox,    \* unfinished writes, and messages that wait for a durable write
+  net,       \* net[m][n]: messages in transit from m to n
+  troubles,  \* number of troubles so far
+  chosen     \* the values committed by any monitor, by version
+
+vars == <<node, election, paxos, stored, disk, outbox, net, troubles, chosen>>
+
+\* The bounds and counters of the two belong to their actions, which are not used.
+E == INSTANCE MCMonElection WITH
+       mon <- election, disk <- stored, Strategy <- "classic", Disallowed <- {}, Opinions <- {},
+       MaxQueue <- 0, MaxWrites <- 0, MaxTroubles <- 0, Absent <- {}, Cut <- {}
+P == INSTANCE MCMonPaxos WITH
+       mon <- paxos, LeasesOutlast <- TRUE, KeepLate <- TRUE, Schedule <- "one", Elections <- <<>>,
+       MaxProposals <- 0, MaxCrashes <- 0, MaxLosses <- 0, MaxRenewals <- 0,
+       Trims <- FALSE, Timeouts <- FALSE, Expiry <- FALSE,
+       elections <- 0, proposals <- 0, crashes <- 0, losses <- 0, renewals <- 0, acked <- 0, exposed <- 0
+
+Ranks == 0 .. Size - 1
+Majority(set) == Cardinality(set) * 2 > Size
+Mutant(id) == MutantId = id
+\* See MonPaxos.
+The(set) == CHOOSE x \in set : TRUE
+
+PaxosTimers == {"collect", "accept", "leaseAck", "leaseRenew", "lease"}
+Timers == {"probe", "election"} \cup PaxosTimers
+
+Down == [phase |-> "down",
+         outside |-> {},   \* while probing: itself, and those that have answered that they are in no quorum
+         owes |-> FALSE,   \* a leader has not proposed its own value yet
+         timers |-> {}]
+
+InQuorum(own) == own.phase \in {"leader", "peon"}
+
+-----------------------------------------------------------------------------
+(* Handlers. A turn is a monitor in the middle of a step, with its outputs so far. *)
+
+Turn(m) == [node |-> node[m], election |-> election[m], paxos |-> paxos[m], out |-> <<>>]
+
+\* The turn after a handler of Paxos has returned `step`.
+WithPaxos(t, step) == The({ [t EXCEPT !.paxos = done.mon, !.out = @ \o done.out] : done \in {step} })
+
+Probes(m) == E!Each(Ranks \ {m}, LAMBDA n : [kind |-> "probe", to |-> n])
+
+\* Between steps no commit is half done, so Paxos has nothing to finish.
+LeaveQuorum(t, phase) ==
+  [t EXCEPT !.node = [Down EXCEPT !.phase = phase,
+                                  !.timers = IF Mutant("ProbeTimerStays") THEN t.node.timers \cap {"probe"} ELSE {}],
+            !.paxos = IF Mutant("TermOutlivesQuorum") /\ phase = "electing" THEN @ ELSE P!Electing(@.store)]
+
+Bootstrap(m, t) ==
+  [LeaveQuorum(t, "probing") EXCEPT !.node.outside = {m}, !.node.timers = {"probe"},
+                                    !.election = E!Left(@), !.out = @ \o Probes(m)]
+
+\* What a leader does without a further event.
+RECURSIVE Settled(_, _)
+Settled(m, turn) ==
+  The({ CASE t.paxos.mode \in {"leader.writing", "leader.writing-previous"} ->
+               Settled(m, WithPaxos(t, P!OnCommitWritten(m, t.paxos)))
+          [] t.paxos.mode = "leader.refresh" -> Settled(m, WithPaxos(t, P!OnRefreshDone(m, t.paxos, 0)))
+          [] t.paxos.mode = "leader.active" /\ t.node.owes ->
+               WithPaxos([t EXCEPT !.node.owes = FALSE], P!OnPropose(m, t.paxos, 10 * t.paxos.epoch + m))
+          [] OTHER -> t
+        : t \in {turn} })
+
+\* Paxos leaves a term by itself only to ask for a bootstrap.
+RunPaxos(m, t, step) ==
+  The({ IF next.paxos.mode = "electing" THEN Bootstrap(m, next) ELSE Settled(m, next) : next \in {WithPaxos(t, step)} })
+
+\* The victory is announced before the term's first message.
+BeginTerm(m, t) ==
+  LET e == t.election
+  IN  CASE e.mode = "leader" ->
+             RunPaxos(m, [t EXCEPT !.node.phase = "leader", !.node.owes = TRUE],
+                      IF Mutant("TermWithoutRecovery")
+                      THEN P!Step([P!LeaderInit(m, t.paxos, e.epoch, e.quorum).mon EXCEPT !.mode = "leader.active"],
+                                  P!LeaderInit(m, t.paxos, e.epoch, e.quorum).out)
+                      ELSE P!LeaderInit(m, t.paxos, e.epoch, e.quorum))
+        [] e.mode = "peon" ->
+             WithPaxos([t EXCEPT !.node.phase = "peon"], P!PeonInit(t.paxos, e.epoch, e.leader, e.quorum))
+        [] OTHER -> t
+
+\* A new epoch ends probing, or the quorum; an even one begins the next quorum.
+RunElection(m, t, step) ==
+  The({ IF next.election.epoch = t.election.epoch /\ next.election.stored = t.election.stored THEN next
+        ELSE The({ BeginTerm(m, left) : left \in {LeaveQuorum(next, "electing")} })
+        : next \in { [t EXCEPT !.election = done.mon, !.out = @ \o done.out] : done \in {step} } })
+
+StartElection(m, t) == RunElection(m, t, E!Stand(m, t.election, t.election.stored, <<>>))
+
+OnProbe(t, from) ==
+  [t EXCEPT !.out = <<[kind |-> "reply", to |-> from, quorum |-> t.election.quorum]>>]
+
+\* A monitor calls an election when it has found a quorum to join, or a majority that has none.
+OnReply(m, t, from, msg) ==
+  CASE t.node.phase # "probing" -> t
+    [] msg.quorum # {} \/ Majority(t.node.outside \cup {from}) -> StartElection(m, t)
+    [] OTHER -> [t EXCEPT !.node.outside = @ \cup {from}]
+
+OnElection(m, t, from, msg) ==
+  RunElection(m, t, CASE msg.kind = "propose" -> E!OnPropose(m, t.election, from, msg.epoch, <<>>, <<>>)
+                      [] msg.kind = "ack" -> E!OnAck(m, t.election, from, msg.epoch)
+                      [] msg.kind = "victory" -> E!OnVictory(m, t.election, from, msg.epoch, msg.quorum, <<>>))
+
+\* Two monitors can win one epoch, so the epoch of a message does not show that it is from this monitor's quorum.
+IsOfTerm(s, from, msg) ==
+  /\ P!Expected(s, msg)
+  /\ IF s.mode \in P!PeonModes THEN from = s.leader ELSE from \in s.quorum
+
+\* A message of a later epoch shows that this monitor has missed an election.
+OnPaxos(m, t, from, msg) ==
+  LET s == t.paxos
+  IN  IF msg.epoch > t.election.epoch THEN Bootstrap(m, t)
+      ELSE IF ~ InQuorum(t.node) \/ ~ IsOfTerm(s, from, msg) THEN t
+      ELSE RunPaxos(m, t, CASE msg.op = "COLLECT" -> P!OnCollect(m, s, from, msg)
+                            [] msg.op = "LAST" -> P!OnLast(m, s, from, msg)
+                            [] msg.op = "BEGIN" -> P!OnBegin(m, s, from, msg)
+                            [] msg.op = "ACCEPT" -> P!OnAccept(s, from, msg)
+                            [] msg.op = "COMMIT" -> P!OnCommit(s, msg)
+                            [] msg.op = "LEASE" -> P!OnLease(s, from, msg, 0)
+                            [] msg.op = "LEASE_ACK" -> P!OnLeaseAck(m, s, from))
+
+\* A monitor that an election has left without a majority also probes: the others may have a newer monmap.
+OnTimer(m, t, timer) ==
+  CASE timer = "election" ->
+         RunElection(m, IF Majority(t.election.ackedMe) THEN t ELSE [t EXCEPT !.out = Probes(m)],
+                     E!OnTimeout(m, t.election, TRUE, <<>>))
+    [] timer = "leaseRenew" -> RunPaxos(m, t, P!ExtendLease(m, t.paxos, 0))
+    [] OTHER -> Bootstrap(m, t)
+
+-----------------------------------------------------------------------------
+(* The disk and the network *)
+
+IsWrite(item) == item.kind \in {"write", "promise", "accept", "learn"}
+IsDurable(item) == item.kind \in {"write", "promise", "accept"}
+
+\* The index of the first item that is such, or the one after the last.
+First(box, Such(_)) == CHOOSE i \in 1 .. Len(box) + 1 :
+                         (i > Len(box) \/ Such(box[i])) /\ \A j \in 1 .. i - 1 : ~ Such(box[j])
+Holds(item) == IsDurable(item) /\ ~ (Mutant("OnlyPaxosHoldsMessages") /\ item.kind = "write")
+
+Running(m, t) ==
+  (t.node.timers \cap {"probe"}) \cup (IF t.node.phase = "electing" THEN {"election"} ELSE {})
+  \cup { timer \in PaxosTimers : P!Runs(m, t.paxos, timer) }
+
+\* Monitor m ends its turn; `network` and `box` are the network and m's outbox without what the event consumed. Messages
+\* before the first durable write leave, and those to a process that is down are lost.
+Take(m, turn, network, box) ==
+  \E t \in {turn} : \E all \in {box \o t.out} : \E gate \in {First(all, Holds)} : \E ahead \in {SubSeq(all, 1, gate - 1)} :
+    /\ t.election.epoch <= MaxEpoch
+    /\ node' = [node EXCEPT ![m] = [t.node EXCEPT !.timers = Running(m, t)]]
+    /\ election' = [election EXCEPT ![m] = t.election]
+    /\ paxos' = [paxos EXCEPT ![m] = t.paxos]
+    /\ outbox' = [outbox EXCEPT ![m] = SelectSeq(ahead, IsWrite) \o SubSeq(all, gate, Len(all))]
+    /\ net' = [network EXCEPT ![m] = [n \in Ranks |->
+                 IF node[n].phase = "down" THEN <<>>
+                 ELSE @[n] \o SelectSeq(ahead, LAMBDA item : ~ IsWrite(item) /\ item.to = n)]]
+    /\ chosen' = IF Len(t.paxos.store.log) > Len(chosen) THEN t.paxos.store.log ELSE chosen
+
+\* The writes among `items` reach the disk of m.
+Written(m, items) ==
+  \E epochs \in {SelectSeq(items, LAMBDA item : item.kind = "write")} :
+    /\ stored' = IF epochs = <<>> THEN stored ELSE [stored EXCEPT ![m] = epochs[Len(epochs)].epoch]
+    /\ disk' = [disk EXCEPT ![m] = P!WrittenAll(@, items, Len(items))]
+
+Arrives(from, to, kinds) == net[from][to] # <<>> /\ Head(net[from][to]).kind \in kinds
+
+Handled(from, to, turn) ==
+  /\ Take(to, turn, [net EXCEPT ![from][to] = Tail(@)], outbox[to])
+  /\ UNCHANGED <<stored, disk, troubles>>
+
+Trouble(kind, m) ==
+  /\ troubles < Len(Troubles)
+  /\ <<kind, m>> \in Troubles[troubles + 1]
+  /\ troubles' = troubles + 1
+
+-----------------------------------------------------------------------------
+(* Actions *)
+
+HandleProbe(from, to) ==
+  /\ Arrives(from, to, {"probe"})
+  /\ Handled(from, to, OnProbe(Turn(to), from))
+
+HandleProbeReply(from, to) ==
+  /\ Arrives(from, to, {"reply"})
+  /\ \E t \in {Turn(to)} : Handled(from, to, OnReply(to, t, from, Head(net[from][to])))
+
+HandleElection(from, to) ==
+  /\ Arrives(from, to, {"propose", "ack", "victory"})
+  /\ \E t \in {Turn(to)} : \E msg \in {Head(net[from][to])} : Handled(from, to, OnElection(to, t, from, msg))
+
+HandlePaxos(from, to) ==
+  /\ Arrives(from, to, {"message"})
+  /\ \E t \in {Turn(to)} : \E msg \in {Head(net[from][to])} : Handled(from, to, OnPaxos(to, t, from, msg))
+
+\* The oldest durable write and all writes before it have reached the disk.
+WriteDone(m) ==
+  /\ outbox[m] # <<>>
+  /\ \E box \in {outbox[m]} : \E end \in {First(box, IsDurable)} :
+       /\ end <= Len(box)
+       /\ Written(m, SubSeq(box, 1, end))
+       /\ \E t \in {Turn(m)} :
+            Take(m, IF P!IsOwnAccept(t.paxos, box[end]) THEN RunPaxos(m, t, P!Accepted(t.paxos, m)) ELSE t,
+                 net, SubSeq(box, end + 1, Len(box)))
+  /\ UNCHANGED troubles
+
+TimerFired(m, timer) ==
+  /\ timer \in node[m].timers
+  /\ Trouble(timer, m)
+  /\ \E t \in {Turn(m)} : Take(m, OnTimer(m, t, timer), net, outbox[m])
+  /\ UNCHANGED <<stored, disk>>
+
+Propose(m) ==
+  /\ paxos[m].mode = "leader.active"
+  /\ Trouble("Propose", m)
+  /\ Take(m, WithPaxos(Turn(m), P!OnPropose(m, paxos[m], 1000 + troubles)), net, outbox[m])
+  /\ UNCHANGED <<stored, disk>>
+
+Lose(from, to) ==
+  /\ net[from][to] # <<>>
+  /\ Trouble("Lose", to)
+  /\ net' = [net EXCEPT ![from][to] = Tail(@)]
+  /\ UNCHANGED <<node, election, paxos, stored, disk, outbox, chosen>>
+
+\* Any number of the unfinished writes have reached the disk. Messages that the process has sent may still arrive.
+Crash(m) ==
+  /\ node[m].phase # "down"
+  /\ Trouble("Crash", m)
+  /\ \E writes \in {SelectSeq(outbox[m], IsWrite)} : \E kept \in 0 .. Len(writes) : Written(m, SubSeq(writes, 1, kept))
+  /\ node' = [node EXCEPT ![m] = Down]
+  /\ election' = [election EXCEPT ![m] = E!Down]
+  /\ paxos' = [paxos EXCEPT ![m] = P!Electing(disk'[m])]
+  /\ outbox' = [outbox EXCEPT ![m] = <<>>]
+  /\ net' = [n \in Ranks |-> [net[n] EXCEPT ![m] = <<>>]]
+  /\ UNCHANGED chosen
+
+Start(m) ==
+  /\ node[m].phase = "down"
+  /\ Trouble("Start", m)
+  /\ \E begun \in {E!OnRestart(stored[m])} :
+       Take(m, Bootstrap(m, [Turn(m) EXCEPT !.election = begun.mon, !.out = begun.out]), net, <<>>)
+  /\ UNCHANGED <<stored, disk>>
+
+-----------------------------------------------------------------------------
+
+\* All monitors are in the quorum of epoch 2, whose leader has committed its value. Nothing is under way.
+Init ==
+  /\ chosen = <<1, 20>>
+  /\ stored = [m \in Ranks |-> 2]
+  /\ disk = [m \in Ranks |-> [P!EmptyStore EXCEPT !.first = 1, !.log = chosen, !.acceptedPn = 100,
+                                                  !.lastPn = IF m = 0 THEN 100 ELSE 0]]
+  /\ node = [m \in Ranks |-> [Down EXCEPT !.phase = IF m = 0 THEN "leader" ELSE "peon",
+                                          !.timers = IF m = 0 THEN {"leaseRenew"} ELSE {"lease"}]]
+  /\ election = [m \in Ranks |-> [E!Down EXCEPT !.mode = node[m].phase, !.epoch = 2, !.stored = 2,
+                                                !.leader = 0, !.quorum = Ranks]]
+  /\ paxos = [m \in Ranks |-> [P!Electing(disk[m]) EXCEPT !.mode = IF m = 0 THEN "leader.active" ELSE "peon.active",
+                                                          !.epoch = 2, !.leader = 0, !.quorum = Ranks, !.lease = TRUE,
+                                                          !.leaseAckedBy = IF m = 0 THEN Ranks ELSE {}]]
+  /\ outbox = [m \in Ranks |-> <<>>]
+  /\ net = [m \in Ranks |-> [n \in Ranks |-> <<>>]]
+  /\ troubles = 0
+
+Next ==
+  \/ \E from, to \in Ranks : HandleProbe(from, to)
+  \/ \E from, to \in Ranks : HandleProbeReply(from, to)
+  \/ \E from, to \in Ranks : HandleElection(from, to)
+  \/ \E from, to \in Ranks : HandlePaxos(from, to)
+  \/ \E m \in Ranks : WriteDone(m)
+  \/ \E m \in Ranks : \E timer \in Timers : TimerFired(m, timer)
+  \/ \E m \in Ranks : Propose(m)
+  \/ \E from, to \in Ranks : Lose(from, to)
+  \/ \E m \in Ranks : Crash(m)
+  \/ \E m \in Ranks : Start(m)
+
+Spec == Init /\ [][Next]_vars
+=============================================================================

@@ -1,0 +1,34 @@
+/** A name for what TLC finds in a model: it changes with the model's modules, configuration and constants, and with nothing else. */
+import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+
+/** The texts of a module, and of those in its folder that it extends or instantiates. */
+const textsOf = async (file: string): Promise<readonly string[]> => {
+  // TLC has the standard modules.
+  if (!existsSync(file)) return []
+  const text = await readFile(file, 'utf8')
+  const names = [...text.matchAll(/^EXTENDS (.*)$|\bINSTANCE (\w+)/gm)].flatMap(([, list, one]) =>
+    (list ?? one ?? '').split(/, */),
+  )
+  const others = await Promise.all(names.map((name) => textsOf(join(dirname(file), `${name}.tla`))))
+  return [text, ...others.flat()]
+}
+
+/** `module` is a path, with the configuration beside it. The contents of `files` count too. */
+export const modelHash = async (
+  module: string,
+  constants: Readonly<Record<string, string>>,
+  files: readonly string[] = [],
+): Promise<string> => {
+  const read = (file: string): Promise<string> => readFile(file, 'utf8')
+  const texts = [
+    await read(module.replace(/tla$/, 'cfg')),
+    ...(await textsOf(module)),
+    ...(await Promise.all(files.map(read))),
+  ]
+  const hash = createHash('sha256').update(basename(module, '.tla')).update(JSON.stringify(constants))
+  for (const text of texts) hash.update('\0').update(text)
+  return hash.digest('hex')
+}

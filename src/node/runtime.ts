@@ -129,7 +129,10 @@ class Runtime {
     const { bindAddrs, monmap, earlyPorts } = this.setup
     return async () => {
       const listening = await listenOn(this.messenger, bindAddrs, monmap.ranks.length <= 1, earlyPorts)()
-      if (E.isLeft(listening)) return listening
+      if (E.isLeft(listening)) {
+        await this.recorder?.close()
+        return listening
+      }
       await this.admin.listen(
         this.setup,
         (happening) => this.happen(happening),

@@ -10,7 +10,7 @@ import { type MonitorEffect, printLogText } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Op } from '../store/transaction.ts'
-import { factsOf, partOf } from './digest.ts'
+import { foldFacts, partOf } from './digest.ts'
 import type { Finding, ReplayedStep, ReplayResult } from './replay.ts'
 
 /** Recorded text comes from clients too. */
@@ -85,14 +85,15 @@ const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): re
   }
 }
 
+const factLines = (state: MonitorState): readonly string[] =>
+  foldFacts<readonly string[]>(state, [], (lines, fact, name) => [...lines, `state: ${name}=${fact}`])
+
 /** What a step has changed in the part of the state that is hashed, and its effects, with the log at every level. */
 export const outcomeLines = ({ before, after, effects }: ReplayedStep): readonly string[] => {
   if (after === undefined) return ['the step does not come to its end']
-  const earlier = before && factsOf(before)
+  const earlier = before === undefined ? [] : factLines(before)
   return [
-    ...Object.entries(factsOf(after)).flatMap(([name, is]) =>
-      earlier?.[name] === is ? [] : `state: ${name}=${is}`,
-    ),
+    ...factLines(after).filter((line) => !earlier.includes(line)),
     ...effects.flatMap((effect) => effectLines(effect, after)),
   ].map((line) => oneLine(line, LINE_CHARS_MAX))
 }

@@ -6,6 +6,20 @@ import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { HIDDEN, hideInTransaction, hideKey, hideKeyTexts, isHiddenKey } from './stand-in.ts'
 
+/** False for most messages, in which `hideInMessage` would find nothing. */
+export const mayHaveSecret = (message: Message): boolean => {
+  switch (message._tag) {
+    case 'MMonPaxos':
+      return message.values.size > 0
+    case 'MMonCommand':
+      return (
+        message.data.length > 0 || message.cmd.length > 1 || message.cmd[0]?.includes('config-key') === true
+      )
+    default:
+      return true
+  }
+}
+
 /** Changes `copy`, a copy of the bytes of `raw`, of which `message` is the decoded form. */
 export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments): void => {
   // Decoded buffers are views of `raw.front`.
@@ -86,7 +100,10 @@ const hideInInput = (input: Buffer): void => {
 
 /** A string with escapes is longer than its value. The stand-in has the length of the value, and blanks follow it. */
 const hideFields = (bytes: Buffer, field: RegExp): void => {
-  for (const { index, 1: name = '', 2: quoted = '' } of bytes.toString('latin1').matchAll(field)) {
+  const text = bytes.toString('latin1')
+  // `matchAll` would copy the expression for each command.
+  for (let found = field.exec(text); found !== null; found = field.exec(text)) {
+    const { index, 1: name = '', 2: quoted = '' } = found
     const length = quoted.includes('\\') ? valueLength(quoted) : quoted.length - 2
     bytes.write(`"${HIDDEN.repeat(length)}"`.padEnd(quoted.length), index + name.length, 'latin1')
   }

@@ -3,24 +3,25 @@
  *
  * Grammar: step    = cause, (VALUE | NOTE | WITNESS)*, END
  *          cause   = START value | (MESSAGE message | TIMER string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
- *          message = u32 connection, u64 seq, u64 tid, u16 type, u16 priority, u16 version, u16 compat,
- *                    u32 length of front, blob { front, data }, blob middle
+ *          message = i32 connection, u64 seq, u64 tid, u16 type, u16 priority, u16 version, u16 compat,
+ *                    three u32 lengths, front, middle, data
  *          VALUE   = string key, optional blob: a value of the store, the first time that a step of this file reads it
  *          NOTE    = value: any other read; see Note
  *          WITNESS = string label, value: see base/witness.ts
- *          END     = u8 outcome, and after `done` four i32: see digest.ts
+ *          END     = u8 outcome, four i32: see digest.ts
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { describeDecodeError } from '../codec/error.ts'
+import { writeU64 } from '../codec/int64.ts'
 import { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { decodeMessage } from '../message/message.ts'
 import type { MonitorEvent, TimerName } from '../monitor/event.ts'
 import type { MonitorConfig } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
-import { type Digest, PARTS } from './digest.ts'
+import type { Digest } from './digest.ts'
 import { hideStored } from './stand-in.ts'
-import { hideInMessage } from './stand-in-message.ts'
+import { hideInMessage, mayHaveSecret } from './stand-in-message.ts'
 import { readValue, writeCopy, writeValue } from './value.ts'
 
 const TAG = {
@@ -97,36 +98,46 @@ export const writeCause = (w: Writer, cause: Cause): void => {
       writeValue(w, happening)
     }
   }
-  w.f64(cause.now)
-  w.f64(cause.bootMs)
-  w.f64(cause.awakeMs)
+  w.fixed(STAMP_BYTES, (out, at) => {
+    out.writeDoubleLE(cause.now, at)
+    out.writeDoubleLE(cause.bootMs, at + 8)
+    out.writeDoubleLE(cause.awakeMs, at + 16)
+  })
 }
+
+// What is written for most steps is written in one piece, which takes half as long as field by field.
+const STAMP_BYTES = 24
+const MESSAGE_HEAD_BYTES = 41
+const END_BYTES = 18
 
 const writeMessage = (
   w: Writer,
   { connection, raw, message }: Extract<MonitorEvent, { _tag: 'MessageReceived' }>,
 ): void => {
-  const { front, data } = raw
-  w.u8(TAG.message)
-  w.u32(connection)
-  w.u64(raw.seq)
-  w.u64(raw.tid)
-  w.u16(raw.type)
-  w.u16(raw.priority)
-  w.u16(raw.version)
-  w.u16(raw.compat)
-  w.u32(front.length)
-  w.u32(front.length + data.length)
-  w.fixed(front.length + data.length, (out, at) => {
-    const dataAt = at + front.length
-    out.set(front, at)
+  const { front, middle, data } = raw
+  w.fixed(MESSAGE_HEAD_BYTES + front.length + middle.length + data.length, (out, at) => {
+    out[at] = TAG.message
+    out.writeInt32LE(connection, at + 1)
+    writeU64(out, at + 5, raw.seq)
+    writeU64(out, at + 13, raw.tid)
+    out.writeUInt16LE(raw.type, at + 21)
+    out.writeUInt16LE(raw.priority, at + 23)
+    out.writeUInt16LE(raw.version, at + 25)
+    out.writeUInt16LE(raw.compat, at + 27)
+    out.writeUInt32LE(front.length, at + 29)
+    out.writeUInt32LE(middle.length, at + 33)
+    out.writeUInt32LE(data.length, at + 37)
+    const frontAt = at + MESSAGE_HEAD_BYTES
+    const dataAt = frontAt + front.length + middle.length
+    out.set(front, frontAt)
+    if (middle.length > 0) out.set(middle, frontAt + front.length)
     if (data.length > 0) out.set(data, dataAt)
+    if (!mayHaveSecret(message)) return
     hideInMessage(message, raw, {
-      front: out.subarray(at, dataAt),
+      front: out.subarray(frontAt, frontAt + front.length),
       data: data.length === 0 ? data : out.subarray(dataAt, dataAt + data.length),
     })
   })
-  w.blob(raw.middle)
 }
 
 export const writeStored = (w: Writer, key: string, value: Buffer | undefined): void => {
@@ -146,10 +157,18 @@ export const writeEnd = (w: Writer, notes: readonly Note[], outcome: Outcome): v
     w.u8(TAG.note)
     writeValue(w, note)
   }
-  w.u8(TAG.end)
-  w.u8(OUTCOMES.indexOf(typeof outcome === 'string' ? outcome : 'done'))
-  if (typeof outcome !== 'string') for (const part of PARTS) w.i32(outcome[part])
+  const digest = typeof outcome === 'string' ? NO_DIGEST : outcome
+  w.fixed(END_BYTES, (out, at) => {
+    out[at] = TAG.end
+    out[at + 1] = typeof outcome === 'string' ? OUTCOMES.indexOf(outcome) : 0
+    out.writeInt32LE(digest.state, at + 2)
+    out.writeInt32LE(digest.writes, at + 6)
+    out.writeInt32LE(digest.messages, at + 10)
+    out.writeInt32LE(digest.timers, at + 14)
+  })
 }
+
+const NO_DIGEST: Digest = { state: 0, writes: 0, messages: 0, timers: 0 }
 
 /** No recording has random bytes: what steps have drawn from them is witnessed. */
 const NO_ENTROPY = Buffer.alloc(32)
@@ -174,7 +193,7 @@ const readHappening = (r: Reader, tag: number): object => {
   if (tag === TAG.written) return { _tag: 'WriteDone', write: r.u32() }
   if (tag === TAG.event) return readValue(r) as object
   if (tag !== TAG.message) r.bad(`unknown kind of event ${tag}`)
-  const connection = r.u32()
+  const connection = r.i32()
   const head = {
     seq: r.u64(),
     tid: r.u64(),
@@ -183,13 +202,8 @@ const readHappening = (r: Reader, tag: number): object => {
     version: r.u16(),
     compat: r.u16(),
   }
-  const [frontBytes, both] = [r.u32(), r.blob()]
-  const raw = {
-    ...head,
-    front: both.subarray(0, frontBytes),
-    middle: r.blob(),
-    data: both.subarray(frontBytes),
-  }
+  const [frontBytes, middleBytes, dataBytes] = [r.u32(), r.u32(), r.u32()]
+  const raw = { ...head, front: r.raw(frontBytes), middle: r.raw(middleBytes), data: r.raw(dataBytes) }
   const message = decodeMessage(raw)
   if (E.isLeft(message)) r.bad(`message of type ${raw.type}: ${describeDecodeError(message.left)}`)
   return { _tag: 'MessageReceived', connection, raw, message: E.isRight(message) ? message.right : undefined }
@@ -206,9 +220,8 @@ const readStep = (r: Reader): StepRecord => {
     else if (tag === TAG.witness) witnessed.push([r.string(), readValue(r)])
     else r.bad(`unknown part of a step ${tag}`)
   const how = OUTCOMES[r.u8()] ?? 'failed'
-  const outcome =
-    how === 'done' ? { state: r.i32(), writes: r.i32(), messages: r.i32(), timers: r.i32() } : how
-  return { cause, values, notes, witnessed, outcome }
+  const digest = { state: r.i32(), writes: r.i32(), messages: r.i32(), timers: r.i32() }
+  return { cause, values, notes, witnessed, outcome: how === 'done' ? digest : how }
 }
 
 /** The steps of a block. Errors: what is wrong with its bytes. */

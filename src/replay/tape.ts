@@ -30,7 +30,9 @@ export type Stepped = readonly [MonitorState, readonly MonitorEffect[]]
 
 /** Keys whose values are in the current file already. With more, values are recorded again. */
 const KNOWN_KEYS_MAX = 100_000
+/** A block has room for a little more than the last one had, within these limits. */
 const BLOCK_BYTES_MIN = 4096
+const BLOCK_ROOM_MAX = 256 << 10
 
 export class Tape {
   /** How many steps the process has made, recorded or not. */
@@ -74,7 +76,9 @@ export class Tape {
   take(): Buffer {
     if (this.block === undefined) return Buffer.alloc(0)
     const bytes = this.block.done()
-    this.block = new Writer(BLOCK_BYTES_MIN)
+    this.block = new Writer(
+      Math.min(Math.max(BLOCK_BYTES_MIN, bytes.length + (bytes.length >> 4)), BLOCK_ROOM_MAX),
+    )
     hideKeyTexts(bytes)
     return bytes
   }
@@ -110,7 +114,7 @@ export class Tape {
   }
 
   private outcomeOf(stepped: Stepped | undefined): Outcome {
-    if (stepped !== undefined) return digestOf(...stepped)
+    if (stepped !== undefined) return digestOf(stepped[0], stepped[1])
     return this.hasMissed ? 'missed' : 'failed'
   }
 

@@ -15,7 +15,7 @@ export interface Place {
 export const placeText = ({ file, line }: Place): string => `${file}:${line}`
 
 /** A message, with the names that a trace has for its fields. */
-export interface LoggedMessage {
+interface LoggedMessage {
   readonly machine: 'election' | 'paxos'
   readonly fields: Readonly<Record<string, string | number>>
 }

@@ -11,7 +11,7 @@ import type { Entry, Place } from './entry.ts'
  * Shape:  `path` is `args.…`, `before.…`, `after.…` or `out.INDEX.…`, as in a trace; `during.…` for a field that has its
  *         value of before or of after; `size.VERSION` for the length of a value that the step passes on.
  */
-export interface Fact {
+interface Fact {
   readonly path: string
   readonly value: unknown
   readonly place: Place

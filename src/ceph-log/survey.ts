@@ -19,7 +19,7 @@ const OPTION_OF: Readonly<Record<Entry['_tag'], Option>> = {
 const OPTION_COUNT = Object.keys(LEVELS).length
 
 /** A lease in a log. Units: microseconds since 1970. */
-export interface LoggedLease {
+interface LoggedLease {
   readonly end: number
   readonly loggedAt: number
 }

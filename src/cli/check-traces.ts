@@ -38,9 +38,10 @@ class TraceFile {
         count++
         if (text === '' || words?.some((word) => text.includes(word)) === false) continue
         const line = parsed(text)
-        if (line?.node !== this.name) return this.refuse(count, `not a line of a trace of mon.${this.name}`)
+        if (line?.node !== this.name)
+          return void this.refuse(count, `not a line of a trace of mon.${this.name}`)
         if (words === undefined && line.n !== 0 && line.n !== next)
-          return this.refuse(count, `numbered ${line.n} after ${next - 1}`)
+          return void this.refuse(count, `numbered ${line.n} after ${next - 1}`)
         next = line.n + 1
         lines.push(line)
       }

@@ -20,7 +20,7 @@ export interface MonitorLog {
   readonly survey: Survey
 }
 
-export const SETTINGS = Object.entries(LEVELS)
+const SETTINGS = Object.entries(LEVELS)
   .map(([option, level]) => `${option} = ${level}`)
   .join(', ')
 

@@ -5,6 +5,7 @@ import { printLocation } from '../../src/map/crush/location.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { countUpOsds, type OsdMap } from '../../src/map/osd-map/osd-map.ts'
 import type { Message } from '../../src/message/message.ts'
+import { FULL_EPOCH_BOOTS } from '../../src/monitor/commit/pace.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { bootAt, classCommand, largeMap, osdPeer, placeCommand } from './large-cluster.ts'
 import { firstStore } from './simulated-mon.ts'
@@ -17,9 +18,9 @@ const PEON = 2
 
 const mapOf = (quorum: SimulatedQuorum): OsdMap => quorum.mon(0).state.services.osdmap.map
 
-const allDown = (options: Readonly<Record<string, string>> = {}): SimulatedQuorum => {
+const allDown = (options: Readonly<Record<string, string>> = {}, osds = OSDS): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 3, seed: 3, writeMsMax: [4, 4, 4], options })
-  const mkfs = put('mkfs', 'osdmap', osdMapBytes(largeMap(OSDS, 0)))
+  const mkfs = put('mkfs', 'osdmap', osdMapBytes(largeMap(osds, 0)))
   const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs]))
   for (const { index } of quorum.mons) quorum.start(index, store)
   quorum.until(() => quorum.isQuorum(0, 1, 2) && mapOf(quorum).epoch > 0)
@@ -111,5 +112,17 @@ describe('in a cluster of a thousand OSDs', () => {
     assert.equal(asOsd(quorum, 9, classCommand(9, 'ssd')).result, 0)
     const { deviceClasses, classNames } = mapOf(quorum).crush
     assert.equal(classNames.get(deviceClasses.get(9) ?? -1), 'ssd')
+  })
+})
+
+describe('when thousands of OSDs boot at the same moment', () => {
+  it('an epoch that is full is not held back, because a larger one would take a long step', () => {
+    const quorum = allDown({}, 2000)
+    boot(quorum, 0)
+    quorum.until(() => countUpOsds(mapOf(quorum)) === 1)
+    for (let osd = 1; osd <= FULL_EPOCH_BOOTS; osd++) boot(quorum, osd)
+    // Epochs of this cluster are a second apart otherwise.
+    quorum.wait(500)
+    assert.equal(countUpOsds(mapOf(quorum)), 1 + FULL_EPOCH_BOOTS)
   })
 })

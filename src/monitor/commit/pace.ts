@@ -6,13 +6,15 @@
  *
  * Every OSD and client has to fetch and apply every osdmap epoch. So when many OSDs boot or fail, their changes are gathered:
  * epochs that only OSDs wait for are EPOCH_MS_PER_OSD apart for each OSD of the cluster, and at most paxos_propose_interval.
- * The first change after a quiet time is proposed at once, and so is everything that a client waits for.
+ * The first change after a quiet time is proposed at once, and so is everything that a client waits for, and
+ * an epoch that is full.
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::should_propose.
  */
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
+import type { Incremental } from '../../map/osd-map/incremental.ts'
 import type { Turn } from '../turn.ts'
 
 const EPOCH_MS_PER_OSD = 0.5
@@ -24,8 +26,17 @@ export const isImpatient = ({ session, message }: Request): boolean =>
 /** Boots and failures also leave lines in the cluster log. */
 const GATHERED: ReadonlySet<ServiceName> = new Set(['osdmap', 'logm'])
 
+/** Every monitor applies an epoch in one step, so an epoch with this many boots gathers no more. */
+export const FULL_EPOCH_BOOTS = 1500
+/** Temporary mappings that are as much work as one boot with its metadata. */
+const TEMPS_PER_BOOT = 4
+
+const isFull = ({ newUpClient, newPgTemp }: Incremental): boolean =>
+  newUpClient.size + newPgTemp.size / TEMPS_PER_BOOT >= FULL_EPOCH_BOOTS
+
 const gatheringMs = ({ state, now }: Turn): number => {
-  const { dirty, isAwaited, services, config } = state
+  const { dirty, isAwaited, services, config, pendings } = state
+  if (pendings !== undefined && isFull(pendings.osdmap.inc)) return 0
   if (isAwaited || !dirty.has('osdmap') || [...dirty].some((service) => !GATHERED.has(service))) return 0
   const { osds, modified } = services.osdmap.map
   const apartMs = Math.min(osds.length * EPOCH_MS_PER_OSD, config.options.ms('paxos_propose_interval'))

@@ -33,7 +33,9 @@ export const runElection = (turn: Turn<'quorum'>, event: ElectionEvent): void =>
   const { election: before } = turn.state
   const [after, effects] = electionStep(before, event)
   const tracker = withEpoch(turn.state.tracker, after.epoch)
-  const stableTracker = after.scores === before.scores ? turn.state.stableTracker : tracker
+  // Empty scores may be a constant, which is another object in a state that was read from a recording.
+  const areSame = after.scores === before.scores || after.scores.length + before.scores.length === 0
+  const stableTracker = areSame ? turn.state.stableTracker : tracker
   turn.update({ election: after, tracker, stableTracker })
   traceElection(turn, event, before, after, effects)
   turn.log(10, () => `${event._tag}: ${before.mode} e${before.epoch} -> ${after.mode} e${after.epoch}`)

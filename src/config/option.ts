@@ -277,7 +277,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'size',
     level: 'advanced',
     default: '134217728',
-    min: '1048576',
+    min: '4194304',
     desc: 'The most that the files of one monitor take in the folder of monclave_recorder; the oldest are removed.',
   },
   {

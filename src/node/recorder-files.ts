@@ -58,7 +58,7 @@ export class RecorderFiles {
     this.currentBytes += bytes.length
     if (this.currentBytes > this.bytesMax)
       this.onProblem(
-        `the state and the steps since need more than ${this.bytesMax} bytes: raise monclave_recorder_size`,
+        `the newest file alone needs more than ${this.bytesMax} bytes: raise monclave_recorder_size`,
       )
     else if (this.backlogBytes > BACKLOG_BYTES_MAX)
       this.onProblem('the disk does not keep up: use a faster one')

@@ -4,6 +4,7 @@
  *
  * Limits: a step is passed to the system within FLUSH_MS, so a killed process loses the steps of that time.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import PACKAGE from '../../package.json' with { type: 'json' }
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
@@ -13,15 +14,19 @@ import { isBetweenJobs } from '../replay/snapshot.ts'
 import { type Stepped, Tape } from '../replay/tape.ts'
 import type { Disk } from '../store/disk.ts'
 import { awakeMs } from './os/clock.ts'
-import { describeSystemError } from './os/system-error.ts'
+import { describeSystemError, systemError } from './os/system-error.ts'
 import { RecorderFiles } from './recorder-files.ts'
 
 const FLUSH_MS = 500
 const BLOCK_BYTES_MAX = 128 << 10
+const PIECES_PER_BLOCK = 4
 const PAUSE_MS = 60_000
-/** A file ends when its steps take this share of the recording's size, or FILE_STEP_BYTES_MAX: a replay reads a file at once. */
-const FILE_SHARE = 1 / 4
-const FILE_STEP_BYTES_MAX = 256 << 20
+/**
+ * The snapshot of a file and its steps may each take this share of the recording's size, so that the file before it stays until
+ * the snapshot is complete; and at most PART_BYTES_MAX, because a replay reads a file at once.
+ */
+const PART_SHARE = 1 / 5
+const PART_BYTES_MAX = 256 << 20
 /** An idle monitor deflates everything, and a busy one no more than takes a thousandth of its time. */
 const DEFLATED_BYTES_PER_MS = 32
 const DEFLATED_AT_ONCE_MAX = 1 << 20
@@ -31,10 +36,11 @@ export class Recorder {
   private readonly log: (text: string) => void
   private readonly tape: Tape
   private readonly files: RecorderFiles
-  private readonly fileStepBytes: number
+  private readonly partBytes: number
   private stepBytes = 0
-  /** What is left to write of the state with which the current file begins. */
-  private pieces: Iterator<Buffer> | undefined
+  /** The state with which the current file begins, until it is written. */
+  private snapshot:
+    { readonly pieces: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
   private pausedUntilMs: number | undefined
   private timer: NodeJS.Timeout | undefined
   /** By `awakeMs`: when all that has been deflated is paid for. */
@@ -45,7 +51,7 @@ export class Recorder {
     const bytesMax = options.int('monclave_recorder_size')
     this.config = config
     this.log = log
-    this.fileStepBytes = Math.min(bytesMax * FILE_SHARE, FILE_STEP_BYTES_MAX)
+    this.partBytes = Math.min(bytesMax * PART_SHARE, PART_BYTES_MAX)
     this.tape = new Tape(disk, (error) => this.pause(describeSystemError(error)))
     this.files = new RecorderFiles(options.string('monclave_recorder'), name, bytesMax, (why) =>
       this.pause(why),
@@ -60,19 +66,23 @@ export class Recorder {
 
   /** As `step`. */
   readonly step = (state: MonitorState, event: MonitorEvent): Stepped => {
-    if (this.tape.length >= BLOCK_BYTES_MAX) this.flush()
+    if (this.tape.length >= BLOCK_BYTES_MAX) {
+      this.flush()
+      // However busy the monitor is, its steps do not outgrow the snapshot.
+      for (let i = 0; i < PIECES_PER_BLOCK; i++) this.addPiece()
+    }
     const isDue =
       this.pausedUntilMs === undefined
-        ? this.stepBytes >= this.fileStepBytes
+        ? this.stepBytes >= this.partBytes
         : event.awakeMs >= this.pausedUntilMs
-    if (isDue && this.pieces === undefined && isBetweenJobs(state)) this.cut(state)
+    if (isDue && this.snapshot === undefined && isBetweenJobs(state)) this.cut(state)
     this.timer ??= setTimeout(() => this.flush(), FLUSH_MS)
     return this.tape.step(state, event)
   }
 
   close(): Promise<void> {
     this.flush()
-    while (this.pieces !== undefined) this.writePiece()
+    while (this.snapshot !== undefined) this.addPiece()
     return this.files.close()
   }
 
@@ -88,52 +98,64 @@ export class Recorder {
   private cut(state: MonitorState): void {
     this.flush()
     this.pausedUntilMs = undefined
-    this.pieces = this.tape.cut(state)
+    this.snapshot = { pieces: this.tape.cut(state), frames: [], bytes: 0 }
     this.beginFile()
-    this.writePieces()
+    this.continueSnapshot()
   }
 
   /** One piece in each turn of the event loop: the state of a large cluster takes seconds. */
-  private writePieces(): void {
-    this.writePiece()
-    if (this.pieces !== undefined) setImmediate(() => this.writePieces())
+  private continueSnapshot(): void {
+    this.addPiece()
+    if (this.snapshot !== undefined) setImmediate(() => this.continueSnapshot())
   }
 
-  private writePiece(): void {
-    try {
-      const next = this.pieces?.next()
-      if (next === undefined) return
-      if (next.done === true) this.pieces = undefined
-      this.append(
-        next.done === true ? FRAME.complete : FRAME.piece,
-        next.done === true ? Buffer.alloc(0) : next.value,
+  /** The pieces are written when all are made: a snapshot that is given up must not push out the files before it. */
+  private addPiece(): void {
+    const { snapshot } = this
+    if (snapshot === undefined) return
+    const next = systemError(() => snapshot.pieces.next())
+    if (E.isLeft(next)) this.giveUpSnapshot(next.left)
+    else if (next.right.done === true) {
+      this.snapshot = undefined
+      this.files.append(
+        Buffer.concat([...snapshot.frames, frameBytes(FRAME.complete, Buffer.alloc(0), false)]),
       )
-    } catch (error) {
-      this.pieces = undefined
-      const why = describeSystemError(error)
-      this.log(`the newest file of the recording can only be replayed after the one before it: ${why}`)
+    } else {
+      const frame = this.frameOf(FRAME.piece, next.right.value)
+      snapshot.frames.push(frame)
+      snapshot.bytes += frame.length
+      if (snapshot.bytes > this.partBytes)
+        this.giveUpSnapshot(
+          `the monitor's state takes more than ${this.partBytes} bytes: raise monclave_recorder_size`,
+        )
     }
+  }
+
+  private giveUpSnapshot(why: string): void {
+    this.snapshot = undefined
+    this.log(`the newest file of the recording can only be replayed after the one before it: ${why}`)
   }
 
   private flush(): void {
     clearTimeout(this.timer)
     this.timer = undefined
-    if (this.tape.length > 0) this.stepBytes += this.append(FRAME.steps, this.tape.take())
+    if (this.tape.length === 0) return
+    const frame = this.frameOf(FRAME.steps, this.tape.take())
+    this.stepBytes += frame.length
+    this.files.append(frame)
   }
 
-  private append(kind: FrameKind, payload: Buffer): number {
+  private frameOf(kind: FrameKind, payload: Buffer): Buffer {
     const nowMs = awakeMs()
     const from = Math.max(this.deflatedUntilMs, nowMs - DEFLATED_AT_ONCE_MAX / DEFLATED_BYTES_PER_MS)
     const until = from + payload.length / DEFLATED_BYTES_PER_MS
     if (until <= nowMs) this.deflatedUntilMs = until
-    const frame = frameBytes(kind, payload, until <= nowMs)
-    this.files.append(frame)
-    return frame.length
+    return frameBytes(kind, payload, until <= nowMs)
   }
 
   private pause(why: string): void {
     this.tape.pause()
-    this.pieces = undefined
+    this.snapshot = undefined
     if (this.pausedUntilMs !== undefined) return
     this.pausedUntilMs = awakeMs() + PAUSE_MS
     const folder = this.config.options.string('monclave_recorder')

@@ -2,7 +2,7 @@
 import { isMap } from '../base/shared-map.ts'
 import { oneLine } from '../base/text.ts'
 import { crc32c } from '../codec/crc32c.ts'
-import { printAddrvec } from '../codec/type/entity-addr.ts'
+import { type EntityAddr, printAddr, printAddrvec } from '../codec/type/entity-addr.ts'
 import { printEntityName } from '../codec/type/entity-name.ts'
 import type { Message } from '../message/message.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
@@ -17,10 +17,13 @@ import type { Finding, ReplayedStep, ReplayResult } from './replay.ts'
 const LINE_CHARS_MAX = 400
 const DEPTH_MAX = 2
 
+const isAddr = (value: object): value is EntityAddr => 'sockaddr' in value
+
 const brief = (value: unknown, depth = DEPTH_MAX): string => {
   if (typeof value !== 'object' || value === null) return String(value)
   if (Buffer.isBuffer(value)) return `${value.length} bytes`
   if (isMap(value) || value instanceof Set) return `${value.size} entries`
+  if (isAddr(value)) return printAddr(value)
   if (depth === 0) return '…'
   return Array.isArray(value)
     ? `[${value.map((item) => brief(item, depth - 1)).join(', ')}]`

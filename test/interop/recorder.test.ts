@@ -10,7 +10,7 @@ import { startCluster } from '../../src/library/monclave.ts'
 import { assertFolderReplays } from '../replay/chaos.ts'
 import { haveCeph } from './real-mon.ts'
 
-const RECORDER_BYTES = 8 << 20
+const RECORDER_BYTES = 16 << 20
 
 describe('the recording of a cluster with an OSD and a manager', function () {
   this.timeout(600_000)
@@ -27,8 +27,8 @@ describe('the recording of a cluster with an OSD and a manager', function () {
       await ceph('osd', 'pool', 'create', 'rbd', '8')
       await cluster.kill((await cluster.quorum()).leader)
       // Enough for a further file.
-      for (let i = 0; i < 250; i++)
-        await cluster.command('log', { logtext: [randomBytes(10_000).toString('base64')] })
+      for (let i = 0; i < 60; i++)
+        await cluster.client.commandBytes('fsid', {}, randomBytes(100_000))
       await ceph('pg', 'stat')
       keys = (await ceph('auth', 'ls')).match(/(?<=key: )\S+/g) ?? []
     } finally {

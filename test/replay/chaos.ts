@@ -12,12 +12,12 @@ import { Random } from '../paxos/random.ts'
 import { assertReplays, parsed } from './recording.ts'
 
 /** The least that the option allows, so that files begin in the middle of the run and old ones are removed. */
-const RECORDER_BYTES = 1 << 20
+const RECORDER_BYTES = 4 << 20
 const FAULTS_PER_RUN = 2
 const CLIENTS = 3
-const VALUE_BYTES_MAX = 16_000
+const VALUE_BYTES_MAX = 8000
 /** Answered before each fault and after the last, however slow the machine is. */
-const COMMANDS_BETWEEN = 60
+const COMMANDS_BETWEEN = 100
 
 type Fault = (cluster: Cluster, victim: string, pause: () => Promise<void>) => Promise<void>
 

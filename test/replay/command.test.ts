@@ -19,7 +19,7 @@ import { readTrace } from '../../src/cli/read-trace.ts'
 import { startCluster } from '../../src/library/monclave.ts'
 import { assertFolderReplays } from './chaos.ts'
 
-const MIB = 1 << 20
+const RECORDER_BYTES = 4 << 20
 
 describe('a recording', function () {
   this.timeout(120_000)
@@ -123,16 +123,16 @@ describe('a recording', function () {
   it('keeps to its size, and replays from the oldest file that is left', async () => {
     const cluster = await startCluster({
       monitors: 1,
-      options: { monclave_recorder: at('full'), monclave_recorder_size: MIB },
+      options: { monclave_recorder: at('full'), monclave_recorder_size: RECORDER_BYTES },
     })
     try {
-      for (let i = 0; i < 120; i++)
-        await cluster.command('log', { logtext: [randomBytes(10_000).toString('base64')] })
+      for (let i = 0; i < 60; i++)
+        await cluster.client.commandBytes('fsid', {}, randomBytes(100_000))
     } finally {
       await cluster.stop()
     }
     assert.ok(!readdirSync(at('full')).includes('a.00000001.recording'))
-    assert.ok(assertFolderReplays(at('full'), [], MIB).snapshotCount > 0)
+    assert.ok(assertFolderReplays(at('full'), [], RECORDER_BYTES).snapshotCount > 0)
   })
 
   it('that cannot be written is named in the log, and the monitor works', async () => {

@@ -30,7 +30,7 @@ TSX := node --import=tsx
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
 .PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-steps bench-store bench-trace bench-watch \
-  spec nightly sim mutants conformance interop package clean
+  spec nightly sim mutants replay bench-recorder conformance interop package clean
 
 help: ## print this list
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 14
@@ -108,6 +108,9 @@ bench-cluster: build ## measure how long a whole cluster takes to start: make be
 bench-watch: build ## measure how soon the live page shows that a leader was killed: make bench-watch [ARGS="--rounds 10"]
 	$(TSX) test/bench/watch.ts $(ARGS)
 
+bench-recorder: build ## measure what monclave_recorder costs: make bench-recorder [ARGS="--rounds 10"]
+	$(TSX) test/replay/cost.ts $(ARGS)
+
 bench-page: build ## measure the page of a trace in Chromium: make bench-page [ARGS="--events 100000"]
 	$(TSX) test/bench/page.ts $(ARGS)
 
@@ -127,6 +130,9 @@ sim: install ## simulate quorums under random faults, with new seeds: make sim [
 
 mutants: install ## put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember]
 	@$(TSX) test/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
+
+replay: build ## record real quorums under random faults, and check that they replay: make replay [ARGS="--runs 100"]
+	$(TSX) test/replay/main.ts $(ARGS)
 
 conformance: build ## check traces of simulated and real quorums against the specification
 	$(TSX) conformance/run.ts $(ARGS)

@@ -30,7 +30,7 @@ const Head = t.readonly(
     firstStep: t.number,
   }),
 )
-export type Head = t.TypeOf<typeof Head>
+type Head = t.TypeOf<typeof Head>
 
 const FILE_NAME = /^(.+)\.(\d{8})\.recording$/
 const NUMBER_DIGITS = 8

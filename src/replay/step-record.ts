@@ -37,7 +37,7 @@ const TAG = {
 } as const
 
 /** What a process is made of besides its store. */
-export interface Start {
+interface Start {
   readonly _tag: 'Start'
   readonly config: MonitorConfig
   readonly monmap: Buffer

@@ -9,7 +9,7 @@ import { RequestTable } from '../monitor/request/request-table.ts'
 import { WaiterTable } from '../monitor/request/waiter-table.ts'
 import { HIDDEN } from './stand-in.ts'
 
-export interface Kind {
+interface Kind {
   /** In recordings. */
   readonly name: string
   /** Undefined for an object of another kind. */

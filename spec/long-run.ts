@@ -1,9 +1,9 @@
 /**
  * Checks a model that is too large for one sitting: `npx tsx spec/long-run.ts [--minutes N] [--workers N] [--folder DIR] [MODEL]`.
  *
- * TLC keeps its states in the folder and writes checkpoints there. After the minutes it is ended at its next checkpoint; it may
- * also be killed at any time. The next run continues from the last checkpoint, unless the model has changed. The exit code is 1
- * when TLC finds a violation or fails.
+ * TLC keeps its states in the folder and writes a checkpoint there every minute. After the minutes it is ended at its next
+ * checkpoint; it may also be killed. The next run continues from the last checkpoint, unless the model has changed. The exit code
+ * is 1 when TLC finds a violation or fails.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -22,10 +22,8 @@ import { parseTlcOutput } from './tlc-output.ts'
 import { overrideConfig, tlcArguments } from './tlc.ts'
 
 const DEFAULT_MODEL = 'MonQuorum-wide'
-/** A killed run loses at most so much. TLC looks once a minute whether a checkpoint is due. */
-const CHECKPOINT_MS_MAX = 600_000
 /** The lines that are shown while TLC runs. */
-const PROGRESS = /^(?:Progress\(|Starting recovery|Recovery completed|Checkpointing completed)/
+const PROGRESS = /^(?:Progress\(|Starting recovery|Recovery completed)/
 const ERROR = /^@!@!@STARTMSG \d+:1 /m
 
 interface Sitting {
@@ -55,11 +53,14 @@ const runUntil = async (
   const tlc = spawn('java', args, { cwd: import.meta.dirname, stdio: ['ignore', 'pipe', 'inherit'] })
   const closed = once(tlc, 'close')
   const lines: string[] = []
+  // TLC prints its progress just after each checkpoint.
+  let isSaved = false
   process.once('SIGTERM', () => tlc.kill('SIGKILL'))
   for await (const line of createInterface({ input: tlc.stdout })) {
     lines.push(line)
     if (PROGRESS.test(line)) process.stdout.write(`${line}\n`)
-    if (line.startsWith('Checkpointing completed') && performance.now() >= endMs) tlc.kill('SIGKILL')
+    if (line.startsWith('Progress(') && isSaved && performance.now() >= endMs) tlc.kill('SIGKILL')
+    isSaved ||= line.startsWith('Checkpointing completed')
   }
   await closed
   return [lines.join('\n'), tlc.killed]
@@ -85,7 +86,7 @@ const sit = async ({ model, folder, ms, workerCount }: Sitting): Promise<E.Eithe
   const args = tlcArguments(jar.right, folder, join(folder, 'model.cfg'), {
     module: model.module,
     workerCount: from === undefined ? workerCount : await workersOf(from),
-    checkpoints: { everyMs: Math.max(1, Math.min(CHECKPOINT_MS_MAX, ms)), from },
+    checkpoints: { from },
   })
   const [output, isStopped] = await runUntil(args, ms)
   const result = parseTlcOutput(output)

@@ -39,8 +39,8 @@ export interface TlcOptions {
   readonly isSmall?: boolean
   /** The run is stopped after this; its verdict is then `Stopped`, unless it found a violation. */
   readonly stopAfterMs?: number
-  /** How often to write a checkpoint, and the folder of the one to continue from; see long-run.ts. */
-  readonly checkpoints?: { readonly everyMs: number; readonly from: string | undefined }
+  /** Whether to write checkpoints, and the folder of the one to continue from; see long-run.ts. */
+  readonly checkpoints?: { readonly from: string | undefined }
 }
 
 export interface TlcRun extends TlcResult {
@@ -117,7 +117,8 @@ export const tlcArguments = (
   `-Xmx${HEAP_MB}m`,
   `-Djava.io.tmpdir=${folder}`,
   '-Dtlc2.value.impl.LazyValue.off=true',
-  ...(options.checkpoints === undefined ? [] : [`-Dtlc2.TLCGlobals.chkpt=${options.checkpoints.everyMs}`]),
+  // Whenever TLC looks: after three seconds, then every minute. Until its first one it may delete what the last one needs.
+  ...(options.checkpoints === undefined ? [] : ['-Dtlc2.TLCGlobals.chkpt=1']),
   '-cp',
   jar,
   'tlc2.TLC',

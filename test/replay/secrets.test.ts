@@ -47,6 +47,7 @@ const useSecrets = (quorum: SimulatedQuorum): void => {
   ask({ prefix: 'auth get-or-create', entity: 'client.new', caps: ['mon', 'allow r'], format: 'json' })
   ask({ prefix: 'auth import' }, `[client.given]\nkey = ${given(0)}\ncaps mon = "allow r"\n`)
   ask({ prefix: 'auth ls', format: 'xml' })
+  ask({ prefix: 'log', logtext: [`a key in the wrong place: ${given(0)}`] })
   const params = { cephx_secret: given(1), cephx_lockbox_secret: given(2), dmcrypt_key: VALUES.disk }
   ask({ prefix: 'osd new', uuid: uuid(1) }, JSON.stringify(params))
   const words = `\ufeffcephx_secret=${given(3)} cephx_lockbox_secret=${given(4)} dmcrypt_key=${VALUES.wideDisk}`

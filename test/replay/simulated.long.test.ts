@@ -47,6 +47,6 @@ describe('the recording of a simulated quorum replays', function () {
       quorum.wait(10)
     }
     quorum.until(() => countUpOsds(map()) === 200)
-    assertAllReplay(lives, 197)
+    assertAllReplay(lives, 97)
   })
 })

@@ -40,6 +40,17 @@ const byCause = (a: Refused, b: Refused): number =>
   Number(a.isWaiting) - Number(b.isWaiting) ||
   microsecondsOf(a.step.entry.time) - microsecondsOf(b.step.entry.time)
 
+/**
+ * The monitor that may go on by an assumption when none can without. A message of a log that has no more steps is
+ * certainly not shown; any other may yet be, so the one that was received first is assumed.
+ */
+const mayAssume = (refused: Iterable<Refused>, unfinished: ReadonlySet<unknown>): string | undefined => {
+  const doubt = ({ step: { args } }: Refused): number =>
+    Number(!('from' in args) || unfinished.has(args['from']))
+  const assumable = [...refused].filter(({ isAssumable }) => isAssumable === true)
+  return assumable.sort((a, b) => doubt(a) - doubt(b) || byCause(a, b))[0]?.step.node
+}
+
 export const checkSteps = async (
   monitors: readonly MonitorSteps[],
   { size, isClassic }: LoggedQuorum,
@@ -51,11 +62,13 @@ export const checkSteps = async (
   const paxos = new LoggedPaxos(size, new Set(rankOf.values()), assumed)
   const actions = { election: new Map<string, number>(), paxos: new Map<string, number>() }
   const refused = new Map<string, Refused>()
+  const unfinished = new Set(rankOf.values())
 
   const take = (step: LoggedStep, node: number, hidden: boolean): Answer<null> => {
     if (step.action === 'LogEnd') {
+      if (step.args['isLast'] === true) unfinished.delete(node)
       election.endProcess(node)
-      paxos.endProcess(node, step.args['isLast'] === true)
+      paxos.endProcess(node, !unfinished.has(node))
       return { _tag: 'Fits', worlds: [null], fieldCount: 0 }
     }
     if (step.action === 'MonmapChanged') {
@@ -65,8 +78,9 @@ export const checkSteps = async (
       return { _tag: 'OutOfModel', reason }
     }
     const machine = step.machine === 'paxos' ? paxos : election
+    const assumes = hidden && mayAssume(refused.values(), unfinished) === step.node
     const adopted = assumed.electionSteps
-    const taken = E.tryCatch(() => machine.take(step, node, hidden), String)
+    const taken = E.tryCatch(() => machine.take(step, node, assumes), String)
     const problem = E.isLeft(taken) ? refusal(step, taken.left) : taken.right
     if (problem !== undefined) {
       refused.set(step.node, { ...problem, step })

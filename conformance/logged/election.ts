@@ -15,7 +15,15 @@ import { downElection, electionStep } from '../../src/election/step.ts'
 import { outOf, projectElection } from '../../src/election/trace.ts'
 import { messageEvent, type ElectionMessage } from '../election-world.ts'
 import { at } from '../traced-paxos.ts'
-import { contradiction, Gaps, refusal, type Assumed, type Modelled, type Refusal } from './finding.ts'
+import {
+  contradiction,
+  Gaps,
+  refusal,
+  waiting,
+  type Assumed,
+  type Modelled,
+  type Refusal,
+} from './finding.ts'
 
 interface Node {
   /** Undefined while the log has not shown it. */
@@ -79,7 +87,7 @@ export class LoggedElection {
       (message) => message.kind === step.args['kind'] && message.epoch === step.args['epoch'],
     )
     if (index === -1 && !(hidden && this.mayLack(step)))
-      return refusal(step, `rank ${String(step.args['from'])} has not sent this message`, true)
+      return waiting(step, `rank ${String(step.args['from'])} has not sent this message`, this.mayLack(step))
     const event = this.eventOf(step, before, inbox?.[index ?? -1])
     if (event === undefined) return refusal(step, `the model has no such step in mode ${before.mode}`)
     const [after, effects] = electionStep(before, event)

@@ -10,13 +10,22 @@ export interface Refusal {
   readonly reason: string
   /** The step needs a step of another monitor, so the fault may be in that monitor's log. */
   readonly isWaiting: boolean
+  /** It waits for something that the logs may lack. */
+  readonly isAssumable?: boolean
 }
 
-export const refusal = (step: LoggedStep, reason: string, isWaiting = false): Refusal => ({
-  // The first statement of a step that receives is the line of its message.
-  place: (isWaiting ? step.facts[0]?.place : undefined) ?? step.entry.place,
+export const refusal = (step: LoggedStep, reason: string): Refusal => ({
+  place: step.entry.place,
   reason,
-  isWaiting,
+  isWaiting: false,
+})
+
+/** The first statement of a step that receives is the line of its message. */
+export const waiting = (step: LoggedStep, reason: string, isAssumable: boolean): Refusal => ({
+  place: step.facts[0]?.place ?? step.entry.place,
+  reason,
+  isWaiting: true,
+  isAssumable,
 })
 
 /** What was taken from the logs without a check. */

@@ -21,7 +21,7 @@ import { stepPaxos } from '../../src/paxos/step.ts'
 import { outOf } from '../../src/paxos/trace.ts'
 import { NOW_MS, ownEvent } from '../paxos-event.ts'
 import { at } from '../traced-paxos.ts'
-import { contradiction, Gaps, refusal, type Assumed, type Refusal } from './finding.ts'
+import { contradiction, Gaps, refusal, waiting, type Assumed, type Refusal } from './finding.ts'
 import { FIRST_EPOCH, firstState, learned, loadedIn, numberIn, shownOf, type Unknown } from './paxos-state.ts'
 import { LoggedValues } from './values.ts'
 
@@ -150,9 +150,9 @@ export class LoggedPaxos {
         step,
         `its store has lost numbers: it had promised ${own.promised} and created ${old.lastPn}`,
       )
-    const mayLack = hidden && this.nodes.some(({ gaps }, other) => other !== node && gaps.isOpen)
-    if (step.action === 'StoreReplaced' && lastCommitted > this.values.highest && !mayLack)
-      return refusal(step, `no monitor has committed version ${lastCommitted}`, true)
+    const mayLack = this.nodes.some(({ gaps }, other) => other !== node && gaps.isOpen)
+    if (step.action === 'StoreReplaced' && lastCommitted > this.values.highest && !(hidden && mayLack))
+      return waiting(step, `no monitor has committed version ${lastCommitted}`, mayLack)
     const accepted = old?.lastCommitted === lastCommitted ? old.accepted : undefined
     own.state = { ...state, stored: { ...state.stored, accepted } }
     own.unknown = new Set(['accepted'])
@@ -181,7 +181,7 @@ export class LoggedPaxos {
     const last = state?.stored.lastCommitted ?? numberIn(step.before['lastCommitted'])
     const message = hidden && mayLack ? this.assumedMessage(step, of, last) : undefined
     return message === undefined
-      ? refusal(step, `rank ${String(from)} has not sent this message`, true)
+      ? waiting(step, `rank ${String(from)} has not sent this message`, mayLack && !hidden)
       : { sent: { message, place: step.entry.place, leaseEnd }, count: 0 }
   }
 
@@ -215,7 +215,15 @@ export class LoggedPaxos {
     const { action, args } = step
     if (arrival !== undefined)
       return messageEvent(rank(Number(args['from'])), arrival.sent.message, Buffer.alloc(0), NOW_MS)
-    if (action === 'Propose') return { _tag: action, value: this.values.proposed(args['trim']), now: NOW_MS }
+    if (action === 'Propose') {
+      // A leader's first proposal in a log may trim by a decision from before the log.
+      const isFirst = at(this.nodes, node).unknown.has('acceptedPn')
+      return {
+        _tag: action,
+        value: isFirst ? this.values.foreign() : this.values.proposed(args['trim']),
+        now: NOW_MS,
+      }
+    }
     const { lastCommitted } = state.stored
     const written = {
       epoch: state.term.epoch,

@@ -33,18 +33,21 @@ export const monmapSizeIn = ({ text }: EntryOf<'Monitor'>): number | undefined =
 export class Survey {
   name: string | undefined
   rank: number | undefined
-  /** The number of monitors, if the log shows a monmap. */
-  size: number | undefined
+  /** The number of monitors where the detail begins, as far as the lines up to the first monmap show it. */
+  size = 0
+  /** When the detail begins. Units: microseconds since 1970. */
+  beginTime = Infinity
   /** The rank at each `IP:PORT` from which a message has come. */
   readonly ranks = new Map<string, number>()
-  /** The addresses to which proposals were sent. */
-  readonly voters = new Set<string>()
   isClassic = true
   /** The first lease, if the detail begins in the middle of a process's life. */
   firstLease: LoggedLease | undefined
   /** The number of the first entry with enough detail. */
   begin: number | undefined
   private count = 0
+  /** The addresses to which proposals were sent. */
+  private readonly voters = new Set<string>()
+  private hasMonmap = false
   /** The number of the last entry that each option has caused. */
   private readonly lastOf = new Map<string, number>()
   /** The start of a process, while it has done nothing that could be missing. */
@@ -57,6 +60,7 @@ export class Survey {
     if (entry._tag === 'Paxos') this.paxos(entry)
     if (this.begin === undefined && this.lastOf.size === OPTION_COUNT) {
       this.begin = this.start ?? this.count
+      this.beginTime = microsecondsOf(entry.time)
       this.hasStarted = this.start !== undefined
     }
     this.count++
@@ -84,14 +88,22 @@ export class Survey {
 
   private detail(entry: Entry): void {
     if ('rank' in entry && entry.rank >= 0) this.rank ??= entry.rank
-    if (entry._tag === 'Monitor') this.size ??= monmapSizeIn(entry)
-    else if (entry._tag === 'Received' && entry.message !== undefined)
+    if (!this.hasMonmap) this.measure(entry)
+    if (entry._tag === 'Received' && entry.message !== undefined)
       for (const endpoint of endpointsIn(entry.address))
         this.ranks.set(endpoint, this.ranks.get(endpoint) ?? entry.from)
-    else if (entry._tag === 'Sent' && entry.message.fields['kind'] === 'propose') this.voters.add(entry.to)
     // Source: ceph src/mon/ElectionLogic.cc defer, propose_connectivity_handler.
     else if (entry._tag === 'Election' && /^defer to \d+, disallowed|^propose from rank=/.test(entry.text))
       this.isClassic = false
+  }
+
+  // The first monmap in a log may be one from which a monitor was just removed.
+  private measure(entry: Entry): void {
+    const shown = entry._tag === 'Monitor' ? monmapSizeIn(entry) : undefined
+    if (entry._tag === 'Sent' && entry.message.fields['kind'] === 'propose') this.voters.add(entry.to)
+    const heard = entry._tag === 'Received' && entry.message !== undefined ? entry.from : 0
+    this.size = Math.max(this.size, shown ?? 0, 1 + Math.max(heard, this.rank ?? 0, this.voters.size))
+    this.hasMonmap = shown !== undefined
   }
 }
 
@@ -105,11 +117,12 @@ export interface LoggedQuorum {
 }
 
 export const quorumOf = (surveys: readonly Survey[]): LoggedQuorum => {
-  const ranks = new Map(surveys.flatMap((survey) => [...survey.ranks]))
-  const least = surveys.flatMap(({ rank = 0, voters }) => [rank, voters.size])
+  // If the monmap changes, that of the oldest lines counts.
+  const newestFirst = surveys.toSorted((a, b) => b.beginTime - a.beginTime)
+  const sizes = surveys.filter(({ firstLease }) => firstLease !== undefined).map(({ size }) => size)
   return {
-    size: surveys.find(({ size }) => size !== undefined)?.size ?? Math.max(...least, ...ranks.values()) + 1,
-    ranks,
+    size: Math.max(newestFirst.at(-1)?.size ?? 0, ...sizes, ...surveys.map(({ rank = 0 }) => rank + 1)),
+    ranks: new Map(newestFirst.flatMap(({ ranks }) => [...ranks])),
     isClassic: surveys.every(({ isClassic }) => isClassic),
     commonLease: surveys.flatMap(({ firstLease }) => firstLease ?? []).sort((a, b) => b.end - a.end)[0],
   }

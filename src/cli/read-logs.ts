@@ -70,6 +70,8 @@ const surveyed = async (
       survey.take(entry)
     }
   const [lacking, where] = [survey.lacking(), files.join(', ')]
+  if (survey.name === undefined)
+    return E.left(`${where}: no lines between --since and --until; leave this log out`)
   if (lacking.length > 0)
     return E.left(`${where}: no lines of ${lacking.join(', ')} at the level needed; log with ${SETTINGS}`)
   if (survey.rank === undefined) return E.left(`${where}: mon.${name} never has a rank; leave its log out`)
@@ -104,7 +106,7 @@ export const surveyLogs = async (
     const other = logs.find(({ rank }) => rank === log.right.rank)
     if (other !== undefined)
       return E.left(
-        `mon.${other.name} and mon.${name} both have rank ${other.rank}; use logs of one cluster and, with --since, of one monmap`,
+        `mon.${other.name} and mon.${name} both have rank ${other.rank}; use logs of one cluster and, with --since or --until, of one monmap`,
       )
     say(`mon.${name}, rank ${log.right.rank}: ${files.join(', ')}`)
     logs.push(log.right)

@@ -166,6 +166,14 @@ describe('check-logs', function () {
     assert.equal((await checked(changed, { since })).code, EXIT.conforms)
   })
 
+  it('stops at the first monmap if a monitor that was heard before is not in it', async () => {
+    const since = timeOf(logs[B]?.[find(logs[B], /handle_lease on /, 10)])
+    const smaller = logs.map((lines) => lines.filter((line) => !line.startsWith('2: ')))
+    const { code, text } = await checked(smaller, { since })
+    assert.equal(code, EXIT.notChecked, text)
+    assert.ok(countOf(text, 'steps of Paxos') > 50, text)
+  })
+
   it('does not pass elections of another strategy', async () => {
     const { code, text } = await checked(
       replaced(C, find(logs[C], /defer to /), /$/, () => ', disallowed_leaders='),

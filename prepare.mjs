@@ -7,7 +7,11 @@ import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** What a result is made of, the script that makes it, and the file that tells when it was made. */
-const PROGRAMS = { script: 'build.mjs', stamp: 'dist/.built', sources: ['conformance', 'spec', 'tsconfig.json'] }
+const PROGRAMS = {
+  script: 'build.mjs',
+  stamp: 'dist/.built',
+  sources: ['conformance', 'spec', 'tsconfig.json'],
+}
 const TYPES = { script: 'build-types.mjs', stamp: 'dist/types/.built', sources: ['tsconfig.types.json'] }
 const COMMON = ['src', 'package.json', 'package-lock.json']
 

@@ -126,8 +126,7 @@ describe('a recording', function () {
       options: { monclave_recorder: at('full'), monclave_recorder_size: RECORDER_BYTES },
     })
     try {
-      for (let i = 0; i < 60; i++)
-        await cluster.client.commandBytes('fsid', {}, randomBytes(100_000))
+      for (let i = 0; i < 60; i++) await cluster.client.commandBytes('fsid', {}, randomBytes(100_000))
     } finally {
       await cluster.stop()
     }

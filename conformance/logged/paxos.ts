@@ -109,10 +109,7 @@ export class LoggedPaxos {
       committedBy(before, after, message)
     let [after, effects] = this.run(before, event)
     const isBlind = commits(after).some(([, value]) => this.values.isForeign(value))
-    const first = version(numberIn(step.said('during.firstCommitted')))
-    // What the step sends may depend on what a foreign value has trimmed.
-    if (isBlind)
-      [after, effects] = this.run({ ...before, stored: { ...before.stored, firstCommitted: first } }, event)
+    if (isBlind) [after, effects] = this.runTrimmed(step, before, event)
     const problem =
       this.compare(step, before, [after, effects], arrival) ??
       this.compareValues(step, after, effects, commits(after))
@@ -230,6 +227,18 @@ export class LoggedPaxos {
       version: action === 'RefreshDone' ? lastCommitted : lastCommitted + 1n,
     }
     return ownEvent(action, { ...written, ...args }, state, node, this.nodes.length)
+  }
+
+  /** A step that commits a foreign value. What it sends depends on what that has trimmed, which its last line shows. */
+  private runTrimmed(step: LoggedStep, state: PaxosState, event: PaxosEvent): PaxosStep {
+    const first = step.said('during.firstCommitted')
+    if (event._tag !== 'HandleLast')
+      return this.run(
+        { ...state, stored: { ...state.stored, firstCommitted: version(numberIn(first)) } },
+        event,
+      )
+    const values = new Map(event.message.values).set(event.message.lastCommitted, this.values.foreign(first))
+    return this.run(state, { ...event, message: { ...event.message, values } })
   }
 
   /** The step, and the end of the write with which a leader begins. */

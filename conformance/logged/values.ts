@@ -21,8 +21,8 @@ export class LoggedValues {
     return proposedValue(1, end === undefined ? undefined : { firstCommitted: end, end })
   }
 
-  foreign(): Buffer {
-    const value = this.proposed(undefined)
+  foreign(trim?: unknown): Buffer {
+    const value = this.proposed(trim)
     this.foreigners.add(value)
     return value
   }

@@ -13,6 +13,8 @@ start b && start c
 eventually logged b 'handle_ack from mon.2'
 pause b
 start a
+eventually logged a 'handle_ack from mon.2'
+pause c # both candidates have its vote, and wait for their timers
 eventually logged a 'win_election'
 pause a && resume b
 eventually logged b '(win|lose)_election'

@@ -77,6 +77,15 @@ const scripts = await build({
   define: { 'import.meta.dirname': '__dirname', 'import.meta.url': 'PROGRAM_URL' },
   banner: { js: "const PROGRAM_URL = require('node:url').pathToFileURL(__filename).href;" },
 })
+// Source maps keep the text of this project's code. That of packages and tables would be an eighth of the package.
+for (const path of [parts, scripts].flatMap(({ metafile }) => Object.keys(metafile.outputs))) {
+  if (!path.endsWith('.map')) continue
+  const map = JSON.parse(readFileSync(path, 'utf8'))
+  map.sourcesContent = map.sources.map((source, i) =>
+    /node_modules\/|\.json$/.test(source) ? null : map.sourcesContent[i],
+  )
+  writeFileSync(path, JSON.stringify(map))
+}
 // The licenses of the bundled packages must be distributed with them.
 const bundled = [parts, scripts]
   .flatMap(({ metafile }) => Object.keys(metafile.inputs))

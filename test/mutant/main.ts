@@ -66,11 +66,13 @@ interface Report {
   }[]
 }
 
+const startsMonitors = (check: Check): boolean => check.some((word) => word.startsWith('test/interop/'))
+
 /** The first failure, or how many tests have passed. Errors: mocha has no result, as with a mutant that does not compile. */
-const outcomeOf = async (folder: string, check: Check): Promise<Failure | number> => {
+const runCheck = async (folder: string, check: Check): Promise<Failure | number> => {
   const run = (...args: readonly string[]): Promise<unknown> =>
     promisify(execFile)(process.execPath, args, { cwd: folder, timeout: CHECK_MS_MAX, maxBuffer: 1 << 28 })
-  if (check.some((word) => word.startsWith('test/interop/'))) await run('build.mjs')
+  if (startsMonitors(check)) await run('build.mjs')
   const output = join(folder, 'report.json')
   rmSync(output, { force: true })
   const mocha = [
@@ -96,6 +98,16 @@ const outcomeOf = async (folder: string, check: Check): Promise<Failure | number
     by: isTest ? [relative(folder, file), '--fgrep', fullTitle] : check,
     says: err.message?.split('\n')[0] ?? '',
   }
+}
+
+let portsFree: Promise<unknown> = Promise.resolve()
+
+/** A test's monitors have fixed ports, so such tests run one at a time. */
+const outcomeOf = (folder: string, check: Check): Promise<Failure | number> => {
+  if (!startsMonitors(check)) return runCheck(folder, check)
+  const outcome = portsFree.then(() => runCheck(folder, check))
+  portsFree = Promise.allSettled([outcome])
+  return outcome
 }
 
 const failureOf = async (folder: string, check: Check): Promise<Failure | undefined> => {

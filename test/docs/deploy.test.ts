@@ -33,6 +33,17 @@ describe('the container', () => {
     assert.equal(found(textOf('compose.yml'), /^ *(build):$/gm).length, 1)
   })
 
+  it('has all that the package is built from', () => {
+    const given = found(textOf('Dockerfile.dockerignore'), /^!(.+)$/gm)
+    const lists = found(readFileSync('prepare.mjs', 'utf8'), /(?:sources:|COMMON =) \[([^\]]*)\]/g)
+    const sources = found(lists.join(), /'([^']+)'/g)
+    assert.ok(sources.includes('src') && sources.includes('spec'))
+    assert.deepEqual(
+      sources.filter((path) => !given.includes(path)),
+      [],
+    )
+  })
+
   it('has all files of the package', () => {
     const given = found(textOf('Dockerfile.dockerignore'), /^!(.+)$/gm)
     const isGiven = (path: string): boolean => given.some((one) => path === one || path.startsWith(`${one}/`))

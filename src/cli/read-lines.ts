@@ -15,7 +15,7 @@ const open = (path: string): Readable => {
 }
 
 /**
- * The lines, in portions. A file whose name ends in `.gz` is unpacked. A last line without a newline is left out: a crash or
+ * The lines, in portions, without LF or CR LF. A file whose name ends in `.gz` is unpacked. A last line without a newline is left out: a crash or
  * a copy has cut it short.
  *
  * Errors: rejects with those of the system.
@@ -26,7 +26,7 @@ export async function* linesOf(path: string): AsyncGenerator<readonly string[]> 
     const lines = String(chunk).split('\n')
     lines[0] = rest.length > LINE_CHARS_MAX ? rest : rest + (lines[0] ?? '')
     rest = lines.pop() ?? ''
-    yield lines
+    yield lines.map((line) => (line.endsWith('\r') ? line.slice(0, -1) : line))
   }
 }
 

@@ -70,6 +70,12 @@ describe('check-logs', function () {
     return text
   }
 
+  it('reads logs with the line ends of Windows as it reads the originals', async () => {
+    const { code, text } = await checked(logs.map((lines) => lines.map((line) => `${line}\r`)))
+    assert.equal(code, EXIT.conforms, text)
+    assert.equal(countOf(text, 'steps of Paxos'), countOf((await checked(logs)).text, 'steps of Paxos'))
+  })
+
   for (const [title, log, upToNumber, skipped] of CHANGES)
     it(`names the line in which ${title}`, async () => {
       const at = find(logs[log], upToNumber, skipped)

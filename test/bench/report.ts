@@ -1,6 +1,7 @@
 /** Prints the results of benchmarks: our figures, Ceph's figures, their ratio, and the target. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { aligned } from '../aligned.ts'
 import type { Implementation, QuorumCluster } from '../interop/quorum-cluster.ts'
 import type { Table } from './figures.ts'
 
@@ -65,12 +66,8 @@ export const memoryRow = (title: string, target: string, field?: 'RssAnon'): Row
 
 /** Prints columns side by side; returns them as rows. */
 export const printTable = (columns: readonly (readonly string[])[]): Table => {
-  const widths = columns.map((column) => Math.max(...column.map((text) => text.length)))
   const rows = (columns[0] ?? []).map((_, i) => columns.map((column) => column[i] ?? ''))
-  for (const row of rows) {
-    const line = row.map((text, at) => text.padEnd(widths[at] ?? 0)).join('  ')
-    process.stdout.write(`${line.trimEnd()}\n`)
-  }
+  for (const line of aligned(rows)) process.stdout.write(`${line}\n`)
   return rows
 }
 

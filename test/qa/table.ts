@@ -1,4 +1,5 @@
 /** The tables that `make qa` prints: every case, the sums by script folder, and why the others do not pass. */
+import { aligned } from '../aligned.ts'
 import type { QaCase } from './case.ts'
 import type { Result } from './run-case.ts'
 
@@ -22,18 +23,7 @@ export const shown = (result: Result | undefined): string =>
 
 const HEADINGS = ['this monitor', 'ceph-mon 16.2.15']
 
-const table = (rows: readonly (readonly string[])[]): string => {
-  const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0))
-  const widths = (rows[0] ?? []).map((_, column) => widthOf(column))
-  return rows
-    .map((row) =>
-      row
-        .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n')
-}
+const table = (rows: readonly (readonly string[])[]): string => aligned(rows).join('\n')
 
 const folderOf = ({ name }: QaCase): string => name.replace(/[/ ].*/, '')
 

@@ -90,6 +90,7 @@ export const LEASES: MutantKind = {
     ),
     presence('MixedIsFast', 'if (areAble && (', 'if ((areAble || true) && ('),
     presence('IdlePeonsAreSilent', 'isIdle(turn) ? 2 : 1', '1', 'liveness'),
+    lease('DesertedLeaderReads', 'isDeserted(turn) ? Infinity : turn.now', 'turn.now'),
     lease('UpgradeForgets', 'epoch > noted + 1n', 'false'),
     lease('VoteHidesCaution', 'noteBytes({ ...NOTE, cautionMs: cautionMs(turn) })', 'noteBytes(NOTE)'),
   ],

@@ -1,6 +1,6 @@
 /**
  * A quorum under random faults, while clients write and read. Every read that starts after a write was acknowledged must find
- * that write, on any monitor; and no step may break a rule of rule/.
+ * that write, on any monitor, unless a lease of Ceph's rule has outlasted an election there. No step may break a rule of rule/.
  */
 import assert from 'node:assert/strict'
 import { known } from '../../src/base/assert.ts'
@@ -34,11 +34,13 @@ interface Pending {
   readonly client: SimulatedClient
   readonly tid: bigint
   readonly key: string
+  readonly sentMs: number
 }
 
 export class FaultRun {
   readonly quorum: SimulatedQuorum
   readonly random: Random
+  readonly leases: LeaseRules
   private readonly world: World
   private readonly monmaps = new MonmapRules()
   private readonly stores: StoreRules
@@ -56,8 +58,9 @@ export class FaultRun {
     this.random = new Random(simulation.seed * 7919)
     this.quorum = quorum
     this.stores = new StoreRules(quorum)
-    this.patient = new PatientClients(quorum, new Random(simulation.seed * 104_729))
-    quorum.watchers.push(new LeaseRules(quorum), new DiskRules(quorum), this.stores, this.monmaps)
+    this.leases = new LeaseRules(quorum)
+    this.patient = new PatientClients(quorum, new Random(simulation.seed * 104_729), this.leases)
+    quorum.watchers.push(this.leases, new DiskRules(quorum), this.stores, this.monmaps)
     // A line that is seldom written must not fail when it is.
     quorum.onEffect = (_mon, effect) => void (effect._tag === 'Log' && printLogText(effect.text))
     for (const { index } of quorum.mons.slice(0, simulation.founders)) quorum.start(index)
@@ -226,7 +229,7 @@ export class FaultRun {
     const mon = this.anyMember()
     if (!mon.up) return
     const client = this.quorum.client(mon.index)
-    list.push({ client, key, tid: send(client, key) })
+    list.push({ client, key, tid: send(client, key), sentMs: this.quorum.now })
   }
 
   private collect(): void {
@@ -237,9 +240,10 @@ export class FaultRun {
       this.acknowledged.push(key)
       return false
     })
-    this.reads = this.reads.filter(({ client, tid, key }) => {
+    this.reads = this.reads.filter(({ client, tid, key, sentMs }) => {
       const answer = this.answerOf(client, tid)
       if (answer === undefined) return client.closed === undefined
+      if (this.leases.hasOutlasted(client.mon, sentMs)) return false
       assert.equal(
         answer.data.toString(),
         key,

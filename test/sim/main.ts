@@ -23,6 +23,8 @@ interface Order {
 interface Outcome extends Order {
   readonly simulatedMs: number
   readonly versions: number
+  /** Whether a lease of Ceph's rule has outlasted an election; see rule/lease.ts. */
+  readonly hasOutlasted: boolean
   readonly failure?: string
 }
 
@@ -45,14 +47,19 @@ for (const [option, text] of Object.entries(options)) if (option !== 'kinds') wh
 
 const simulate = (order: Order): Outcome => {
   try {
-    const { quorum } = endure(worldOf(order.kind, order.seed), Number(options.rounds))
-    return { ...order, simulatedMs: quorum.now - START_MS, versions: quorum.agreement.chosen.size }
+    const { quorum, leases } = endure(worldOf(order.kind, order.seed), Number(options.rounds))
+    return {
+      ...order,
+      simulatedMs: quorum.now - START_MS,
+      versions: quorum.agreement.chosen.size,
+      hasOutlasted: leases.outlastedCount > 0,
+    }
   } catch (error) {
     const failure =
       error instanceof Error
         ? `${error.message}\n${error.stack?.match(/^ +at .*$/gm)?.join('\n') ?? ''}`
         : String(error)
-    return { ...order, simulatedMs: 0, versions: 0, failure }
+    return { ...order, simulatedMs: 0, versions: 0, hasOutlasted: false, failure }
   }
 }
 
@@ -78,6 +85,11 @@ const report = (kinds: readonly WorldKind[], outcomes: readonly Outcome[], tookM
     ]
     console.log([kind.padEnd(7), ...cells].join('  '))
   }
+  const outlasted = outcomes.filter(({ hasOutlasted }) => hasOutlasted).length
+  if (outlasted > 0)
+    console.log(
+      `runs in which a lease of Ceph's rule has outlasted an election, as it can in Ceph: ${outlasted}`,
+    )
   const speed = sum(outcomes, 'simulatedMs') / tookMs
   const days = (speed * NIGHT_HOURS * 3_600_000) / DAY_MS
   console.log(

@@ -10,6 +10,7 @@ import type { Random } from '../paxos/random.ts'
 import type { SimulatedClient } from '../monitor/simulated-client.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import type { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
+import type { LeaseRules } from './rule/lease.ts'
 
 const KEYS = ['x', 'y']
 const WRITERS = 2
@@ -40,11 +41,13 @@ interface Patient {
 export class PatientClients {
   private readonly quorum: SimulatedQuorum
   private readonly random: Random
+  private readonly leases: LeaseRules
   private readonly history: Line[] = []
   private readonly clients: readonly Patient[]
   private count = 0
 
-  constructor(quorum: SimulatedQuorum, random: Random) {
+  constructor(quorum: SimulatedQuorum, random: Random, leases: LeaseRules) {
+    this.leases = leases
     this.quorum = quorum
     this.random = random
     const some = (op: Patient['op'], length: number): readonly Patient[] =>
@@ -84,7 +87,8 @@ export class PatientClients {
     const [answer] = asked.client.answers(asked.tid)
     if (answer !== undefined) {
       const value = asked.op === 'write' ? asked.value : answer.result === 0 ? answer.data.toString() : null
-      this.history.push(lineOf(asked, value, now))
+      if (asked.op === 'write' || !this.leases.hasOutlasted(asked.client.mon, asked.sentMs))
+        this.history.push(lineOf(asked, value, now))
       this.quorum.leave(asked.client)
       patient.asked = undefined
       patient.nextMs = now + this.random.below(PAUSE_MS_MAX)

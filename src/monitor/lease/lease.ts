@@ -252,7 +252,11 @@ export const takeLeaseNote = (turn: Turn<'lease'>, from: number, m: MMonPaxos): 
     takeLease(turn, from, note)
     return true
   }
-  if (phase !== 'leader' || m.op !== PAXOS_OP.LEASE_ACK || turn.state.lease.rule !== 'strict') return false
+  if (phase !== 'leader') return false
+  const { lease } = turn.state
+  if (lease.rule === 'ceph')
+    turn.update({ lease: { ...lease, heardMs: withEntry(lease.heardMs, from, turn.bootMs) } })
+  if (m.op !== PAXOS_OP.LEASE_ACK || lease.rule !== 'strict') return false
   const note = readNote(m.latestValue)
   if (note === undefined) return false
   takeAck(turn, from, note)
@@ -318,8 +322,23 @@ const NO_BYTES = Buffer.alloc(0)
  */
 export const readClockMs = (turn: Turn): number => {
   const { rule, readUntilMs } = turn.state.lease
-  if (rule !== 'strict') return turn.now
+  if (rule !== 'strict') return isDeserted(turn) ? Infinity : turn.now
   return turn.bootMs < readUntilMs ? 0 : Infinity
+}
+
+/**
+ * Whether a leader under Ceph's rule has not heard from a majority for the length of a lease. An election of the others takes
+ * no longer than that, if one of them calls it at once.
+ *
+ * Differs: Ceph's leader renews its own lease without any answer, and reads for up to 13 s after its last contact, while the
+ *          others may have committed newer values.
+ * Source:  spec CephLease, which needs contact; ceph src/mon/Paxos.cc Paxos::extend_lease.
+ */
+const isDeserted = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn): boolean => {
+  if (lease.heardMs.size === 0) return false
+  const sinceMs = bootMs - config.options.ms('mon_lease')
+  const silent = [...lease.heardMs.values()].filter((atMs) => atMs <= sinceMs)
+  return 2 * (quorum.ranks.length - silent.length) <= monmap.ranks.length
 }
 
 /** The same for a proposal: under the strict rule it needs no lease, as each member that accepts it waits for readers. */

@@ -39,6 +39,8 @@ export interface LeaseState {
   readonly sent: readonly Sent[]
   /** For a leader: the peons that have acknowledged its last LEASE, by rank, and whether a request there wants to read. */
   readonly ackedBy: ReadonlyMap<number, boolean>
+  /** For a leader under Ceph's rule: rank → `bootMs` when the last message of this term came from that peon. */
+  readonly heardMs: ReadonlyMap<number, number>
   /** The time from the last LEASE to the next one, as the leader announced it to its peons. */
   readonly nextMs: number
   /** `awakeMs` of the last request that wanted to read: here, or at a peon that has told this leader. */
@@ -78,6 +80,7 @@ export const NO_LEASES: LeaseState = {
   readUntilMs: 0,
   sent: [],
   ackedBy: new Map(),
+  heardMs: new Map(),
   nextMs: 0,
   wantedMs: -Infinity,
   demandedMs: -Infinity,

@@ -256,3 +256,50 @@ describe('with strict leases', () => {
     assert.ok(peon.state.lease.readUntilMs < quorum.stampOf(peon).bootMs, 'it may read no more')
   })
 })
+
+describe("under Ceph's rule", () => {
+  const cephsQuorum = (size: number): SimulatedQuorum => {
+    const quorum = new SimulatedQuorum({ size, seed: 1, options: { monclave_strict_lease: 'false' } })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
+    quorum.wait(10_000)
+    return quorum
+  }
+
+  it('a leader that is cut off answers no reads when the others have elected at once and written', () => {
+    const quorum = cephsQuorum(3)
+    quorum.partition(0)
+    quorum.crash(2)
+    quorum.start(2)
+    writeMs(quorum, 1)
+    assert.equal(quorum.mon(0).state.phase, 'leader')
+    const client = quorum.client(0)
+    const tid = client.command({ prefix: 'config-key ls' })
+    quorum.wait(5000)
+    assert.deepEqual(client.answers(tid), [])
+  })
+
+  it('a leader reads while a majority answers, and again when a silent majority is back', () => {
+    const quorum = cephsQuorum(5)
+    const { epoch } = quorum.mon(0).state.quorum
+    const client = quorum.client(0)
+    const read = (): bigint => {
+      const tid = client.command({ prefix: 'config-key ls' })
+      quorum.wait(100)
+      return tid
+    }
+    for (const [silent, answers] of [
+      [[3, 4], 1],
+      [[2, 3, 4], 0],
+    ] as const) {
+      for (const index of silent) quorum.stop(index)
+      quorum.wait(5500)
+      const tid = read()
+      assert.equal(client.answers(tid).length, answers, `${silent.length} are silent`)
+      for (const index of silent) quorum.resume(index)
+      quorum.wait(4000)
+      assert.equal(client.answers(tid).length, 1)
+    }
+    assert.equal(quorum.mon(0).state.quorum.epoch, epoch)
+  })
+})

@@ -33,6 +33,10 @@ const namesIn = ({ quorum, monmap }: MonitorState): readonly (string | undefined
 export class LeaseRules implements Watcher {
   private readonly quorum: SimulatedQuorum
   private newest = 0n
+  /** The epoch of the quorum that has committed `newest`. */
+  private newestEpoch = 0
+  /** Index → the last time at which that monitor could read by Ceph's rule although a later quorum had committed. */
+  private readonly outlastingMs = new Map<number, number>()
   /** Name → the last time at which that monitor followed Ceph's rule. */
   private readonly cephsMs = new Map<string, number>()
   /** Name and epoch of a vote → from when that voter allows an election with short timers. */
@@ -48,7 +52,7 @@ export class LeaseRules implements Watcher {
     const { paxos, lease } = mon.state
     const running = this.quorum.mons.filter(({ up }) => up)
     const isNews = paxos.stored.lastCommitted > this.newest
-    if (isNews) this.newest = paxos.stored.lastCommitted
+    if (isNews) [this.newest, this.newestEpoch] = [paxos.stored.lastCommitted, paxos.term.epoch]
     for (const reader of isNews ? running : [mon]) this.noStaleRead(reader)
     if (lease !== before.lease) for (const reader of running) this.leaseIsBacked(reader)
     if (lease !== before.lease) this.promisesStay(mon)
@@ -80,14 +84,29 @@ export class LeaseRules implements Watcher {
     return (untilMs - machine.awakeMs(this.quorum.now)) / machine.rate
   }
 
+  /**
+   * Whether a lease of Ceph's rule has outlasted an election at this monitor since `fromMs`. MonLease assumes that none does, but
+   * that rule cannot exclude it. `votersAllowHaste` shows that the election has taken Ceph's time.
+   */
+  hasOutlasted(index: number, fromMs: number): boolean {
+    return (this.outlastingMs.get(index) ?? -Infinity) >= fromMs
+  }
+
   private noStaleRead(mon: SimulatedMon): void {
-    const { state, name } = mon
+    const { state, name, index } = mon
     const { lastCommitted } = state.paxos.stored
-    if (state.lease.rule !== 'strict' || lastCommitted === this.newest) return
+    if (lastCommitted === this.newest || !isReadable(new Turn(state, this.quorum.stampOf(mon)), 'monmap'))
+      return
     assert.ok(
-      !isReadable(new Turn(state, this.quorum.stampOf(mon)), 'monmap'),
+      state.lease.rule === 'ceph' && state.quorum.epoch < this.newestEpoch,
       `NoStaleRead: mon.${name} may read version ${lastCommitted}, and ${this.newest} is committed`,
     )
+    this.outlastingMs.set(index, this.quorum.now)
+  }
+
+  /** How many monitors `hasOutlasted` is true for, at any time. */
+  get outlastedCount(): number {
+    return this.outlastingMs.size
   }
 
   /** A monitor that is down backs everything; it is checked when it starts. */

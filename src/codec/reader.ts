@@ -11,6 +11,7 @@ import { readU64 } from './int64.ts'
 import { textOf } from '../base/text.ts'
 
 const EMPTY = Buffer.alloc(0)
+const SHORT_ARRAY_MAX = 16
 
 export class Reader {
   private at = 0
@@ -114,6 +115,11 @@ export class Reader {
     return at < 0 ? undefined : this.bytes.toString('latin1', at, at + length)
   }
 
+  /** Everything left in the current envelope, which stays unread: a view of the input. */
+  ahead(): Buffer {
+    return this.failure === undefined ? this.bytes.subarray(this.at, this.end) : EMPTY
+  }
+
   skip(count: number): void {
     this.take(count)
   }
@@ -160,9 +166,12 @@ export class Reader {
 
   /** u32 count, then elements: Ceph's vector, list, deque and set. */
   array<A>(item: (r: Reader) => A): A[] {
-    const out: A[] = []
-    for (let left = this.count(); left > 0 && this.failure === undefined; left--) out.push(item(this))
-    return out
+    const count = this.count()
+    // An array that grows has room for 17 elements at least, and a map has tens of thousands of short ones.
+    const out = count <= SHORT_ARRAY_MAX ? new Array<A>(count) : []
+    let length = 0
+    while (length < count && this.failure === undefined) out[length++] = item(this)
+    return length < out.length ? out.slice(0, length) : out
   }
 
   set<A>(item: (r: Reader) => A): Set<A> {

@@ -9,6 +9,11 @@ import { writeU64 } from './int64.ts'
 const BYTES_INITIAL = 256
 /** Unused buffer space that a result may keep in memory, as a part of its length. With more, the result is copied. */
 const SLACK_MAX = 1 / 8
+/** Up to this length, a loop copies a text faster than Buffer does. */
+const SHORT_TEXT_MAX = 48
+const ASCII_MAX = 0x7f
+/** The largest buffer that is kept for the next value. */
+const REUSED_BYTES_MAX = 1 << 16
 
 export class Writer {
   private bytes: Buffer
@@ -48,7 +53,8 @@ export class Writer {
   readonly f64 = (n: number): void => void this.bytesAt(8).writeDoubleLE(n, this.at - 8)
   readonly bool = (b: boolean): void => this.u8(b ? 1 : 0)
 
-  private bytesAt(need: number): Buffer {
+  /** Adds `need` bytes, which the caller fills in: they end at `length` in the buffer that is given. */
+  bytesAt(need: number): Buffer {
     this.grow(need)
     return this.bytes
   }
@@ -77,6 +83,7 @@ export class Writer {
   }
 
   readonly string = (text: string): void => {
+    if (text.length <= SHORT_TEXT_MAX && this.wroteAscii(text)) return
     if (!text.isWellFormed()) {
       this.blob(wireBytes(text))
       return
@@ -86,6 +93,18 @@ export class Writer {
     // `grow` may replace `this.bytes`, so it must run first.
     const at = this.grow(length)
     this.bytes.write(text, at, 'utf8')
+  }
+
+  /** Writes nothing when the text is not ASCII. */
+  private wroteAscii(text: string): boolean {
+    const start = this.at
+    this.u32(text.length)
+    const at = this.grow(text.length)
+    const { bytes } = this
+    let codes = 0
+    for (let i = 0; i < text.length; i++) codes |= bytes[at + i] = text.charCodeAt(i)
+    if (codes > ASCII_MAX) this.at = start
+    return codes <= ASCII_MAX
   }
 
   /** u32 count, then elements in the order given: Ceph's vector, list and deque. */
@@ -128,6 +147,13 @@ export class Writer {
     this.bytes.writeUInt32LE(this.at - lengthAt - 4, lengthAt)
   }
 
+  /** What was written, as a view that later writes overwrite: they begin anew, in the same memory. */
+  rewind(): Buffer {
+    const written = this.bytes.subarray(0, this.at)
+    this.at = 0
+    return written
+  }
+
   /** What was written; nothing may be written after it. */
   done(): Buffer {
     const written = this.bytes.subarray(0, this.at)
@@ -135,13 +161,28 @@ export class Writer {
     const slack = this.bytes.length - this.at
     return slack <= Math.max(this.at * SLACK_MAX, BYTES_INITIAL) ? written : Buffer.from(written)
   }
+
+  /** A copy of what was written, after which the writer is empty; undefined if its buffer is too large to be kept. */
+  emptied(): Buffer | undefined {
+    if (this.bytes.length > REUSED_BYTES_MAX) return undefined
+    const copy = Buffer.allocUnsafe(this.at)
+    this.bytes.copy(copy, 0, 0, this.at)
+    this.at = 0
+    return copy
+  }
 }
+
+// Empty writers. A new one leaves a buffer behind each time that it grows, which together take several times the result's size.
+const spareWriters: Writer[] = []
 
 /** The bytes that `write` produces; `room` is their number, if known. */
 export const encoded = (write: (w: Writer) => void, room?: number): Buffer => {
-  const w = new Writer(room)
+  const w = (room === undefined ? spareWriters.pop() : undefined) ?? new Writer(room)
   write(w)
-  return w.done()
+  const copy = room === undefined ? w.emptied() : undefined
+  if (copy === undefined) return w.done()
+  spareWriters.push(w)
+  return copy
 }
 
 /** Versioned envelope around bytes in several pieces; `more` further bytes will follow inside it. */

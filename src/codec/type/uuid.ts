@@ -7,10 +7,20 @@ const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i
 
 export const isUuid = (text: string): boolean => UUID.test(text)
 
+// A text that is joined from pieces stays a dozen objects, and a map has one for each OSD.
+const scratch = Buffer.from(UUID_ZERO, 'latin1')
+const DIGITS_AT = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34]
+const HEX_DIGITS = '0123456789abcdef'
+
 /** Text of 16 bytes. */
 export const uuidOfBytes = (bytes: Buffer): string => {
-  const hex = bytes.toString('hex').padEnd(32, '0')
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`
+  for (let i = 0; i < UUID_BYTES; i++) {
+    const byte = bytes[i] ?? 0
+    const at = DIGITS_AT[i] ?? 0
+    scratch[at] = HEX_DIGITS.charCodeAt(byte >> 4)
+    scratch[at + 1] = HEX_DIGITS.charCodeAt(byte & 0xf)
+  }
+  return scratch.toString('latin1')
 }
 
 export const UUID_BYTES = 16

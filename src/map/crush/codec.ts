@@ -84,7 +84,9 @@ const numbers = (r: Reader, count: number, item: () => number): number[] => {
     r.fail({ _tag: 'TooManyElements', at: r.offset, count, have: r.remaining })
     return []
   }
-  return Array.from({ length: count }, item)
+  const all = new Array<number>(count)
+  for (let i = 0; i < count; i++) all[i] = item()
+  return all
 }
 
 const ALG_NAMES: ReadonlyMap<number, BucketAlg> = new Map(
@@ -120,7 +122,8 @@ const decodeBucket = (r: Reader): CrushBucket | undefined => {
       return { ...base, alg, itemWeights, straws }
     }
     case 'straw2':
-      return { ...base, alg, itemWeights: numbers(r, size, r.u32) }
+      // The usual kind. A spread takes several times as long.
+      return { id, type, hash, weight, items, alg, itemWeights: numbers(r, size, r.u32) }
   }
 }
 

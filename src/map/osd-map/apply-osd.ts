@@ -13,38 +13,42 @@ import { NO_OSD, type Osd, type OsdMap } from './osd-map.ts'
 
 type OsdPart = Pick<OsdMap, 'osds' | 'hasPrimaryAffinity'>
 
+/** An OSD of the map that is being made. */
+type Copy = { -readonly [Field in keyof Osd]: Osd[Field] }
+
 // With all fields named, a copy takes a fraction of the time that it takes with a spread, and an epoch may change every OSD.
-const changed = (osd: Osd, change: Partial<Osd>): Osd => ({
-  state: change.state ?? osd.state,
-  weight: change.weight ?? osd.weight,
-  primaryAffinity: change.primaryAffinity ?? osd.primaryAffinity,
-  uuid: change.uuid ?? osd.uuid,
-  info: change.info ?? osd.info,
-  xinfo: change.xinfo ?? osd.xinfo,
-  clientAddrs: change.clientAddrs ?? osd.clientAddrs,
-  clusterAddrs: change.clusterAddrs ?? osd.clusterAddrs,
-  hbBackAddrs: change.hbBackAddrs ?? osd.hbBackAddrs,
-  hbFrontAddrs: change.hbFrontAddrs ?? osd.hbFrontAddrs,
+const copyOf = (osd: Osd): Copy => ({
+  state: osd.state,
+  weight: osd.weight,
+  primaryAffinity: osd.primaryAffinity,
+  uuid: osd.uuid,
+  info: osd.info,
+  xinfo: osd.xinfo,
+  clientAddrs: osd.clientAddrs,
+  clusterAddrs: osd.clusterAddrs,
+  hbBackAddrs: osd.hbBackAddrs,
+  hbFrontAddrs: osd.hbFrontAddrs,
 })
 
 // The OSDs that an incremental touches, copied when they are first changed.
 class OsdEdits {
+  private readonly before: readonly Osd[]
   private readonly osds: Osd[]
   /** The first changed id that is not below max_osd. */
   outside: number | undefined
 
   constructor(osds: readonly Osd[], maxOsd: number) {
-    this.osds = Array.from({ length: maxOsd }, (_, id) => osds[id] ?? NO_OSD)
+    this.before = osds
+    this.osds = osds.slice(0, maxOsd)
+    while (this.osds.length < maxOsd) this.osds.push(NO_OSD)
   }
 
-  edit(id: number, change: (osd: Osd) => Partial<Osd>): void {
-    const osd = this.osds[id]
-    if (osd === undefined) this.outside ??= id
-    else this.osds[id] = changed(osd, change(osd))
-  }
-
-  each<V>(changes: ReadonlyMap<number, V>, change: (osd: Osd, value: V, id: number) => Partial<Osd>): void {
-    for (const [id, value] of changes) this.edit(id, (osd) => change(osd, value, id))
+  each<V>(changes: ReadonlyMap<number, V>, change: (osd: Copy, value: V, id: number) => unknown): void {
+    changes.forEach((value, id) => {
+      const osd = this.osds[id]
+      if (osd === undefined) this.outside ??= id
+      else change((this.osds[id] = osd === (this.before[id] ?? NO_OSD) ? copyOf(osd) : osd), value, id)
+    })
   }
 
   done(): readonly Osd[] {
@@ -98,30 +102,36 @@ const changedOsds = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPa
   const { osds, hasPrimaryAffinity } = map
   if (!touchesOsds(inc)) return E.right({ osds, hasPrimaryAffinity })
   const edits = new OsdEdits(osds, inc.newMaxOsd >= 0 ? inc.newMaxOsd : osds.length)
-  edits.each(inc.newWeight, weighed)
-  edits.each(inc.newPrimaryAffinity, (_, primaryAffinity) => ({ primaryAffinity }))
-  edits.each(inc.newState, (osd, bits) => flipped(osd, bits === 0 ? OSD_STATE.UP : bits, map))
-  edits.each(inc.newUpClient, (osd, clientAddrs, id) => ({
-    state: (osd.state | OSD_STATE.EXISTS | OSD_STATE.UP) & ~OSD_STATE.STOP,
-    clientAddrs,
-    hbBackAddrs: inc.newHbBackUp.get(id) ?? NO_ADDRS,
-    hbFrontAddrs: inc.newHbFrontUp.get(id) ?? NO_ADDRS,
-    info: { ...osd.info, upFrom: map.epoch },
-  }))
-  edits.each(inc.newUpCluster, (_, clusterAddrs) => ({ clusterAddrs }))
-  edits.each(inc.newUpThru, (osd, upThru) => ({ info: { ...osd.info, upThru } }))
-  edits.each(inc.newLastCleanInterval, (osd, [lastCleanBegin, lastCleanEnd]) => ({
-    info: { ...osd.info, lastCleanBegin, lastCleanEnd },
-  }))
-  edits.each(inc.newLost, (osd, lostAt) => ({ info: { ...osd.info, lostAt } }))
-  edits.each(inc.newXinfo, (_, xinfo) => ({ xinfo }))
-  edits.each(inc.newUuid, (_, uuid) => ({ uuid }))
+  edits.each(inc.newWeight, weigh)
+  edits.each(inc.newPrimaryAffinity, (osd, affinity) => (osd.primaryAffinity = affinity))
+  const wiped: number[] = []
+  edits.each(inc.newState, (osd, given, id) => {
+    const bits = given === 0 ? OSD_STATE.UP : given
+    if (wipes(osd, bits)) wiped.push(id)
+    flip(osd, bits, map)
+  })
+  edits.each(inc.newUpClient, (osd, clientAddrs, id) => {
+    osd.state = (osd.state | OSD_STATE.EXISTS | OSD_STATE.UP) & ~OSD_STATE.STOP
+    osd.clientAddrs = clientAddrs
+    osd.hbBackAddrs = inc.newHbBackUp.get(id) ?? NO_ADDRS
+    osd.hbFrontAddrs = inc.newHbFrontUp.get(id) ?? NO_ADDRS
+    osd.info = { ...osd.info, upFrom: map.epoch }
+  })
+  edits.each(inc.newUpCluster, (osd, addrs) => (osd.clusterAddrs = addrs))
+  edits.each(inc.newUpThru, (osd, upThru) => (osd.info = { ...osd.info, upThru }))
+  edits.each(inc.newLastCleanInterval, (osd, [lastCleanBegin, lastCleanEnd]) => {
+    osd.info = { ...osd.info, lastCleanBegin, lastCleanEnd }
+  })
+  edits.each(inc.newLost, (osd, lostAt) => (osd.info = { ...osd.info, lostAt }))
+  edits.each(inc.newXinfo, (osd, xinfo) => (osd.xinfo = xinfo))
+  edits.each(inc.newUuid, (osd, uuid) => (osd.uuid = uuid))
   if (edits.outside !== undefined)
     return E.left({ _tag: 'BadValue', at: 0, what: `osd.${edits.outside} is not below max_osd` })
   noteReplaced(osds, edits.done())
   return E.right({
     osds: edits.done(),
-    hasPrimaryAffinity: hasPrimaryAffinity || inc.newPrimaryAffinity.size > 0 || wipesAny(map, inc),
+    // Wiping an OSD sets its affinity to the default, and setting any affinity adds the vector of affinities.
+    hasPrimaryAffinity: hasPrimaryAffinity || inc.newPrimaryAffinity.size > 0 || wiped.length > 0,
   })
 }
 
@@ -141,38 +151,24 @@ const touchesOsds = (inc: Incremental): boolean =>
   ].some((changes) => changes.size > 0)
 
 // A non-zero weight marks an OSD in: it exists, and no old weight is left to restore.
-const weighed = (osd: Osd, weight: number): Partial<Osd> =>
-  weight === OSD_WEIGHT_OUT
-    ? { weight }
-    : {
-        weight,
-        state: (osd.state | OSD_STATE.EXISTS) & ~(OSD_STATE.AUTOOUT | OSD_STATE.NEW),
-        xinfo: { ...osd.xinfo, oldWeight: 0 },
-      }
+const weigh = (osd: Copy, weight: number): void => {
+  osd.weight = weight
+  if (weight === OSD_WEIGHT_OUT) return
+  osd.state = (osd.state | OSD_STATE.EXISTS) & ~(OSD_STATE.AUTOOUT | OSD_STATE.NEW)
+  if (osd.xinfo.oldWeight !== 0) osd.xinfo = { ...osd.xinfo, oldWeight: 0 }
+}
 
 const wipes = (osd: Osd, bits: number): boolean => (osd.state & bits & OSD_STATE.EXISTS) !== 0
 
 // An OSD that ceases to exist keeps its weight and loses everything else.
-const flipped = (osd: Osd, bits: number, map: OsdMap): Partial<Osd> => {
-  if (wipes(osd, bits)) return { ...NO_OSD, weight: osd.weight }
-  const goesDown = (osd.state & bits & OSD_STATE.UP) !== 0
-  const state = osd.state ^ bits
-  if (!goesDown) return { state }
-  return {
-    state,
-    info: { ...osd.info, downAt: map.epoch },
-    xinfo: { ...osd.xinfo, downStamp: map.modified },
+const flip = (osd: Copy, bits: number, map: OsdMap): void => {
+  if (wipes(osd, bits)) {
+    Object.assign(osd, NO_OSD, { weight: osd.weight })
+    return
   }
+  if ((osd.state & bits & OSD_STATE.UP) !== 0) {
+    osd.info = { ...osd.info, downAt: map.epoch }
+    osd.xinfo = { ...osd.xinfo, downStamp: map.modified }
+  }
+  osd.state ^= bits
 }
-
-// Wiping an OSD sets its affinity to the default, and setting any affinity adds the vector of affinities. Weights are
-// applied before states, so an OSD that this incremental marks in exists when its state is applied.
-const wipesAny = (map: OsdMap, inc: Incremental): boolean =>
-  [...inc.newState].some(([id, bits]) => {
-    const osd = map.osds[id] ?? NO_OSD
-    const weight = inc.newWeight.get(id)
-    return wipes(
-      weight === undefined ? osd : { ...osd, ...weighed(osd, weight) },
-      bits === 0 ? OSD_STATE.UP : bits,
-    )
-  })

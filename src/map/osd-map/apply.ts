@@ -23,9 +23,9 @@ import { RELEASE } from '../../codec/type/release.ts'
 import { applyOsdChanges } from './apply-osd.ts'
 import { osdMapOf } from './codec.ts'
 import { OSDMAP_FLAG, OSDMAP_LEGACY_REQUIRE_FLAGS } from './constant.ts'
-import { noteChangedGroups } from './exception-bytes.ts'
 import type { Incremental } from './incremental.ts'
 import type { OsdMap } from './osd-map.ts'
+import { PackedGroups } from './packed-groups.ts'
 
 /**
  * `map` after `inc`, whose epoch must be the next one (asserts otherwise).
@@ -33,10 +33,14 @@ import type { OsdMap } from './osd-map.ts'
  * Errors: BadValue when the incremental belongs to another cluster, names an OSD at or above max_osd, or purges snapshots
  *         that are not queued; decoding errors when its full map or CRUSH map is malformed.
  */
-export const applyIncremental = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdMap> => {
+export const applyIncremental = (
+  map: OsdMap,
+  inc: Incremental,
+  fullMapOf = osdMapOf,
+): E.Either<DecodeError, OsdMap> => {
   invariant(inc.epoch === map.epoch + 1, `incremental ${inc.epoch} applied to osdmap ${map.epoch}`)
   if (inc.epoch !== 1 && inc.fsid !== map.fsid) return bad(`incremental of cluster ${inc.fsid}`)
-  if (inc.fullmap.length > 0) return osdMapOf(inc.fullmap)
+  if (inc.fullmap.length > 0) return fullMapOf(inc.fullmap)
   if (!purgesOnlyQueued(map, inc)) return bad('purged snapshots that were not queued')
   const base: OsdMap = {
     ...map,
@@ -72,8 +76,11 @@ const updated = <K, V>(
   return next
 }
 
-const keysWhere = <K, V>(map: ReadonlyMap<K, V>, drop: (value: V) => boolean): K[] =>
-  [...map].filter(([, value]) => drop(value)).map(([key]) => key)
+const keysWhere = <K, V>(map: ReadonlyMap<K, V>, drop: (value: V) => boolean): K[] => {
+  const keys: K[] = []
+  map.forEach((value, key) => drop(value) && keys.push(key))
+  return keys
+}
 
 const applyFlags = (map: OsdMap, inc: Incremental): Pick<OsdMap, 'flags' | 'requireOsdRelease'> => {
   const { flags, requireOsdRelease } = map
@@ -122,14 +129,16 @@ const nextSnapsQueue = (map: OsdMap, inc: Incremental): ReadonlyMap<bigint, Snap
   return queue
 }
 
+const isPacked = <V>(map: ReadonlyMap<PgKey, V>): map is PackedGroups<V> => map instanceof PackedGroups
+
 const updatedGroups = <V>(
   map: ReadonlyMap<PgKey, V>,
   changes: ReadonlyMap<PgKey, V>,
   removed: Iterable<PgKey>,
 ): ReadonlyMap<PgKey, V> => {
-  const next = updated(map, changes, removed)
-  noteChangedGroups(map, next, [...changes.keys(), ...removed])
-  return next
+  const gone = [...removed]
+  if (changes.size + gone.length === 0) return map
+  return (isPacked(map) ? map.updated(changes, gone) : undefined) ?? updated(map, changes, gone)
 }
 
 const applyPlacement = (map: OsdMap, inc: Incremental) => ({
@@ -145,7 +154,7 @@ const applyPlacement = (map: OsdMap, inc: Incremental) => ({
   ),
   pgUpmap: updatedGroups(map.pgUpmap, inc.newPgUpmap, inc.oldPgUpmap),
   pgUpmapItems: updatedGroups(map.pgUpmapItems, inc.newPgUpmapItems, inc.oldPgUpmapItems),
-  pgUpmapPrimaries: updated(map.pgUpmapPrimaries, inc.newPgUpmapPrimaries, inc.oldPgUpmapPrimaries),
+  pgUpmapPrimaries: updatedGroups(map.pgUpmapPrimaries, inc.newPgUpmapPrimaries, inc.oldPgUpmapPrimaries),
 })
 
 const applyReleases = (map: OsdMap, inc: Incremental): Partial<OsdMap> => {
@@ -207,14 +216,17 @@ const withFlags = (
     keysWhere(changes, (bits) => bits === 0),
   )
 
-// A leader applies an incremental several times while it completes it, and what is known about a CRUSH map belongs to the object.
-const decodedCrush = new WeakMap<Buffer, E.Either<DecodeError, CrushMap>>()
-
-const crushOf = (bytes: Buffer): E.Either<DecodeError, CrushMap> => {
-  const crush = decodedCrush.get(bytes) ?? decodeFrom(decodeCrushMap, bytes)
-  decodedCrush.set(bytes, crush)
-  return crush
+/** A leader applies an incremental several times while it completes it, and what is known about a map belongs to the object. */
+export const decodedOnce = <A>(decode: (bytes: Buffer) => A): ((bytes: Buffer) => A) => {
+  const decoded = new WeakMap<Buffer, A>()
+  return (bytes) => {
+    const value = decoded.get(bytes) ?? decode(bytes)
+    decoded.set(bytes, value)
+    return value
+  }
 }
+
+const crushOf = decodedOnce((bytes) => decodeFrom(decodeCrushMap, bytes))
 
 // Applied last, because the flags of device classes that no longer exist are deleted.
 const applyCrush = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdMap> => {

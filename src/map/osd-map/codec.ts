@@ -19,7 +19,15 @@ import { decodeCrushMap, crushMapBytes } from '../crush/codec.ts'
 import type { CrushMap } from '../crush/crush-map.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { OSDMAP_FLAG, OSDMAP_LEGACY_REQUIRE_FLAGS } from './constant.ts'
-import { exceptionBytes } from './exception-bytes.ts'
+import {
+  type DecodeExceptions,
+  decodeExceptions,
+  decodePackedExceptions,
+  exceptionBytes,
+  ONE_OSD,
+  OSD_LIST,
+  OSD_PAIRS,
+} from './exceptions.ts'
 import * as field from './field-codec.ts'
 import { formOfFeatures, type MapForm, mapFeaturesOf } from './map-form.ts'
 import { type ColumnBytes, type ColumnName, osdColumns } from './osd-column.ts'
@@ -73,14 +81,20 @@ export const osdMapCrc = (bytes: Buffer): number => bytes.readUInt32LE(bytes.len
  *
  * Errors: decoding errors, and BadValue when the checksum does not match the bytes.
  */
-export const osdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> =>
+export const osdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> => checkedMap(bytes, decodeExceptions)
+
+/** The same as a monitor keeps it: see exceptions.ts. */
+export const packedOsdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> =>
+  checkedMap(bytes, decodePackedExceptions)
+
+const checkedMap = (bytes: Buffer, exceptions: DecodeExceptions): E.Either<DecodeError, OsdMap> =>
   E.flatMap((map: OsdMap): E.Either<DecodeError, OsdMap> => {
     const actual = crc32c(CRC_SEED, bytes.subarray(0, bytes.length - CRC_BYTES))
     const what = `OSDMap crc ${osdMapCrc(bytes)} instead of ${actual}`
     return actual === osdMapCrc(bytes)
       ? E.right(map)
       : E.left({ _tag: 'BadValue', at: bytes.length - CRC_BYTES, what })
-  })(decodeWhole(decodeOsdMap, bytes))
+  })(decodeWhole((r) => decodeWith(r, exceptions), bytes))
 
 const osdSectionVersion = (map: OsdMap): number => {
   if (map.rangeBlocklist.size > 0) return OSD_V_RANGE_BLOCKLIST
@@ -110,23 +124,23 @@ const clientSection = (map: OsdMap, columns: Columns, form: MapForm): readonly B
   ...vector(map, columns, 'state'),
   ...vector(map, columns, 'weight'),
   ...vector(map, columns, 'clientAddrs'),
-  exceptionBytes(map.pgTemp, field.encodeOsdList),
-  exceptionBytes(map.primaryTemp, field.putI32),
+  exceptionBytes(map.pgTemp, OSD_LIST),
+  exceptionBytes(map.primaryTemp, ONE_OSD),
   ...(map.hasPrimaryAffinity ? vector(map, columns, 'primaryAffinity') : [NO_ELEMENTS]),
   ...crushPieces(map.crush),
   encoded((w) => {
     field.encodeProfiles(w, map.erasureCodeProfiles)
   }),
-  exceptionBytes(map.pgUpmap, field.encodeOsdList),
-  exceptionBytes(map.pgUpmapItems, field.encodeItems),
+  exceptionBytes(map.pgUpmap, OSD_LIST),
+  exceptionBytes(map.pgUpmapItems, OSD_PAIRS),
   encoded((w) => {
     w.u32(map.crushVersion)
     field.encodePoolSnaps(w, map.newRemovedSnaps)
     field.encodePoolSnaps(w, map.newPurgedSnaps)
     encodeUtime(w, map.lastUpChange)
     encodeUtime(w, map.lastInChange)
-    if (form.hasUpmapPrimaries) field.encodePgOsd(w, map.pgUpmapPrimaries)
   }),
+  ...(form.hasUpmapPrimaries ? [exceptionBytes(map.pgUpmapPrimaries, ONE_OSD)] : []),
 ]
 
 const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
@@ -184,10 +198,12 @@ export const crushPieces = (crush: CrushMap): readonly Buffer[] => {
 }
 
 /** Decodes a full map without verifying its checksum; see `osdMapOf`. */
-export const decodeOsdMap = (r: Reader): OsdMap =>
+export const decodeOsdMap = (r: Reader): OsdMap => decodeWith(r, decodeExceptions)
+
+const decodeWith = (r: Reader, exceptions: DecodeExceptions): OsdMap =>
   r.versioned(8, (structV) => {
     if (!r.failed && structV < 8) r.bad(`unsupported OSDMap version ${structV}`)
-    const client = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV))
+    const client = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, exceptions))
     const rest = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV))
     r.u32()
     return joinSections(r, client, rest)
@@ -196,7 +212,7 @@ export const decodeOsdMap = (r: Reader): OsdMap =>
 type ClientSection = ReturnType<typeof decodeClientSection>
 type OsdSection = ReturnType<typeof decodeOsdSection>
 
-const decodeClientSection = (r: Reader, structV: number) => {
+const decodeClientSection = (r: Reader, structV: number, exceptions: DecodeExceptions) => {
   if (!r.failed && structV < CLIENT_V) r.bad(`unsupported OSDMap client section version ${structV}`)
   return {
     map: {
@@ -213,19 +229,19 @@ const decodeClientSection = (r: Reader, structV: number) => {
     states: r.array(r.u32),
     weights: r.array(r.u32),
     clientAddrs: r.array(decodePackedAddrs),
-    placement: { pgTemp: field.decodePgOsds(r), primaryTemp: field.decodePgOsd(r) },
+    placement: { pgTemp: exceptions(r, OSD_LIST), primaryTemp: exceptions(r, ONE_OSD) },
     affinities: r.array(r.u32),
     more: {
       crush: decodeEmbeddedCrush(r),
       erasureCodeProfiles: field.decodeProfiles(r),
-      pgUpmap: field.decodePgOsds(r),
-      pgUpmapItems: field.decodePgItems(r),
+      pgUpmap: exceptions(r, OSD_LIST),
+      pgUpmapItems: exceptions(r, OSD_PAIRS),
       crushVersion: r.u32(),
       newRemovedSnaps: field.decodePoolSnaps(r),
       newPurgedSnaps: field.decodePoolSnaps(r),
       lastUpChange: decodeUtime(r),
       lastInChange: decodeUtime(r),
-      pgUpmapPrimaries: structV >= CLIENT_V_REEF ? field.decodePgOsd(r) : NO_PRIMARIES,
+      pgUpmapPrimaries: structV >= CLIENT_V_REEF ? exceptions(r, ONE_OSD) : NO_PRIMARIES,
     },
   }
 }

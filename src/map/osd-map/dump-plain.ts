@@ -5,7 +5,7 @@ import { mapped, type Work } from '../../base/work.ts'
 import { addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts'
 import { printAddr, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
-import { byPgKey, printPgKey } from '../../codec/type/pg-key.ts'
+import { printPgKey, sortedGroups } from '../../codec/type/pg-key.ts'
 import { printSnapIntervals } from '../../codec/type/snap-intervals.ts'
 import { printUtime } from '../../codec/type/utime.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
@@ -118,27 +118,27 @@ export const printOsd = (map: OsdMap, id: number): string => {
 function* placementLines(map: OsdMap): Work<string> {
   return [
     yield* printEach(
-      sortedEntries(map.pgUpmap, byPgKey),
+      sortedGroups(map.pgUpmap),
       ENTRY_WORK,
       ([pg, osds]) => `pg_upmap ${printPgKey(pg)} [${osds.join(',')}]`,
     ),
     yield* printEach(
-      sortedEntries(map.pgUpmapItems, byPgKey),
+      sortedGroups(map.pgUpmapItems),
       ENTRY_WORK,
       ([pg, items]) => `pg_upmap_items ${printPgKey(pg)} [${items.flat().join(',')}]`,
     ),
     yield* printEach(
-      sortedEntries(map.pgUpmapPrimaries, byPgKey),
+      sortedGroups(map.pgUpmapPrimaries),
       ENTRY_WORK,
       ([pg, osd]) => `pg_upmap_primary ${printPgKey(pg)} ${osd}`,
     ),
     yield* printEach(
-      sortedEntries(map.pgTemp, byPgKey),
+      sortedGroups(map.pgTemp),
       ENTRY_WORK,
       ([pg, osds]) => `pg_temp ${printPgKey(pg)} [${osds.join(',')}]`,
     ),
     yield* printEach(
-      sortedEntries(map.primaryTemp, byPgKey),
+      sortedGroups(map.primaryTemp),
       ENTRY_WORK,
       ([pg, osd]) => `primary_temp ${printPgKey(pg)} ${osd}`,
     ),

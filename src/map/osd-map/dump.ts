@@ -6,7 +6,7 @@ import { type AddrKey, addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts
 import { addrvecJson, legacyAddrText } from '../../codec/type/entity-addr-json.ts'
 import { printAddr } from '../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
-import { byPgKey, printPgKey } from '../../codec/type/pg-key.ts'
+import { printPgKey, sortedGroups } from '../../codec/type/pg-key.ts'
 import type { SnapIntervals } from '../../codec/type/snap-intervals.ts'
 import type { StringMap } from '../../codec/type/string-map.ts'
 import { printUtime, type Utime } from '../../codec/type/utime.ts'
@@ -116,35 +116,28 @@ const osdXinfoJson = (xinfo: OsdXinfo): JsonRecord => ({
 
 function* placementJson(map: OsdMap, release: number): Work<JsonRecord> {
   return {
-    pg_upmap: yield* mapped(sortedEntries(map.pgUpmap, byPgKey), ENTRY_WORK, ([pg, osds]) => ({
+    pg_upmap: yield* mapped(sortedGroups(map.pgUpmap), ENTRY_WORK, ([pg, osds]) => ({
       pgid: printPgKey(pg),
       osds,
     })),
-    pg_upmap_items: yield* mapped(sortedEntries(map.pgUpmapItems, byPgKey), ENTRY_WORK, ([pg, items]) => ({
+    pg_upmap_items: yield* mapped(sortedGroups(map.pgUpmapItems), ENTRY_WORK, ([pg, items]) => ({
       pgid: printPgKey(pg),
       mappings: items.map(([from, to]) => ({ from, to })),
     })),
     ...(release >= RELEASE.reef
       ? {
-          pg_upmap_primaries: yield* mapped(
-            sortedEntries(map.pgUpmapPrimaries, byPgKey),
-            ENTRY_WORK,
-            ([pg, osd]) => ({
-              pgid: printPgKey(pg),
-              primary_osd: osd,
-            }),
-          ),
+          pg_upmap_primaries: yield* mapped(sortedGroups(map.pgUpmapPrimaries), ENTRY_WORK, ([pg, osd]) => ({
+            pgid: printPgKey(pg),
+            primary_osd: osd,
+          })),
         }
       : {}),
-    pg_temp: yield* mapped(sortedEntries(map.pgTemp, byPgKey), ENTRY_WORK, ([pg, osds]) => ({
+    pg_temp: yield* mapped(sortedGroups(map.pgTemp), ENTRY_WORK, ([pg, osds]) => ({
       pgid: printPgKey(pg),
       osds,
     })),
     // Strings and numbers alternate: Ceph opens no object for each entry.
-    primary_temp: sortedEntries(map.primaryTemp, byPgKey).flatMap(([pg, osd]): Json[] => [
-      printPgKey(pg),
-      osd,
-    ]),
+    primary_temp: [...sortedGroups(map.primaryTemp)].flatMap(([pg, osd]): Json[] => [printPgKey(pg), osd]),
   }
 }
 

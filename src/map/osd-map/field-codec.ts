@@ -4,7 +4,7 @@ import type { Reader } from '../../codec/reader.ts'
 import { type AddrKey, addrKey, addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts'
 import { decodeEntityAddr, encodeEntityAddr } from '../../codec/type/entity-addr.ts'
 import { decodePackedAddrs, encodePackedAddrs, type PackedAddrs } from '../../codec/type/packed-addrs.ts'
-import { byPgKey, decodePgKey, encodePgKey, type PgKey } from '../../codec/type/pg-key.ts'
+import { decodePgKey, encodePgKey, type PgKey, sortedGroups, sortedPgKeys } from '../../codec/type/pg-key.ts'
 import {
   decodeSnapIntervals,
   encodeSnapIntervals,
@@ -41,7 +41,13 @@ export const encodeByPg = <V>(
   w: Writer,
   map: ReadonlyMap<PgKey, V>,
   value: (w: Writer, v: V) => void,
-): void => w.map(map, byPgKey, encodePgKey, value)
+): void => {
+  w.u32(map.size)
+  for (const [pg, its] of sortedGroups(map)) {
+    encodePgKey(w, pg)
+    value(w, its)
+  }
+}
 
 export const decodePools = (r: Reader): Map<bigint, Pool> => r.map(r.i64, decodePool)
 export const encodePools = (w: Writer, pools: ReadonlyMap<bigint, Pool>, form: MapForm): void =>
@@ -67,8 +73,9 @@ export const encodePgOsds = (w: Writer, map: ReadonlyMap<PgKey, readonly number[
 export const decodePgOsd = (r: Reader): Map<PgKey, number> => r.map(decodePgKey, r.i32)
 export const encodePgOsd = (w: Writer, map: ReadonlyMap<PgKey, number>): void => encodeByPg(w, map, putI32)
 
-export const decodePgItems = (r: Reader): Map<PgKey, UpmapItems> =>
-  r.map(decodePgKey, (items) => items.array((item) => [item.i32(), item.i32()] as const))
+const decodeItem = (r: Reader): UpmapItems[number] => [r.i32(), r.i32()]
+export const decodeItems = (r: Reader): UpmapItems => r.array(decodeItem)
+export const decodePgItems = (r: Reader): Map<PgKey, UpmapItems> => r.map(decodePgKey, decodeItems)
 export const encodeItems = (w: Writer, items: UpmapItems): void =>
   w.array(items, (item, [from, to]) => {
     item.i32(from)
@@ -78,7 +85,8 @@ export const encodePgItems = (w: Writer, map: ReadonlyMap<PgKey, UpmapItems>): v
   encodeByPg(w, map, encodeItems)
 
 export const decodePgSet = (r: Reader): Set<PgKey> => r.set(decodePgKey)
-export const encodePgSet = (w: Writer, pgs: ReadonlySet<PgKey>): void => w.set(pgs, byPgKey, encodePgKey)
+export const encodePgSet = (w: Writer, pgs: ReadonlySet<PgKey>): void =>
+  w.array([...sortedPgKeys(pgs)], encodePgKey)
 
 export const decodeProfiles = (r: Reader): Map<string, StringMap> => r.map(r.string, decodeStringMap)
 export const encodeProfiles = (w: Writer, profiles: ReadonlyMap<string, StringMap>): void =>

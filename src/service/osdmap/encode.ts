@@ -29,6 +29,7 @@ import { type CreatingPgs, encodeCreatingPgs, stillCreatingPool } from './pg/cre
 import { updateCreatingPgs } from './pg/creating-pgs/update.ts'
 import { checkOfRelease } from './health-release.ts'
 import { checkOsdMapHealth } from './health.ts'
+import { withPreparedMap, workOfFullMap } from './initial.ts'
 import { withCleanTemps, withPrimedTemps } from './pg/clean-temps.ts'
 import { withoutOldLags } from './osd/old-lag.ts'
 import { noteProposed, projectedMap } from './projected.ts'
@@ -82,15 +83,13 @@ const ENTRIES_PER_WORK = 25
 /** Reads nothing from the store, which may only be read in the step of `context`. */
 function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
   const { map, creatingPgs } = context.committed.osdmap
-  const pass = (map.osds.length + map.pgTemp.size + map.pgUpmapItems.size) / ENTRIES_PER_WORK
+  const given = yield* withPreparedMap(context, pending)
+  const entries = map.osds.length + map.pgTemp.size + map.pgUpmapItems.size
+  const pass = entries / ENTRIES_PER_WORK + workOfFullMap(given.fullmap)
   yield pass
   const asked = withTiersFollowing(
     map,
-    withoutOldLags(
-      context.options,
-      map,
-      withoutEmptyStates({ ...pending.inc, modified: utimeOfMs(context.now) }),
-    ),
+    withoutOldLags(context.options, map, withoutEmptyStates({ ...given, modified: utimeOfMs(context.now) })),
   )
   const wanted = projectedMap(map, asked)
   yield pass

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { invariant, known } from '../../base/assert.ts'
-import { osdMapOf } from '../../map/osd-map/codec.ts'
+import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Command, CommandReply, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
@@ -42,7 +42,7 @@ export const withMapOfEpoch = (
     return run(map, () => known(fullMapBytes(context.store, epoch), `osdmap full_${epoch}`))
   const bytes = fullMapBytes(context.store, epoch)
   if (bytes === undefined) return failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`)
-  const old = osdMapOf(bytes)
+  const old = packedOsdMapOf(bytes)
   invariant(E.isRight(old), `osdmap full_${epoch} in the store cannot be decoded`)
   return run(old.right, () => bytes)
 }

@@ -1,8 +1,10 @@
 /** The first epoch of a new cluster. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::create_initial. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant, known } from '../../base/assert.ts'
+import type { Work } from '../../base/work.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
-import { osdMapBytes, osdMapOf } from '../../map/osd-map/codec.ts'
+import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
+import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { initialOsdMap } from '../../map/osd-map/initial.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import { releaseOfName } from '../../codec/type/release.ts'
@@ -12,17 +14,8 @@ import { profileOfText } from './erasure/erasure-profile.ts'
 import { createPending, ratioOption, withInc } from './pending.ts'
 import type { OsdmapPending } from './state.ts'
 
-// The map passed to `--mkfs --osdmap FILE`, which has checked that it can be decoded.
-const mkfsOsdMap = ({ store }: Context): OsdMap | undefined => {
-  const bytes = store.get('mkfs', 'osdmap')
-  if (bytes === undefined) return undefined
-  const map = osdMapOf(bytes)
-  invariant(E.isRight(map), 'mkfs/osdmap in the store is not an osdmap')
-  return map.right
-}
-
 /** The map of epoch 1, built from the options. */
-const initialMap = (context: Context): OsdMap => {
+const initialMap = (context: Context, seed?: OsdMap): OsdMap => {
   const { options } = context
   const minCompatClient = options.string('mon_osd_initial_require_min_compat_client')
   const initialOptions = {
@@ -37,7 +30,7 @@ const initialMap = (context: Context): OsdMap => {
     ),
   }
   return {
-    ...initialOsdMap(context.fsid, utimeOfMs(context.now), initialOptions, mkfsOsdMap(context)),
+    ...initialOsdMap(context.fsid, utimeOfMs(context.now), initialOptions, seed),
     requireMinCompatClient: known(
       releaseOfName(minCompatClient),
       `a release in mon_osd_initial_require_min_compat_client, which is ${minCompatClient}`,
@@ -46,5 +39,25 @@ const initialMap = (context: Context): OsdMap => {
 }
 
 /** The pending change that creates the map: the first incremental contains a full map. */
-export const createInitial = (context: Context): OsdmapPending =>
-  withInc(createPending(context), { fullmap: osdMapBytes(initialMap(context)) })
+export const createInitial = (context: Context): OsdmapPending => {
+  const first = withInc(createPending(context), { fullmap: osdMapBytes(initialMap(context)) })
+  const prepared = context.store.get('mkfs', 'osdmap')
+  return prepared === undefined ? first : { ...first, prepared }
+}
+
+/** Bytes of a map that are decoded or encoded in a unit of work. */
+const BYTES_PER_WORK = 4000
+
+/** Units of work to decode or encode a full map. */
+export const workOfFullMap = (bytes: Buffer): number => bytes.length / BYTES_PER_WORK
+
+/** The pending incremental, with the map that was passed to `--mkfs --osdmap FILE`. That has checked that it can be decoded. */
+export function* withPreparedMap(context: Context, { inc, prepared }: OsdmapPending): Work<Incremental> {
+  if (prepared === undefined) return inc
+  yield workOfFullMap(prepared)
+  const seed = packedOsdMapOf(prepared)
+  invariant(E.isRight(seed), 'mkfs/osdmap in the store is not an osdmap')
+  yield workOfFullMap(prepared)
+  const fullmap = osdMapBytes(initialMap(context, seed.right))
+  return { ...inc, fullmap }
+}

@@ -1,7 +1,9 @@
 /** The map that a pending incremental leads to. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
-import { applyIncremental } from '../../map/osd-map/apply.ts'
+import { applyIncremental, decodedOnce } from '../../map/osd-map/apply.ts'
+import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
+import { withPackedExceptions } from '../../map/osd-map/exceptions.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { incrementalBytes } from '../../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -53,9 +55,11 @@ export const proposedAfter = (map: OsdMap, bytes: Buffer): Proposed | undefined 
   return proposed?.bytes.equals(bytes) === true ? proposed : undefined
 }
 
+const fullMapOf = decodedOnce(packedOsdMapOf)
+
 /** `map` with `inc` applied; asserts success, because only monitors make these incrementals. */
 export const projectedMap = (map: OsdMap, inc: Incremental): OsdMap => {
-  const next = applyIncremental(map, inc)
+  const next = applyIncremental(map, inc, fullMapOf)
   invariant(E.isRight(next), `pending incremental ${inc.epoch} does not apply to osdmap ${map.epoch}`)
-  return next.right
+  return withPackedExceptions(next.right)
 }

@@ -6,14 +6,14 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
-import { osdMapBytes, osdMapOf } from '../../map/osd-map/codec.ts'
+import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { fullCrcOf, incrementalBytes, incrementalOf } from '../../map/osd-map/incremental-codec.ts'
 import { mapFeaturesOf } from '../../map/osd-map/map-form.ts'
 
 /** Returns the same bytes when the map uses none of the lacking features. */
 export const fullWithout = (bytes: Buffer, lacking: bigint): Buffer => {
   if (lacking === 0n) return bytes
-  const map = osdMapOf(bytes)
+  const map = packedOsdMapOf(bytes)
   invariant(E.isRight(map), 'an osdmap in the store cannot be decoded')
   const features = mapFeaturesOf(map.right.requireOsdRelease)
   return (features & lacking) === 0n ? bytes : osdMapBytes(map.right, features & ~lacking)

@@ -10,7 +10,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant, known } from '../../base/assert.ts'
 import type { DecodeError } from '../../codec/error.ts'
 import { decodeFrom } from '../../codec/reader.ts'
-import { osdMapChecksum, osdMapOf } from '../../map/osd-map/codec.ts'
+import { osdMapChecksum, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { fullCrcOf, incrementalOf } from '../../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { StoreView } from '../../store/view.ts'
@@ -58,7 +58,7 @@ const ours = <A>(decoded: E.Either<DecodeError, A>, what: string): A => {
 }
 
 const loadFull = (store: StoreView, epoch: number): OsdMap =>
-  ours(osdMapOf(known(fullMapBytes(store, epoch), `osdmap full_${epoch}`)), `osdmap full_${epoch}`)
+  ours(packedOsdMapOf(known(fullMapBytes(store, epoch), `osdmap full_${epoch}`)), `osdmap full_${epoch}`)
 
 // The current map when the store has the next incremental; otherwise the newest full map in the store.
 const startingMap = (

@@ -18,6 +18,8 @@ export interface OsdmapPending {
   readonly _service: 'osdmap'
   /** The incremental for the next epoch. */
   readonly inc: Incremental
+  /** The bytes of the map that was passed to mkfs, from which the first incremental is yet to be made. */
+  readonly prepared?: Buffer
   /** OSD → the metadata that it sent at boot; undefined erases the stored metadata. */
   readonly metadata: ReadonlyMap<number, Buffer | undefined>
   /** Groups that their OSDs have reported as created. */

@@ -1,7 +1,7 @@
 /** Encoded maps of past epochs. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant, known } from '../../base/assert.ts'
-import { osdMapBytes, osdMapOf } from '../../map/osd-map/codec.ts'
+import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { incrementalOf } from '../../map/osd-map/incremental-codec.ts'
 import type { StoreView } from '../../store/view.ts'
 import { pinnedEpochs } from './manifest.ts'
@@ -27,7 +27,7 @@ const prunedFull = (store: StoreView, epoch: number): Buffer | undefined => {
   const isBetween = pinned.some((other) => other > epoch)
   const from = pinned.findLast((other) => other < epoch)
   if (!isBetween || from === undefined) return undefined
-  const start = osdMapOf(known(storedFull(store, Number(from)), `pinned osdmap full_${from}`))
+  const start = packedOsdMapOf(known(storedFull(store, Number(from)), `pinned osdmap full_${from}`))
   invariant(E.isRight(start), `osdmap full_${from} in the store cannot be decoded`)
   let map = start.right
   while (map.epoch < epoch) {

@@ -20,6 +20,7 @@ import { initialOsdMap } from '../../../src/map/osd-map/initial.ts'
 import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
 import { EMPTY_POOL } from '../../../src/map/osd-map/pool.ts'
 import { fixture } from '../../fixture/fixture.ts'
+import { largeMap } from '../../monitor/large-cluster.ts'
 import { applyAll, right } from './sequence.ts'
 
 const FSID = '11111111-2222-3333-4444-555555555555'
@@ -248,5 +249,30 @@ describe('damaged OSDMap bytes', () => {
         assert.ok(E.isLeft(osdMapOf(Buffer.from(bytes.subarray(0, length)))))
       }),
     )
+  })
+})
+
+describe('an incremental that changes several fields of an OSD', () => {
+  it('copies it once, and no other', () => {
+    const map = largeMap(2, 8)
+    let copies = 0
+    const osds = map.osds.map((osd) => ({
+      ...osd,
+      get uuid() {
+        copies++
+        return osd.uuid
+      },
+    }))
+    const one = new Map([[1, OSD_STATE.UP]])
+    const inc = {
+      ...emptyIncremental(map.fsid, map.epoch + 1, map.modified),
+      newWeight: one,
+      newState: one,
+      newUpThru: one,
+    }
+    const next = applyIncremental({ ...map, osds }, inc)
+    assert.ok(E.isRight(next))
+    assert.deepEqual([copies, next.right.osds[0] === osds[0]], [1, true])
+    assert.deepEqual([osds[1]?.weight, next.right.osds[1]?.weight], [map.osds[1]?.weight, OSD_STATE.UP])
   })
 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
+import { Reader } from '../../../src/codec/reader.ts'
 import { msOfUtime, utimeOfMs } from '../../../src/codec/type/utime.ts'
 import { decodeOsdMap, osdMapBytes, osdMapCrc } from '../../../src/map/osd-map/codec.ts'
 import { decodeIncremental, incrementalBytes } from '../../../src/map/osd-map/incremental-codec.ts'
@@ -6,12 +8,14 @@ import { OSD_STATE, OSDMAP_FLAG } from '../../../src/map/osd-map/constant.ts'
 import { emptyOsdMap, NO_OSD } from '../../../src/map/osd-map/osd-map.ts'
 import { defaultCrushMap } from '../../../src/map/crush/default-map.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
+import { workAhead } from '../../../src/service/osdmap/encode.ts'
 import { osdmapService } from '../../../src/service/osdmap/service.ts'
 import { storedU64 } from '../../../src/store/key.ts'
 import { eraseRange, put, transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { decoded } from '../../codec/decoded.ts'
 import { fixture } from '../../fixture/fixture.ts'
+import { largeMap } from '../../monitor/large-cluster.ts'
 import { Harness, testOptions, testContext } from '../context.ts'
 
 /**
@@ -82,5 +86,30 @@ describe('the first osdmap', () => {
     assert.deepEqual([map.epoch, map.fsid, map.osds], [1, harness.context.fsid, given.osds])
     assert.equal(map.flags & OSDMAP_FLAG.NOOUT, OSDMAP_FLAG.NOOUT)
     assert.equal(map.requireOsdRelease, RELEASE.pacific)
+  })
+
+  it('is made from a large given map in portions, which decode the OSDs only twice', () => {
+    const osds = 3000
+    const store = StoreView.empty.apply(
+      transactionOf([put('mkfs', 'osdmap', osdMapBytes(largeMap(osds, 8)))]),
+    )
+    const harness = new Harness(osdmapService, testContext({ osdmap: osdmapService.initial }, { store }))
+    // Each OSD has four vectors of addresses.
+    const addrs = mock.method(Reader.prototype, 'latin1')
+    const decodes: number[] = []
+    const counted = <A>(run: () => A): A => {
+      addrs.mock.resetCalls()
+      const result = run()
+      decodes.push(addrs.mock.callCount() / 4 / osds)
+      return result
+    }
+    try {
+      const pending = counted(() => osdmapService.createInitial(harness.context))
+      while (counted(() => workAhead(harness.context, pending, 100)) >= 100);
+      counted(() => osdmapService.encodePending(harness.context, pending))
+    } finally {
+      addrs.mock.restore()
+    }
+    assert.deepEqual([decodes[0], decodes.filter((count) => count > 0)], [0, [1, 1]])
   })
 })

@@ -20,7 +20,7 @@ const PURE = [
 ]
 const PURE_PATHS = [
   `^src/(${PURE.join('|')})/`,
-  '^src/store/(changes|disk|key|transaction|unread|view)[.]ts$',
+  '^src/store/(changes|disk|key|long-range|transaction|unread|view)[.]ts$',
 ]
 
 // What each folder may import besides itself and base/; node/ and the folders after it may import all of these.
@@ -34,13 +34,20 @@ const MAY_IMPORT = {
   config: ['codec/type'],
   election: ['trace/record[.]ts'],
   paxos: ['store/(key|transaction|view)[.]ts', 'codec', 'message/mon-paxos[.]ts', 'trace/record[.]ts'],
-  service: ['codec', 'message', 'map', 'auth', 'store/(changes|key|transaction|view)[.]ts', 'config'],
+  service: [
+    'codec',
+    'message',
+    'map',
+    'auth',
+    'store/(changes|key|long-range|transaction|view)[.]ts',
+    'config',
+  ],
   monitor: [
     'codec',
     'message',
     'map',
     'auth',
-    'store/(changes|key|transaction|unread|view)[.]ts',
+    'store/(changes|key|long-range|transaction|unread|view)[.]ts',
     'config',
     'election',
     'paxos',

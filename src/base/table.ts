@@ -63,6 +63,11 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return new Table(tree)
   }
 
+  /** Only the entries that pass. When many go, this one pass is faster than `withoutAll`. */
+  filter(keep: (value: V, key: K) => boolean): Table<K, V> {
+    return new Table(this.tree.filter((key, value) => keep(value, key), true))
+  }
+
   entries(): MapIterator<[K, V]> {
     return this.tree.entries() as MapIterator<[K, V]>
   }

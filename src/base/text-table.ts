@@ -4,7 +4,7 @@
  *
  * Source: ceph src/common/TextTable.cc.
  */
-import { finished, mapped, type Work } from './work.ts'
+import { type AnyRead, finished, mapped, type Work } from './work.ts'
 
 type Align = 'left' | 'right'
 
@@ -33,7 +33,10 @@ const padded = (text: string, width: number, align: Align): string => {
 export const printTable = (columns: readonly Column[], rows: Rows): string => finished(tableOf(columns, rows))
 
 /** The same for thousands of rows. */
-export function* longTable(columns: readonly Column[], rows: Work<Rows>): Work<string> {
+export function* longTable<Read extends AnyRead = never>(
+  columns: readonly Column[],
+  rows: Work<Rows, Read>,
+): Work<string, Read> {
   return yield* tableOf(columns, yield* rows)
 }
 

@@ -2,22 +2,31 @@
  * A computation that may take too long to be done at once: while a monitor computes it answers nobody, and its peers soon take
  * it for dead. It yields wherever it may be interrupted, with an estimate of the work since the last time, in units of 50 µs.
  */
-export type Work<A> = Generator<number, A, undefined>
+export type Work<A, Read extends AnyRead = never> = Generator<number | Read, A, undefined>
+
+/**
+ * What work yields in order to read from something that each step has anew. It is called with that, if the step passes it on, and
+ * returns its units of work. If it throws, the work is not harmed: the next step calls it again.
+ */
+export type ReadOf<Source> = (source?: Source) => number
+export type AnyRead = ReadOf<never>
 
 /** Does all of the work at once. */
-export const finished = <A>(work: Work<A>): A => {
+export const finished = <A>(work: Work<A, AnyRead>): A => {
   for (;;) {
     const next = work.next()
     if (next.done === true) return next.value
+    if (typeof next.value !== 'number') next.value()
   }
 }
 
 /** Work that has been begun. Everybody who needs the result may continue it; an error is thrown to each of them. */
-export class Job<A> {
-  private readonly work: Work<A>
+export class Job<A, Source = never> {
+  private readonly work: Work<A, ReadOf<Source>>
+  private read: ReadOf<Source> | undefined
   private outcome: (() => A) | undefined
 
-  constructor(work: Work<A>) {
+  constructor(work: Work<A, ReadOf<Source>>) {
     this.work = work
   }
 
@@ -26,20 +35,29 @@ export class Job<A> {
   }
 
   /** Works until `max` units are done or nothing is left; returns how many were done. */
-  advance(max: number): number {
+  advance(max: number, source?: Source): number {
     let units = 0
+    while (this.outcome === undefined && units < max) {
+      units += this.read === undefined ? this.resume() : 0
+      units += this.read?.(source) ?? 0
+      this.read = undefined
+    }
+    return units
+  }
+
+  /** Works until the next yield. */
+  private resume(): number {
     try {
-      while (this.outcome === undefined && units < max) {
-        const next = this.work.next()
-        if (next.done === true) this.outcome = () => next.value
-        else units += next.value
-      }
+      const next = this.work.next()
+      if (next.done === true) this.outcome = () => next.value
+      else if (typeof next.value === 'number') return next.value
+      else this.read = next.value
     } catch (error) {
       this.outcome = () => {
         throw error
       }
     }
-    return units
+    return 0
   }
 
   /** Does what is left. */
@@ -60,6 +78,9 @@ export function* mapped<A, B>(items: Iterable<A>, units: number, change: (item: 
 }
 
 /** `work`, with its result changed. */
-export function* afterwards<A, B>(work: Work<A>, change: (result: A) => B): Work<B> {
+export function* afterwards<A, B, Read extends AnyRead = never>(
+  work: Work<A, Read>,
+  change: (result: A) => B,
+): Work<B, Read> {
   return change(yield* work)
 }

@@ -237,8 +237,10 @@ export interface CommandReply {
   readonly text: string
   readonly data: Buffer
   /** Set while a long output is not complete; reading another field then completes it at once. See long-reply.ts. */
-  readonly job?: Job<CommandReply>
+  readonly job?: OutputJob
 }
+
+export type OutputJob = Job<CommandReply, StoreView>
 
 export type LogLevel = 'debug' | 'info' | 'sec' | 'warn' | 'error'
 
@@ -303,6 +305,11 @@ export type UpdateResult =
       readonly _tag: 'RetryAfterCommit'
       readonly pendings?: Partial<ServicePendings>
       readonly effects?: readonly ServiceEffect[]
+    }
+  /** Too much work for one step: dispatched again in a later one. `pendings` note what is done, and cause no proposal. */
+  | {
+      readonly _tag: 'Unfinished'
+      readonly pendings: Partial<ServicePendings>
     }
 
 /** What a subscriber gets now, and the next start of its subscription. */

@@ -25,6 +25,18 @@ describe('a persistent table', () => {
     )
   })
 
+  it('is filtered in one pass in the order of its keys, and stays as it was', () => {
+    const entries = Array.from({ length: 5000 }, (_, key) => [key, 2 * key] as const)
+    const table = Table.of(entries)
+    for (const keep of [(key: number) => key % 7 === 0, (key: number) => key > 4000, () => false]) {
+      const seen: number[] = []
+      const kept = table.filter((_, key) => seen.push(key) > 0 && keep(key))
+      assert.deepEqual(seen, [...table.keys()])
+      assert.deepEqual([...kept.with(5000, 0)], [...entries.filter(([key]) => keep(key)), [5000, 0]])
+      assert.deepEqual([...table], entries)
+    }
+  })
+
   it('stays the same object when a missing key is removed', () => {
     const table = Table.empty<bigint, string>().with(1n, 'a')
     assert.equal(table.without(2n), table)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
 import { formatJson } from '../../src/base/json.ts'
 import { finished } from '../../src/base/work.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
@@ -33,6 +34,24 @@ describe('a long output', () => {
     quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
     for (const tid of tids) assert.ok(client.answers(tid)[0]?.data.toString() === expected)
     assert.ok(steps >= 8 && steps < 20, `${steps} steps`)
+  })
+
+  it('is joined in portions of a few megabytes', () => {
+    const quorum = clusterOf(4000)
+    // Node's types declare no prototype.
+    const copy = mock.method(Buffer.prototype as Buffer, 'copy')
+    let most = 0
+    quorum.onStep = (_mon, _before, happening) => {
+      const bytes = copy.mock.calls.reduce((sum, { result }) => sum + Number(result), 0)
+      if (happening._tag === 'TimerFired' && happening.timer === 'output') most = Math.max(most, bytes)
+      copy.mock.resetCalls()
+    }
+    try {
+      const { length } = quorum.ask(0, { prefix: 'osd dump', format: 'json-pretty' }).data
+      assert.ok(length > 8e6 && most > 1e6 && most < 4e6, `${most} of ${length} bytes in one step`)
+    } finally {
+      copy.mock.restore()
+    }
   })
 
   it('is refused while too many others are under way', () => {

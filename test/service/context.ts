@@ -184,6 +184,7 @@ export class Harness<N extends ServiceName> {
     const pendings = { ...this.otherPendings, [name]: pending } as unknown as ServicePendings
     const result = prepare(this.context, pendings)
     assert.ok(result)
+    assert.ok(result._tag !== 'Unfinished', 'an update that takes several steps needs a whole monitor')
     if (result._tag === 'RetryAfterCommit') {
       this.propose(result.pendings?.[name] ?? pending)
       return this.update(prepare)

@@ -130,6 +130,7 @@ export class SmallMonitor {
 
   private finish(result: UpdateResult, pendings: ServicePendings): readonly ServiceEffect[] {
     assert.notEqual(result._tag, 'RetryAfterCommit')
+    assert.ok(result._tag !== 'Unfinished')
     if (result._tag === 'RetryAfterCommit') return []
     if (result._tag === 'Answered') return result.effects
     this.commit({ ...pendings, ...result.pendings }, Object.keys(result.pendings) as ServiceName[])

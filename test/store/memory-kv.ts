@@ -1,6 +1,5 @@
 /** A store that lives as long as its process: for tests and simulations. */
 import * as E from 'fp-ts/lib/Either.js'
-import { byBytes } from '../../src/base/ordered.ts'
 import { combinedKey, splitKey } from '../../src/store/key.ts'
 import type { Kv, StoreError } from '../../src/store/kv.ts'
 import { StoreMeasures } from '../../src/store/store-measures.ts'
@@ -27,10 +26,12 @@ export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
       get: (key) => read(() => current.get(...splitKey(key))),
       has: (key) => read(() => current.has(...splitKey(key))),
       *entries(from) {
-        for (const [prefix, key, value] of mustRead(whenOpen(() => current.after(undefined)))) {
-          const combined = combinedKey(prefix, key)
-          if (byBytes(combined, from) >= 0) yield { key: combined, value: () => value }
-        }
+        const view = mustRead(whenOpen(() => current))
+        const position = from.includes('\0') ? splitKey(from) : ([from, ''] as const)
+        const first = view.get(...position)
+        if (first !== undefined) yield { key: combinedKey(...position), value: () => first }
+        for (const [prefix, key, value] of view.after(position))
+          yield { key: combinedKey(prefix, key), value: () => value }
       },
     },
     readsWait: () => undefined,

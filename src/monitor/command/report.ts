@@ -1,7 +1,7 @@
 /** `report [tag…]`: everything about the cluster in one JSON. Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
 import type { JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
-import { afterwards, type Work } from '../../base/work.ts'
+import { afterwards } from '../../base/work.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import { type PgId, printPgId } from '../../codec/type/pg.ts'
 import { RELEASE } from '../../codec/type/release.ts'
@@ -22,6 +22,7 @@ import { type CleanEpochs, lowestCleanEpoch } from '../../service/osdmap/clean-e
 import { type LeaderNotes, oldestNeededEpoch } from '../../service/osdmap/leader-notes.ts'
 import { pinnedEpochs, type PinnedEpochs } from '../../service/osdmap/manifest.ts'
 import { longReply, longStructured } from '../../service/long-reply.ts'
+import type { StoreWork } from '../../store/long-range.ts'
 import { ownRelease } from '../release.ts'
 import { monitorCommand } from './monitor-command.ts'
 
@@ -87,9 +88,8 @@ export const report = monitorCommand({
     const { release } = context
     const { version, commit } = ownRelease(state)
     const health = healthOf(context)
-    const metadata = osdMetadataList(context)
     const pinned = pinnedEpochs(context.store)
-    function* all(): Work<JsonRecord> {
+    function* all(): StoreWork<JsonRecord> {
       return {
         cluster_fingerprint: fingerprint === undefined ? UUID_ZERO : uuidOfBytes(fingerprint),
         version,
@@ -102,7 +102,7 @@ export const report = monitorCommand({
         monmap: monMapJson(state.monmap),
         quorum: state.quorum.ranks,
         osdmap: yield* osdMapDump(osdmap.map, release),
-        osd_metadata: yield* metadata,
+        osd_metadata: yield* osdMetadataList(context),
         osdmap_clean_epochs: cleanEpochsJson(state.pendings?.osdmap.notes, osdmap.map),
         osdmap_first_committed: osdmap.firstCommitted,
         osdmap_last_committed: osdmap.lastCommitted,

@@ -4,8 +4,7 @@
  * so the next leader only answers them.
  */
 import { EMPTY_FIFO, itemsOf, pushed, taken } from '../../base/fifo.ts'
-import type { Job } from '../../base/work.ts'
-import type { CommandReply, Request, ServiceEffect } from '../../service/contract.ts'
+import type { OutputJob, Request, ServiceEffect } from '../../service/contract.ts'
 import { answer } from '../../service/reply.ts'
 import type { Turn } from '../turn.ts'
 import { excuse, logInternalError } from './contain.ts'
@@ -47,6 +46,8 @@ export const sendAnswersDue = (turn: Turn<'request'>): void => {
   if (rest.length > 0) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
 }
 
+const STORE_WAIT_MS = 1000
+
 /**
  * Works on a long output; when it is complete, its answers are due. The two oldest take turns, so that one does not hold up all
  * others, and few are in memory at once. See service/long-reply.ts.
@@ -54,8 +55,13 @@ export const sendAnswersDue = (turn: Turn<'request'>): void => {
 export const continueLongAnswers = (turn: Turn<'request'>): void => {
   const [first, ...others] = turn.state.longAnswers
   if (first === undefined) return
+  // The store was dropped for a copy of another one: an output would lack what it has yet to read.
+  if (turn.state.paxos.stored.lastCommitted === 0n) {
+    turn.emit({ _tag: 'StartTimer', timer: 'output', ms: STORE_WAIT_MS })
+    return
+  }
   const [job, askers] = first
-  turn.spend(job.advance(turn.room))
+  turn.spend(job.advance(turn.room, turn.state.store))
   if (job.isDone) {
     turn.update({ longAnswers: new Map(others) })
     answerInPortions(turn, itemsOf(askers).map(answerOf(turn, job)))
@@ -63,7 +69,7 @@ export const continueLongAnswers = (turn: Turn<'request'>): void => {
   if (turn.state.longAnswers.size > 0) turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
 }
 
-const answerOf = (turn: Turn, job: Job<CommandReply>): ((request: Request) => ServiceEffect) => {
+const answerOf = (turn: Turn, job: OutputJob): ((request: Request) => ServiceEffect) => {
   try {
     const reply = job.result()
     return (request) => answer(request, reply)

@@ -34,13 +34,12 @@ export const endedReports = (turn: Turn<'request'>): readonly Request[] => {
   const { heldReports, pendings } = turn.state
   const failures = pendings?.osdmap.notes.failures
   if (failures === undefined) return []
-  const keys: number[] = []
   const ended: Request[] = []
-  heldReports.forEach((request, key) => {
-    if (failures.get(Math.floor(key / OSDS_MAX))?.has(key % OSDS_MAX) === true) return
-    keys.push(key)
-    ended.push(request)
+  const kept = heldReports.filter((request, key) => {
+    const isKept = failures.get(Math.floor(key / OSDS_MAX))?.has(key % OSDS_MAX) === true
+    if (!isKept) ended.push(request)
+    return isKept
   })
-  turn.update({ heldReports: heldReports.withoutAll(keys) })
+  turn.update({ heldReports: kept })
   return ended
 }

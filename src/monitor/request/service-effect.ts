@@ -1,8 +1,7 @@
 /** Carries out what services ask for: answers to clients and peons, lines of the cluster log. */
 import { EMPTY_FIFO, pushed } from '../../base/fifo.ts'
-import type { Job } from '../../base/work.ts'
 import { encodeMessage, type Message } from '../../message/message.ts'
-import type { CommandReply, Request, ServiceEffect } from '../../service/contract.ts'
+import type { OutputJob, Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
 import { auditFinished, replyForLog } from '../log/audit.ts'
@@ -70,7 +69,7 @@ export const LONG_ANSWERS_MAX = 64
 const ASKERS_MAX = 20_000
 
 /** Keeps a request until answers-due.ts has made its output. */
-const answerLater = (turn: Turn<'request'>, request: Request, job: Job<CommandReply>): void => {
+const answerLater = (turn: Turn<'request'>, request: Request, job: OutputJob): void => {
   const { longAnswers } = turn.state
   const askers = longAnswers.get(job)
   if (askers === undefined) turn.spend(turn.room)

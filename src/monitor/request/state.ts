@@ -1,8 +1,7 @@
 /** Unanswered requests: those that wait here, and those forwarded to another monitor. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
-import type { Job } from '../../base/work.ts'
-import type { CommandReply, Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
+import type { OutputJob, Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
 import type { OsdsAhead } from '../../service/health/older-osdmap.ts'
 import type { OpHistory } from './op-history.ts'
 import type { RequestTable } from './request-table.ts'
@@ -48,7 +47,7 @@ export interface RequestState {
   /** What is still to be done for requests whose values are committed; see answers-due.ts. */
   readonly answersDue: Fifo<ServiceEffect>
   /** Long outputs that are being made, oldest first, and the requests that wait for each. */
-  readonly longAnswers: ReadonlyMap<Job<CommandReply>, Fifo<Request>>
+  readonly longAnswers: ReadonlyMap<OutputJob, Fifo<Request>>
   readonly routed: RequestTable<bigint, RoutedRequest>
   readonly nextRoutedTid: bigint
   readonly routeBack: Table<number, RouteBack>

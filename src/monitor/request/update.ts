@@ -16,8 +16,10 @@ const keepPendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> |
   if (now !== undefined && pendings !== undefined) turn.update({ pendings: { ...now, ...pendings } })
 }
 
+const needsProposal = ({ _tag }: UpdateResult): boolean => _tag !== 'Answered' && _tag !== 'Unfinished'
+
 const changesOsdmap = (result: UpdateResult): boolean =>
-  result._tag !== 'Answered' && result.pendings?.osdmap !== undefined
+  needsProposal(result) && result.pendings?.osdmap !== undefined
 
 /** A command is refused, a message waits, and a tick comes again. Nothing of the update is kept. */
 const holdBack = (turn: Turn<'request'>, request: Request | undefined, why: string): void => {
@@ -36,11 +38,16 @@ export const applyUpdate = (
     holdBack(turn, request, held)
     return
   }
-  if (result._tag !== 'Answered' && request !== undefined) awaitProposal(turn, request)
+  if (needsProposal(result) && request !== undefined) awaitProposal(turn, request)
   switch (result._tag) {
     case 'Answered':
       keepPendings(turn, result.pendings)
       runServiceEffects(turn, result.effects)
+      return
+    case 'Unfinished':
+      keepPendings(turn, result.pendings)
+      turn.spend(Math.max(0, turn.room))
+      if (request !== undefined) wait(turn, { _tag: 'Writeable' }, request)
       return
     case 'RetryAfterCommit':
       if (result.pendings !== undefined) markDirty(turn, result.pendings, [])

@@ -1,13 +1,13 @@
 /** `versions`, `node ls`, `mon metadata`, and counts of metadata values. Source: ceph src/mon/Monitor.cc handle_command. */
 import type { Json, JsonRecord } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import type { Work } from '../../base/work.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
 import type { Context } from '../../service/contract.ts'
 import { countMetadata } from '../../service/count-metadata.ts'
 import { hasMdsMetadata } from '../../service/mdsmap/reports.ts'
 import { countOsdMetadata, metadataOfOsds } from '../../service/osdmap/osd/metadata.ts'
+import type { StoreWork } from '../../store/long-range.ts'
 
 export const monMetadataOf = (
   context: Context,
@@ -30,7 +30,7 @@ export const countMons = (context: Context, property: string): ReadonlyMap<strin
     ),
   )
 
-export function* versionsJson(context: Context): Work<JsonRecord> {
+export function* versionsJson(context: Context): StoreWork<JsonRecord> {
   const property = 'ceph_version'
   const mon = countMons(context, property)
   const mgr = new Map(countMetadata(context.committed.mgr.metadata.values(), property))
@@ -60,7 +60,7 @@ const byHost = (
 }
 
 /** `type`: mon, osd, mds, mgr or all. Undefined for metadata servers before the first one has registered. */
-export function* nodesJson(context: Context, type: string): Work<Json | undefined> {
+export function* nodesJson(context: Context, type: string): StoreWork<Json | undefined> {
   const hasMds = hasMdsMetadata(context.store)
   const mon = byHost(monMetadataOf(context))
   const osdNames = byHost(

@@ -30,6 +30,14 @@ export interface LeaderNotes {
   readonly cleanEpochs: ReadonlyMap<bigint, CleanEpochs>
   /** When this leader first saw placement groups recover onto a lost site; undefined when there is no such recovery. */
   readonly recoveringSinceMs: number | undefined
+  /** OSD → what a command that takes several steps has read of its metadata. */
+  readonly releases?: ReadonlyMap<number, ReleaseNote>
+}
+
+/** The release of the process that came up in epoch `upFrom`; undefined when its metadata names none. */
+export interface ReleaseNote {
+  readonly upFrom: number
+  readonly release: number | undefined
 }
 
 /** These are lower bounds, so they stay true however old they are. */
@@ -48,11 +56,16 @@ export const newLeaderNotes = (now: number): LeaderNotes => ({
 
 // The same map when all its keys are kept, as after most commits.
 const onlyKeys = <V>(map: ReadonlyMap<number, V>, keep: (key: number) => boolean): ReadonlyMap<number, V> => {
+  let keptCount = 0
+  map.forEach((_, key) => {
+    if (keep(key)) keptCount++
+  })
+  if (keptCount === map.size) return map
   const kept = new Map<number, V>()
   map.forEach((value, key) => {
     if (keep(key)) kept.set(key, value)
   })
-  return kept.size === map.size ? map : kept
+  return kept
 }
 
 /** The notes updated for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */

@@ -94,6 +94,7 @@ export class FsCluster {
   private update(prepare: (pendings: ServicePendings) => UpdateResult | undefined): readonly ServiceEffect[] {
     const result = prepare(this.pendings)
     if (result === undefined) return []
+    assert.ok(result._tag !== 'Unfinished')
     if (result._tag === 'RetryAfterCommit') {
       this.propose(result.pendings ?? {})
       return this.update(prepare)

@@ -56,7 +56,7 @@ export class ManagedCluster {
 
   /** Texts for the cluster log and of refusals. */
   private apply(result: UpdateResult | undefined): readonly string[] {
-    assert.ok(result !== undefined && result._tag !== 'RetryAfterCommit')
+    assert.ok(result?._tag === 'Prepared' || result?._tag === 'Answered')
     this.pending = result.pendings?.mgr ?? this.pending
     this.osdmap = result.pendings?.osdmap
     if (result._tag === 'Prepared') {

@@ -68,7 +68,7 @@ const stretch = (harness: Harness<'osdmap'>, words: Readonly<Record<string, unkn
   const pendings = { ...harness.otherPendings, osdmap } as ServicePendings
   const request = { session: testSession(), message: { _tag: 'MPing' } as never, tid: 1n, command }
   const result = known.update?.(harness.context, pendings, request, command)
-  assert.ok(result !== undefined && result._tag !== 'RetryAfterCommit')
+  assert.ok(result?._tag === 'Prepared' || result?._tag === 'Answered')
   if (result._tag === 'Prepared') {
     if (result.pendings.monmap !== undefined) useMonMap(harness, result.pendings.monmap.map)
     if (result.pendings.osdmap !== undefined) harness.propose(result.pendings.osdmap)

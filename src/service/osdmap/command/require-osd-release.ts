@@ -7,15 +7,16 @@
  * Source:  ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl; answers recorded from 20.2.4.
  */
 import { FEATURE } from '../../../codec/type/feature.ts'
-import { countUpOsds, osdIsUp } from '../../../map/osd-map/osd-map.ts'
+import { countUpOsds } from '../../../map/osd-map/osd-map.ts'
 import { upOsdFeatures } from '../../../map/osd-map/up-features.ts'
 import { RELEASE, releaseName, releaseOfName } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
-import { releaseOfOsds } from '../osd/metadata.ts'
-import { withInc } from '../pending.ts'
+import type { ReleaseNote } from '../leader-notes.ts'
+import { releasesOfUpOsds } from '../osd/metadata.ts'
+import { withInc, withNotes } from '../pending.ts'
 
 const SERVER_FEATURES: ReadonlyMap<number, readonly [name: string, mask: bigint]> = new Map([
   [RELEASE.mimic, ['SERVER_MIMIC', FEATURE.SERVER_MIMIC]],
@@ -49,6 +50,17 @@ export const osdRequireOsdRelease = serviceCommand({
       return answered(request, done())
     const refusal = (context.release >= RELEASE.quincy ? whyNot : whyNotReady)(context, release, sure)
     if (refusal !== undefined) return answered(request, failed(ERRNO.EPERM, refusal))
+    if (context.release >= RELEASE.quincy) {
+      const { notes } = pendings.osdmap
+      const { releases, isComplete } = releasesOfUpOsds(context, notes.releases)
+      if (!isComplete)
+        return {
+          _tag: 'Unfinished',
+          pendings: { osdmap: withNotes(pendings.osdmap, { ...notes, releases }) },
+        }
+      const older = whoIsOlder(releases, release)
+      if (older !== undefined) return answered(request, failed(ERRNO.EPERM, older))
+    }
     const osdmap = withInc(pendings.osdmap, { newRequireOsdRelease: release })
     return prepared(request, { osdmap }, done())
   },
@@ -76,12 +88,13 @@ const whyNot = (context: Context, release: number, sure: boolean): string | unde
   const { map } = context.committed.osdmap
   if (release < oldestOf(context)) return 'not supported for this release'
   if (map.requireOsdRelease < oldestOf(context) - 1 && !sure && countUpOsds(map) > 0) return VERY_OLD
-  return whyNotReady(context, release, sure) ?? whoIsOlder(context, release)
+  return whyNotReady(context, release, sure)
 }
 
-const whoIsOlder = (context: Context, release: number): string | undefined => {
-  const { map } = context.committed.osdmap
-  const older = [...releaseOfOsds(context)].filter(([osd, its]) => osdIsUp(map, osd) && its < release)
+const whoIsOlder = (releases: ReadonlyMap<number, ReleaseNote>, release: number): string | undefined => {
+  const older = [...releases].flatMap(([osd, { release: its = release }]) =>
+    its < release ? [[osd, its] as const] : [],
+  )
   if (older.length === 0) return undefined
   const list = older.map(([osd, its]) => `osd.${osd} (${releaseName(its)})`).join(', ')
   return `these OSDs are up and older than ${releaseName(release)}: ${list}`

@@ -1,8 +1,9 @@
 /** `osd numa-status`: which NUMA node serves each OSD's network and storage. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import type { Json } from '../../../../base/json.ts'
 import { type Column, longTable } from '../../../../base/text-table.ts'
-import { mapped, type Work } from '../../../../base/work.ts'
+import { mapped } from '../../../../base/work.ts'
 import type { StringMap } from '../../../../codec/type/string-map.ts'
+import type { StoreWork } from '../../../../store/long-range.ts'
 import { serviceCommand } from '../../../command.ts'
 import { longFormatted } from '../../../long-reply.ts'
 import { metadataOfOsds } from '../metadata.ts'
@@ -15,7 +16,7 @@ export const osdNumaStatus = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     const osds = metadataOfOsds(context, 'hostname', 'numa_node_cpus', ...NUMA_NUMBERS, ...NUMA_LISTS)
-    function* rows<A>(show: (osd: number, fields: StringMap) => A): Work<A[]> {
+    function* rows<A>(show: (osd: number, fields: StringMap) => A): StoreWork<A[]> {
       return yield* mapped(yield* osds, ROW_WORK, ([osd, fields]) => show(osd, fields))
     }
     return longFormatted(command, rows(numaJson), longTable(NUMA_COLUMNS, rows(numaCells)))

@@ -12,6 +12,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   rank: s.rank,
   monmap: s.monmap,
   hasEverJoined: s.hasEverJoined,
+  hasTakenMonmap: s.hasTakenMonmap,
   leaderCommands: s.leaderCommands,
   quorum: s.quorum,
   leaderSinceMs: s.leaderSinceMs,

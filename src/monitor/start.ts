@@ -151,6 +151,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     moves: ownMove(config),
     hasFormerAddrs: false,
     isUnanswered: false,
+    hasTakenMonmap: false,
     newLocation: config.location,
     store,
     writes: [],

@@ -7,16 +7,21 @@ const ping = inFile('monitor/quorum/ping.ts')
 
 export const MONMAPS: MutantKind = {
   title: 'monmaps',
-  checks: [world('monmap'), world('move'), ['test/monitor/address-change.test.ts']],
+  checks: [
+    world('monmap'),
+    world('move'),
+    ['test/monitor/address-change.test.ts', 'test/monitor/new-monitor.test.ts'],
+  ],
   mutants: [
     bootstrap('RankStays', 'if (rank !== state.rank) {', 'if (state.rank < 0 && rank >= 0) {'),
     bootstrap('RankNotAnnounced', "    turn.emit({ _tag: 'SetRank', rank })\n", '', 'liveness'),
     bootstrap('ElectionKeepsSize', 'Math.max(map.ranks.length, 1)', 'Math.max(turn.state.election.size, 1)'),
     bootstrap(
       'OlderMonmapTaken',
-      'decoded.right.epoch <= monmap.epoch && hasEverJoined',
-      'decoded.right.epoch === monmap.epoch && hasEverJoined',
+      'decoded.right.epoch <= monmap.epoch && (',
+      'decoded.right.epoch === monmap.epoch && (',
     ),
+    bootstrap('NewMonitorTakesAnyMonmap', 'hasEverJoined || hasTakenMonmap', 'hasEverJoined', 'liveness'),
     bootstrap(
       'MonmapSortedAgain',
       'if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks',

@@ -23,6 +23,7 @@ import { DiskRules } from './rule/disk.ts'
 import { LeaseRules } from './rule/lease.ts'
 import { MonmapRules } from './rule/monmap.ts'
 import { StoreRules } from './rule/store.ts'
+import { StormRules } from './rule/storm.ts'
 import type { World } from './world.ts'
 
 /** How often the clients look for answers. */
@@ -60,7 +61,13 @@ export class FaultRun {
     this.stores = new StoreRules(quorum)
     this.leases = new LeaseRules(quorum)
     this.patient = new PatientClients(quorum, new Random(simulation.seed * 104_729), this.leases)
-    quorum.watchers.push(this.leases, new DiskRules(quorum), this.stores, this.monmaps)
+    quorum.watchers.push(
+      this.leases,
+      new DiskRules(quorum),
+      this.stores,
+      this.monmaps,
+      new StormRules(quorum),
+    )
     // A line that is seldom written must not fail when it is.
     quorum.onEffect = (_mon, effect) => void (effect._tag === 'Log' && printLogText(effect.text))
     for (const { index } of quorum.mons.slice(0, simulation.founders)) quorum.start(index)

@@ -211,17 +211,24 @@ const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =
   state.moves.size === 0 ||
   (monOfAddrs(reachedMap(state), addrs)?.name === name && !(isMoving(state) && isCephs(state, name)))
 
-/** Maps are compared by their bytes, as every monitor does. */
+/**
+ * Maps are compared by their bytes, as every monitor does. The map that a new monitor was made with may have any epoch, so it
+ * gives way to every committed one.
+ *
+ * Differs (safe): That happens once. Ceph's new monitor takes every map that differs, also an older one. Between a peer that is
+ * behind and the others it changes back and forth, and probes all of them each time.
+ */
 const takeNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
-  const { monmap, hasEverJoined } = turn.state
+  const { monmap, hasEverJoined, hasTakenMonmap } = turn.state
   if (m.monmapBytes.equals(monMapBytes(monmap))) return false
   const decoded = decodePeerMonmap(turn, m.monmapBytes)
   if (E.isLeft(decoded)) {
     turn.log(0, `probe reply of mon.${m.name} has an unusable monmap: ${decoded.left}`)
     return true
   }
-  if (!m.hasEverJoined || (decoded.right.epoch <= monmap.epoch && hasEverJoined)) return false
-  turn.update({ monmap: decoded.right })
+  if (!m.hasEverJoined || (decoded.right.epoch <= monmap.epoch && (hasEverJoined || hasTakenMonmap)))
+    return false
+  turn.update({ monmap: decoded.right, hasTakenMonmap: true })
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${m.name} has monmap epoch ${decoded.right.epoch}` })
   return true
 }

@@ -29,6 +29,8 @@ export interface QuorumState {
   readonly monmap: MonMap
   /** Whether this monitor has ever been part of a quorum of this cluster (`monitor/joined`). */
   readonly hasEverJoined: boolean
+  /** Whether this process has taken the monmap of a peer, which is a committed one, unlike that of `--mkfs`. */
+  readonly hasTakenMonmap: boolean
   /** Command table of the leader, as its VICTORY carries it. */
   readonly leaderCommands: readonly MonCommand[]
   readonly quorum: QuorumView

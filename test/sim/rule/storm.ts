@@ -1,0 +1,30 @@
+/** Monitors do not answer each other's probes and votes without end. Such a run would never finish, and so show nothing. */
+import assert from 'node:assert/strict'
+import type { Message } from '../../../src/message/message.ts'
+import type { SimulatedMon } from '../../monitor/simulated-mon.ts'
+import type { SimulatedQuorum } from '../../monitor/simulated-quorum.ts'
+import type { Watcher } from '../../monitor/watcher.ts'
+
+const WINDOW_MS = 1000
+/** Seven monitors that all start at once send a few hundred. */
+const MESSAGES_MAX = 1500
+
+export class StormRules implements Watcher {
+  private readonly quorum: SimulatedQuorum
+  private beganMs = -Infinity
+  private count = 0
+
+  constructor(quorum: SimulatedQuorum) {
+    this.quorum = quorum
+  }
+
+  readonly sent = ({ name }: SimulatedMon, { _tag: tag }: Message): void => {
+    if (tag !== 'MMonProbe' && tag !== 'MMonElection' && tag !== 'MMonJoin') return
+    const { now } = this.quorum
+    if (now - this.beganMs >= WINDOW_MS) [this.beganMs, this.count] = [now, 0]
+    assert.ok(
+      ++this.count <= MESSAGES_MAX,
+      `NoStorm: more than ${MESSAGES_MAX} messages of probing and elections in a second, the last an ${tag} of mon.${name}`,
+    )
+  }
+}

@@ -330,9 +330,9 @@ export const readClockMs = (turn: Turn): number => {
  * Whether a leader under Ceph's rule has not heard from a majority for the length of a lease. An election of the others takes
  * no longer than that, if one of them calls it at once.
  *
- * Differs: Ceph's leader renews its own lease without any answer, and reads for up to 13 s after its last contact, while the
- *          others may have committed newer values.
- * Source:  spec CephLease, which needs contact; ceph src/mon/Paxos.cc Paxos::extend_lease.
+ * Differs (safe): A leader that is cut off stops reading after one lease. Ceph's renews its own lease without any answer for up
+ * to 13 s, while the others may have committed newer values.
+ * Source: spec CephLease, which needs contact; ceph src/mon/Paxos.cc Paxos::extend_lease.
  */
 const isDeserted = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn): boolean => {
   if (lease.heardMs.size === 0) return false

@@ -1,6 +1,10 @@
 /** 64-bit integers, little endian. Buffer's own methods compute with bigints, which takes several times as long. */
 const scratch = new DataView(new ArrayBuffer(8))
 
+/** For bytes that are known to be there. Buffer's method checks its arguments, which is slow until it has been optimized. */
+export const int32At = (bytes: Buffer, at: number): number =>
+  (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24)
+
 export const readU64 = (bytes: Buffer, at: number): bigint => {
   scratch.setInt32(0, bytes.readInt32LE(at), true)
   scratch.setInt32(4, bytes.readInt32LE(at + 4), true)

@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { DecodeError } from './error.ts'
-import { readU64 } from './int64.ts'
+import { int32At, readU64 } from './int64.ts'
 import { textOf } from '../base/text.ts'
 
 const EMPTY = Buffer.alloc(0)
@@ -61,16 +61,13 @@ export class Reader {
 
   readonly u8 = (): number => {
     const at = this.take(1)
-    return at < 0 ? 0 : this.bytes.readUInt8(at)
+    return at < 0 ? 0 : (this.bytes[at] ?? 0)
   }
   readonly u16 = (): number => {
     const at = this.take(2)
     return at < 0 ? 0 : this.bytes.readUInt16LE(at)
   }
-  readonly u32 = (): number => {
-    const at = this.take(4)
-    return at < 0 ? 0 : this.bytes.readUInt32LE(at)
-  }
+  readonly u32 = (): number => this.i32() >>> 0
   readonly u64 = (): bigint => {
     const at = this.take(8)
     return at < 0 ? 0n : readU64(this.bytes, at)
@@ -85,7 +82,7 @@ export class Reader {
   }
   readonly i32 = (): number => {
     const at = this.take(4)
-    return at < 0 ? 0 : this.bytes.readInt32LE(at)
+    return at < 0 ? 0 : int32At(this.bytes, at)
   }
   readonly i64 = (): bigint => {
     const at = this.take(8)

@@ -30,6 +30,28 @@ export const NO_ADDRS = packAddrs([])
 export const decodePackedAddrs = (r: Reader): PackedAddrs =>
   (r.latin1(packedLength) as PackedAddrs | undefined) ?? packAddrs(decodeEntityAddrvec(r))
 
+/** An array of them. They are parts of one string, which are cheaper to make and to collect than thousands of copies. */
+export const decodePackedAddrsArray = (r: Reader): readonly PackedAddrs[] => {
+  const bytes = r.ahead()
+  const ends = endsOfArray(bytes)
+  if (ends === undefined) return r.array(decodePackedAddrs)
+  const text = r.raw(ends.at(-1) ?? COUNT_BYTES).toString('latin1')
+  return ends.map((end, i) => text.slice(ends[i - 1] ?? COUNT_BYTES, end) as PackedAddrs)
+}
+
+/** Where each element ends; undefined unless all are as `packAddrs` would write them. */
+const endsOfArray = (bytes: Buffer): readonly number[] | undefined => {
+  if (bytes.length < COUNT_BYTES) return undefined
+  const ends: number[] = []
+  for (let [left, at] = [bytes.readUInt32LE(0), COUNT_BYTES]; left > 0; left--) {
+    const length = packedLength(bytes, at, bytes.length)
+    if (length === 0) return undefined
+    ends.push((at += length))
+  }
+  return ends
+}
+
+const COUNT_BYTES = 4
 const VECTOR = 2
 const VECTOR_BYTES = 5
 /** Marker, version and compatible version, all 1; u32 length, type, nonce and length of the sockaddr. */

@@ -11,7 +11,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { CRC_SEED, crc32c } from '../../codec/crc32c.ts'
 import type { DecodeError } from '../../codec/error.ts'
 import { decodeFrom, decodeWhole, type Reader } from '../../codec/reader.ts'
-import { decodePackedAddrs, NO_ADDRS } from '../../codec/type/packed-addrs.ts'
+import { decodePackedAddrsArray, NO_ADDRS } from '../../codec/type/packed-addrs.ts'
 import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid } from '../../codec/type/uuid.ts'
 import { encoded, versionedPieces, type Writer } from '../../codec/writer.ts'
@@ -228,7 +228,7 @@ const decodeClientSection = (r: Reader, structV: number, exceptions: DecodeExcep
     maxOsd: r.i32(),
     states: r.array(r.u32),
     weights: r.array(r.u32),
-    clientAddrs: r.array(decodePackedAddrs),
+    clientAddrs: decodePackedAddrsArray(r),
     placement: { pgTemp: exceptions(r, OSD_LIST), primaryTemp: exceptions(r, ONE_OSD) },
     affinities: r.array(r.u32),
     more: {
@@ -262,14 +262,14 @@ const NO_CRUSH = {} as CrushMap
 const decodeOsdSection = (r: Reader, structV: number) => {
   if (!r.failed && structV < OSD_V) r.bad(`unsupported OSDMap osd section version ${structV}`)
   return {
-    hbBackAddrs: r.array(decodePackedAddrs),
+    hbBackAddrs: decodePackedAddrsArray(r),
     infos: r.array(decodeOsdInfo),
     blocklist: field.decodeBlocklist(r),
-    clusterAddrs: r.array(decodePackedAddrs),
+    clusterAddrs: decodePackedAddrsArray(r),
     snapshot: { clusterSnapshotEpoch: r.u32(), clusterSnapshot: r.string() },
     uuids: r.array(decodeUuid),
     xinfos: r.array(decodeOsdXinfo),
-    hbFrontAddrs: r.array(decodePackedAddrs),
+    hbFrontAddrs: decodePackedAddrsArray(r),
     more: {
       nearfullRatio: r.f32(),
       fullRatio: r.f32(),

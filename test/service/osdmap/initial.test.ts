@@ -94,13 +94,13 @@ describe('the first osdmap', () => {
       transactionOf([put('mkfs', 'osdmap', osdMapBytes(largeMap(osds, 8)))]),
     )
     const harness = new Harness(osdmapService, testContext({ osdmap: osdmapService.initial }, { store }))
-    // Each OSD has four vectors of addresses.
-    const addrs = mock.method(Reader.prototype, 'latin1')
+    // Each OSD has one envelope, and the rest of the map a few.
+    const envelopes = mock.method(Reader.prototype, 'versioned')
     const decodes: number[] = []
     const counted = <A>(run: () => A): A => {
-      addrs.mock.resetCalls()
+      envelopes.mock.resetCalls()
       const result = run()
-      decodes.push(addrs.mock.callCount() / 4 / osds)
+      decodes.push(Math.round(envelopes.mock.callCount() / osds))
       return result
     }
     try {
@@ -108,7 +108,7 @@ describe('the first osdmap', () => {
       while (counted(() => workAhead(harness.context, pending, 100)) >= 100);
       counted(() => osdmapService.encodePending(harness.context, pending))
     } finally {
-      addrs.mock.restore()
+      envelopes.mock.restore()
     }
     assert.deepEqual([decodes[0], decodes.filter((count) => count > 0)], [0, [1, 1]])
   })

@@ -20,6 +20,7 @@ import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creati
 import type { MonitorState } from '../../src/monitor/state.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
 import type { Peer } from '../../src/net/contract.ts'
+import { aligned } from '../aligned.ts'
 import { FSID } from '../service/context.ts'
 import {
   bootAt,
@@ -33,7 +34,8 @@ import {
 import { firstStore, type SimulatedMon } from '../monitor/simulated-mon.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
-import { cpuMs, type Explain, profiled, profileUs } from './step-profile.ts'
+import { leaveFigures } from './figures.ts'
+import { cpuMs, profiled, profileUs } from './step-profile.ts'
 
 const { values: options } = parseArgs({
   options: {
@@ -62,6 +64,27 @@ interface Step {
   readonly ms: number
   readonly fromUs: number
   readonly toUs: number
+}
+
+/** The limit for a step. */
+const STEP_MS_MAX = 100
+
+/** What is kept of the steps of a disaster. A list of all would add to the collection pauses that are measured. */
+class Steps {
+  count = 0
+  sumMs = 0
+  overLimit = 0
+  /** Longest first. */
+  longest: readonly Step[] = []
+
+  add(ms: number, describeStep: () => Omit<Step, 'ms'>): void {
+    this.count++
+    this.sumMs += ms
+    if (ms > STEP_MS_MAX) this.overLimit++
+    const top = Number(options.top)
+    if (ms <= (this.longest[top - 1]?.ms ?? 0)) return
+    this.longest = [...this.longest, { ...describeStep(), ms }].sort((a, b) => b.ms - a.ms).slice(0, top)
+  }
 }
 
 const describe = (happening: Happening): string => {
@@ -107,7 +130,7 @@ const withPoolsCreated = (state: MonitorState): MonitorState => {
 
 class Cluster {
   readonly quorum: SimulatedQuorum
-  steps: Step[] = []
+  steps = new Steps()
 
   constructor() {
     this.quorum = new SimulatedQuorum({
@@ -123,10 +146,13 @@ class Cluster {
       ;[fromUs, toUs] = [toUs, profileUs()]
       return cpuMs()
     }
+    this.quorum.onStep = (mon, _before, happening, ms) =>
+      this.steps.add(ms, () => ({ mon: mon.name, what: describe(happening), fromUs, toUs }))
+  }
+
+  create(): void {
     const mkfs = put('mkfs', 'osdmap', osdMapBytes(balanced(largeMap(OSDS, PGS), Number(options.upmaps))))
     const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs]))
-    this.quorum.onStep = (mon, _before, happening, ms) =>
-      this.steps.push({ mon: mon.name, what: describe(happening), ms, fromUs, toUs })
     for (const mon of this.quorum.mons) this.quorum.start(mon.index, store)
     this.settle()
     for (const mon of this.quorum.mons) mon.state = withPoolsCreated(mon.state)
@@ -325,23 +351,30 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
   },
 }
 
-const report = (name: string, steps: readonly Step[], explain?: Explain): void => {
-  const sum = steps.reduce((total, { ms }) => total + ms, 0)
-  const long = steps.filter(({ ms }) => ms > 100).length
-  console.log(`${name}: ${steps.length} steps, ${sum.toFixed(0)} ms in all, ${long} longer than 100 ms`)
-  const longest = [...steps].sort((a, b) => b.ms - a.ms).slice(0, Number(options.top))
+const cluster = new Cluster()
+const rows = [['disaster', 'steps', `over ${STEP_MS_MAX} ms`, 'longest', 'its event']]
+
+const measure = async (name: string, play: () => void): Promise<void> => {
+  cluster.steps = new Steps()
+  const explain = options.profile ? await profiled(play) : void play()
+  const { count, sumMs, overLimit, longest } = cluster.steps
+  console.log(
+    `${name}: ${count} steps, ${sumMs.toFixed(0)} ms in all, ${overLimit} longer than ${STEP_MS_MAX} ms`,
+  )
   for (const { mon, what, ms, fromUs, toUs } of longest)
     console.log(
       `  ${ms.toFixed(1).padStart(9)} ms  mon.${mon} ${what}${explain === undefined ? '' : `: ${explain(fromUs, toUs)}`}`,
     )
+  const { ms, what } = known(longest[0], 'a step')
+  rows.push([name, `${count}`, `${overLimit}`, `${ms.toFixed(0)} ms`, what])
 }
 
-const cluster = new Cluster()
-report('a new cluster from a prepared map', cluster.steps)
+await measure('a new cluster from a prepared map', () => cluster.create())
 for (const [name, play] of Object.entries(DISASTERS)) {
   if (options.only?.split(',').includes(name) === false) continue
   if (name !== 'connect') cluster.connectAll()
-  cluster.steps = []
-  const explain = options.profile ? await profiled(() => play(cluster)) : void play(cluster)
-  report(name, cluster.steps, explain)
+  await measure(name, () => play(cluster))
 }
+console.log()
+for (const line of aligned(rows)) console.log(line)
+if (process.argv.length === 2) leaveFigures('steps', [rows])

@@ -46,6 +46,16 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'The same with ten times as many. The two processors are the limit here, for the monitors and the light daemons together.',
   },
   {
+    name: 'steps',
+    title: 'The longest steps',
+    command: 'make bench-steps',
+    about:
+      'A monitor answers nobody during a step, so none should take more than 100 ms. Three simulated monitors in one process have ' +
+      '10,000 OSDs, 262,144 placement groups, 20,000 upmaps and 5,000 clients. A step is measured by the processor time of its ' +
+      'thread, with the garbage collections that fall into it. The stores are in memory, and no messenger runs. Operation 4 of ' +
+      'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',
+  },
+  {
     name: 'store',
     title: 'A large store',
     command: 'make bench-store',

@@ -1,5 +1,8 @@
 /**
  * Metadata that OSDs sent when they booted, stored under `osd_metadata`.
+ *
+ * Differs (timing): Commands such as `versions` and `osd metadata` read the metadata of hundreds of OSDs in several steps. An OSD
+ *          that boots or is removed meanwhile is shown with its metadata from before or after that. Ceph reads all at once.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::load_metadata.
  */
 import * as E from 'fp-ts/lib/Either.js'

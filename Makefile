@@ -120,7 +120,7 @@ bench-trace: build ## record a long trace of real processes, and measure its che
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name] [TIER=check]
 	$(TSX) spec/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
-nightly: install ## compare whole monitors with large models, then continue the largest: make nightly [ARGS="--minutes 480"]
+nightly: install ## compare whole monitors with large models, then continue the two largest: make nightly [ARGS="--minutes 480"]
 	$(TSX) conformance/quorum-graph.ts MonQuorum-return MonQuorum
 	$(TSX) spec/long-run.ts $(ARGS)
 

@@ -1,5 +1,6 @@
 /**
- * Checks a model that is too large for one sitting: `npx tsx spec/long-run.ts [--minutes N] [--workers N] [--folder DIR] [MODEL]`.
+ * Checks models that are too large for one sitting, one after the other:
+ * `npx tsx spec/long-run.ts [--minutes N] [--workers N] [--folder DIR] [MODEL]...`.
  *
  * TLC keeps its states in the folder and writes a checkpoint there every minute. After the minutes it is ended at its next
  * checkpoint; it may also be killed. The next run continues from the last checkpoint, unless the model has changed. The exit code
@@ -21,9 +22,11 @@ import { judge } from './run.ts'
 import { parseTlcOutput } from './tlc-output.ts'
 import { overrideConfig, tlcArguments } from './tlc.ts'
 
-const DEFAULT_MODEL = 'MonQuorum-wide'
+/** The first ends within a night, the second takes several. */
+const DEFAULT_MODELS = ['MonSync-wide', 'MonQuorum-wide']
 /** The lines that are shown while TLC runs. */
 const PROGRESS = /^(?:Progress\(|Starting recovery|Recovery completed)/
+const UNFINISHED = 'no violation so far; the same command continues'
 const ERROR = /^@!@!@STARTMSG \d+:1 /m
 
 interface Sitting {
@@ -92,7 +95,7 @@ const sit = async ({ model, folder, ms, workerCount }: Sitting): Promise<E.Eithe
   const result = parseTlcOutput(output)
   if (result.verdict._tag === 'Failed' && !ERROR.test(output))
     return isStopped
-      ? E.right('no violation so far; the same command continues')
+      ? E.right(UNFINISHED)
       : E.left(`TLC has ended early; the same command continues\n${result.verdict.message}`)
   const problems = judge({ ...model, expect: 'ok', actions: [], witnesses: [] }, { ...result, elapsedMs: 0 })
   const text =
@@ -105,7 +108,20 @@ const sit = async ({ model, folder, ms, workerCount }: Sitting): Promise<E.Eithe
   return problems.length > 0 ? E.left(text) : E.right(text)
 }
 
-const main = async (): Promise<E.Either<string, string>> => {
+/** The folder for this version of the model; those of other versions are removed. */
+const folderOf = async (parent: string, { name, module, constants = {} }: Model): Promise<string> => {
+  const hash = await modelHash(join(import.meta.dirname, module), constants)
+  const own = resolve(parent, name)
+  for (const other of existsSync(own) ? await readdir(own) : [])
+    if (other !== hash && /^[0-9a-f]{64}$/.test(other)) {
+      process.stdout.write(`${name} has changed since its last run, and begins again\n`)
+      await rm(join(own, other), { recursive: true })
+    }
+  return join(own, hash)
+}
+
+/** Prints a line for each model that it has worked on. */
+const main = async (): Promise<E.Either<string, undefined>> => {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
     options: {
@@ -119,29 +135,28 @@ const main = async (): Promise<E.Either<string, string>> => {
     return E.left(`--workers ${values.workers}: give a whole number from 1 on`)
   const manifest = await readManifest()
   if (E.isLeft(manifest)) return manifest
-  const [name = DEFAULT_MODEL] = positionals
-  const models = manifest.right.filter(({ properties }) => properties === undefined)
-  const model = models.find((candidate) => candidate.name === name)
-  if (model === undefined) return E.left(`${name}: choose a model of safety from spec/manifest.json`)
-  const hash = await modelHash(join(import.meta.dirname, model.module), model.constants ?? {})
-  const own = resolve(values.folder, name)
-  for (const other of existsSync(own) ? await readdir(own) : [])
-    if (other !== hash && /^[0-9a-f]{64}$/.test(other)) {
-      process.stdout.write(`${name} has changed since its last run, and begins again\n`)
-      await rm(join(own, other), { recursive: true })
-    }
-  const sitting = {
-    model,
-    folder: join(own, hash),
-    ms: Number(values.minutes) * 60_000,
-    workerCount: Number(values.workers),
+  const models: Model[] = []
+  for (const name of positionals.length > 0 ? positionals : DEFAULT_MODELS) {
+    const model = manifest.right.find((each) => each.name === name && each.properties === undefined)
+    if (model === undefined) return E.left(`${name}: choose a model of safety from spec/manifest.json`)
+    models.push(model)
   }
-  return E.bimap(
-    (text: string) => `FAIL ${name}: ${text}`,
-    (text: string) => `ok   ${name}: ${text}`,
-  )(await sit(sitting))
+  const endMs = performance.now() + Number(values.minutes) * 60_000
+  for (const model of models) {
+    const folder = await folderOf(values.folder, model)
+    const sat = await sit({
+      model,
+      folder,
+      ms: endMs - performance.now(),
+      workerCount: Number(values.workers),
+    })
+    if (E.isLeft(sat)) return E.left(`FAIL ${model.name}: ${sat.left}`)
+    process.stdout.write(`ok   ${model.name}: ${sat.right}\n`)
+    if (sat.right === UNFINISHED) break
+  }
+  return E.right(undefined)
 }
 
 const outcome = await main()
-process.stdout.write(`${E.toUnion(outcome)}\n`)
+if (E.isLeft(outcome)) process.stdout.write(`${outcome.left}\n`)
 process.exitCode = E.isLeft(outcome) ? 1 : 0

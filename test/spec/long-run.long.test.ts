@@ -19,7 +19,7 @@ describe('a long run of a model', function () {
   after(() => rmSync(folder, { recursive: true }))
 
   const sit = (
-    model: string,
+    models: string,
     minutes: number,
     workers: number,
   ): readonly [status: number | null, output: string] => {
@@ -28,17 +28,19 @@ describe('a long run of a model', function () {
       '--import=tsx',
       'spec/long-run.ts',
       ...options,
-      model,
+      ...models.split(' '),
     ])
     return [status, stdout.toString()]
   }
 
-  it('continues from its checkpoint, also with another number of workers, and ends with all states', () => {
+  it('continues from its checkpoint, also with another number of workers, ends with all states, and begins the next model', () => {
     const model = 'MonElection'
     const distinct = manifest.models.find(({ name }) => name === model)?.distinct
     // TLC writes its first checkpoint after three seconds, when it has a fraction of these states.
-    assert.match(sit(model, 0, 1)[1], /^ok .*the same command continues$/m)
-    const [status, output] = sit(model, 60, 2)
+    const [, begun] = sit(`${model} MonElection-alone`, 0, 1)
+    assert.match(begun, /ok +MonElection: .*the same command continues\n$/)
+    const [status, output] = sit(`${model} MonElection-alone`, 60, 2)
+    assert.match(output, /^ok +MonElection-alone: complete/m)
     assert.match(output, /^Recovery completed/m)
     assert.ok(output.includes(`complete, ${String(distinct)} distinct states`), output)
     assert.equal(status, 0)

@@ -84,6 +84,9 @@ export const notePaxos = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
   if (leaseEnd !== undefined) step.args['leaseEnd'] = leaseEnd
   const message = text.startsWith('handle_') ? messageIn(text.slice(text.indexOf(' ') + 1)) : undefined
   if (message !== undefined) step.say('args', message.fields, place)
+  // A leader that has an accepted value names it before this line.
+  if (text.startsWith('collect with pn') && step.after['valuePn'] === undefined)
+    step.facts.push({ path: 'after.valuePn', value: undefined, place })
   for (const [pattern, meaning] of RULES) {
     const found = pattern.exec(text)
     if (found === null) continue

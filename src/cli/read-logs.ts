@@ -1,4 +1,6 @@
 /** Finds out whose logs some files are, and reads the steps in them. */
+import { readdir, stat } from 'node:fs/promises'
+import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Converter } from '../ceph-log/convert.ts'
 import { EntryReader, microsecondsOf, type Entry } from '../ceph-log/entry.ts'
@@ -45,14 +47,64 @@ async function* entriesOf(
   }
 }
 
-/** The file's monitor, and the time of its first line. */
-const ownerOf = async (
-  file: string,
-): Promise<{ readonly name: string; readonly time: number } | undefined> => {
+/** A file, its monitor, and the time of its first line. */
+interface Owned {
+  readonly file: string
+  readonly name: string
+  readonly time: number
+}
+
+/** Undefined for a file without a line of a monitor. */
+const ownerOf = async (file: string): Promise<Owned | undefined> => {
   for await (const entries of entriesOf([file], { since: -Infinity, until: Infinity }))
     for (const entry of entries)
-      if ('name' in entry) return { name: entry.name, time: microsecondsOf(entry.time) }
+      if ('name' in entry) return { file, name: entry.name, time: microsecondsOf(entry.time) }
   return undefined
+}
+
+/** Ceph names a log `ceph-mon.NAME.log`. Beside it are those of other daemons, which may be large. */
+const MONITOR_FILE = /\bmon\./
+
+const ownedInFolder = async (
+  folder: string,
+  say: (text: string) => void,
+): Promise<E.Either<string, readonly Owned[]>> => {
+  const names = (await readdir(folder, { withFileTypes: true }))
+    .filter((entry) => entry.isFile() || entry.isSymbolicLink())
+    .map(({ name }) => name)
+    .sort()
+  const likely = names.filter((name) => MONITOR_FILE.test(name))
+  const owned: Owned[] = []
+  for (const file of (likely.length > 0 ? likely : names).map((name) => join(folder, name))) {
+    const read = stat(file).then((stats) => (stats.isFile() ? ownerOf(file) : undefined))
+    const owner = await reading(file, read.then(E.right))
+    if (E.isLeft(owner)) return owner
+    if (owner.right === undefined) say(`${file}: no lines of a ceph-mon, left out`)
+    else owned.push(owner.right)
+  }
+  return owned.length > 0
+    ? E.right(owned)
+    : E.left(
+        `${folder}: has no log of a ceph-mon; name the files or their own folder, such as /var/log/ceph/FSID under cephadm`,
+      )
+}
+
+/** The logs that an argument stands for. */
+const ownedAt = async (
+  path: string,
+  say: (text: string) => void,
+): Promise<E.Either<string, readonly Owned[]>> => {
+  const stats = await stat(path)
+  if (stats.isDirectory()) return ownedInFolder(path, say)
+  if (!stats.isFile())
+    return E.left(`${path}: not a file, and a log is read several times; save it to a file first`)
+  const owner = await ownerOf(path)
+  if (owner !== undefined) return E.right([owner])
+  if (stats.size > 0)
+    return E.left(`${path}: not the log of a ceph-mon; it must log to a file, with ${SETTINGS}`)
+  // As the newest file is after a rotation.
+  say(`${path}: empty, left out`)
+  return E.right([])
 }
 
 const surveyed = async (
@@ -78,23 +130,24 @@ const surveyed = async (
   return E.right({ name, rank: survey.rank, files, survey })
 }
 
-/** The logs by rank. Errors: the first file that cannot be read, is not a monitor's log, or has too little detail. */
+/** The logs in these files and folders, by rank. Errors: the first file that cannot be read, is not a monitor's log, or has too little detail. */
 export const surveyLogs = async (
   paths: readonly string[],
   period: Period,
   say: (text: string) => void,
 ): Promise<E.Either<string, readonly MonitorLog[]>> => {
-  const owned: { readonly file: string; readonly name: string; readonly time: number }[] = []
-  for (const file of paths) {
-    const owner = await reading(file, ownerOf(file).then(E.right))
-    if (E.isLeft(owner)) return owner
-    if (owner.right === undefined)
-      return E.left(`${file}: not the log of a ceph-mon; it must log to a file, with ${SETTINGS}`)
-    const { name, time } = owner.right
-    const same = owned.find((other) => other.name === name && other.time === time)
-    if (same !== undefined) return E.left(`${file}: the same log as ${same.file}; give it once`)
-    owned.push({ file, name, time })
+  const owned: Owned[] = []
+  for (const path of paths) {
+    const found = await reading(path, ownedAt(path, say))
+    if (E.isLeft(found)) return found
+    for (const one of found.right) {
+      const same = owned.find(({ name, time }) => name === one.name && time === one.time)
+      if (same !== undefined) return E.left(`${one.file}: the same log as ${same.file}; give it once`)
+      owned.push(one)
+    }
   }
+  if (owned.length === 0)
+    return E.left(`${paths.join(', ')}: empty; the monitors must log to files, with ${SETTINGS}`)
   const logs: MonitorLog[] = []
   for (const name of new Set(owned.map((one) => one.name))) {
     const files = owned

@@ -125,6 +125,39 @@ describe('check-logs', function () {
     assert.match(await refusal(forgetful, C, at), /its store has lost numbers/)
   })
 
+  it('names the collect of a leader that has lost its accepted value at a restart', async () => {
+    const at = find(logs[A], /learned uncommitted /)
+    assert.ok(find(logs[A], /\(\?\?\?\).* init last_pn/, 1) < at)
+    const lost = edited(A, (lines) => lines.toSpliced(at, 1))
+    assert.match(await refusal(lost, A, at + 1), /valuePn after the step is none, the model has 300/)
+  })
+
+  it('names the answer of a peon that has lost its accepted value at a restart', async () => {
+    const shares = find(logs[C], /sharing our accepted but uncommitted value/)
+    const lines = logs[C] ?? []
+    const bootstrap = lines.findLastIndex((line, at) => at < shares && line.endsWith(' bootstrap'))
+    const start = lines[bootstrap]?.replace(
+      /mon\.c@.*/,
+      'mon.c@-1(???).paxos(paxos recovering c 1..30) init last_pn: 0 accepted_pn: 300 last_committed: 30 first_committed: 1',
+    )
+    const restarted = lines.toSpliced(bootstrap, 0, start ?? '')
+    const kept = await checked(logs.with(C, restarted))
+    assert.equal(kept.code, EXIT.conforms, kept.text)
+    const lost = restarted.toSpliced(shares + 1, 2, lines[shares + 1]?.replace('opn 300', 'opn 0') ?? '')
+    assert.match(
+      await refusal(logs.with(C, lost), C, shares + 1),
+      /uncommittedPn of LAST .* is 0, the model has 300/,
+    )
+  })
+
+  it('names the commit of a second value for a version, when all stores were emptied', async () => {
+    const dayLater = (line: string): string => line.replaceAll('2026-12-26T', '2026-12-27T')
+    const twice = logs.map((lines) => [...lines, ...lines.map(dayLater)])
+    const { code, text } = await checked(twice)
+    assert.equal(code, EXIT.violates, text)
+    assert.match(text, /^0\.log:\d+: mon\.a, CommitWritten at 2026-12-27.* another value as version 1$/m)
+  })
+
   it('accepts logs that begin and end at different times', async () => {
     for (const [from, to] of [
       [0.1, 0.9],

@@ -1,14 +1,13 @@
 /**
  * A port that is open before its monitor is ready: connections wait instead of being refused.
  *
- * Limits: BACKLOG connections wait; further ones are dropped. Of what a waiting client sends, GREETING_BYTES_MAX are read.
+ * Limits: BACKLOG connections wait; further ones are dropped.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import net, { createServer, type Server, type Socket } from 'node:net'
+import { park } from './parked-socket.ts'
 
 const BACKLOG = 512
-/** Before the monitor answers, clients send less than a hundred bytes. */
-const GREETING_BYTES_MAX = 4096
 
 /** In newer releases of Node.js than the one whose types are used here: an address that is bound at once. */
 interface NewerNet {
@@ -46,8 +45,8 @@ export const listenAt = (
 export class EarlyPort {
   readonly host: string
   readonly port: number
-  /** Each with what it has sent. */
-  private readonly waiting = new Map<Socket, Buffer>()
+  /** Each with what ends its wait. */
+  private readonly waiting = new Map<Socket, () => void>()
   private readonly server: Server
 
   private constructor(host: string, port: number) {
@@ -68,12 +67,11 @@ export class EarlyPort {
   /** Passes the waiting connections to `accept`, which has to resume them, and from now on every new one. */
   handOver(accept: (socket: Socket) => void): Server {
     this.server.removeAllListeners('connection').on('connection', accept)
-    for (const [socket, greeting] of this.waiting) {
+    for (const [socket, unpark] of this.waiting) {
       // A client that has just left, whose 'close' event is still to come.
       if (!socket.readable) continue
-      socket.pause().removeAllListeners('data').off('error', ignore).ref()
-      socket.unshift(greeting)
-      accept(socket)
+      unpark()
+      accept(socket.ref())
     }
     this.waiting.clear()
     return this.server.ref()
@@ -89,19 +87,12 @@ export class EarlyPort {
       socket.destroy()
       return
     }
-    this.waiting.set(socket, NOTHING)
-    // Only reading shows that a client has left. Most leave after a while, and connect again or to another monitor.
-    socket
-      .on('error', ignore)
-      .on('close', () => this.waiting.delete(socket))
-      .on('data', (chunk) => {
-        const greeting = Buffer.concat([this.waiting.get(socket) ?? NOTHING, chunk])
-        this.waiting.set(socket, greeting)
-        if (greeting.length > GREETING_BYTES_MAX) socket.pause()
-      })
+    // Most clients leave after a while, and connect again or to another monitor.
+    this.waiting.set(
+      socket,
+      park(socket, () => this.waiting.delete(socket)),
+    )
   }
 }
-
-const NOTHING = Buffer.alloc(0)
 
 const ignore = (): void => undefined

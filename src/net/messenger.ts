@@ -45,6 +45,7 @@ import { peerKey } from './msgr2/session-table.ts'
 import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } from './net-context.ts'
 import { NetCounts } from './net-counts.ts'
 import { Ports } from './ports.ts'
+import { NO_POST, Shifts } from './shifts.ts'
 
 /** How many times per idle timeout the messenger looks for idle connections. */
 const IDLE_SWEEPS = 8
@@ -58,6 +59,7 @@ export class Messenger {
   private readonly options: MessengerOptions
   private readonly net: NetContext
   private readonly handshakes: Handshakes
+  private readonly shifts: Shifts
   private readonly entrance: Entrance
   private readonly acceptor: Acceptor
   private readonly legacyAcceptor: LegacyAcceptor
@@ -94,6 +96,7 @@ export class Messenger {
     const limits = { ...NET_LIMITS, ...options.limits }
     this.net = this.context(limits)
     this.handshakes = new Handshakes(this.net)
+    this.shifts = new Shifts(options.clock.now, options.post ?? (() => NO_POST))
     this.entrance = new Entrance({
       now: options.clock.now,
       patienceMs: limits.readyTimeoutMs,
@@ -244,6 +247,7 @@ export class Messenger {
     return async () => {
       this.stopped = true
       for (const sweep of this.sweeps) clearInterval(sweep)
+      this.shifts.close()
       this.entrance.close()
       this.handshakes.dropAll()
       this.drop([...this.connections.values()], 'shutdown')
@@ -259,11 +263,11 @@ export class Messenger {
 
   private accept(socket: Socket, addr: EntityAddr): void {
     const known = this.ports.isFormer(addr) ? addr : (legacyAddr(this.ownAddrs) ?? addr)
-    this.entrance.arrive(socket, () =>
+    const begin = (): void =>
       addr.type === ADDR_TYPE.legacy
         ? this.legacyAcceptor.accept(socket, known)
-        : this.acceptor.accept(socket),
-    )
+        : this.acceptor.accept(socket)
+    this.shifts.arrive(socket, () => this.entrance.arrive(socket, begin))
   }
 
   private context(limits: NetContext['limits']): NetContext {

@@ -20,6 +20,7 @@ import type { Opening } from './msgr2/session-opening.ts'
 import type { BulkTurns } from './bulk-turns.ts'
 import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
+import type { Post } from './shifts.ts'
 
 export interface NetLimits {
   readonly connectTimeoutMs: number
@@ -58,6 +59,8 @@ export interface MessengerOptions {
   readonly authClientFor: AuthClientFor
   readonly onEvent: (event: NetEvent) => void
   readonly limits?: Partial<NetLimits>
+  /** Of a monitor; see shifts.ts. */
+  readonly post?: () => Post
   /** Seals and opens frames; NODE_GCM by default. */
   readonly gcm?: Gcm
 }

@@ -45,6 +45,7 @@ import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
 import { limitMemory } from './os/memory-limit.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
+import { postOf } from './post.ts'
 import { Recorder } from './recorder.ts'
 import { writeRelease } from './release-file.ts'
 import { tellReady, type ServiceManager } from './service-manager.ts'
@@ -176,6 +177,7 @@ class Runtime {
         ownAuthorizer(this.state, type, { now: now(), entropy: this.entropy.next() }),
       onEvent: (event) => this.onNetEvent(event),
       gcm: fastestGcm(),
+      post: () => postOf(this.state),
       limits: { keepaliveMs: this.state.config.options.ms('monclave_keepalive') },
     })
   }

@@ -18,7 +18,8 @@ import { describeSystemError, systemError } from './os/system-error.ts'
 import { RecorderFiles } from './recorder-files.ts'
 
 const FLUSH_MS = 500
-const BLOCK_BYTES_MAX = 128 << 10
+/** With a little more, still less than the 128 KiB for which bin/ceph-mon has malloc ask the system for new pages. */
+const BLOCK_BYTES_MAX = 96 << 10
 const PIECES_PER_BLOCK = 4
 const PAUSE_MS = 60_000
 /**
@@ -27,7 +28,7 @@ const PAUSE_MS = 60_000
  */
 const PART_SHARE = 1 / 5
 const PART_BYTES_MAX = 256 << 20
-/** An idle monitor deflates everything, and a busy one no more than takes a thousandth of its time. */
+/** An idle monitor deflates everything, in at most a thousandth of its time. One that records more than that deflates nothing. */
 const DEFLATED_BYTES_PER_MS = 32
 const DEFLATED_AT_ONCE_MAX = 1 << 20
 
@@ -43,7 +44,7 @@ export class Recorder {
     { readonly pieces: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
   private pausedUntilMs: number | undefined
   private timer: NodeJS.Timeout | undefined
-  /** By `awakeMs`: when all that has been deflated is paid for. */
+  /** By `awakeMs`: when all that has been deflated, or was too much for that, is paid for. */
   private deflatedUntilMs = -Infinity
 
   constructor(config: MonitorConfig, disk: Disk, log: Recorder['log']) {
@@ -139,8 +140,9 @@ export class Recorder {
   private flush(): void {
     clearTimeout(this.timer)
     this.timer = undefined
-    if (this.tape.length === 0) return
-    const frame = this.frameOf(FRAME.steps, this.tape.take())
+    const steps = this.tape.take()
+    if (steps.length === 0) return
+    const frame = this.frameOf(FRAME.steps, steps)
     this.stepBytes += frame.length
     this.files.append(frame)
   }
@@ -149,7 +151,7 @@ export class Recorder {
     const nowMs = awakeMs()
     const from = Math.max(this.deflatedUntilMs, nowMs - DEFLATED_AT_ONCE_MAX / DEFLATED_BYTES_PER_MS)
     const until = from + payload.length / DEFLATED_BYTES_PER_MS
-    if (until <= nowMs) this.deflatedUntilMs = until
+    this.deflatedUntilMs = Math.min(until, nowMs + FLUSH_MS)
     return frameBytes(kind, payload, until <= nowMs)
   }
 

@@ -10,7 +10,7 @@ import { type MonitorEffect, printLogText } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Op } from '../store/transaction.ts'
-import { foldFacts, partOf } from './digest.ts'
+import { foldFacts, isHashed } from './digest.ts'
 import type { Finding, ReplayedStep, ReplayResult } from './replay.ts'
 
 /** Recorded text comes from clients too. */
@@ -84,7 +84,7 @@ const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): re
     case 'Log':
       return [`log ${effect.level}: ${printLogText(effect.text)}`]
     default:
-      return partOf(effect) === undefined ? [] : [fields(effect)]
+      return isHashed(effect._tag) ? [fields(effect)] : []
   }
 }
 

@@ -133,9 +133,7 @@ const withAddr = (hash: number, { sockaddr }: EntityAddr): number => {
 
 type Sending = Extract<MonitorEffect, { readonly message: unknown }>
 
-const withMessage = (hash: number, effect: Sending): number => {
-  const { message, tid } = effect
-  const to = effect._tag === 'Send' ? effect.connection : effect.addrs.reduce(withAddr, 0)
+const withMessage = (hash: number, to: number, { message, tid }: Sending): number => {
   const next = withName(withBigint(mixed(hash, to), tid), message._tag)
   // The length of a dump of `config-key` depends on the characters of its values.
   return message._tag === 'MMonCommandAck' && message.cmd[0]?.includes('config-key dump') === true
@@ -143,38 +141,30 @@ const withMessage = (hash: number, effect: Sending): number => {
     : withFields(next, message, 1)
 }
 
-/** The hash that an effect counts in; undefined for one that does not count. */
-export const partOf = ({ _tag: tag }: MonitorEffect): Exclude<Part, 'state'> | undefined => {
-  if (tag === 'Log' || tag === 'Trace' || tag === 'ReadAhead') return undefined
-  if (tag === 'Write') return 'writes'
-  return tag === 'StartTimer' || tag === 'StopTimer' ? 'timers' : 'messages'
-}
+/** Whether an effect counts in one of the hashes. */
+export const isHashed = (tag: MonitorEffect['_tag']): boolean =>
+  tag !== 'Log' && tag !== 'Trace' && tag !== 'ReadAhead'
 
-const withEffect = (hash: number, effect: MonitorEffect): number => {
-  switch (effect._tag) {
-    case 'Send':
-    case 'SendToMon':
-      return withMessage(hash, effect)
-    case 'Write':
-      return effect.transaction.ops.reduce(withOp, mixed(hash, effect.durable ? 2 : 1))
-    case 'StartTimer':
-      return withNumber(withName(hash, effect.timer), effect.ms)
-    case 'StopTimer':
-      return withName(hash, effect.timer)
-    case 'AuthReplyReady':
-      return withFields(withName(hash, effect.reply._tag), effect.reply, 0)
-    default:
-      return withFields(withName(hash, effect._tag), effect, 0)
-  }
-}
+export const stateHashOf = (state: MonitorState): number => foldFacts(state, 0, withFact)
 
-export const digestOf = (state: MonitorState, effects: readonly MonitorEffect[]): Digest => {
-  let [writes, messages, timers] = [0, 0, 0]
+/** `state`: its `stateHashOf`. */
+export const digestOf = (state: number, effects: readonly MonitorEffect[]): Digest => {
+  let writes = 0
+  let messages = 0
+  let timers = 0
   for (const effect of effects) {
-    const part = partOf(effect)
-    if (part === 'messages') messages = withEffect(messages, effect)
-    else if (part === 'timers') timers = withEffect(timers, effect)
-    else if (part === 'writes') writes = withEffect(writes, effect)
+    // Read once: with so many kinds of effects, each read is a search.
+    const { _tag: tag } = effect
+    if (!isHashed(tag)) continue
+    if (tag === 'Send') messages = withMessage(messages, effect.connection, effect)
+    else if (tag === 'SendToMon') messages = withMessage(messages, effect.addrs.reduce(withAddr, 0), effect)
+    else if (tag === 'Write')
+      writes = effect.transaction.ops.reduce(withOp, mixed(writes, effect.durable ? 2 : 1))
+    else if (tag === 'StartTimer') timers = withNumber(withName(timers, effect.timer), effect.ms)
+    else if (tag === 'StopTimer') timers = withName(timers, effect.timer)
+    else if (tag === 'AuthReplyReady')
+      messages = withFields(withName(messages, effect.reply._tag), effect.reply, 0)
+    else messages = withFields(withName(messages, tag), effect, 0)
   }
-  return { state: foldFacts(state, 0, withFact), writes, messages, timers }
+  return { state, writes, messages, timers }
 }

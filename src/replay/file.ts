@@ -15,6 +15,7 @@ import { encoded } from '../codec/writer.ts'
 
 const FORMAT = 1
 const FIRST_LINE = /^monclave recording (\d+)\n/
+const FRAME_HEAD_BYTES = 10
 export const FRAME = { head: 1, piece: 2, complete: 3, steps: 4 } as const
 export type FrameKind = (typeof FRAME)[keyof typeof FRAME]
 
@@ -54,7 +55,7 @@ export const frameBytes = (kind: FrameKind, payload: Buffer, deflate: boolean): 
     w.u32(body.length)
     w.u32(crc32c(CRC_SEED, body))
     w.raw(body)
-  })
+  }, FRAME_HEAD_BYTES + body.length)
 }
 
 export const headBytes = (head: Head): Buffer =>

@@ -16,7 +16,7 @@ import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import { step } from '../monitor/step.ts'
 import { UnreadError } from '../store/unread.ts'
 import { StoreView } from '../store/view.ts'
-import { type Digest, digestOf, mixed, type Part, PARTS } from './digest.ts'
+import { type Digest, digestOf, mixed, type Part, PARTS, stateHashOf } from './digest.ts'
 import type { RecordingFile } from './file.ts'
 import { RecordedDisk } from './recorded-disk.ts'
 import { firstDifference, stateIn } from './snapshot.ts'
@@ -197,7 +197,7 @@ export class MonitorReplay {
       return undefined
     }
     const [state, effects] = stepped.right
-    const digest = digestOf(state, effects)
+    const digest = digestOf(stateHashOf(state), effects)
     const { hash } = this.result
     hash.recorded = withDigest(hash.recorded, recorded)
     hash.replayed = withDigest(hash.replayed, digest)

@@ -4,7 +4,9 @@ import { readJson } from '../base/loose-json.ts'
 import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
-import { HIDDEN, hideInTransaction, hideKey, hideKeyTexts, isHiddenKey } from './stand-in.ts'
+import { encoded } from '../codec/writer.ts'
+import { isAt, stringEnd, stringField } from './json-fields.ts'
+import { HIDDEN, hideInTransaction, hideKey, hideKeyTexts, hideRange, isHiddenKeyAt } from './stand-in.ts'
 
 /** False for most messages, in which `hideInMessage` would find nothing. */
 export const mayHaveSecret = (message: Message): boolean => {
@@ -20,23 +22,25 @@ export const mayHaveSecret = (message: Message): boolean => {
   }
 }
 
+/** Decoded buffers are views of `raw.front`; gives the same part of its copy. */
+const partOf = (front: Buffer, raw: RawMessage, view: Buffer): Buffer => {
+  const at = view.byteOffset - raw.front.byteOffset
+  return view.length === 0 ? view : front.subarray(at, at + view.length)
+}
+
+const hideValue = (value: Buffer): void => {
+  if (value.length > 0 && !hideInTransaction(value)) value.fill(HIDDEN)
+}
+
 /** Changes `copy`, a copy of the bytes of `raw`, of which `message` is the decoded form. */
 export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments): void => {
-  // Decoded buffers are views of `raw.front`.
-  const copyOf = (view: Buffer): Buffer => {
-    const at = view.byteOffset - raw.front.byteOffset
-    return view.length === 0 ? view : copy.front.subarray(at, at + view.length)
-  }
-  const hideValue = (view: Buffer): void => {
-    const value = copyOf(view)
-    if (value.length > 0 && !hideInTransaction(value)) value.fill(HIDDEN)
-  }
+  const copyOf = (view: Buffer): Buffer => partOf(copy.front, raw, view)
   switch (message._tag) {
     case 'MMonPaxos':
-      for (const value of message.values.values()) hideValue(value)
+      for (const value of message.values.values()) hideValue(copyOf(value))
       return
     case 'MMonSync':
-      hideValue(message.chunk)
+      hideValue(copyOf(message.chunk))
       return
     case 'MMonUsedPendingKeys':
       for (const { key } of message.used.values()) hideKey({ ...key, secret: copyOf(key.secret) })
@@ -50,7 +54,10 @@ export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments)
     case 'MMonCommand':
     case 'MMonCommandAck':
     case 'MCommand':
-      hideInCommand(message.cmd.join(''), copy)
+      if (message.cmd.length > 1) hideInPieces(message.cmd, copy)
+      // The text of an answer comes before the command, and may quote anything.
+      else if (message._tag === 'MMonCommandAck') hideInCommand(copy, wireBytes(message.cmd.join('')))
+      else hideInCommand(copy)
       return
     default:
   }
@@ -64,53 +71,73 @@ export const hideInRaw = (raw: RawMessage, copy: Segments): void => {
   if (E.isRight(message)) hideInMessage(message.right, raw, copy)
 }
 
-const CONFIG_KEY_COMMAND = /"prefix"\s*:\s*"config-key /
-const KEY_FIELD = /"key"\s*:\s*"([^"]*)/
-const VALUE_FIELD = /("val"\s*:\s*)("[^"\\]*(?:\\[^][^"\\]*)*")/g
-const DISK_KEY_FIELD = /("dmcrypt_key"\s*:\s*)("[^"\\]*(?:\\[^][^"\\]*)*")/g
 const DISK_KEY_WORD = /(dmcrypt_key=)(\S*)/g
 
 /** Whether the value of the command with this text, its input and its output get stand-ins. */
-export const hasHiddenValue = (text: string): boolean =>
-  CONFIG_KEY_COMMAND.test(text) && isHiddenKey(KEY_FIELD.exec(text)?.[1] ?? '')
+export const hasHiddenValue = (text: Buffer): boolean => {
+  let at = stringField(text, 'prefix')
+  while (at >= 0 && !isAt(text, at, 'config-key ')) at = stringField(text, 'prefix', at)
+  if (at < 0) return false
+  const key = stringField(text, 'key')
+  return key < 0 || isHiddenKeyAt(text, key, text.length)
+}
 
-/** `front` contains the command's text, and `data` is its input or its output. */
-export const hideInCommand = (text: string, { front, data }: Segments): void => {
+/** `front` contains the command's `text`, and `data` is its input or its output. */
+const hideInCommand = ({ front, data }: Segments, text = front): void => {
   if (hasHiddenValue(text)) {
-    hideFields(front, VALUE_FIELD)
-    data.fill(HIDDEN)
+    hideFields(front, 'val')
+    hideRange(data, 0, data.length)
   } else if (data.length > 0) asOneBytePerCharacter(data, hideInInput)
 }
 
-/** The text of a command with a stand-in for its value. */
-export const hiddenText = (text: string): string => {
-  const front = wireBytes(text)
-  hideInCommand(text, { front, data: Buffer.alloc(0) })
-  return textOf(front)
+/** Copies with stand-ins of the pieces of a command's text, and of its input or output. */
+export const hiddenCommand = (
+  cmd: readonly string[],
+  original: Buffer,
+): { readonly pieces: readonly Buffer[]; readonly data: Buffer } => {
+  const pieces = cmd.map(wireBytes)
+  const [front, data] = [Buffer.concat(pieces), Buffer.from(original)]
+  hideInCommand({ front, data })
+  let at = 0
+  return { pieces: pieces.map(({ length }) => front.subarray(at, (at += length))), data }
+}
+
+/** In a message each piece has its length before it, and a value may lie across several. */
+const hideInPieces = (cmd: readonly string[], copy: Segments): void => {
+  const { pieces, data } = hiddenCommand(cmd, copy.data)
+  const at = copy.front.lastIndexOf(encoded((w) => w.array(cmd, (out, piece) => out.string(piece))))
+  copy.front.set(
+    encoded((w) => w.array(pieces, (out, piece) => out.blob(piece))),
+    at,
+  )
+  copy.data.set(data)
 }
 
 // `osd new` takes the key of an encrypted disk, which becomes a value of `config-key`.
 const hideInInput = (input: Buffer): void => {
   hideKeyTexts(input)
   if (!input.includes('dmcrypt_key')) return
-  hideFields(input, DISK_KEY_FIELD)
+  hideFields(input, 'dmcrypt_key')
   for (const { index, 1: name = '', 2: value = '' } of input.toString('latin1').matchAll(DISK_KEY_WORD))
     input.fill(HIDDEN, index + name.length, index + name.length + value.length)
 }
 
 /** A string with escapes is longer than its value. The stand-in has the length of the value, and blanks follow it. */
-const hideFields = (bytes: Buffer, field: RegExp): void => {
-  const text = bytes.toString('latin1')
-  // `matchAll` would copy the expression for each command.
-  for (let found = field.exec(text); found !== null; found = field.exec(text)) {
-    const { index, 1: name = '', 2: quoted = '' } = found
-    const length = quoted.includes('\\') ? valueLength(quoted) : quoted.length - 2
-    bytes.write(`"${HIDDEN.repeat(length)}"`.padEnd(quoted.length), index + name.length, 'latin1')
+const hideFields = (bytes: Buffer, name: string): void => {
+  for (let at = stringField(bytes, name); at >= 0;) {
+    const string = stringEnd(bytes, at)
+    if (string === undefined) return
+    const { end } = string
+    if (string.hasEscapes) {
+      const standIn = HIDDEN.repeat(valueLength(bytes.subarray(at - 1, end + 1)))
+      bytes.write(`${standIn}"`.padEnd(end + 1 - at), at, 'latin1')
+    } else hideRange(bytes, at, end)
+    at = stringField(bytes, name, end + 1)
   }
 }
 
-const valueLength = (quoted: string): number => {
-  const value = readJson(textOf(Buffer.from(quoted, 'latin1')))
+const valueLength = (quoted: Buffer): number => {
+  const value = readJson(textOf(quoted))
   return E.isRight(value) && typeof value.right === 'string' ? wireLength(value.right) : 0
 }
 

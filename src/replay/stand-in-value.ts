@@ -4,12 +4,12 @@
  * here.
  */
 import type { CryptoKey } from '../auth/crypto-key.ts'
-import { wireLength } from '../base/text.ts'
+import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { ParsedCommand } from '../service/contract.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
 import { HIDDEN, hideStored, standInKey } from './stand-in.ts'
-import { hasHiddenValue, hiddenText, hideInCommand, hideInRaw } from './stand-in-message.ts'
+import { hasHiddenValue, hiddenCommand, hideInRaw } from './stand-in-message.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -25,14 +25,16 @@ export const withStandIns = (o: Fields): Fields => {
     hideInRaw(o, copy)
     return { ...o, ...copy }
   }
-  if (isCommand(o)) return hiddenCommand(o)
+  if (isCommand(o)) return hiddenParsed(o)
   const { prefix, key, value, cmd, data, changes } = o
   // An operation of a transaction.
   if (typeof prefix === 'string' && typeof key === 'string' && Buffer.isBuffer(value))
     return { ...o, value: hiddenValue(prefix, key, value) }
   // A message with a command.
-  if (Array.isArray(cmd) && Buffer.isBuffer(data))
-    return { ...o, cmd: cmd.map(String).map(hiddenText), data: hiddenData(cmd.join(''), data) }
+  if (Array.isArray(cmd) && Buffer.isBuffer(data)) {
+    const hidden = hiddenCommand(cmd.map(String), data)
+    return { ...o, cmd: hidden.pieces.map(textOf), data: hidden.data }
+  }
   // The pending changes of `config-key`.
   if (changes instanceof Map) return { ...o, changes: new Map([...changes].map(hiddenChange)) }
   return o
@@ -49,17 +51,12 @@ const hiddenChange = ([key, value]: readonly [unknown, unknown]): readonly [unkn
   typeof key === 'string' && Buffer.isBuffer(value) ? hiddenValue(KV_PREFIX, key, value) : value,
 ]
 
-const hiddenData = (text: string, original: Buffer): Buffer => {
-  const data = Buffer.from(original)
-  hideInCommand(text, { front: Buffer.alloc(0), data })
-  return data
-}
-
-const hiddenCommand = (command: Fields & ParsedCommand): Fields => {
+const hiddenParsed = (command: Fields & ParsedCommand): Fields => {
   const { text, fields, args } = command
-  const hidden = { ...command, text: hiddenText(text), input: hiddenData(text, command.input) }
+  const { pieces, data } = hiddenCommand([text], command.input)
+  const hidden = { ...command, text: pieces.map(textOf).join(''), input: data }
   const given = fields.get('val')
-  if (typeof given !== 'string' || !hasHiddenValue(text)) return hidden
+  if (typeof given !== 'string' || !hasHiddenValue(wireBytes(text))) return hidden
   const val = HIDDEN.repeat(wireLength(given))
   const decoded = typeof args === 'object' ? { args: { ...args, val } } : {}
   return { ...hidden, fields: new Map(fields).set('val', val), ...decoded }

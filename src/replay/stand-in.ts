@@ -9,13 +9,13 @@ import { decodeAuthFull, decodeAuthIncrementals } from '../auth/auth-version.ts'
 import { type CryptoKey, parseCryptoKey, printCryptoKey } from '../auth/crypto-key.ts'
 import type { EntityAuth } from '../auth/entity-auth.ts'
 import type { RotatingByService } from '../auth/key-server-data.ts'
-import { decodeFrom, Reader } from '../codec/reader.ts'
+import { decodeFrom } from '../codec/reader.ts'
 import { encodeUtime } from '../codec/type/utime.ts'
 import { encoded } from '../codec/writer.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 import { CONFIG_PREFIX, HISTORY_PREFIX } from '../service/config/load.ts'
-import { decodeDelta } from '../service/kv/delta.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
+import { isAt } from './json-fields.ts'
 
 export const HIDDEN = 'x'
 
@@ -46,9 +46,8 @@ export const hideKeyTexts = (bytes: Buffer): void => {
 const READ_BY_MONITOR = [CONFIG_PREFIX, HISTORY_PREFIX, 'monclave/']
 
 /** Whether the value of this key of `config-key` gets a stand-in. */
-export const isHiddenKey = (key: string): boolean => !READ_BY_MONITOR.some((start) => key.startsWith(start))
+const isHiddenKey = (key: string): boolean => !READ_BY_MONITOR.some((start) => key.startsWith(start))
 
-const PREFIXES_WITH_SECRETS = ['auth', 'kv', KV_PREFIX, PAXOS_PREFIX]
 const VERSION = /^\d+$/
 const FULL_VERSION = /^full_\d+$/
 
@@ -62,15 +61,8 @@ const areFound = (prefix: string, key: string, value: Buffer): boolean => {
   if (prefix === 'auth' && FULL_VERSION.test(key)) return hideAllKeys(value)
   if (!VERSION.test(key)) return true
   if (prefix === PAXOS_PREFIX) return hideInTransaction(value)
-  if (prefix === 'kv') return hideDelta(value)
+  if (prefix === 'kv') return hideDelta(value, 0, value.length)
   return prefix !== 'auth' || hideChangedKeys(value)
-}
-
-const hideDelta = (value: Buffer): boolean => {
-  const delta = decodeFrom(decodeDelta, value)
-  if (E.isLeft(delta)) return false
-  for (const [key, bytes] of delta.right) if (isHiddenKey(key)) bytes?.fill(HIDDEN)
-  return true
 }
 
 const hideEntity = ({ key, pendingKey }: EntityAuth): void => {
@@ -113,19 +105,84 @@ export const isTransaction = (bytes: Buffer): boolean =>
   bytes[1] === 1 &&
   bytes.readUInt32LE(2) === bytes.length - ENVELOPE_BYTES
 
-/**
- * False if it is not a transaction. Every value that a monitor receives passes through here, so the operations that have no
- * secrets are skipped without being decoded. Grammar: store/transaction.ts.
- */
-export const hideInTransaction = (bytes: Buffer): boolean => {
-  const r = new Reader(bytes)
-  const hideInOp = (): void => {
-    r.u8()
-    const prefix = r.oneOf(PREFIXES_WITH_SECRETS)
-    if (prefix !== undefined) hideStored(prefix, r.string(), r.blob())
+// Every value that a monitor receives passes through the rest of this file, which therefore decodes and allocates little.
+
+const LENGTH_BYTES = 4
+const SHORT_BYTES_MAX = 64
+const COMPAT_MAX = 2
+const HIDDEN_BYTE = HIDDEN.charCodeAt(0)
+const LAST_DIGIT = 0x39
+const DECODED_PREFIXES = ['auth', PAXOS_PREFIX]
+
+/** Where the blob or string at `at` ends; after `end` if it does not fit. */
+const blobEnd = (bytes: Buffer, at: number, end: number): number =>
+  at + LENGTH_BYTES > end ? end + 1 : at + LENGTH_BYTES + bytes.readUInt32LE(at)
+
+const envelopeEnd = (bytes: Buffer, at: number, end: number): number =>
+  (bytes[at + 1] ?? 0) > COMPAT_MAX ? end + 1 : blobEnd(bytes, at + 2, end)
+
+const isString = (bytes: Buffer, at: number, end: number, text: string): boolean =>
+  end - at === LENGTH_BYTES + text.length && isAt(bytes, at + LENGTH_BYTES, text)
+
+/** As `isHiddenKey`, for the key from `from` to `end`. */
+export const isHiddenKeyAt = (bytes: Buffer, from: number, end: number): boolean => {
+  for (const start of READ_BY_MONITOR)
+    if (start.length <= end - from && isAt(bytes, from, start)) return false
+  return true
+}
+
+/** Buffer's own `fill` takes several times as long for a short value. */
+export const hideRange = (bytes: Buffer, from: number, end: number): void => {
+  if (end - from > SHORT_BYTES_MAX) bytes.fill(HIDDEN_BYTE, from, end)
+  else for (let at = from; at < end; at++) bytes[at] = HIDDEN_BYTE
+}
+
+/** Grammar: service/kv/delta.ts. */
+const hideDelta = (bytes: Buffer, from: number, end: number): boolean => {
+  if (end - from < LENGTH_BYTES) return false
+  for (let left = bytes.readUInt32LE(from), at = from + LENGTH_BYTES; left > 0; left--) {
+    const keyEnd = blobEnd(bytes, at, end)
+    const next = bytes[keyEnd] === 0 ? keyEnd + 1 : blobEnd(bytes, keyEnd + 1, end)
+    if (next > end) return false
+    if (isHiddenKeyAt(bytes, at + LENGTH_BYTES, keyEnd)) hideRange(bytes, keyEnd + 1 + LENGTH_BYTES, next)
+    at = next
   }
-  r.versioned(2, () => {
-    for (let left = r.count(); left > 0 && !r.failed; left--) r.versioned(2, hideInOp)
-  })
-  return !r.failed
+  return true
+}
+
+const hideInOp = (bytes: Buffer, at: number, end: number): boolean => {
+  const prefixAt = at + ENVELOPE_BYTES + 1
+  const keyAt = blobEnd(bytes, prefixAt, end)
+  const valueAt = blobEnd(bytes, keyAt, end)
+  const valueEnd = blobEnd(bytes, valueAt, end)
+  if (valueEnd > end) return false
+  const from = valueAt + LENGTH_BYTES
+  // The other prefixes have secrets only in versions, whose keys end with a digit.
+  const mayBeVersion = (bytes[valueAt - 1] ?? 0) <= LAST_DIGIT
+  if (isString(bytes, prefixAt, keyAt, KV_PREFIX)) {
+    if (isHiddenKeyAt(bytes, keyAt + LENGTH_BYTES, valueAt)) hideRange(bytes, from, valueEnd)
+  } else if (mayBeVersion && isString(bytes, prefixAt, keyAt, 'kv')) {
+    if (!hideDelta(bytes, from, valueEnd)) hideRange(bytes, from, valueEnd)
+  } else if (mayBeVersion)
+    for (const prefix of DECODED_PREFIXES)
+      if (isString(bytes, prefixAt, keyAt, prefix))
+        hideStored(
+          prefix,
+          bytes.toString('latin1', keyAt + LENGTH_BYTES, valueAt),
+          bytes.subarray(from, valueEnd),
+        )
+  return true
+}
+
+/** False if it is not a transaction. Grammar: store/transaction.ts. */
+export const hideInTransaction = (bytes: Buffer): boolean => {
+  const end = envelopeEnd(bytes, 0, bytes.length)
+  let at = ENVELOPE_BYTES + LENGTH_BYTES
+  if (end > bytes.length || at > end) return false
+  for (let left = bytes.readUInt32LE(ENVELOPE_BYTES); left > 0; left--) {
+    const next = envelopeEnd(bytes, at, end)
+    if (next > end || !hideInOp(bytes, at, next)) return false
+    at = next
+  }
+  return true
 }

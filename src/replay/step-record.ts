@@ -12,7 +12,6 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { describeDecodeError } from '../codec/error.ts'
-import { writeU64 } from '../codec/int64.ts'
 import { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { decodeMessage } from '../message/message.ts'
@@ -22,7 +21,7 @@ import { splitKey } from '../store/key.ts'
 import type { Digest } from './digest.ts'
 import { hideStored } from './stand-in.ts'
 import { hideInMessage, mayHaveSecret } from './stand-in-message.ts'
-import { readValue, writeCopy, writeValue } from './value.ts'
+import { readValue, writeCopy, writeText, writeValue } from './value.ts'
 
 const TAG = {
   start: 1,
@@ -75,7 +74,39 @@ export interface StepRecord {
   readonly outcome: Outcome
 }
 
-export const writeCause = (w: Writer, cause: Cause): void => {
+export const writeStep = (
+  w: Writer,
+  { cause, values, notes, witnessed }: Omit<StepRecord, 'outcome'>,
+  outcome: Outcome,
+): void => {
+  writeCause(w, cause)
+  for (const [key, value] of values) {
+    w.u8(TAG.value)
+    writeText(w, key)
+    w.optional(value, (out, bytes) => writeCopy(out, bytes, (copy) => hideStored(...splitKey(key), copy)))
+  }
+  for (const [label, result] of witnessed) {
+    w.u8(TAG.witness)
+    writeText(w, label)
+    writeValue(w, result)
+  }
+  for (const note of notes) {
+    w.u8(TAG.note)
+    writeValue(w, note)
+  }
+  writeEnd(w, outcome)
+}
+
+let viewed: Buffer | undefined
+let view: DataView = new DataView(new ArrayBuffer(0))
+
+/** A DataView writes a number in a fraction of the time that a Buffer takes. */
+const viewOf = (out: Buffer): DataView => {
+  if (out !== viewed) [viewed, view] = [out, new DataView(out.buffer, out.byteOffset, out.length)]
+  return view
+}
+
+const writeCause = (w: Writer, cause: Cause): void => {
   switch (cause._tag) {
     case 'Start':
       w.u8(TAG.start)
@@ -86,7 +117,7 @@ export const writeCause = (w: Writer, cause: Cause): void => {
       break
     case 'TimerFired':
       w.u8(TAG.timer)
-      w.string(cause.timer)
+      writeText(w, cause.timer)
       break
     case 'WriteDone':
       w.u8(TAG.written)
@@ -98,11 +129,11 @@ export const writeCause = (w: Writer, cause: Cause): void => {
       writeValue(w, happening)
     }
   }
-  w.fixed(STAMP_BYTES, (out, at) => {
-    out.writeDoubleLE(cause.now, at)
-    out.writeDoubleLE(cause.bootMs, at + 8)
-    out.writeDoubleLE(cause.awakeMs, at + 16)
-  })
+  const to = viewOf(w.bytesAt(STAMP_BYTES))
+  const at = w.length - STAMP_BYTES
+  to.setFloat64(at, cause.now, true)
+  to.setFloat64(at + 8, cause.bootMs, true)
+  to.setFloat64(at + 16, cause.awakeMs, true)
 }
 
 // What is written for most steps is written in one piece, which takes half as long as field by field.
@@ -115,57 +146,44 @@ const writeMessage = (
   { connection, raw, message }: Extract<MonitorEvent, { _tag: 'MessageReceived' }>,
 ): void => {
   const { front, middle, data } = raw
-  w.fixed(MESSAGE_HEAD_BYTES + front.length + middle.length + data.length, (out, at) => {
-    out[at] = TAG.message
-    out.writeInt32LE(connection, at + 1)
-    writeU64(out, at + 5, raw.seq)
-    writeU64(out, at + 13, raw.tid)
-    out.writeUInt16LE(raw.type, at + 21)
-    out.writeUInt16LE(raw.priority, at + 23)
-    out.writeUInt16LE(raw.version, at + 25)
-    out.writeUInt16LE(raw.compat, at + 27)
-    out.writeUInt32LE(front.length, at + 29)
-    out.writeUInt32LE(middle.length, at + 33)
-    out.writeUInt32LE(data.length, at + 37)
-    const frontAt = at + MESSAGE_HEAD_BYTES
-    const dataAt = frontAt + front.length + middle.length
-    out.set(front, frontAt)
-    if (middle.length > 0) out.set(middle, frontAt + front.length)
-    if (data.length > 0) out.set(data, dataAt)
-    if (!mayHaveSecret(message)) return
-    hideInMessage(message, raw, {
-      front: out.subarray(frontAt, frontAt + front.length),
-      data: data.length === 0 ? data : out.subarray(dataAt, dataAt + data.length),
-    })
+  const at = w.length
+  const frontAt = at + MESSAGE_HEAD_BYTES
+  const middleAt = frontAt + front.length
+  const dataAt = middleAt + middle.length
+  const end = dataAt + data.length
+  const out = w.bytesAt(end - at)
+  const to = viewOf(out)
+  to.setUint8(at, TAG.message)
+  to.setInt32(at + 1, connection, true)
+  to.setBigUint64(at + 5, raw.seq, true)
+  to.setBigUint64(at + 13, raw.tid, true)
+  to.setUint16(at + 21, raw.type, true)
+  to.setUint16(at + 23, raw.priority, true)
+  to.setUint16(at + 25, raw.version, true)
+  to.setUint16(at + 27, raw.compat, true)
+  to.setUint32(at + 29, middleAt - frontAt, true)
+  to.setUint32(at + 33, dataAt - middleAt, true)
+  to.setUint32(at + 37, end - dataAt, true)
+  out.set(front, frontAt)
+  if (dataAt > middleAt) out.set(middle, middleAt)
+  if (end > dataAt) out.set(data, dataAt)
+  if (!mayHaveSecret(message)) return
+  hideInMessage(message, raw, {
+    front: out.subarray(frontAt, middleAt),
+    data: end > dataAt ? out.subarray(dataAt, end) : data,
   })
 }
 
-export const writeStored = (w: Writer, key: string, value: Buffer | undefined): void => {
-  w.u8(TAG.value)
-  w.string(key)
-  w.optional(value, (out, bytes) => writeCopy(out, bytes, (copy) => hideStored(...splitKey(key), copy)))
-}
-
-export const writeWitnessed = (w: Writer, label: string, result: unknown): void => {
-  w.u8(TAG.witness)
-  w.string(label)
-  writeValue(w, result)
-}
-
-export const writeEnd = (w: Writer, notes: readonly Note[], outcome: Outcome): void => {
-  for (const note of notes) {
-    w.u8(TAG.note)
-    writeValue(w, note)
-  }
+const writeEnd = (w: Writer, outcome: Outcome): void => {
   const digest = typeof outcome === 'string' ? NO_DIGEST : outcome
-  w.fixed(END_BYTES, (out, at) => {
-    out[at] = TAG.end
-    out[at + 1] = typeof outcome === 'string' ? OUTCOMES.indexOf(outcome) : 0
-    out.writeInt32LE(digest.state, at + 2)
-    out.writeInt32LE(digest.writes, at + 6)
-    out.writeInt32LE(digest.messages, at + 10)
-    out.writeInt32LE(digest.timers, at + 14)
-  })
+  const to = viewOf(w.bytesAt(END_BYTES))
+  const at = w.length - END_BYTES
+  to.setUint8(at, TAG.end)
+  to.setUint8(at + 1, typeof outcome === 'string' ? OUTCOMES.indexOf(outcome) : 0)
+  to.setInt32(at + 2, digest.state, true)
+  to.setInt32(at + 6, digest.writes, true)
+  to.setInt32(at + 10, digest.messages, true)
+  to.setInt32(at + 14, digest.timers, true)
 }
 
 const NO_DIGEST: Digest = { state: 0, writes: 0, messages: 0, timers: 0 }

@@ -1,7 +1,16 @@
-/** Runs the steps of a monitor and writes down all that they depend on: see step-record.ts. node/recorder.ts stores it. */
+/**
+ * Runs the steps of a monitor and writes down all that they depend on: see step-record.ts. node/recorder.ts stores it.
+ *
+ * Events and effects are immutable, so they are only kept at first. Those of several steps are hashed and written together, which
+ * takes less time: between two steps, the monitor's other work pushes this code out of the processor's caches. States are not kept,
+ * nor log lines, whose functions hold them: the garbage collector would have to copy them.
+ *
+ * Limits: KEPT_STEPS_MAX steps, or as many as have received and read KEPT_BYTES_MAX.
+ */
 import { setWitness, type Witness } from '../base/witness.ts'
 import { Writer } from '../codec/writer.ts'
 import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
+import type { RawMessage } from '../message/raw.ts'
 import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
 import { initialMonitor } from '../monitor/start.ts'
@@ -11,7 +20,7 @@ import type { Disk, DiskEntry } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { UnreadError } from '../store/unread.ts'
 import { StoreView } from '../store/view.ts'
-import { digestOf } from './digest.ts'
+import { digestOf, isHashed, stateHashOf } from './digest.ts'
 import { snapshotOf } from './snapshot.ts'
 import { hideKeyTexts } from './stand-in.ts'
 import {
@@ -19,34 +28,46 @@ import {
   type Failure,
   type Listing,
   type Note,
-  type Outcome,
-  writeCause,
-  writeEnd,
-  writeStored,
-  writeWitnessed,
+  type StepRecord,
+  writeStep,
 } from './step-record.ts'
 
 export type Stepped = readonly [MonitorState, readonly MonitorEffect[]]
 
 /** Keys whose values are in the current file already. With more, values are recorded again. */
 const KNOWN_KEYS_MAX = 100_000
-/** A block has room for a little more than the last one had, within these limits. */
-const BLOCK_BYTES_MIN = 4096
-const BLOCK_ROOM_MAX = 256 << 10
+/** The memory of a block is used again, unless a large step has made it grow beyond this. */
+const BLOCK_BYTES_REUSED = 256 << 10
+/** With more, the garbage collector loses more time in copying them than is saved. */
+const KEPT_STEPS_MAX = 48
+const KEPT_BYTES_MAX = 32 << 10
+
+/** A step that is not written yet. */
+interface Kept extends Omit<StepRecord, 'outcome'> {
+  readonly values: StepRecord['values'][number][]
+  readonly notes: Note[]
+  readonly witnessed: StepRecord['witnessed'][number][]
+  stateHash: number
+  /** Those that are hashed, or why the step has not come to its end. */
+  effects: readonly MonitorEffect[] | 'missed' | 'failed'
+}
 
 export class Tape {
   /** How many steps the process has made, recorded or not. */
   stepCount = 0
+  /** Of the steps that are written and not taken yet. */
+  length = 0
   private readonly disk: Disk
   private readonly onError: (error: unknown) => void
   /** Undefined while nothing is recorded. */
-  private block: Writer | undefined = new Writer(BLOCK_BYTES_MIN)
-  /** Reads between steps, such as those of the live page, and reads for a witnessed result are not recorded. */
-  private recordsReads = false
+  private block: Writer | undefined = new Writer()
+  private kept: Kept[] = []
+  private keptBytes = 0
+  /** Undefined where reads are not recorded: between steps, as for the live page, and for a witnessed result. */
+  private current: Kept | undefined
   private hasMissed = false
-  private notes: Note[] = []
   private readonly knownKeys = new Set<string>()
-  private unflushed: Transaction[] = []
+  private readonly unflushed: Transaction[] = []
 
   /** An error of the recording never reaches the monitor: it is given to `onError`, and the recording pauses. */
   constructor(disk: Disk, onError: Tape['onError']) {
@@ -54,73 +75,91 @@ export class Tape {
     this.onError = onError
   }
 
-  get length(): number {
-    return this.block?.length ?? 0
-  }
-
   /** The first state of the process. */
   start(config: MonitorConfig, monmap: MonMap): MonitorState {
-    const store = StoreView.over(this.tapped())
-    const cause = { _tag: 'Start', config, monmap: monMapBytes(monmap) } as const
-    return this.recorded(cause, () => [initialMonitor(config, store, monmap), []])[0]
+    const kept = this.begin({ _tag: 'Start', config, monmap: monMapBytes(monmap) })
+    try {
+      return this.keep(kept, [initialMonitor(config, StoreView.over(this.tapped()), monmap), []])[0]
+    } finally {
+      this.end(kept)
+    }
   }
 
   step(state: MonitorState, event: MonitorEvent): Stepped {
-    const stepped = this.recorded(event, () => step(state, event))
-    if (event._tag === 'WriteDone') this.unflushed = this.unflushed.slice(1)
-    for (const effect of stepped[1]) if (effect._tag === 'Write') this.unflushed.push(effect.transaction)
-    return stepped
+    const kept = this.begin(event)
+    try {
+      return this.keep(kept, step(state, event))
+    } finally {
+      this.end(kept)
+    }
   }
 
-  /** The steps since the last call. */
+  /** The steps since the last call; the next step may overwrite these bytes. */
   take(): Buffer {
+    this.writeKept()
     if (this.block === undefined) return Buffer.alloc(0)
-    const bytes = this.block.done()
-    this.block = new Writer(
-      Math.min(Math.max(BLOCK_BYTES_MIN, bytes.length + (bytes.length >> 4)), BLOCK_ROOM_MAX),
-    )
+    const bytes = this.block.rewind()
+    this.length = 0
+    if (bytes.length > BLOCK_BYTES_REUSED) this.block = new Writer()
     hideKeyTexts(bytes)
     return bytes
   }
 
   pause(): void {
     this.block = undefined
+    this.length = 0
   }
 
   /** Makes the following steps independent of earlier ones; gives the pieces of `state`, with which they begin. */
   cut(state: MonitorState): Generator<Buffer> {
-    this.block = new Writer(BLOCK_BYTES_MIN)
+    this.writeKept()
+    this.block = new Writer()
+    this.length = 0
     this.knownKeys.clear()
     return snapshotOf(state, [...this.unflushed])
   }
 
-  private recorded(cause: Cause, run: () => Stepped): Stepped {
+  private begin(cause: Cause): Kept {
     this.stepCount++
-    if (this.block === undefined) return run()
-    this.write((w) => writeCause(w, cause))
-    this.recordsReads = true
     this.hasMissed = false
     setWitness(this.witness)
-    let stepped: Stepped | undefined
-    try {
-      stepped = run()
-      return stepped
-    } finally {
-      setWitness(undefined)
-      this.recordsReads = false
-      this.write((w) => writeEnd(w, this.notes, this.outcomeOf(stepped)))
-      if (this.notes.length > 0) this.notes = []
+    return (this.current = { cause, values: [], notes: [], witnessed: [], stateHash: 0, effects: 'failed' })
+  }
+
+  private keep(kept: Kept, stepped: Stepped): Stepped {
+    const state = stepped[0]
+    const hashed: MonitorEffect[] = []
+    for (const effect of stepped[1]) {
+      const { _tag: tag } = effect
+      if (tag === 'Write') this.unflushed.push(effect.transaction)
+      if (isHashed(tag)) hashed.push(effect)
     }
+    while (this.unflushed.length > state.writes.length) this.unflushed.shift()
+    kept.stateHash = stateHashOf(state)
+    kept.effects = hashed
+    return stepped
   }
 
-  private outcomeOf(stepped: Stepped | undefined): Outcome {
-    if (stepped !== undefined) return digestOf(stepped[0], stepped[1])
-    return this.hasMissed ? 'missed' : 'failed'
+  private end(kept: Kept): void {
+    setWitness(undefined)
+    this.current = undefined
+    if (this.hasMissed && kept.effects === 'failed') kept.effects = 'missed'
+    const { raw }: Pick<Cause, '_tag'> & { readonly raw?: RawMessage } = kept.cause
+    if (raw !== undefined) this.keptBytes += raw.front.length + raw.data.length
+    if (this.kept.push(kept) >= KEPT_STEPS_MAX || this.keptBytes >= KEPT_BYTES_MAX) this.writeKept()
   }
 
-  private write(write: (w: Writer) => void): void {
+  private writeKept(): void {
+    const { kept, block } = this
+    this.kept = []
+    this.keptBytes = 0
+    if (block === undefined) return
     try {
-      if (this.block !== undefined) write(this.block)
+      for (const one of kept) {
+        const { stateHash, effects } = one
+        writeStep(block, one, typeof effects === 'string' ? effects : digestOf(stateHash, effects))
+      }
+      this.length = block.length
     } catch (error) {
       this.pause()
       this.onError(error)
@@ -128,25 +167,26 @@ export class Tape {
   }
 
   private readonly witness: Witness = (label, compute) => {
-    const { recordsReads } = this
-    this.recordsReads = false
+    const { current } = this
+    this.current = undefined
     try {
       const result = compute()
-      if (recordsReads) this.write((w) => writeWitnessed(w, label, result))
+      current?.witnessed.push([label, result])
       return result
     } finally {
-      this.recordsReads = recordsReads
+      this.current = current
     }
   }
 
   private note(note: Note): void {
-    if (this.recordsReads) this.notes.push(note)
+    this.current?.notes.push(note)
   }
 
   private tapped(): Disk {
     const { disk } = this
+    const get = (key: string): Buffer | undefined => disk.get(key)
     return {
-      get: (key) => this.value(key, () => disk.get(key)),
+      get: (key) => this.value(key, get),
       has: (key) => {
         const is = this.read(key, () => disk.has(key))
         if (!this.knownKeys.has(key)) this.note({ of: 'has', key, is })
@@ -162,12 +202,19 @@ export class Tape {
     }
   }
 
-  private value<A extends Buffer | undefined>(key: string, from: () => A): A {
-    const value = this.read(key, from)
-    if (!this.recordsReads || this.knownKeys.has(key)) return value
+  private value<A extends Buffer | undefined>(key: string, from: (key: string) => A): A {
+    let value: A
+    try {
+      value = from(key)
+    } catch (error) {
+      this.note({ of: 'failure', key, why: this.failureOf(error) })
+      throw error
+    }
+    if (this.current === undefined || this.knownKeys.has(key)) return value
     if (this.knownKeys.size >= KNOWN_KEYS_MAX) this.knownKeys.clear()
     this.knownKeys.add(key)
-    this.write((w) => writeStored(w, key, value))
+    this.current.values.push([key, value])
+    this.keptBytes += value?.length ?? 0
     return value
   }
 
@@ -180,13 +227,13 @@ export class Tape {
   private *entries(from: string): Generator<DiskEntry> {
     const all = this.disk.entries(from)
     for (const { key, value } of this.listed(this.listing('entries', from), all, ({ key }) => key))
-      yield { key, value: () => this.value(key, value) }
+      yield { key, value: () => this.value(key, () => value()) }
   }
 
   private *listed<A>(listing: Listing, items: Iterable<A>, keyOf: (item: A) => string): Generator<A> {
     try {
       for (const item of items) {
-        if (this.recordsReads) listing.keys.push(keyOf(item))
+        if (this.current !== undefined) listing.keys.push(keyOf(item))
         yield item
       }
       listing.end = 'end'

@@ -123,7 +123,50 @@ const opened = (value: object): Open => {
   invariant(false, `an object of class ${value.constructor.name} cannot be recorded`)
 }
 
+const SHORT_TEXT_MAX = 64
+const ASCII_END = 0x80
+
+/** As `w.string`, which calls into Node.js three times: for a short text, that takes longer than copying it. */
+export const writeText = (w: Writer, text: string): void => {
+  const { length } = text
+  let bits = length > SHORT_TEXT_MAX ? ASCII_END : 0
+  for (let i = 0; i < length && bits < ASCII_END; i++) bits |= text.charCodeAt(i)
+  if (bits >= ASCII_END) {
+    w.string(text)
+    return
+  }
+  w.u32(length)
+  const out = w.bytesAt(length)
+  for (let i = 0, at = w.length - length; i < length; i++) out[at + i] = text.charCodeAt(i)
+}
+
 const U64_END = 1n << 64n
+const U128_END = 1n << 128n
+const U128_BYTES = 16
+const HEX_DIGITS = Buffer.from('0123456789abcdef')
+const u128 = new DataView(new ArrayBuffer(U128_BYTES))
+
+const writeBigint = (w: Writer, value: bigint): void => {
+  if (value < 0n || value >= U128_END) {
+    w.u8(TAG.bigint)
+    w.string(value.toString(16))
+  } else if (value < U64_END) {
+    w.u8(TAG.u64)
+    w.u64(value)
+  } else {
+    // Every write of a client has such a fingerprint, and `toString` is slow.
+    u128.setBigUint64(0, value >> 64n)
+    u128.setBigUint64(8, value)
+    w.u8(TAG.bigint)
+    w.u32(2 * U128_BYTES)
+    const out = w.bytesAt(2 * U128_BYTES)
+    for (let i = 0, at = w.length - 2 * U128_BYTES; i < U128_BYTES; i++) {
+      const byte = u128.getUint8(i)
+      out[at++] = HEX_DIGITS[byte >> 4] ?? 0
+      out[at++] = HEX_DIGITS[byte & 0xf] ?? 0
+    }
+  }
+}
 
 const writePrimitive = (w: Writer, value: unknown): void => {
   if (typeof value === 'number') {
@@ -135,10 +178,7 @@ const writePrimitive = (w: Writer, value: unknown): void => {
     w.u8(TAG.text)
     w.string(value)
   } else if (typeof value === 'bigint') {
-    const isU64 = value >= 0n && value < U64_END
-    w.u8(isU64 ? TAG.u64 : TAG.bigint)
-    if (isU64) w.u64(value)
-    else w.string(value.toString(16))
+    writeBigint(w, value)
   } else if (typeof value === 'boolean') w.u8(value ? TAG.true : TAG.false)
   else {
     invariant(value === undefined || value === null, `a ${typeof value} cannot be recorded`)
@@ -146,7 +186,13 @@ const writePrimitive = (w: Writer, value: unknown): void => {
   }
 }
 
-export const writeValue = (w: Writer, value: unknown): void => void new ValueWriter(value).write(w)
+export const writeValue = (w: Writer, value: unknown): void => {
+  if (typeof value === 'object') new ValueWriter(value).write(w)
+  else {
+    writePrimitive(w, value)
+    w.u8(TAG.end)
+  }
+}
 
 /** Makes an object of value-kinds.ts from its parts. */
 export type Maker = (name: string, parts: readonly unknown[]) => unknown

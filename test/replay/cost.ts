@@ -1,84 +1,141 @@
 /**
- * `make bench-recorder`: what the recorder costs. Two quorums run side by side, one of which records, and take turns under the
- * same load from librados; the figure is the processor time of all their monitors' threads.
+ * `make bench-recorder`: how much more processor time a monitor takes when it records, under three loads from librados. All threads
+ * count, with their time in the kernel and in the garbage collector; share.ts has the method. It needs `perf`. MONCLAVE_NODE chooses
+ * the monitors' Node.js.
  *
- *   npx tsx test/replay/cost.ts [--rounds 10] [--idle-seconds 60]
+ *   npx tsx test/replay/cost.ts [--seconds 60] [--only write-1|write-16|read-4|idle]
  */
-import { readdirSync, statSync } from 'node:fs'
+import { execFile, execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { parseArgs } from 'node:util'
-import { load } from '../bench/load.ts'
-import { cpuMsOf } from '../bench/report.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../interop/quorum-cluster.ts'
+import { parseArgs, promisify } from 'node:util'
+import { pidOf } from '../bench/report.ts'
+import { makeQuorum, type QuorumCluster, waitForQuorum } from '../interop/quorum-cluster.ts'
 import { wholeNumber } from '../whole-number.ts'
+import { NODE_OPTIONS, record, samplesIn } from './samples.ts'
+import { type Counts, excessOf, type Figure, type Kind, kindOf, STRETCHES_MIN } from './share.ts'
 
 const FIRST_PORT = 19_700
+const TARGET_PERCENT = 3
+/** Not measured: the code is being compiled. */
+const WARM_SECONDS = 30
+const LOADER = join(import.meta.dirname, '../bench/load.py')
+const RECORDS = ['monclave recorder = $run_dir/recording']
+
+/** Clients are connected to the leader, so peons have no part in reads. */
 const LOADS = [
-  ['writes, 1 client', 'write', 1, 500],
-  ['writes, 16 clients', 'write', 16, 2000],
-  ['reads, 4 clients', 'read', 4, 5000],
+  { kind: 'write', clients: 1, roles: ['leader', 'peons'] },
+  { kind: 'write', clients: 16, roles: ['leader', 'peons'] },
+  { kind: 'read', clients: 4, roles: ['leader'] },
 ] as const
+type Load = (typeof LOADS)[number]
+type Run = Readonly<Record<Load['roles'][number], readonly Counts[]>>
+
+const nameOf = ({ kind, clients }: Load): string => `${kind}-${clients}`
 
 const { values } = parseArgs({
-  options: { rounds: { type: 'string', default: '10' }, 'idle-seconds': { type: 'string', default: '60' } },
+  options: { seconds: { type: 'string', default: '60' }, only: { type: 'string' } },
 })
-const rounds = wholeNumber('rounds', values.rounds)
-const idleSeconds = wholeNumber('idle-seconds', values['idle-seconds'])
+const seconds = wholeNumber('seconds', values.seconds)
+const names = [...LOADS.map(nameOf), 'idle']
+if (!names.includes(values.only ?? 'idle'))
+  throw new Error(`--only ${values.only}: give one of ${names.join(', ')}`)
+if (spawnSync('perf', ['--version']).status !== 0)
+  throw new Error('perf is missing: on Debian, apt-get install linux-perf')
 
-const THREE = ['ours', 'ours', 'ours'] as const
-const plain = startQuorum(FIRST_PORT, THREE)
-const recording = startQuorum(FIRST_PORT + 10, THREE, ['monclave recorder = $run_dir/recording'])
-
-const cpuMs = (cluster: QuorumCluster): number =>
-  cluster.names.reduce((sum, name) => sum + cpuMsOf(cluster, name), 0)
-
-const recordedBytes = (name: string): number => {
-  const folder = join(recording.folder, 'recording')
-  const own = readdirSync(folder).filter((file) => file.startsWith(`${name}.`))
-  return own.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)
-}
-
-const median = (numbers: readonly number[]): number =>
-  numbers.toSorted((a, b) => a - b)[numbers.length >> 1] ?? NaN
-
-const measureIdle = async (): Promise<void> => {
-  await sleep(5000)
-  const [bytes, plainMs, recordingMs] = [recording.names.map(recordedBytes), cpuMs(plain), cpuMs(recording)]
-  await sleep(idleSeconds * 1000)
-  const perHour = recording.names.map(
-    (name, i) => ((recordedBytes(name) - (bytes[i] ?? 0)) * 3600) / idleSeconds,
-  )
-  const share = (ms: number): string => (ms / THREE.length / idleSeconds / 10).toFixed(2)
-  console.log(
-    `idle: ${perHour.map((one) => (one / 1e6).toFixed(1)).join(', ')} MB an hour; each monitor takes ` +
-      `${share(cpuMs(recording) - recordingMs)} % of a core, ${share(cpuMs(plain) - plainMs)} % without`,
-  )
-}
-
-try {
-  await Promise.all([plain, recording].map((cluster) => waitForQuorum(cluster)))
-  await measureIdle()
-  for (const [title, kind, clients, count] of LOADS) {
-    const measure = (cluster: QuorumCluster): number => {
-      const before = cpuMs(cluster)
-      load(cluster, kind, clients, `${Math.ceil(count / clients)}x`, 'a')
-      return cpuMs(cluster) - before
+const withQuorum = async <A>(
+  settings: readonly string[],
+  use: (cluster: QuorumCluster, pids: readonly string[]) => Promise<A>,
+): Promise<A> => {
+  const cluster = makeQuorum(FIRST_PORT, ['ours', 'ours', 'ours'], settings)
+  const pids: string[] = []
+  try {
+    for (const name of cluster.names) {
+      execFileSync(...cluster.program(name), { env: { ...process.env, NODE_OPTIONS }, cwd: cluster.folder })
+      pids.push(pidOf(cluster, name))
     }
-    const round = (i: number): readonly number[] =>
-      i % 2 === 0 ? [plain, recording].map(measure) : [recording, plain].map(measure).reverse()
-    // The first rounds compile the code.
-    for (const i of [0, 1]) round(i)
-    const pairs = Array.from({ length: rounds }, (_, i) => round(i))
-    const more = pairs.map(([without = 0, recorded = 0]) => (100 * (recorded - without)) / without)
-    const [without, recorded] = [0, 1].map((i) =>
-      ((1000 * median(pairs.map((pair) => pair[i] ?? 0))) / count).toFixed(0),
-    )
+    await waitForQuorum(cluster)
+    const result = await use(cluster, pids)
+    const paused = cluster.names.find((name) => /the recording .* pauses/.test(cluster.log(name)))
+    if (paused !== undefined)
+      throw new Error(`the recorder of mon.${paused} has paused, so its cost is not known`)
+    return result
+  } finally {
+    cluster.stop()
+  }
+}
+
+const sampled = ({ kind, clients }: Load, settings: readonly string[]): Promise<Run> =>
+  withQuorum(settings, async (cluster, pids) => {
+    const args = [cluster.conf, kind, WARM_SECONDS + seconds, clients, cluster.adminSocket('a')].map(String)
+    const [{ stdout }] = await Promise.all([
+      promisify(execFile)('/usr/bin/python3', [LOADER, ...args]),
+      sleep(WARM_SECONDS * 1000).then(() => record(pids, seconds, cluster.folder)),
+    ])
+    if (!stdout.includes('"failures": 0,')) throw new Error(`requests have failed: ${stdout}`)
+    // The list of a process's code is complete when it has ended.
+    for (const name of cluster.names) cluster.kill(name, 'SIGTERM')
+    while (pids.some((pid) => existsSync(`/proc/${pid}/fd/0`))) await sleep(100)
+    const stretches = (): Counts[] =>
+      Array.from({ length: STRETCHES_MIN }, () => ({
+        recorder: 0,
+        garbage: 0,
+        rest: 0,
+        full: 0,
+        compiler: 0,
+      }))
+    const run = { leader: stretches(), peons: stretches() }
+    let first: number | undefined
+    for (const sample of samplesIn(pids, cluster.folder)) {
+      first ??= sample.seconds
+      const at = Math.floor(((sample.seconds - first) / seconds) * STRETCHES_MIN)
+      const counts = run[sample.pid === pids[0] ? 'leader' : 'peons'][at]
+      if (counts !== undefined) counts[kindOf(sample.stack)]++
+    }
+    if (run.leader.some(({ recorder }) => recorder > 0) !== settings.length > 0)
+      throw new Error(
+        'the samples do not show whether the monitors record: this Node.js names its functions otherwise',
+      )
+    return run
+  })
+
+const printFigure = ({ percent, error }: Figure): string =>
+  `${percent.toFixed(1).padStart(6)} ± ${error.toFixed(1)} %`
+
+const verdictOn = ({ percent, error }: Figure): string =>
+  percent + error <= TARGET_PERCENT ? 'met' : percent - error > TARGET_PERCENT ? 'MISSED' : 'within the error'
+
+const measureLoad = async (load: Load): Promise<void> => {
+  const [recording, plain] = [await sampled(load, RECORDS), await sampled(load, [])]
+  for (const role of load.roles) {
+    const excess = (...kinds: readonly Kind[]): Figure => excessOf(recording[role], plain[role], kinds)
+    const all = excess('recorder', 'garbage')
+    const figures = [excess('recorder'), excess('garbage'), all].map(printFigure).join('  ')
     console.log(
-      `${title}: ${recorded} µs a request, ${without} without; median of the rounds ${median(more).toFixed(1)} % more, ` +
-        `from ${Math.min(...more).toFixed(1)} to ${Math.max(...more).toFixed(1)}`,
+      `${nameOf(load).padEnd(10)}${role.padEnd(6)}${figures}   ${verdictOn(all).padEnd(17)}${printFigure(excess('full'))}`,
     )
   }
-} finally {
-  for (const cluster of [plain, recording]) cluster.stop()
 }
+
+const measureIdle = async (cluster: QuorumCluster): Promise<void> => {
+  const folder = join(cluster.folder, 'recording')
+  const bytesOf = (name: string): number =>
+    readdirSync(folder)
+      .filter((file) => file.startsWith(`${name}.`))
+      .reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)
+  await sleep(WARM_SECONDS * 1000)
+  const before = cluster.names.map(bytesOf)
+  await sleep(seconds * 1000)
+  const perHour = cluster.names.map((name, i) => ((bytesOf(name) - (before[i] ?? 0)) * 3600) / seconds / 1e6)
+  console.log(`idle      ${perHour.map((one) => one.toFixed(1)).join(', ')} MB an hour; target 10 MB`)
+}
+
+console.log(
+  `Processor time that the recorder adds, with 95 % confidence intervals; each load runs 2 × ${WARM_SECONDS + seconds} s.`,
+)
+console.log(
+  `                   its own code  garbage, files          in all   target ${TARGET_PERCENT} %     full collections`,
+)
+for (const load of LOADS) if ((values.only ?? nameOf(load)) === nameOf(load)) await measureLoad(load)
+if ((values.only ?? 'idle') === 'idle') await withQuorum(RECORDS, measureIdle)

@@ -20,6 +20,7 @@ const TOKEN = 'token-of-the-live-page'
 const VALUES = {
   plain: 'a-plain-password',
   escaped: 'line-of-an-ssh-key',
+  divided: 'value-in-a-second-piece',
   input: 'value-from-a-file',
   disk: 'key-of-an-encrypted-disk',
   wideDisk: 'key-of-a-disk-in-utf-16',
@@ -42,6 +43,11 @@ const useSecrets = (quorum: SimulatedQuorum): void => {
   client.setKey('first', VALUES.plain)
   ask({ prefix: 'config-key set', key: 'escaped', val: `"é\n${VALUES.escaped}\\` })
   ask({ prefix: 'config-key set', key: 'input' }, `\0${VALUES.input}`)
+  const cmd = ['{"prefix":"config-key set","key":"divided","val":"first', `${VALUES.divided}"}`]
+  const { fsid } = quorum.mon(0).state.config
+  const divided = client.send({ _tag: 'MMonCommand', version: 0n, fsid, cmd, data: Buffer.alloc(0) })
+  quorum.until(() => client.answers(divided).length > 0)
+  assert.equal(client.answers(divided)[0]?.result, 0)
   ask({ prefix: 'config-key get', key: 'escaped' })
   ask({ prefix: 'config-key dump' })
   ask({ prefix: 'auth get-or-create', entity: 'client.new', caps: ['mon', 'allow r'], format: 'json' })

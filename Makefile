@@ -108,7 +108,7 @@ bench-cluster: build ## measure how long a whole cluster takes to start: make be
 bench-watch: build ## measure how soon the live page shows that a leader was killed: make bench-watch [ARGS="--rounds 10"]
 	$(TSX) test/bench/watch.ts $(ARGS)
 
-bench-recorder: build ## measure what monclave_recorder costs: make bench-recorder [ARGS="--rounds 10"]
+bench-recorder: build ## measure what monclave_recorder costs: make bench-recorder [ARGS="--only write-16"]
 	$(TSX) test/replay/cost.ts $(ARGS)
 
 bench-page: build ## measure the page of a trace in Chromium: make bench-page [ARGS="--events 100000"]

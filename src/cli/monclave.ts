@@ -131,7 +131,7 @@ const addTraces = (program: Command, finish: (code: number) => void): void => {
         'The monitors must log with debug_mon = 10, debug_paxos = 10, debug_ms = 1.\n' +
         'Exit code: 0 if the logs conform, 1 if they do not, 2 if they or a part of them cannot be checked.',
     )
-    .argument('<log...>', 'the files of all monitors, also rotated ones and .gz')
+    .argument('<log...>', 'the files of all monitors, also rotated ones and .gz, or their folder')
     .option('--since <time>', 'skip earlier lines; a time as in the logs')
     .option('--until <time>', 'skip later lines')
     .action(async (logs: readonly string[], options: CheckOptions) => {

@@ -21,23 +21,14 @@ const magicOf = async (path: string): Promise<string> => {
   return buffer.toString('hex')
 }
 
-async function* chunksOf(path: string): AsyncGenerator<Buffer> {
+/** The bytes of the file, unpacked. */
+const chunksOf = async (path: string): Promise<AsyncIterable<Buffer>> => {
   const magic = await magicOf(path)
   const [, unpacker] = Object.entries(UNPACKERS).find(([first]) => magic.startsWith(first)) ?? []
-  if (unpacker !== undefined) throw new Error(`only gzip is unpacked; use ${unpacker} first`)
+  if (unpacker !== undefined) return Promise.reject(new Error(`only gzip is unpacked; use ${unpacker} first`))
   const file = createReadStream(path)
-  try {
-    // The last stream of a pipeline gets the errors of all.
-    yield* magic.startsWith(GZIP) ? pipeline(file, createGunzip(), () => undefined) : file
-  } catch (error) {
-    // The numbers of zlib's errors are not those of the system.
-    if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_'))
-      throw new Error(
-        `packed with gzip, but damaged or cut short (${error.message}); zcat gives what is left`,
-        { cause: error },
-      )
-    throw error
-  }
+  // The last stream of a pipeline gets the errors of all.
+  return magic.startsWith(GZIP) ? pipeline(file, createGunzip(), () => undefined) : file
 }
 
 /** The shells of Windows write UTF-16. Without a byte order mark it shows in the first character, which is ASCII. */
@@ -61,7 +52,7 @@ const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
 export async function* linesOf(path: string): AsyncGenerator<readonly string[]> {
   let rest = ''
   let decode: ReturnType<typeof decoderFor> | undefined
-  for await (const chunk of chunksOf(path)) {
+  for await (const chunk of await chunksOf(path)) {
     const text =
       decode === undefined ? (decode = decoderFor(chunk))(chunk).replace(/^\ufeff/, '') : decode(chunk)
     const lines = text.split('\n')
@@ -71,9 +62,15 @@ export async function* linesOf(path: string): AsyncGenerator<readonly string[]> 
   }
 }
 
+/** The numbers of zlib's errors are not those of the system. */
+const describeFailure = (error: unknown): string =>
+  error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
+    ? `packed with gzip, but damaged or cut short (${error.message}); zcat gives what is left`
+    : describeSystemError(error)
+
 /** Gives a failure to read `what` as a Left. */
 export const reading = <A>(
   what: string,
   result: Promise<E.Either<string, A>>,
 ): Promise<E.Either<string, A>> =>
-  result.catch((error: unknown) => E.left(`${what}: ${describeSystemError(error)}`))
+  result.catch((error: unknown) => E.left(`${what}: ${describeFailure(error)}`))

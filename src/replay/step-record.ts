@@ -62,7 +62,7 @@ export type Note =
   | { readonly of: 'failure'; readonly key: string; readonly why: Failure }
 
 /** A step that has `missed` a value has no effect, and its event comes again. One that has `failed` has ended the process. */
-export type Outcome = Digest | 'missed' | 'failed'
+type Outcome = Digest | 'missed' | 'failed'
 
 const OUTCOMES = ['done', 'missed', 'failed'] as const
 

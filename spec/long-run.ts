@@ -22,8 +22,8 @@ import { judge } from './run.ts'
 import { parseTlcOutput } from './tlc-output.ts'
 import { overrideConfig, tlcArguments } from './tlc.ts'
 
-/** The first ends within a night, the second takes several. */
-const DEFAULT_MODELS = ['MonSync-wide', 'MonQuorum-wide']
+/** The first takes hours, the second several nights. */
+const DEFAULT_MODELS = ['MonSync-widest', 'MonQuorum-wide']
 /** The lines that are shown while TLC runs. */
 const PROGRESS = /^(?:Progress\(|Starting recovery|Recovery completed)/
 const UNFINISHED = 'no violation so far; the same command continues'

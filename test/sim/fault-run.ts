@@ -16,7 +16,6 @@ import type { SimulatedMon } from '../monitor/simulated-mon.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
 import { Random } from '../paxos/random.ts'
 import { assertAsInStore, assertPendingIsCurrent } from '../service/from-scratch.ts'
-import { untilRead } from '../store/faulty-disk.ts'
 import { FAULTS } from './fault.ts'
 import { PatientClients } from './patient-clients.ts'
 import { DiskRules } from './rule/disk.ts'
@@ -170,16 +169,14 @@ export class FaultRun {
       this.patient.answers > 10,
       `only ${this.patient.answers} requests of patient clients were answered`,
     )
+    // These checks read whole stores, which would never succeed on a disk that misses some reads.
+    for (const { disk } of this.members) disk.wait = true
     this.checkServices()
     for (const mon of this.members) {
       const { state, name } = mon
-      untilRead(() => this.stores.check(mon))
+      this.stores.check(mon)
       for (const key of this.acknowledged)
-        assert.equal(
-          untilRead(() => state.store.get('mon_config_key', key))?.toString(),
-          key,
-          `${key} on mon.${name}`,
-        )
+        assert.equal(state.store.get('mon_config_key', key)?.toString(), key, `${key} on mon.${name}`)
     }
   }
 
@@ -197,15 +194,10 @@ export class FaultRun {
     for (const mon of this.members) {
       const { state } = mon
       const context = contextOf(new Turn(state, this.quorum.stampOf(mon)))
-      for (const service of SERVICE_ORDER)
-        untilRead(() => {
-          assertAsInStore(context, service)
-        })
+      for (const service of SERVICE_ORDER) assertAsInStore(context, service)
       const { pendings } = state
       if (pendings !== undefined && state.dirty.size === 0 && state.proposal === undefined)
-        untilRead(() => {
-          assertPendingIsCurrent(context, pendings)
-        })
+        assertPendingIsCurrent(context, pendings)
     }
   }
 

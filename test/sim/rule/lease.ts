@@ -161,8 +161,8 @@ export class LeaseRules implements Watcher {
 
   private mayAccept(mon: SimulatedMon): void {
     const inside = namesIn(mon.state)
-    // The step has ended the quorum too.
-    if (inside.length === 0) return
+    // The step has ended the quorum too. A monitor that was removed keeps its ranks, which are not those of its new monmap.
+    if (inside.length === 0 || mon.state.phase === 'shutdown') return
     for (const name of mon.state.monmap.ranks)
       assert.ok(
         inside.includes(name) || this.holdsForMs(mon, name) <= 0,

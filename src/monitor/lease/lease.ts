@@ -14,7 +14,7 @@ import { decodeFrom } from '../../codec/reader.ts'
 import { decodeLeaseNote, encodeLeaseNote, type LeaseNote } from '../../codec/type/lease-note.ts'
 import { encoded } from '../../codec/writer.ts'
 import type { LoseElection, WinElection } from '../../election/effect.ts'
-import { addrsOfRank } from '../../map/mon-map/rank.ts'
+import { addrsOfRank, minQuorum } from '../../map/mon-map/rank.ts'
 import { PAXOS_OP, type MMonPaxos, type PaxosOp } from '../../message/mon-paxos.ts'
 import { paxosMessage } from '../../paxos/message.ts'
 import { putU64 } from '../../store/transaction.ts'
@@ -338,7 +338,7 @@ const isDeserted = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn):
   if (lease.heardMs.size === 0) return false
   const sinceMs = bootMs - config.options.ms('mon_lease')
   const silent = [...lease.heardMs.values()].filter((atMs) => atMs <= sinceMs)
-  return 2 * (quorum.ranks.length - silent.length) <= monmap.ranks.length
+  return quorum.ranks.length - silent.length < minQuorum(monmap.ranks.length)
 }
 
 /** The same for a proposal: under the strict rule it needs no lease, as each member that accepts it waits for readers. */

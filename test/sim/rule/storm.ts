@@ -6,7 +6,7 @@ import type { SimulatedQuorum } from '../../monitor/simulated-quorum.ts'
 import type { Watcher } from '../../monitor/watcher.ts'
 
 const WINDOW_MS = 1000
-/** Seven monitors that all start at once send a few hundred. */
+/** Above what the worlds of world.ts send without a storm. */
 const MESSAGES_MAX = 1500
 
 export class StormRules implements Watcher {

@@ -62,7 +62,7 @@ const POLL_MS = 100
 const PROGRESS_MS = 5000
 
 const killMonitors = ({ cluster }: Scene): void => {
-  for (const name of cluster.names) cluster.kill(name)
+  cluster.kill(cluster.names)
 }
 
 const startMonitors = async ({ cluster }: Scene): Promise<void> => {

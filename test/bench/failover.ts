@@ -74,7 +74,7 @@ const restartGap = async (cluster: QuorumCluster): Promise<Cell> => {
   const writers = await Writers.start(cluster, NAMES)
   try {
     await sleep(PROGRESS_MS)
-    for (const name of NAMES) cluster.kill(name)
+    cluster.kill(NAMES)
     await sleep(PROGRESS_MS)
     const started = NAMES.map((name) => promisify(execFile)(...cluster.program(name)))
     const fromMs = monotonicMs()

@@ -8,7 +8,6 @@
  */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -82,13 +81,8 @@ const startMs = async (cluster: QuorumCluster): Promise<number> => {
   return performance.now() - began
 }
 
-const end = async (cluster: QuorumCluster, name: string): Promise<void> => {
-  cluster.kill(name, 'SIGTERM')
-  while (existsSync(join(cluster.folder, `mon.${name}.pid`))) await sleep(POLL_MS)
-}
-
 const checkCopy = async (cluster: QuorumCluster): Promise<void> => {
-  await end(cluster, 'b')
+  cluster.kill('b', 'SIGTERM')
   const kv = await right(openKv(join(cluster.dataFolder('b'), 'store.db'), { create: false }))
   const count = [...StoreView.over(kv.disk).keys('mon_config_key', PREFIX)].length
   await right(kv.close)
@@ -137,7 +131,7 @@ const measure = async (implementation: Implementation, port: number): Promise<re
     say('make the store')
     result(`${seconds(await startMs(cluster))}, ${residentOf(cluster, 'a')}`)
     result(writes(cluster))
-    await end(cluster, 'a')
+    cluster.kill('a', 'SIGTERM')
     await fill(cluster)
     say('start')
     result(seconds(await startMs(cluster)))

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Daemons, until } from './daemons.ts'
@@ -60,21 +60,13 @@ describe(`the commands of ${PAGE}`, function () {
     assert.equal(status, 0, `${line}\n${stdout}${stderr}`)
     return stdout + stderr
   }
-  const systemctl = async (verb: 'start' | 'stop', name: string): Promise<void> => {
+  const systemctl = (verb: 'start' | 'stop', name: string): void => {
     commandOf(`systemctl ${verb} ceph-mon@${name}`)
-    if (verb === 'start') {
-      cluster.start(name)
-      return
-    }
-    cluster.kill(name, 'SIGTERM')
-    await until(
-      `mon.${name} stopped`,
-      () => !existsSync(at(`mon.${name}.pid`)),
-      () => cluster.log(name),
-    )
+    if (verb === 'start') cluster.start(name)
+    else cluster.kill(name, 'SIGTERM')
   }
   const destroy = (names: readonly string[]): void => {
-    for (const name of names) cluster.kill(name)
+    cluster.kill(names)
     for (const name of names) rmSync(cluster.dataFolder(name), { recursive: true, maxRetries: 5 })
   }
   const rados = (...args: readonly string[]): string =>
@@ -149,7 +141,7 @@ describe(`the commands of ${PAGE}`, function () {
     const began = performance.now()
     assert.match(follow('monclave restore --id a'), /newer pools: photos[^]*Nothing has been changed/)
     follow('monclave restore /srv/vault')
-    await systemctl('start', 'a')
+    systemctl('start', 'a')
     assert.equal(ok('config-key get dm-crypt/osd/x').trim(), 'secret')
     ok('config-key rm dm-crypt/osd/x')
     assert.deepEqual(contents(), before)
@@ -174,10 +166,10 @@ describe(`the commands of ${PAGE}`, function () {
       () => /refuses connections|is silent/.test(cluster.log('c').slice(-2000)),
       () => cluster.log('c'),
     )
-    await systemctl('stop', 'c')
+    systemctl('stop', 'c')
     assert.match(follow('monclave recover --id c'), /Nothing has been changed/)
     follow('monclave recover --id c --yes')
-    await systemctl('start', 'c')
+    systemctl('start', 'c')
     assert.equal(ok('config-key get last').trim(), 'yes')
     await writers.finish()
     assert.deepEqual(instancesOf(cluster), instances)

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { firstPort } from './ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
@@ -20,23 +20,6 @@ const SETTINGS = [
   'admin socket =',
 ]
 
-const until = async (what: string, holds: () => boolean): Promise<void> => {
-  const end = Date.now() + 30_000
-  while (!holds()) {
-    assert.ok(Date.now() < end, `still not: ${what}`)
-    await new Promise((wake) => setTimeout(wake, 100))
-  }
-}
-
-const isRunning = (pid: number): boolean => {
-  try {
-    process.kill(pid, 0)
-    return true
-  } catch {
-    return false
-  }
-}
-
 describe('a quorum of ours', function () {
   this.timeout(120_000)
   let cluster: QuorumCluster
@@ -50,15 +33,6 @@ describe('a quorum of ours', function () {
   after(() => {
     cluster.stop()
   })
-
-  const pidOf = (name: string): number =>
-    Number(readFileSync(join(cluster.folder, `mon.${name}.pid`), 'utf8'))
-
-  const killAndWait = async (name: string, signal?: NodeJS.Signals): Promise<void> => {
-    const pid = pidOf(name)
-    cluster.kill(name, signal)
-    await until(`mon.${name} has ended`, () => !isRunning(pid))
-  }
 
   describe('a forwarded `osd pool create`', () => {
     let peon: readonly string[] | undefined
@@ -195,7 +169,7 @@ describe('a quorum of ours', function () {
         ['mon', 'dump'],
       ]
       const before = reads.map((args) => cluster.ok(args))
-      await Promise.all(cluster.names.map((name) => killAndWait(name)))
+      cluster.kill(cluster.names)
       for (const name of cluster.names) cluster.start(name)
       await waitForQuorum(cluster)
       for (const mon of cluster.names)
@@ -204,7 +178,7 @@ describe('a quorum of ours', function () {
     })
 
     it("Ceph's own tools can read the store of a stopped monitor", async () => {
-      await killAndWait('c', 'SIGTERM')
+      cluster.kill('c', 'SIGTERM')
       const store = join(cluster.dataFolder('c'), 'store.db')
       const keys = execFileSync('ceph-kvstore-tool', ['rocksdb', store, 'list'], {
         encoding: 'utf8',

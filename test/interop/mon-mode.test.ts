@@ -138,7 +138,6 @@ describe('a monitor that requires secure mode and one that allows only crc mode'
         )
       }
       cluster.kill('b')
-      await sleep(500)
       const [program, args] = cluster.program('b')
       execFileSync(program, [...args, '--ms_mon_cluster_mode', 'secure'], { stdio: 'ignore' })
       await waitForQuorum(cluster)

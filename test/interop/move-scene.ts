@@ -30,7 +30,7 @@ const writers = await startWriters(cluster)
 let here = FIRST
 /** Returns the time from the start of the monitors until a new client has written. */
 const moveTo = async (next: string): Promise<number> => {
-  for (const name of cluster.names) cluster.kill(name)
+  cluster.kill(cluster.names)
   await sleep(200)
   ip(`address del ${here}/32 dev lo`)
   ip(`address add ${next}/32 dev lo`)

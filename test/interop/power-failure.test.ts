@@ -58,7 +58,7 @@ describe('a whole cluster after a power failure', function () {
   /** Kills monitors and daemons at once and starts them again; waits until the killed OSDs are up. */
   const fail = async (mons: readonly string[], killed: typeof DAEMONS): Promise<void> => {
     const before = upSince()
-    for (const name of mons) cluster.kill(name)
+    cluster.kill(mons)
     for (const [kind, id] of killed) daemons.kill(kind, id)
     await Promise.all(killed.map((daemon) => daemons.ended(...daemon)))
     for (const name of mons) cluster.start(name)

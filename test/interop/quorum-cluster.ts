@@ -13,6 +13,7 @@ import { join, resolve } from 'node:path'
 import { decodeMonMap, monMapBytes } from '../../src/map/mon-map/mon-map.ts'
 import { decoded } from '../codec/decoded.ts'
 import { type CephPrograms, type CephRelease, systemPrograms } from './ceph-release.ts'
+import { waitForEnd } from './process-end.ts'
 import { type CommandResult, startStockClient, type StockClient } from './stock-client.ts'
 
 export type Implementation = 'ours' | 'real'
@@ -35,8 +36,8 @@ export interface QuorumCluster {
   readonly addressOf: (name: string) => string
   /** Makes the store of one more monitor, with the map that the quorum has now. */
   readonly makeFurther: (name: string, as: MonitorProgram) => void
-  /** Sends SIGKILL, unless another signal is given. */
-  readonly kill: (name: string, signal?: NodeJS.Signals) => void
+  /** Sends SIGKILL or another signal, to several monitors at once. After SIGKILL and SIGTERM it waits for their end. */
+  readonly kill: (names: string | readonly string[], signal?: NodeJS.Signals) => void
   readonly log: (name: string) => string
   readonly dataFolder: (name: string) => string
   readonly adminSocket: (name: string) => string
@@ -214,8 +215,10 @@ export const makeQuorum = (
       output(['mon', 'getmap'], ceph(['mon', 'getmap', '-o', current]))
       mkfs(name, current)
     },
-    kill: (name, signal = 'SIGKILL') => {
-      process.kill(pidOf(name), signal)
+    kill: (doomed, signal = 'SIGKILL') => {
+      const pids = [doomed].flat().map(pidOf)
+      for (const pid of pids) process.kill(pid, signal)
+      if (signal === 'SIGKILL' || signal === 'SIGTERM') pids.forEach(waitForEnd)
     },
     log: (name) => readFileSync(at(`mon.${name}.log`), 'utf8'),
     dataFolder: (name) => at(`mon.${name}`),

@@ -1,7 +1,5 @@
 /** Two monitors of three are lost, and `monclave recover` lets the third go on. */
 import assert from 'node:assert/strict'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { until } from './daemons.ts'
 import { judgeTimes, monclave, ROUNDS } from './disaster-tools.ts'
 import { staleReads } from './history.ts'
@@ -88,16 +86,11 @@ describe('monclave recover after two of three monitors were killed under load', 
         () => `${load.progress()} bytes of history`,
       )
       const left = cluster.names[seed % 3] ?? ''
-      for (const name of cluster.names) if (name !== left) cluster.kill(name)
+      cluster.kill(cluster.names.filter((name) => name !== left))
       const status = (): string =>
         cluster.ceph(['--admin-daemon', cluster.adminSocket(left), 'mon_status']).stdout
       await until('the end of the quorum', () => status().includes('"state": "probing"'), status)
       cluster.kill(left, 'SIGTERM')
-      await until(
-        'its end',
-        () => !existsSync(join(cluster.folder, `mon.${left}.pid`)),
-        () => cluster.log(left),
-      )
       const began = performance.now()
       monclave(0, 'recover', '--id', left, '-c', cluster.conf, '--yes')
       cluster.start(left)
@@ -145,7 +138,7 @@ describe('monclave recover with two of five monitors', () => {
   it('keeps the other survivor, which joins without a restart', () => {
     cluster.kill('d')
     cluster.ok(['config-key', 'set', 'kept', 'yes'])
-    for (const name of ['a', 'b', 'c', 'e']) cluster.kill(name)
+    cluster.kill(['a', 'b', 'c', 'e'])
     cluster.start('d')
     assert.match(
       monclave(0, 'recover', '--id', 'e', '-c', cluster.conf, '--accept-loss', '--yes'),
@@ -171,7 +164,7 @@ describe('monclave recover after `quorum exit`', () => {
     cluster.ok(['--admin-daemon', cluster.adminSocket('c'), 'quorum', 'exit'])
     cluster.kill('c')
     cluster.ok(['config-key', 'set', 'later', 'yes'])
-    for (const name of ['a', 'b']) cluster.kill(name)
+    cluster.kill(['a', 'b'])
     assert.match(monclave(1, 'recover', '--id', 'c', '-c', cluster.conf), /add --accept-loss/)
   })
 })

@@ -188,9 +188,6 @@ describe('tickets, compared with the real monitor', function () {
       await isServed()
       await pair.both((cluster) => {
         cluster.kill('a')
-      })
-      await sleep(500)
-      await pair.both((cluster) => {
         cluster.start('a')
       })
       await isServed()

@@ -6,7 +6,7 @@
  *   npx tsx test/replay/cost.ts [--seconds 60] [--only write-1|write-16|read-4|idle]
  */
 import { execFile, execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
@@ -75,8 +75,7 @@ const sampled = ({ kind, clients }: Load, settings: readonly string[]): Promise<
     ])
     if (!stdout.includes('"failures": 0,')) throw new Error(`requests have failed: ${stdout}`)
     // The list of a process's code is complete when it has ended.
-    for (const name of cluster.names) cluster.kill(name, 'SIGTERM')
-    while (pids.some((pid) => existsSync(`/proc/${pid}/fd/0`))) await sleep(100)
+    cluster.kill(cluster.names, 'SIGTERM')
     const stretches = (): Counts[] =>
       Array.from({ length: STRETCHES_MIN }, () => ({
         recorder: 0,

@@ -16,29 +16,35 @@ export type Digest = Readonly<Record<Part, number>>
 
 type Fact = string | number | bigint
 
-/** Folds over the part of the state that is hashed at every step. All of it is compared where a file of a recording begins. */
-export const foldFacts = <A>(
-  state: MonitorState,
-  first: A,
-  add: (all: A, fact: Fact, name: string) => A,
-): A => {
-  const { election, paxos, lease } = state
-  let all = add(first, state.phase, 'phase')
-  all = add(all, state.rank, 'rank')
+type Fold = <A>(state: MonitorState, first: A, add: (all: A, fact: Fact, name: string) => A) => A
+
+const foldRole: Fold = ({ phase, rank, election }, first, add) => {
+  let all = add(first, phase, 'phase')
+  all = add(all, rank, 'rank')
   all = add(all, election.mode, 'election')
-  all = add(all, election.epoch, 'epoch')
-  all = add(all, paxos.mode, 'paxos')
+  return add(all, election.epoch, 'epoch')
+}
+
+const foldPaxos: Fold = ({ paxos, lease }, first, add) => {
+  let all = add(first, paxos.mode, 'paxos')
   all = add(all, paxos.stored.firstCommitted, 'firstCommitted')
   all = add(all, paxos.stored.lastCommitted, 'lastCommitted')
   all = add(all, paxos.stored.acceptedPn, 'acceptedPn')
   all = add(all, lease.rule, 'leaseRule')
   all = add(all, paxos.leaseExpireMs, 'leaseExpireMs')
-  all = add(all, lease.readUntilMs, 'readUntilMs')
-  all = add(all, state.dirty.size, 'changedServices')
-  all = add(all, state.sessions.size, 'sessions')
-  all = add(all, state.waiters.size, 'waiting')
-  return add(all, state.routed.size, 'forwarded')
+  return add(all, lease.readUntilMs, 'readUntilMs')
 }
+
+const foldCounts: Fold = ({ dirty, sessions, waiters, routed }, first, add) => {
+  let all = add(first, dirty.size, 'changedServices')
+  all = add(all, sessions.size, 'sessions')
+  all = add(all, waiters.size, 'waiting')
+  return add(all, routed.size, 'forwarded')
+}
+
+/** Folds over the part of the state that is hashed at every step. All of it is compared where a file of a recording begins. */
+export const foldFacts: Fold = (state, first, add) =>
+  foldCounts(state, foldPaxos(state, foldRole(state, first, add), add), add)
 
 /** One round of FNV-1a on a word, with a shift that lets high bits reach low ones. */
 export const mixed = (hash: number, word: number): number => {
@@ -146,6 +152,31 @@ export const isHashed = (tag: MonitorEffect['_tag']): boolean =>
   tag !== 'Log' && tag !== 'Trace' && tag !== 'ReadAhead'
 
 export const stateHashOf = (state: MonitorState): number => foldFacts(state, 0, withFact)
+
+/** Gives `stateHashOf` for one state after the other. Most steps change few parts, and reading the others would miss the caches. */
+export class StateHasher {
+  private last: MonitorState | undefined
+  /** The hash as far as each of the three folds. */
+  private role = 0
+  private paxos = 0
+  private all = 0
+
+  next(state: MonitorState): number {
+    const { last } = this
+    this.last = state
+    let isSame = last?.election === state.election && last.phase === state.phase && last.rank === state.rank
+    if (!isSame) this.role = foldRole(state, 0, withFact)
+    isSame &&= last?.paxos === state.paxos && last.lease === state.lease
+    if (!isSame) this.paxos = foldPaxos(state, this.role, withFact)
+    isSame &&=
+      last?.dirty === state.dirty &&
+      last.sessions === state.sessions &&
+      last.waiters === state.waiters &&
+      last.routed === state.routed
+    if (!isSame) this.all = foldCounts(state, this.paxos, withFact)
+    return this.all
+  }
+}
 
 /** `state`: its `stateHashOf`. */
 export const digestOf = (state: number, effects: readonly MonitorEffect[]): Digest => {

@@ -66,20 +66,26 @@ type Outcome = Digest | 'missed' | 'failed'
 
 const OUTCOMES = ['done', 'missed', 'failed'] as const
 
-export interface StepRecord {
-  readonly cause: Cause
+/** What a step depends on besides its state and its cause. */
+export interface Inputs {
   readonly values: readonly (readonly [key: string, value: Buffer | undefined])[]
   readonly notes: readonly Note[]
   readonly witnessed: readonly (readonly [label: string, result: unknown])[]
+}
+
+export interface StepRecord extends Inputs {
+  readonly cause: Cause
   readonly outcome: Outcome
 }
 
-export const writeStep = (
-  w: Writer,
-  { cause, values, notes, witnessed }: Omit<StepRecord, 'outcome'>,
-  outcome: Outcome,
-): void => {
-  writeCause(w, cause)
+export const writeStep = (w: Writer, cause: Cause, inputs: Inputs | undefined, outcome: Outcome): void => {
+  if (cause._tag === 'MessageReceived') writeMessage(w, cause)
+  else writeCause(w, cause)
+  if (inputs !== undefined) writeInputs(w, inputs)
+  writeEnd(w, outcome)
+}
+
+const writeInputs = (w: Writer, { values, notes, witnessed }: Inputs): void => {
   for (const [key, value] of values) {
     w.u8(TAG.value)
     writeText(w, key)
@@ -94,7 +100,6 @@ export const writeStep = (
     w.u8(TAG.note)
     writeValue(w, note)
   }
-  writeEnd(w, outcome)
 }
 
 let viewed: Buffer | undefined
@@ -106,15 +111,14 @@ const viewOf = (out: Buffer): DataView => {
   return view
 }
 
-const writeCause = (w: Writer, cause: Cause): void => {
+type Received = Extract<MonitorEvent, { _tag: 'MessageReceived' }>
+
+const writeCause = (w: Writer, cause: Exclude<Cause, Received>): void => {
   switch (cause._tag) {
     case 'Start':
       w.u8(TAG.start)
       writeValue(w, cause)
       return
-    case 'MessageReceived':
-      writeMessage(w, cause)
-      break
     case 'TimerFired':
       w.u8(TAG.timer)
       writeText(w, cause.timer)
@@ -129,11 +133,14 @@ const writeCause = (w: Writer, cause: Cause): void => {
       writeValue(w, happening)
     }
   }
-  const to = viewOf(w.bytesAt(STAMP_BYTES))
-  const at = w.length - STAMP_BYTES
-  to.setFloat64(at, cause.now, true)
-  to.setFloat64(at + 8, cause.bootMs, true)
-  to.setFloat64(at + 16, cause.awakeMs, true)
+  setStamp(viewOf(w.bytesAt(STAMP_BYTES)), w.length - STAMP_BYTES, cause.now, cause.bootMs, cause.awakeMs)
+}
+
+/** Takes the numbers and not their event: a function that reads all kinds of events must search for each field. */
+const setStamp = (to: DataView, at: number, now: number, bootMs: number, awakeMs: number): void => {
+  to.setFloat64(at, now, true)
+  to.setFloat64(at + 8, bootMs, true)
+  to.setFloat64(at + 16, awakeMs, true)
 }
 
 // What is written for most steps is written in one piece, which takes half as long as field by field.
@@ -141,17 +148,14 @@ const STAMP_BYTES = 24
 const MESSAGE_HEAD_BYTES = 41
 const END_BYTES = 18
 
-const writeMessage = (
-  w: Writer,
-  { connection, raw, message }: Extract<MonitorEvent, { _tag: 'MessageReceived' }>,
-): void => {
+const writeMessage = (w: Writer, { connection, raw, message, now, bootMs, awakeMs }: Received): void => {
   const { front, middle, data } = raw
   const at = w.length
   const frontAt = at + MESSAGE_HEAD_BYTES
   const middleAt = frontAt + front.length
   const dataAt = middleAt + middle.length
   const end = dataAt + data.length
-  const out = w.bytesAt(end - at)
+  const out = w.bytesAt(end + STAMP_BYTES - at)
   const to = viewOf(out)
   to.setUint8(at, TAG.message)
   to.setInt32(at + 1, connection, true)
@@ -167,6 +171,7 @@ const writeMessage = (
   out.set(front, frontAt)
   if (dataAt > middleAt) out.set(middle, middleAt)
   if (end > dataAt) out.set(data, dataAt)
+  setStamp(to, end, now, bootMs, awakeMs)
   if (!mayHaveSecret(message)) return
   hideInMessage(message, raw, {
     front: out.subarray(frontAt, middleAt),

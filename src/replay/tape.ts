@@ -20,17 +20,10 @@ import type { Disk, DiskEntry } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { UnreadError } from '../store/unread.ts'
 import { StoreView } from '../store/view.ts'
-import { digestOf, isHashed, stateHashOf } from './digest.ts'
+import { digestOf, isHashed, StateHasher } from './digest.ts'
 import { snapshotOf } from './snapshot.ts'
 import { hideKeyTexts } from './stand-in.ts'
-import {
-  type Cause,
-  type Failure,
-  type Listing,
-  type Note,
-  type StepRecord,
-  writeStep,
-} from './step-record.ts'
+import { type Cause, type Failure, type Listing, type Note, type Inputs, writeStep } from './step-record.ts'
 
 export type Stepped = readonly [MonitorState, readonly MonitorEffect[]]
 
@@ -42,15 +35,23 @@ const BLOCK_BYTES_REUSED = 256 << 10
 const KEPT_STEPS_MAX = 48
 const KEPT_BYTES_MAX = 32 << 10
 
-/** A step that is not written yet. */
-interface Kept extends Omit<StepRecord, 'outcome'> {
-  readonly values: StepRecord['values'][number][]
+interface Gathered extends Inputs {
+  readonly values: Inputs['values'][number][]
   readonly notes: Note[]
-  readonly witnessed: StepRecord['witnessed'][number][]
+  readonly witnessed: Inputs['witnessed'][number][]
+}
+
+/** A step that is not written yet. */
+interface Kept {
+  readonly cause: Cause
+  /** Most steps have none. */
+  inputs: Gathered | undefined
   stateHash: number
   /** Those that are hashed, or why the step has not come to its end. */
   effects: readonly MonitorEffect[] | 'missed' | 'failed'
 }
+
+const inputsOf = (kept: Kept): Gathered => (kept.inputs ??= { values: [], notes: [], witnessed: [] })
 
 export class Tape {
   /** How many steps the process has made, recorded or not. */
@@ -66,6 +67,7 @@ export class Tape {
   /** Undefined where reads are not recorded: between steps, as for the live page, and for a witnessed result. */
   private current: Kept | undefined
   private hasMissed = false
+  private readonly hasher = new StateHasher()
   private readonly knownKeys = new Set<string>()
   private readonly unflushed: Transaction[] = []
 
@@ -123,7 +125,7 @@ export class Tape {
     this.stepCount++
     this.hasMissed = false
     setWitness(this.witness)
-    return (this.current = { cause, values: [], notes: [], witnessed: [], stateHash: 0, effects: 'failed' })
+    return (this.current = { cause, inputs: undefined, stateHash: 0, effects: 'failed' })
   }
 
   private keep(kept: Kept, stepped: Stepped): Stepped {
@@ -135,7 +137,7 @@ export class Tape {
       if (isHashed(tag)) hashed.push(effect)
     }
     while (this.unflushed.length > state.writes.length) this.unflushed.shift()
-    kept.stateHash = stateHashOf(state)
+    kept.stateHash = this.hasher.next(state)
     kept.effects = hashed
     return stepped
   }
@@ -155,10 +157,8 @@ export class Tape {
     this.keptBytes = 0
     if (block === undefined) return
     try {
-      for (const one of kept) {
-        const { stateHash, effects } = one
-        writeStep(block, one, typeof effects === 'string' ? effects : digestOf(stateHash, effects))
-      }
+      for (const { cause, inputs, stateHash, effects } of kept)
+        writeStep(block, cause, inputs, typeof effects === 'string' ? effects : digestOf(stateHash, effects))
       this.length = block.length
     } catch (error) {
       this.pause()
@@ -171,7 +171,7 @@ export class Tape {
     this.current = undefined
     try {
       const result = compute()
-      current?.witnessed.push([label, result])
+      if (current !== undefined) inputsOf(current).witnessed.push([label, result])
       return result
     } finally {
       this.current = current
@@ -179,7 +179,7 @@ export class Tape {
   }
 
   private note(note: Note): void {
-    this.current?.notes.push(note)
+    if (this.current !== undefined) inputsOf(this.current).notes.push(note)
   }
 
   private tapped(): Disk {
@@ -213,7 +213,7 @@ export class Tape {
     if (this.current === undefined || this.knownKeys.has(key)) return value
     if (this.knownKeys.size >= KNOWN_KEYS_MAX) this.knownKeys.clear()
     this.knownKeys.add(key)
-    this.current.values.push([key, value])
+    inputsOf(this.current).values.push([key, value])
     this.keptBytes += value?.length ?? 0
     return value
   }

@@ -1,13 +1,13 @@
 /**
  * `make sim`: random runs of whole quorums on all processors, until the time is over; prints how much time they have simulated.
  *
- *   npx tsx test/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N]
+ *   npx tsx test/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N] [--limit SECONDS]
  *
- * With `--runs N` instead of the time, it ends after N seeds of each kind. Without `--seed` the seeds are new ones.
+ * With `--runs N` instead of the time, it ends after N seeds of each kind. Without `--seed` the seeds are new ones. A run that
+ * takes longer than the limit is ended, and has failed.
  */
-import { fork } from 'node:child_process'
+import { type ChildProcess, fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'
-import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { START_MS } from '../monitor/simulated-network.ts'
@@ -39,11 +39,20 @@ const { values: options } = parseArgs({
     kinds: { type: 'string', default: WORLD_KINDS.join() },
     seed: { type: 'string', default: String(randomInt(1, 1_000_000)) },
     rounds: { type: 'string', default: '25' },
+    limit: { type: 'string', default: '600' },
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
 })
 
 for (const [option, text] of Object.entries(options)) if (option !== 'kinds') wholeNumber(option, text)
+
+const failed = (order: Order, failure: string): Outcome => ({
+  ...order,
+  simulatedMs: 0,
+  versions: 0,
+  hasOutlasted: false,
+  failure,
+})
 
 const simulate = (order: Order): Outcome => {
   try {
@@ -59,7 +68,7 @@ const simulate = (order: Order): Outcome => {
       error instanceof Error
         ? `${error.message}\n${error.stack?.match(/^ +at .*$/gm)?.join('\n') ?? ''}`
         : String(error)
-    return { ...order, simulatedMs: 0, versions: 0, hasOutlasted: false, failure }
+    return failed(order, failure)
   }
 }
 
@@ -97,6 +106,27 @@ const report = (kinds: readonly WorldKind[], outcomes: readonly Outcome[], tookM
   )
 }
 
+/** A worker that hangs is killed. One that has ended is no longer `connected`. */
+const outcomeAt = (worker: ChildProcess, order: Order): Promise<Outcome> =>
+  new Promise((resolve) => {
+    let why: string | undefined
+    const limit = setTimeout(
+      () => {
+        why = `not over after ${options.limit} s; --limit gives it more time`
+        worker.kill('SIGKILL')
+      },
+      Number(options.limit) * 1000,
+    )
+    const settle = (outcome: Outcome): void => {
+      clearTimeout(limit)
+      worker.off('message', settle).off('close', ended)
+      resolve(outcome)
+    }
+    const ended = (code: number | null, signal: string | null): void =>
+      settle(failed(order, why ?? `its process has ended with ${String(signal ?? code)}`))
+    worker.on('message', settle).on('close', ended).send(order)
+  })
+
 const lead = async (): Promise<void> => {
   const kinds = WORLD_KINDS.filter((kind) => options.kinds.split(',').includes(kind))
   if (kinds.length !== options.kinds.split(',').length)
@@ -109,19 +139,15 @@ const lead = async (): Promise<void> => {
     PROGRESS_MS,
   )
   const work = async (): Promise<void> => {
-    const worker = fork(import.meta.filename, process.argv.slice(2))
-    worker.on('exit', (code) => {
-      if (code !== 0) throw new Error(`a simulation has ended with code ${String(code)}`)
-    })
+    let worker: ChildProcess | undefined
     for (let next = orders.next(); next.done !== true; next = orders.next()) {
-      worker.send(next.value)
-      // The worker is this program.
-      const [outcome] = (await once(worker, 'message')) as [Outcome]
+      if (worker?.connected !== true) worker = fork(import.meta.filename, process.argv.slice(2))
+      const outcome = await outcomeAt(worker, next.value)
       outcomes.push(outcome)
       const again = `make sim ARGS="--kinds ${outcome.kind} --seed ${outcome.seed} --runs 1 --rounds ${options.rounds}"`
       if (outcome.failure !== undefined) console.log(`FAILED: ${again}\n${outcome.failure}\n`)
     }
-    worker.disconnect()
+    if (worker?.connected === true) worker.disconnect()
   }
   await Promise.all(Array.from({ length: Number(options.jobs) }, work))
   clearInterval(progress)

@@ -14,43 +14,57 @@ interface Column {
   readonly text: string
 }
 
-const columnsOf = (value: Json, { root, nameItems }: XmlNames): readonly Column[] => {
+const columnsOf = (value: Json, { root, nameItems }: XmlNames): Generator<Column> => {
   const counts = new Map<string, number>()
-  const columns: Column[] = []
-  const visit = (name: string, of: Json, parent: string, outer: string): void => {
+  function* visit(name: string, of: Json, parent: string, outer: string): Generator<Column> {
     const fields = fieldsOf(name, of, parent, nameItems)
     if (fields !== undefined) {
-      for (const [field, item] of fields) visit(field, item, name, `${name}:${outer}`)
+      const inner = `${name}:${outer}`
+      for (const [field, item] of fields) yield* visit(field, item, name, inner)
       return
     }
     const path = `${outer}${name}`
     const count = counts.get(path) ?? 0
     counts.set(path, count + 1)
-    columns.push({ name: `${path}[${count}]`, text: plainText(of) })
+    yield { name: `${path}[${count}]`, text: plainText(of) }
   }
-  visit(root, value, '', '')
-  return columns
+  return visit(root, value, '', '')
 }
 
 /** The number of characters, in which a character outside the basic plane counts once. */
-const widthOf = (text: string): number => text.replaceAll(/[^]/gu, '_').length
+const widthOf = (text: string): number => text.length - (text.match(/[^\0-\uffff]/gu)?.length ?? 0)
 
-/** A table with a border; nothing for a value without fields. */
-export const formatTable = (value: Json, names: XmlNames): string => {
-  const columns = columnsOf(value, names)
-  if (columns.length === 0) return ''
-  const widths = columns.map(({ name, text }) => Math.max(widthOf(name), widthOf(text)) + 2)
-  const border = `+${widths.map((width) => `${'-'.repeat(width + 1)}+`).join('')}\n`
-  const row = (texts: readonly string[]): string =>
-    `|${texts.map((text, i) => ` ${text}${' '.repeat((widths[i] ?? 0) - widthOf(text))}|`).join('')}\n`
-  const header = row(columns.map(({ name }) => name))
-  return border + header + border + row(columns.map(({ text }) => text)) + border
+type PrintCell = (column: Column, width: number) => string
+
+const border: PrintCell = (_column, width) => `${'-'.repeat(width + 1)}+`
+const padded = (text: string, width: number): string => ` ${text}${' '.repeat(width - widthOf(text))}|`
+
+const TABLE_LINES: readonly (readonly [start: string, PrintCell])[] = [
+  ['+', border],
+  ['|', ({ name }, width) => padded(name, width)],
+  ['+', border],
+  ['|', ({ text }, width) => padded(text, width)],
+  ['+', border],
+]
+
+/** A table with a border, in pieces; nothing for a value without fields. There may be millions of columns, so none is kept. */
+export function* tablePieces(value: Json, names: XmlNames): Generator<string> {
+  for (const [start, print] of TABLE_LINES)
+    yield* linePieces(columnsOf(value, names), start, (column) =>
+      print(column, Math.max(widthOf(column.name), widthOf(column.text)) + 2),
+    )
 }
 
 /** The same columns as `key::name="value"`, in one line. */
-export const formatKeyValues = (value: Json, names: XmlNames): string => {
-  const columns = columnsOf(value, names)
-  return columns.length === 0
-    ? ''
-    : `${columns.map(({ name, text }) => `key::${name}="${text}" `).join('')}\n`
+export const keyValuePieces = (value: Json, names: XmlNames): Generator<string> =>
+  linePieces(columnsOf(value, names), '', ({ name, text }) => `key::${name}="${text}" `)
+
+function* linePieces(
+  columns: Iterable<Column>,
+  start: string,
+  print: (column: Column) => string,
+): Generator<string> {
+  let count = 0
+  for (const column of columns) yield (count++ === 0 ? start : '') + print(column)
+  if (count > 0) yield '\n'
 }

@@ -28,32 +28,33 @@ const htmlLeaf: PrintLeaf = (name, value) => `<li>${name}: ${shortened(textOf(va
 const shortened = (text: string, value: Json): string =>
   value instanceof JsonNumber && !/^-?\d+\.\d{6}$/.test(text) ? printGeneral(Number(text)) : text
 
-/** Compact XML has no line breaks; pretty indents by one blank, and ends in an empty line. */
-export const formatXml = (value: Json, names: XmlNames, isPretty = false): string =>
-  formatElements(value, names, isPretty, xmlLeaf)
+/** The text in pieces. Compact XML has no line breaks; pretty indents by one blank, and ends in an empty line. */
+export const xmlPieces = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
+  elementPieces(value, names, isPretty, xmlLeaf)
 
 /** Sections as in XML, with plain values as items of an HTML list. */
-export const formatHtml = (value: Json, names: XmlNames, isPretty = false): string =>
-  formatElements(value, names, isPretty, htmlLeaf)
+export const htmlPieces = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
+  elementPieces(value, names, isPretty, htmlLeaf)
 
-const formatElements = (
+function* elementPieces(
   value: Json,
   { root, nameItems }: XmlNames,
   isPretty: boolean,
   printLeaf: PrintLeaf,
-): string => {
+): Generator<string> {
   const lineEnd = isPretty ? '\n' : ''
-  const print = (name: string, of: Json, parent: string, depth: number): string => {
-    const tag = elementName(name)
-    const indent = isPretty ? ' '.repeat(depth) : ''
+  function* piecesOf(name: string, of: Json, parent: string, indent: string): Generator<string> {
     const inner = fieldsOf(name, of, parent, nameItems)
-    return inner === undefined
-      ? `${indent}${printLeaf(name, of)}${lineEnd}`
-      : `${indent}<${tag}>${lineEnd}${inner
-          .map(([field, item]) => print(field, item, name, depth + 1))
-          .join('')}${indent}</${tag}>${lineEnd}`
+    if (inner === undefined) {
+      yield `${indent}${printLeaf(name, of)}${lineEnd}`
+      return
+    }
+    yield `${indent}<${elementName(name)}>${lineEnd}`
+    for (const [field, item] of inner) yield* piecesOf(field, item, name, isPretty ? `${indent} ` : '')
+    yield `${indent}</${elementName(name)}>${lineEnd}`
   }
-  return print(root, value, '', 0) + lineEnd
+  yield* piecesOf(root, value, '', '')
+  yield lineEnd
 }
 
 // Spaces become underscores, except in the two names of the monmap that end in a space.
@@ -65,14 +66,19 @@ export const fieldsOf = (
   value: Json,
   parent: string,
   nameItems: NameItems,
-): readonly (readonly [string, Json])[] | undefined => {
+): Iterable<Field> | undefined => {
   if (typeof value !== 'object' || value instanceof JsonNumber) return undefined
-  if (value instanceof JsonSections) return value.items.map((item) => [value.name, item])
-  if (isList(value)) return value.map((item) => [nameItems(name, parent, item), item])
-  const fields: readonly (readonly [string, Json | undefined])[] = isMap(value)
-    ? [...value]
-    : Object.entries(value)
-  return fields.flatMap(([field, item]) => (item === undefined ? [] : [[field, item] as const]))
+  if (value instanceof JsonSections) return named(value.items, () => value.name)
+  if (isList(value)) return named(value, (item) => nameItems(name, parent, item))
+  return isMap(value)
+    ? value
+    : Object.entries(value).filter((field): field is [string, Json] => field[1] !== undefined)
+}
+
+type Field = readonly [name: string, value: Json]
+
+function* named(items: readonly Json[], nameOf: (item: Json) => string): Generator<Field> {
+  for (const item of items) yield [nameOf(item), item]
 }
 
 const isList = (value: object): value is readonly Json[] => Array.isArray(value)

@@ -2,20 +2,28 @@
  * Output that grows with the cluster: `osd dump` has 25 MB for 10,000 OSDs, and takes a second. It is made in several steps
  * (monitor/request/answers-due.ts), from the state that the command found. After it has first yielded, the work may read the store
  * only through store/long-range.ts.
+ *
+ * Limits: structured output has at most OUTPUT_BYTES_MAX.
+ * Differs (safe): Structured output of more than 120 MiB, such as `report` of 10,000 OSDs in the format `table`, is refused with
+ *          `EFBIG`.
  */
-import { type Json, jsonPieces } from '../base/json.ts'
+import type { Json } from '../base/json.ts'
 import { wireBytes } from '../base/text.ts'
 import { afterwards, Job, type Work } from '../base/work.ts'
 import type { StoreWork } from '../store/long-range.ts'
 import type { CommandReply, ParsedCommand } from './contract.ts'
-import { lines, output, structured, wantsJson } from './reply.ts'
+import { ERRNO } from './errno.ts'
+import { failed, lines, output, structuredPieces, wantsJson } from './reply.ts'
 
 /** Units of work after which the rest is left to later steps. */
 const AT_ONCE_MAX = 100
 const CHARS_PER_WORK = 800
 /** Most of the time of a copy goes into getting new memory from the system. */
 const BYTES_PER_WORK = 8192
+const PIECES_PER_WORK = 32
 const CHUNK_CHARS = 1 << 15
+/** With more than UNSENT_BYTES_MAX of net/limit.ts a client would lose its connection, and ask again for ever. */
+export const OUTPUT_BYTES_MAX = 120 << 20
 
 export const longReply = (work: StoreWork<CommandReply>): CommandReply => {
   const job = new Job(work)
@@ -35,25 +43,55 @@ export const longReply = (work: StoreWork<CommandReply>): CommandReply => {
   }
 }
 
-/** Structured output, indented JSON unless another format is asked for; then `end`. Only JSON is formatted in portions. */
+/** The rest of the work for a reply that may be a long one itself. */
+export function* completed(reply: CommandReply): StoreWork<CommandReply> {
+  const { job } = reply
+  if (job === undefined) return reply
+  while (!job.isDone) yield (store) => job.advance(1, store)
+  return job.result()
+}
+
+/** Structured output, indented JSON unless another format is asked for; then `end`. */
 export function* longStructured(
   command: ParsedCommand,
   work: StoreWork<Json>,
   end = '',
 ): StoreWork<CommandReply> {
-  const value = yield* work
-  const format = command.format === 'plain' ? 'json-pretty' : command.format
-  if (format !== 'json' && format !== 'json-pretty') return output(structured(command, value) + end)
+  return yield* outputOf(command, structuredPieces(command, yield* work), end)
+}
+
+function* outputOf(command: ParsedCommand, pieces: Iterable<string>, end = ''): Work<CommandReply> {
   const chunks: Buffer[] = []
-  let text = ''
-  for (const piece of jsonPieces(value, format === 'json-pretty')) {
+  let [text, count, bytes] = ['', 0, 0]
+  for (const piece of pieces) {
     text += piece
+    count++
     if (text.length < CHUNK_CHARS) continue
-    chunks.push(wireBytes(text))
-    yield text.length / CHARS_PER_WORK
-    text = ''
+    const chunk = wireBytes(text)
+    bytes += chunk.length
+    if (bytes > OUTPUT_BYTES_MAX) return tooLong(command)
+    chunks.push(chunk)
+    yield text.length / CHARS_PER_WORK + count / PIECES_PER_WORK
+    ;[text, count] = ['', 0]
   }
   return output(yield* joined([...chunks, wireBytes(text + end)]))
+}
+
+const tooLong = ({ prefix, format }: ParsedCommand): CommandReply =>
+  failed(
+    ERRNO.EFBIG,
+    `the output of '${prefix}' in the format ${format} has more than ${OUTPUT_BYTES_MAX >> 20} MiB: ${format === 'json' ? 'ask for a part of it' : 'use the format json'}`,
+  )
+
+/** As `lines`, for a text in pieces. */
+function* linePieces(pieces: Iterable<string>): Generator<string> {
+  let isLineOpen = false
+  for (const piece of pieces) {
+    const rest: string = (isLineOpen ? piece : piece.replace(/^\n+/, '')).replace(/\n{2,}/g, '\n')
+    if (rest !== '') isLineOpen = !rest.endsWith('\n')
+    yield rest
+  }
+  if (isLineOpen) yield '\n'
 }
 
 function* joined(chunks: readonly Buffer[]): Work<Buffer> {
@@ -80,7 +118,8 @@ function* linesOf(
 ): StoreWork<CommandReply> {
   if (command.format === 'json') return yield* longStructured(command, json, '\n')
   if (command.format === 'json-pretty') return yield* longStructured(command, json)
-  return output(lines(wantsJson(command) ? structured(command, yield* json) : yield* plain))
+  if (command.format === 'plain') return output(lines(yield* plain))
+  return yield* outputOf(command, linePieces(structuredPieces(command, yield* json)))
 }
 
 /** JSON when the client asked for a format, else the plain text. */

@@ -1,8 +1,8 @@
 /** Builders of command outcomes. */
-import { formatJson, type Json } from '../base/json.ts'
-import { formatKeyValues, formatTable } from '../base/json-table.ts'
+import { formatJson, type Json, jsonPieces } from '../base/json.ts'
+import { keyValuePieces, tablePieces } from '../base/json-table.ts'
 import { wireBytes } from '../base/text.ts'
-import { formatHtml, formatXml } from '../base/xml.ts'
+import { htmlPieces, xmlPieces } from '../base/xml.ts'
 import type {
   CommandReply,
   ParsedCommand,
@@ -51,18 +51,27 @@ export const structured = (
 ): string => {
   const format = command.format === 'plain' ? unasked : command.format
   if (format === 'json' || format === 'json-pretty') return formatJson(value, format === 'json-pretty')
-  const names = xmlNames(command, value, root)
+  return [...structuredPieces(command, value, root)].join('')
+}
+
+/** The text of `structured` in pieces; indented JSON when no format was requested. */
+export const structuredPieces = (command: ParsedCommand, value: Json, root?: string): Generator<string> => {
+  const { format } = command
   switch (format) {
+    case 'plain':
+    case 'json':
+    case 'json-pretty':
+      return jsonPieces(value, format !== 'json')
     case 'xml':
     case 'xml-pretty':
-      return formatXml(value, names, format === 'xml-pretty')
+      return xmlPieces(value, xmlNames(command, value, root), format === 'xml-pretty')
     case 'html':
     case 'html-pretty':
-      return formatHtml(value, names, format === 'html-pretty')
+      return htmlPieces(value, xmlNames(command, value, root), format === 'html-pretty')
     case 'table':
-      return formatTable(value, names)
+      return tablePieces(value, xmlNames(command, value, root))
     case 'table-kv':
-      return formatKeyValues(value, names)
+      return keyValuePieces(value, xmlNames(command, value, root))
   }
 }
 

@@ -4,205 +4,30 @@
  *
  *   npx tsx test/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--only silent,boots] [--top 3] [--profile]
  */
-import { parseArgs } from 'node:util'
 import { known } from '../../src/base/assert.ts'
-import type { PgId } from '../../src/codec/type/pg.ts'
-import { type PgKey, pgKey } from '../../src/codec/type/pg-key.ts'
-import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
-import { countInOsds, countUpOsds, type OsdMap, type UpmapItems } from '../../src/map/osd-map/osd-map.ts'
-import { placementOf } from '../../src/map/osd-map/placement.ts'
-import { encodeMessage, type Message } from '../../src/message/message.ts'
+import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
+import { type Message } from '../../src/message/message.ts'
 import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
-import { put, transactionOf } from '../../src/store/transaction.ts'
-import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
-import type { MonitorState } from '../../src/monitor/state.ts'
-import type { Happening } from '../../src/node/event-queue.ts'
-import type { Peer } from '../../src/net/contract.ts'
+import { pinnedEpochs } from '../../src/service/osdmap/manifest.ts'
 import { aligned } from '../aligned.ts'
 import { FSID } from '../service/context.ts'
-import {
-  bootAt,
-  classCommand,
-  clientAddrsOf,
-  largeMap,
-  osdPeer,
-  pgsOf,
-  placeCommand,
-} from '../monitor/large-cluster.ts'
-import { firstStore, type SimulatedMon } from '../monitor/simulated-mon.ts'
-import { adminPeer } from '../monitor/simulated-peer.ts'
-import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
+import { bootAt, classCommand, clientAddrsOf, pgsOf, placeCommand } from '../monitor/large-cluster.ts'
 import { leaveFigures } from './figures.ts'
-import { cpuMs, profiled, profileUs } from './step-profile.ts'
-
-const { values: options } = parseArgs({
-  options: {
-    osds: { type: 'string', default: '10000' },
-    pgs: { type: 'string', default: '262144' },
-    clients: { type: 'string', default: '5000' },
-    upmaps: { type: 'string', default: '20000' },
-    only: { type: 'string' },
-    profile: { type: 'boolean', default: false },
-    top: { type: 'string', default: '3' },
-  },
-})
-const [OSDS, PGS, CLIENTS] = [options.osds, options.pgs, options.clients].map(Number) as [
-  number,
-  number,
-  number,
-]
-/** Until silent OSDs are marked down, and then out; in place of 15 and 10 minutes. */
-const TIMEOUT_S = 120
-const FIRST_OSD = 1_000_000
-const FIRST_CLIENT = 2_000_000
-
-interface Step {
-  readonly mon: string
-  readonly what: string
-  readonly ms: number
-  readonly fromUs: number
-  readonly toUs: number
-}
-
-/** The limit for a step. */
-const STEP_MS_MAX = 100
-
-/** What is kept of the steps of a disaster. A list of all would add to the collection pauses that are measured. */
-class Steps {
-  count = 0
-  sumMs = 0
-  overLimit = 0
-  /** Longest first. */
-  longest: readonly Step[] = []
-
-  add(ms: number, describeStep: () => Omit<Step, 'ms'>): void {
-    this.count++
-    this.sumMs += ms
-    if (ms > STEP_MS_MAX) this.overLimit++
-    const top = Number(options.top)
-    if (ms <= (this.longest[top - 1]?.ms ?? 0)) return
-    this.longest = [...this.longest, { ...describeStep(), ms }].sort((a, b) => b.ms - a.ms).slice(0, top)
-  }
-}
-
-const describe = (happening: Happening): string => {
-  switch (happening._tag) {
-    case 'MessageReceived':
-      if (happening.message._tag === 'MMonCommand') return happening.message.cmd.join()
-      return `message ${happening.message._tag}${happening.message._tag === 'MMonPaxos' ? ` op ${happening.message.op}` : ''}`
-    case 'TimerFired':
-      return `timer ${happening.timer}`
-    default:
-      return happening._tag
-  }
-}
-
-/** OSD → the groups among the first `count` of pool 1 for which it is responsible. */
-const primaryGroups = (map: OsdMap, count: number): ReadonlyMap<number, readonly PgId[]> => {
-  const groups = new Map<number, PgId[]>()
-  for (let seed = 0; seed < count; seed++) {
-    const { actingPrimary } = placementOf(map, pgKey({ pool: 1n, seed }))
-    groups.set(actingPrimary, [...(groups.get(actingPrimary) ?? []), { pool: 1n, seed }])
-  }
-  return groups
-}
-
-/** The map as a balancer leaves it: many groups have one OSD replaced by its neighbour. */
-const balanced = (map: OsdMap, count: number): OsdMap => {
-  const pgUpmapItems = new Map<PgKey, UpmapItems>()
-  for (let seed = 0; seed < count; seed++) {
-    const pg = pgKey({ pool: 1n, seed })
-    const [first] = placementOf(map, pg).up
-    if (first !== undefined) pgUpmapItems.set(pg, [[first, first ^ 1]])
-  }
-  return { ...map, pgUpmapItems }
-}
-
-/** The state in which all placement groups of the first map exist; the next epoch makes it permanent. */
-const withPoolsCreated = (state: MonitorState): MonitorState => {
-  const { osdmap } = state.services
-  const { epoch, pools } = osdmap.map
-  const creatingPgs = { ...NO_CREATING_PGS, lastScanEpoch: epoch, createdPools: new Set(pools.keys()) }
-  return { ...state, services: { ...state.services, osdmap: { ...osdmap, creatingPgs } } }
-}
-
-class Cluster {
-  readonly quorum: SimulatedQuorum
-  steps = new Steps()
-
-  constructor() {
-    this.quorum = new SimulatedQuorum({
-      size: 3,
-      seed: 7,
-      // The stores are on simulated disks, as in production, but no read misses.
-      missChance: Number.MIN_VALUE,
-      writeMsMax: [4, 4, 4],
-      options: { mon_osd_report_timeout: `${TIMEOUT_S}`, mon_osd_down_out_interval: `${TIMEOUT_S / 2}` },
-    })
-    let [fromUs, toUs] = [0, 0]
-    this.quorum.meterMs = () => {
-      ;[fromUs, toUs] = [toUs, profileUs()]
-      return cpuMs()
-    }
-    this.quorum.onStep = (mon, _before, happening, ms) =>
-      this.steps.add(ms, () => ({ mon: mon.name, what: describe(happening), fromUs, toUs }))
-  }
-
-  create(): void {
-    const mkfs = put('mkfs', 'osdmap', osdMapBytes(balanced(largeMap(OSDS, PGS), Number(options.upmaps))))
-    const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs]))
-    for (const mon of this.quorum.mons) this.quorum.start(mon.index, store)
-    this.settle()
-    for (const mon of this.quorum.mons) mon.state = withPoolsCreated(mon.state)
-    this.quorum.ask(0, { prefix: 'osd unset', key: 'noup' })
-  }
-
-  get leader(): SimulatedMon {
-    return known(this.quorum.leader(), 'a leader')
-  }
-
-  get map() {
-    return this.leader.state.services.osdmap.map
-  }
-
-  settle(): void {
-    this.quorum.until(
-      () => this.quorum.isQuorum(0, 1, 2) && this.leader.state.areServicesActive && this.map.epoch > 0,
-    )
-    this.quorum.wait(2000)
-  }
-
-  /** Connects all daemons and clients that have no session. */
-  connectAll(): void {
-    this.connect(FIRST_OSD, OSDS, osdPeer)
-    this.connect(FIRST_CLIENT, CLIENTS, (i) => adminPeer(20_000 + i))
-  }
-
-  private connect(first: number, count: number, peerOf: (i: number) => Peer): void {
-    for (let i = 0; i < count; i++) {
-      const connection = first + i
-      const mon = this.monOf(i)
-      if (mon.up && !mon.state.sessions.has(connection))
-        this.quorum.happen(mon, { _tag: 'ConnectionReady', connection, peer: peerOf(i) })
-    }
-  }
-
-  send(first: number, i: number, message: Message): void {
-    const raw = encodeMessage(message, { tid: 1n })
-    this.quorum.happen(this.monOf(i), { _tag: 'MessageReceived', connection: first + i, raw, message })
-  }
-
-  /** Every OSD sends a message, all within a few milliseconds. */
-  osds(messageOf: (osd: number) => Message): void {
-    for (let osd = 0; osd < OSDS; osd++) this.send(FIRST_OSD, osd, messageOf(osd))
-  }
-
-  private monOf(i: number): SimulatedMon {
-    return this.quorum.mon(i % this.quorum.mons.length)
-  }
-}
+import { profiled } from './step-profile.ts'
+import {
+  CLIENTS,
+  Cluster,
+  FIRST_CLIENT,
+  FIRST_OSD,
+  options,
+  OSDS,
+  primaryGroups,
+  STEP_MS_MAX,
+  Steps,
+  TIMEOUT_S,
+} from './step-cluster.ts'
 
 const command = (fields: Readonly<Record<string, unknown>>): Message => ({
   _tag: 'MMonCommand',
@@ -246,6 +71,18 @@ const bootAll = (cluster: Cluster): void => {
   cluster.osds((osd) => ({ ...bootAt(cluster.map.epoch, osd), metadata: metadataOf(osd) }))
   cluster.quorum.until(() => countUpOsds(cluster.map) === OSDS, 120_000, 'all OSDs are up')
   cluster.quorum.wait(5000)
+}
+
+const FORMATS = ['plain', 'json-pretty', 'xml-pretty', 'table']
+/** A monitor that misses a few epochs gets them from Paxos; for many it copies a store. */
+const [FEW_EPOCHS, MANY_EPOCHS] = [6, 40]
+
+/** Each marks a tenth of the OSDs out or in, and the last one leaves all in. */
+const makeEpochs = ({ quorum }: Cluster, count: number): void => {
+  for (let i = 0; i < count; i++) {
+    const ids = Array.from({ length: OSDS / 10 }, (_, n) => String(10 * n + ((i >> 1) % 10)))
+    quorum.ask(0, { prefix: i % 2 === 0 ? 'osd out' : 'osd in', ids })
+  }
 }
 
 /** In this order, each leaves a healthy cluster to the next. */
@@ -331,10 +168,34 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     for (const { signature, perms } of monCommands(RELEASE.pacific)) {
       const [prefix = '', ...args] = signature.split(' name=')
       if (perms.includes('w') || !args.every((arg) => arg.includes('req=false'))) continue
-      for (const format of ['plain', 'json-pretty'])
-        cluster.send(FIRST_CLIENT, 0, command({ prefix, format }))
+      for (const format of FORMATS) cluster.send(FIRST_CLIENT, 0, command({ prefix, format }))
       cluster.quorum.wait(500)
     }
+  },
+  'a monitor catches up': (cluster) => {
+    for (const count of [FEW_EPOCHS, MANY_EPOCHS]) {
+      cluster.quorum.partition(2)
+      cluster.quorum.until(() => cluster.quorum.isQuorum(0, 1))
+      makeEpochs(cluster, count)
+      cluster.quorum.heal()
+      cluster.settle()
+    }
+  },
+  'old epochs': (cluster) => {
+    const { quorum } = cluster
+    const settings = { mon_min_osdmap_epochs: 10, mon_osdmap_full_prune_min: 20 }
+    for (const [name, value] of Object.entries(settings))
+      quorum.ask(0, { prefix: 'config set', who: 'mon', name, value: String(value) })
+    makeEpochs(cluster, MANY_EPOCHS)
+    quorum.until(() => pinnedEpochs(cluster.leader.state.store).length > 1, 60_000, 'maps are pruned')
+    const epoch = Number(known(pinnedEpochs(cluster.leader.state.store).at(-1), 'a pinned map')) - 1
+    for (const prefix of ['osd dump', 'osd getmap', 'osd tree', 'osd ls', 'osd getcrushmap']) {
+      cluster.send(FIRST_CLIENT, 0, command({ prefix, epoch }))
+      quorum.wait(500)
+    }
+    const ranges = { fullFirst: epoch - 8, fullLast: epoch, incFirst: 0, incLast: 0 }
+    cluster.send(FIRST_OSD, 0, { _tag: 'MMonGetOSDMap', version: 0n, ...ranges })
+    quorum.wait(500)
   },
   election: (cluster) => {
     const { leader } = cluster

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { formatJson } from '../../src/base/json.ts'
-import { finished } from '../../src/base/work.ts'
+import { finished, mapped } from '../../src/base/work.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { osdMapDump } from '../../src/map/osd-map/dump.ts'
 import { LONG_ANSWERS_MAX } from '../../src/monitor/request/service-effect.ts'
+import { UNSENT_BYTES_MAX } from '../../src/net/limit.ts'
 import { ERRNO } from '../../src/service/errno.ts'
+import { longStructured, OUTPUT_BYTES_MAX } from '../../src/service/long-reply.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { largeMap } from './large-cluster.ts'
 import { firstStore } from './simulated-mon.ts'
@@ -21,7 +23,69 @@ const clusterOf = (osds: number): SimulatedQuorum => {
   return quorum
 }
 
+/** The answer to a command, and how many further steps have worked on it. */
+const inSteps = (
+  quorum: SimulatedQuorum,
+  fields: Readonly<Record<string, unknown>>,
+): { readonly data: Buffer; readonly steps: number } => {
+  let steps = 0
+  quorum.onStep = (_mon, _before, happening) => {
+    if (happening._tag === 'TimerFired' && happening.timer === 'output') steps++
+  }
+  const client = quorum.client(0)
+  const tid = client.command(fields)
+  quorum.until(() => client.answers(tid).length > 0)
+  return { data: client.answers(tid)[0]!.data, steps }
+}
+
 describe('a long output', () => {
+  for (const [format, pattern] of [
+    ['xml', /<osd_info>/g],
+    ['xml-pretty', /^ {2}<osd_info>$/gm],
+    ['html', /<osd_info>/g],
+    ['table', /\| osd_info:osds:osdmap:uuid\[/g],
+    ['table-kv', /key::osd_info:osds:osdmap:uuid\[/g],
+  ] as const)
+    it(`is made in several steps in the format ${format}`, () => {
+      const { data, steps } = inSteps(clusterOf(500), { prefix: 'osd dump', format })
+      const text = data.toString()
+      assert.equal(text.match(pattern)?.length, 500)
+      assert.ok(text.endsWith('\n') && !text.includes('\n\n'))
+      assert.ok(data.length / steps < 300_000, `${data.length} bytes in ${steps} steps`)
+    })
+
+  it('is refused if no connection could carry it', () => {
+    const value = mapped(Array(121).keys(), 1, () => 'x'.repeat(1 << 20))
+    const command = {
+      prefix: 'report',
+      format: 'xml',
+      fields: new Map(),
+      input: Buffer.alloc(0),
+      text: '',
+    } as const
+    const { code, text } = finished(longStructured(command, value))
+    assert.equal(code, -ERRNO.EFBIG)
+    assert.equal(text, "the output of 'report' in the format xml has more than 120 MiB: use the format json")
+    assert.ok(OUTPUT_BYTES_MAX + (1 << 20) < UNSENT_BYTES_MAX)
+  })
+
+  it('about a pruned epoch is rebuilt in several steps', () => {
+    const quorum = clusterOf(4000)
+    const settings = { mon_min_osdmap_epochs: 2, mon_osdmap_full_prune_min: 10 }
+    for (const [name, value] of Object.entries(settings))
+      quorum.ask(0, { prefix: 'config set', who: 'mon', name, value: String(value) })
+    const maps = new Map<number, Buffer>()
+    for (let osd = 0; osd < 14; osd++) {
+      quorum.ask(0, { prefix: 'osd out', ids: [String(osd)] })
+      maps.set(quorum.mon(0).state.services.osdmap.map.epoch, inSteps(quorum, { prefix: 'osd getmap' }).data)
+    }
+    assert.ok(!quorum.mon(0).state.store.has('osdmap', 'full_10'))
+    const { data, steps } = inSteps(quorum, { prefix: 'osd getmap', epoch: 10 })
+    assert.ok(data.equals(maps.get(10)!) && steps >= 3, `${steps} steps`)
+    const dump = quorum.ask(0, { prefix: 'osd dump', epoch: 10, format: 'json' }).data
+    assert.match(dump, /^\{"epoch":10,.*\}\n$/)
+  })
+
   it('is made in several steps, once for all who ask', () => {
     const quorum = clusterOf(1000)
     const expected = formatJson(finished(osdMapDump(quorum.mon(0).state.services.osdmap.map)), true)

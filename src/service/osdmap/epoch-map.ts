@@ -1,13 +1,14 @@
 /** The osdmap of the epoch that a command asks about. */
-import * as E from 'fp-ts/lib/Either.js'
 import { ForgetfulMap } from '../../base/forgetful-map.ts'
-import { invariant, known } from '../../base/assert.ts'
-import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
+import { known } from '../../base/assert.ts'
+import { osdMapBytes } from '../../map/osd-map/codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import type { StoreWork } from '../../store/long-range.ts'
 import type { Command, CommandReply, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
+import { completed, longReply } from '../long-reply.ts'
 import { failed } from '../reply.ts'
-import { fullMapBytes } from './version.ts'
+import { fullMapBytes, mapOf, type StoredMap, storedMap } from './version.ts'
 
 /** Maximum number of cached replies per map. */
 const KEPT_REPLIES_MAX = 8
@@ -30,19 +31,24 @@ export const oncePerMap = (
   return reply
 }
 
-/** Calls `run` with the map of epoch `asked` (default: the newest) and a function that returns its bytes. */
-export const withMapOfEpoch = (
-  context: Context,
-  asked: number | undefined,
-  run: (map: OsdMap, bytes: () => Buffer) => CommandReply,
-): CommandReply => {
+type Run = (map: OsdMap, bytes: () => Buffer) => CommandReply
+
+/**
+ * Calls `run` with the map of epoch `asked` (default: the newest) and a function that returns its bytes. For an old epoch that may
+ * be in a later step, so `run` must not read the store.
+ */
+export const withMapOfEpoch = (context: Context, asked: number | undefined, run: Run): CommandReply => {
   const { map } = context.committed.osdmap
   const epoch = asked ?? map.epoch
   if (epoch === map.epoch && epoch > 0)
     return run(map, () => known(fullMapBytes(context.store, epoch), `osdmap full_${epoch}`))
-  const bytes = fullMapBytes(context.store, epoch)
-  if (bytes === undefined) return failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`)
-  const old = packedOsdMapOf(bytes)
-  invariant(E.isRight(old), `osdmap full_${epoch} in the store cannot be decoded`)
-  return run(old.right, () => bytes)
+  const stored = storedMap(context.store, epoch)
+  return stored === undefined
+    ? failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`)
+    : longReply(withOldMap(stored, run))
+}
+
+function* withOldMap(stored: StoredMap, run: Run): StoreWork<CommandReply> {
+  const map = yield* mapOf(stored)
+  return yield* completed(run(map, () => (stored.incrementals.length === 0 ? stored.full : osdMapBytes(map))))
 }

@@ -60,7 +60,10 @@ const ours = <A>(decoded: E.Either<DecodeError, A>, what: string): A => {
 const loadFull = (store: StoreView, epoch: number): OsdMap =>
   ours(packedOsdMapOf(known(fullMapBytes(store, epoch), `osdmap full_${epoch}`)), `osdmap full_${epoch}`)
 
-// The current map when the store has the next incremental; otherwise the newest full map in the store.
+/** In a large cluster, applying more incrementals takes longer than decoding a full map. */
+const APPLIED_MAX = 2
+
+// The current map when a few incrementals in the store lead from it to the last; otherwise the newest full map in the store.
 const startingMap = (
   store: StoreView,
   map: OsdMap,
@@ -68,7 +71,7 @@ const startingMap = (
   last: number,
 ): { readonly map: OsdMap } => {
   const hasNext = map.epoch + 1 >= first && map.epoch <= last
-  if (hasNext && map.epoch > 0) return { map }
+  if (hasNext && map.epoch > 0 && last - map.epoch <= APPLIED_MAX) return { map }
   for (let epoch = last; epoch >= first && epoch > 0; epoch--)
     if (store.has('osdmap', `full_${epoch}`)) return { map: loadFull(store, epoch) }
   return { map }

@@ -15,7 +15,7 @@ import type { Session, Subscription, SubscriptionAnswer, Context } from '../cont
 import { osdOfRequest } from './message/sender.ts'
 import { fullWithout, incrementalWithout } from './reduced-map.ts'
 import type { OsdmapState } from './state.ts'
-import { fullMapBytes, incrementalMapBytes } from './version.ts'
+import { fullMapBytes, incrementalMapBytes, storedMap } from './version.ts'
 
 /** `osdmap`: from epoch `start` on, 0 for the newest full map. */
 export const subscribeOsdmap = (
@@ -181,6 +181,7 @@ export const mapsOfRanges = (
   const collect = (
     [first, last]: readonly [number, number],
     read: (epoch: number) => Buffer | undefined,
+    weightOf: (epoch: number) => number = () => 1,
   ): ReadonlyMap<number, Buffer> => {
     const maps = new Map<number, Buffer>()
     const end = Math.min(Number(lastCommitted), last)
@@ -192,11 +193,13 @@ export const mapsOfRanges = (
       const bytes = known(read(epoch), `osdmap ${epoch}`)
       maps.set(epoch, bytes)
       room -= 1
-      bytesRoom -= bytes.length
+      bytesRoom -= bytes.length * weightOf(epoch)
     }
     return maps
   }
-  const fulls = collect(full, (epoch) => fullOf(reading, epoch))
+  // A pruned map counts with all the maps from which it is rebuilt.
+  const weightOf = (epoch: number): number => 1 + (storedMap(context.store, epoch)?.incrementals.length ?? 0)
+  const fulls = collect(full, (epoch) => fullOf(reading, epoch), weightOf)
   return mapMessage(context, {
     fulls,
     incrementals: collect(inc, (epoch) => incrementalTo(reading, epoch)),

@@ -1,8 +1,10 @@
 /** Encoded maps of past epochs. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant, known } from '../../base/assert.ts'
+import { finished, type Work } from '../../base/work.ts'
 import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { incrementalOf } from '../../map/osd-map/incremental-codec.ts'
+import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { StoreView } from '../../store/view.ts'
 import { pinnedEpochs } from './manifest.ts'
 import { projectedMap } from './projected.ts'
@@ -14,27 +16,49 @@ export const incrementalMapBytes = (store: StoreView, epoch: number): Buffer | u
 const storedFull = (store: StoreView, epoch: number): Buffer | undefined =>
   store.get('osdmap', `full_${epoch}`)
 
-/** The full map of `epoch`, rebuilt if it was pruned; undefined if the epoch never existed or is trimmed. */
-export const fullMapBytes = (store: StoreView, epoch: number): Buffer | undefined =>
-  storedFull(store, epoch) ?? prunedFull(store, epoch)
+/** What the store has of an epoch: its full map or, if that was pruned, an earlier one and the incrementals since. */
+export interface StoredMap {
+  readonly full: Buffer
+  readonly incrementals: readonly Buffer[]
+}
 
 /**
- * The last pinned map before `epoch` with the following incrementals applied. No map after the last pinned one is pruned.
+ * Undefined if the epoch never existed or is trimmed. No map after the last pinned one is pruned.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::get_full_from_pinned_map.
  */
-const prunedFull = (store: StoreView, epoch: number): Buffer | undefined => {
-  const pinned = pinnedEpochs(store)
-  const isBetween = pinned.some((other) => other > epoch)
+export const storedMap = (store: StoreView, epoch: number): StoredMap | undefined => {
+  const full = storedFull(store, epoch)
+  if (full !== undefined) return { full, incrementals: [] }
+  const pinned = pinnedEpochs(store).map(Number)
   const from = pinned.findLast((other) => other < epoch)
-  if (!isBetween || from === undefined) return undefined
-  const start = packedOsdMapOf(known(storedFull(store, Number(from)), `pinned osdmap full_${from}`))
-  invariant(E.isRight(start), `osdmap full_${from} in the store cannot be decoded`)
+  if (from === undefined || !pinned.some((other) => other > epoch)) return undefined
+  return {
+    full: known(storedFull(store, from), `pinned osdmap full_${from}`),
+    incrementals: Array.from({ length: epoch - from }, (_, i) =>
+      known(incrementalMapBytes(store, from + i + 1), `osdmap ${from + i + 1}`),
+    ),
+  }
+}
+
+/** Bytes of a full map for which decoding it, or applying an incremental to it, is a unit of work. */
+const BYTES_PER_WORK = 8192
+
+export function* mapOf({ full, incrementals }: StoredMap): Work<OsdMap> {
+  const start = packedOsdMapOf(full)
+  invariant(E.isRight(start), 'a full osdmap in the store cannot be decoded')
   let map = start.right
-  while (map.epoch < epoch) {
-    const next = map.epoch + 1
-    const inc = incrementalOf(known(incrementalMapBytes(store, next), `osdmap ${next}`))
-    invariant(E.isRight(inc), `osdmap ${next} in the store cannot be decoded`)
+  for (const bytes of incrementals) {
+    yield full.length / BYTES_PER_WORK
+    const inc = incrementalOf(bytes)
+    invariant(E.isRight(inc), `osdmap ${map.epoch + 1} in the store cannot be decoded`)
     map = projectedMap(map, inc.right)
   }
-  return osdMapBytes(map)
+  yield full.length / BYTES_PER_WORK
+  return map
+}
+
+/** The full map of `epoch`, rebuilt if it was pruned; undefined if the epoch never existed or is trimmed. */
+export const fullMapBytes = (store: StoreView, epoch: number): Buffer | undefined => {
+  const stored = storedMap(store, epoch)
+  return stored?.incrementals.length === 0 ? stored.full : stored && osdMapBytes(finished(mapOf(stored)))
 }

@@ -11,10 +11,12 @@
  */
 import type { Duplex } from 'node:stream'
 import { ARRIVALS_MAX, BEGUN_PER_TURN } from './limit.ts'
+import { park } from './parked-socket.ts'
 
 interface Arrival {
   readonly socket: Duplex
   readonly begin: () => void
+  readonly unpark: () => void
   readonly sinceMs: number
 }
 
@@ -44,8 +46,7 @@ export class Entrance {
     if (this.begunInTurn < BEGUN_PER_TURN && this.options.hasRoom()) {
       this.begin(socket, begin)
     } else {
-      socket.pause().on('error', ignore)
-      this.waiting.push({ socket, begin, sinceMs: this.options.now() })
+      this.waiting.push({ socket, begin, unpark: park(socket), sinceMs: this.options.now() })
       if (this.waiting.length > ARRIVALS_MAX) this.waiting.shift()?.socket.destroy()
     }
     this.schedule()
@@ -81,7 +82,8 @@ export class Entrance {
       }
       this.waiting.pop()
       if (newest.socket.destroyed) continue
-      this.begin(newest.socket.off('error', ignore), newest.begin)
+      newest.unpark()
+      this.begin(newest.socket, newest.begin)
     }
     if (this.begunInTurn > 0) this.schedule()
   }
@@ -92,5 +94,3 @@ export class Entrance {
     socket.resume()
   }
 }
-
-const ignore = (): void => undefined

@@ -5,14 +5,14 @@ import type { Duplex } from 'node:stream'
 const GREETING_BYTES_MAX = 4096
 
 /** Calls `left` when the socket closes. The result ends the wait: the socket is then paused, with all that it has sent unread. */
-export const park = (socket: Duplex, left: () => void): (() => void) => {
+export const park = (socket: Duplex, left = (): void => undefined): (() => void) => {
   let greeting = NOTHING
   const keep = (chunk: Buffer): void => {
     greeting = greeting === NOTHING ? chunk : Buffer.concat([greeting, chunk])
     if (greeting.length > GREETING_BYTES_MAX) socket.pause()
   }
   const close = (): void => void socket.destroy()
-  socket.on('error', close).on('end', close).on('close', left).on('data', keep)
+  socket.on('error', close).on('end', close).on('close', left).on('data', keep).resume()
   return () => {
     socket.pause().off('error', close).off('end', close).off('close', left).off('data', keep)
     socket.unshift(greeting)

@@ -59,6 +59,23 @@ describe('The entrance for sockets', () => {
     )
   })
 
+  it('sees that a client has left after its greeting, and keeps the greeting of one that stays', async () => {
+    hasRoom = false
+    const at = entrance()
+    const [leaving, staying] = [socket().pause(), socket()]
+    const heard: string[] = []
+    for (const each of [leaving, staying]) {
+      at.arrive(each, () => each.on('data', (chunk: Buffer) => heard.push(chunk.toString())))
+      each.push(each === leaving ? 'goodbye' : 'hello')
+    }
+    leaving.push(null)
+    await turn()
+    assert.ok(leaving.destroyed)
+    hasRoom = true
+    while (heard.length === 0) await turn()
+    assert.deepEqual(heard, ['hello'])
+  })
+
   it('waits until there is room for one more handshake', async () => {
     hasRoom = false
     const at = entrance()

@@ -23,8 +23,8 @@ const BLOCK_BYTES_MAX = 96 << 10
 const PIECES_PER_BLOCK = 4
 const PAUSE_MS = 60_000
 /**
- * The snapshot of a file and its steps may each take this share of the recording's size, so that the file before it stays until
- * the snapshot is complete; and at most PART_BYTES_MAX, because a replay reads a file at once.
+ * The snapshot of a file may take this share of the recording's size, and at most PART_BYTES_MAX, because a replay reads a file at
+ * once. With its steps it may take twice as much, so that the file before it stays until the snapshot is complete.
  */
 const PART_SHARE = 1 / 5
 const PART_BYTES_MAX = 256 << 20
@@ -38,7 +38,7 @@ export class Recorder {
   private readonly tape: Tape
   private readonly files: RecorderFiles
   private readonly partBytes: number
-  private stepBytes = 0
+  private fileBytes = 0
   /** The state with which the current file begins, until it is written. */
   private snapshot:
     { readonly pieces: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
@@ -74,7 +74,7 @@ export class Recorder {
     }
     const isDue =
       this.pausedUntilMs === undefined
-        ? this.stepBytes >= this.partBytes
+        ? this.fileBytes >= 2 * this.partBytes
         : event.awakeMs >= this.pausedUntilMs
     if (isDue && this.snapshot === undefined && isBetweenJobs(state)) this.cut(state)
     this.timer ??= setTimeout(() => this.flush(), FLUSH_MS)
@@ -89,7 +89,7 @@ export class Recorder {
 
   private beginFile(): void {
     const { name, startedMs } = this.config
-    this.stepBytes = 0
+    this.fileBytes = 0
     this.files.begin()
     this.files.append(
       headBytes({ name, version: PACKAGE.version, startedMs, firstStep: this.tape.stepCount }),
@@ -118,6 +118,7 @@ export class Recorder {
     if (E.isLeft(next)) this.giveUpSnapshot(next.left)
     else if (next.right.done === true) {
       this.snapshot = undefined
+      this.fileBytes += snapshot.bytes
       this.files.append(
         Buffer.concat([...snapshot.frames, frameBytes(FRAME.complete, Buffer.alloc(0), false)]),
       )
@@ -143,7 +144,7 @@ export class Recorder {
     const steps = this.tape.take()
     if (steps.length === 0) return
     const frame = this.frameOf(FRAME.steps, steps)
-    this.stepBytes += frame.length
+    this.fileBytes += frame.length
     this.files.append(frame)
   }
 

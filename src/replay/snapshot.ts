@@ -8,22 +8,27 @@ import { describeDecodeError } from '../codec/error.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { monCommands } from '../monitor/command/registry.ts'
+import type { AnswerMemory } from '../monitor/commit/answer-memory.ts'
 import { releaseOf } from '../monitor/context.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
+import { packed, type PackedAnswers, unpacked } from './packed-answers.ts'
 import { hideKeyTexts } from './stand-in.ts'
 import { type Maker, readValue, ValueWriter } from './value.ts'
 
 /** A piece takes about a millisecond to make. */
 const PIECE_BYTES = 32 << 10
 
+/** Without the table of commands if it is that of the monitor's own release. */
+type Shown = Omit<MonitorState, 'store' | 'leaderCommands' | 'answers'> &
+  Partial<Pick<MonitorState, 'leaderCommands'>>
+
 interface Snapshot {
-  /** Without the table of commands if it is that of the monitor's own release. */
-  readonly state: Omit<MonitorState, 'store' | 'leaderCommands'> &
-    Partial<Pick<MonitorState, 'leaderCommands'>>
+  /** Older recordings have `answers` instead of `packedAnswers`. */
+  readonly state: Shown & { readonly packedAnswers?: PackedAnswers }
   readonly unflushed: readonly Transaction[]
 }
 
@@ -34,14 +39,19 @@ export const isBetweenJobs = ({ longAnswers, isEncoding }: MonitorState): boolea
 /** The state is immutable, so the monitor may go on between the pieces. Grammar: u32 release, value of a Snapshot. */
 export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
   forgetAll()
-  const { store: _store, leaderCommands, ...rest } = whole
+  const { store: _store, leaderCommands, answers, ...rest } = whole
   const release = releaseOf(whole)
   const state = leaderCommands === monCommands(release) ? rest : { ...rest, leaderCommands }
-  return piecesOf(release, { state, unflushed })
+  return piecesOf(release, { state, unflushed }, answers)
 }
 
-function* piecesOf(release: number, snapshot: Snapshot): Generator<Buffer> {
-  const writer = new ValueWriter(snapshot)
+function* piecesOf(
+  release: number,
+  { state, unflushed }: Snapshot,
+  answers: AnswerMemory,
+): Generator<Buffer> {
+  const packedAnswers = yield* packed(answers)
+  const writer = new ValueWriter({ state: { ...state, packedAnswers }, unflushed })
   let w = new Writer(PIECE_BYTES)
   w.u32(release)
   for (let isDone = false; !isDone; w = new Writer(PIECE_BYTES)) {
@@ -66,16 +76,25 @@ const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: 
 
 /** Parts that the recording's release did not have are as in a new monitor. Errors: what cannot be read. */
 export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
-  E.flatMap(read(bytes), ([release, { state, unflushed }]) =>
-    E.tryCatch(
-      () => ({
-        ...initialMonitor(state.config, StoreView.empty, state.monmap),
-        leaderCommands: monCommands(release),
-        ...state,
-        store: unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),
-      }),
-      String,
-    ),
+  E.flatMap(
+    read(bytes),
+    ([
+      release,
+      {
+        state: { packedAnswers, ...state },
+        unflushed,
+      },
+    ]) =>
+      E.tryCatch(
+        () => ({
+          ...initialMonitor(state.config, StoreView.empty, state.monmap),
+          leaderCommands: monCommands(release),
+          ...state,
+          ...(packedAnswers && { answers: unpacked(packedAnswers) }),
+          store: unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),
+        }),
+        String,
+      ),
   )
 
 /** The first field in which `state` differs from a snapshot, such as `paxos.stored.lastPn`. Options are not compared. */

@@ -14,14 +14,16 @@ import { pidOf } from '../bench/report.ts'
 import { makeQuorum, type QuorumCluster, waitForQuorum } from '../interop/quorum-cluster.ts'
 import { wholeNumber } from '../whole-number.ts'
 import { NODE_OPTIONS, record, samplesIn } from './samples.ts'
-import { type Counts, excessOf, type Figure, type Kind, kindOf, STRETCHES_MIN } from './share.ts'
+import { type Counts, excessOf, type Figure, isSnapshot, type Kind, kindOf, STRETCHES_MIN } from './share.ts'
 
 const FIRST_PORT = 19_700
 const TARGET_PERCENT = 3
 /** Not measured: the code is being compiled. */
 const WARM_SECONDS = 30
 const LOADER = join(import.meta.dirname, '../bench/load.py')
-const RECORDS = ['monclave recorder = $run_dir/recording']
+/** With less than the default size, a run has the snapshots of several files. They count as if they were as rare as by default. */
+const [SIZE_MIB, DEFAULT_SIZE_MIB] = [48, 128]
+const RECORDS = ['monclave recorder = $run_dir/recording', `monclave recorder size = ${SIZE_MIB}M`]
 
 /** Clients are connected to the leader, so peons have no part in reads. */
 const LOADS = [
@@ -90,7 +92,9 @@ const sampled = ({ kind, clients }: Load, settings: readonly string[]): Promise<
       first ??= sample.seconds
       const at = Math.floor(((sample.seconds - first) / seconds) * STRETCHES_MIN)
       const counts = run[sample.pid === pids[0] ? 'leader' : 'peons'][at]
-      if (counts !== undefined) counts[kindOf(sample.stack)]++
+      const kind = kindOf(sample.stack)
+      const weight = kind === 'recorder' && isSnapshot(sample.stack) ? SIZE_MIB / DEFAULT_SIZE_MIB : 1
+      if (counts !== undefined) counts[kind] += weight
     }
     if (run.leader.some(({ recorder }) => recorder > 0) !== settings.length > 0)
       throw new Error(

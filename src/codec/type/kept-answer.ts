@@ -18,14 +18,14 @@ export interface KeptAnswer {
 
 const HALF = 64n
 
-const decodeAnswer = (r: Reader): KeptAnswer => ({
+export const decodeKeptAnswer = (r: Reader): KeptAnswer => ({
   id: (r.u64() << HALF) | r.u64(),
   code: r.i32(),
   text: r.string(),
   data: r.blob(),
 })
 
-const encodeAnswer = (w: Writer, answer: KeptAnswer): void => {
+export const encodeKeptAnswer = (w: Writer, answer: KeptAnswer): void => {
   w.u64(answer.id >> HALF)
   w.u64(BigInt.asUintN(Number(HALF), answer.id))
   w.i32(answer.code)
@@ -34,7 +34,7 @@ const encodeAnswer = (w: Writer, answer: KeptAnswer): void => {
 }
 
 export const decodeKeptAnswers = (r: Reader): readonly KeptAnswer[] =>
-  r.versioned(1, () => r.array(decodeAnswer))
+  r.versioned(1, () => r.array(decodeKeptAnswer))
 
 export const encodeKeptAnswers = (w: Writer, answers: readonly KeptAnswer[]): void =>
-  w.versioned(1, 1, () => w.array(answers, encodeAnswer))
+  w.versioned(1, 1, () => w.array(answers, encodeKeptAnswer))

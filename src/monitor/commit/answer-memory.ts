@@ -25,7 +25,7 @@ const VERSIONS_KEPT = 1000n
 const VERSIONS_ERASED_MIN = 200n
 
 /** An answer, and the Paxos version that made it true. */
-interface Remembered extends KeptAnswer {
+export interface Remembered extends KeptAnswer {
   readonly version: bigint
 }
 

@@ -27,7 +27,7 @@ describe('the recording of a cluster with an OSD and a manager', function () {
       await ceph('osd', 'pool', 'create', 'rbd', '8')
       await cluster.kill((await cluster.quorum()).leader)
       // Enough for a further file.
-      for (let i = 0; i < 60; i++) await cluster.client.commandBytes('fsid', {}, randomBytes(100_000))
+      for (let i = 0; i < 100; i++) await cluster.client.commandBytes('fsid', {}, randomBytes(100_000))
       await ceph('pg', 'stat')
       keys = (await ceph('auth', 'ls')).match(/(?<=key: )\S+/g) ?? []
     } finally {

@@ -15,7 +15,7 @@ import { assertReplays, parsed } from './recording.ts'
 const RECORDER_BYTES = 4 << 20
 const FAULTS_PER_RUN = 2
 const CLIENTS = 3
-const VALUE_BYTES_MAX = 8000
+const VALUE_BYTES_MAX = 16_000
 /** Answered before each fault and after the last, however slow the machine is. */
 const COMMANDS_BETWEEN = 100
 

@@ -2,7 +2,8 @@
 import type { StoreView } from '../../store/view.ts'
 import type { CommandReply, Command } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { failed, output, structured } from '../reply.ts'
+import { longOutput } from '../long-reply.ts'
+import { failed } from '../reply.ts'
 import { KV_PREFIX } from './state.ts'
 import type { Json } from '../../base/json.ts'
 
@@ -49,7 +50,4 @@ export const answerFrom = <A>(
 
 /** Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. */
 export const listOutput = (command: Command, value: Json): CommandReply =>
-  output(
-    structured(command, value, { unasked: 'json-pretty' }) +
-      (/^(json|xml)$/.test(command.format) ? '\n' : ''),
-  )
+  longOutput(command, value, /^(json|xml)$/.test(command.format) ? '\n' : '')

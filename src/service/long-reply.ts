@@ -60,10 +60,6 @@ export function* longStructured(
   return yield* outputOf(command, structuredPieces(command, yield* work), end)
 }
 
-/** The same for a value that is complete. */
-export const longOutput = (command: ParsedCommand, value: Json, end = ''): CommandReply =>
-  longReply(outputOf(command, structuredPieces(command, value), end))
-
 function* outputOf(command: ParsedCommand, pieces: Iterable<string>, end = ''): Work<CommandReply> {
   const chunks: Buffer[] = []
   let [text, count, bytes] = ['', 0, 0]

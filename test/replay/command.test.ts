@@ -134,6 +134,18 @@ describe('a recording', function () {
     assert.ok(assertFolderReplays(at('full'), [], RECORDER_BYTES).snapshotCount > 0)
   })
 
+  it('replays a long dump of config-key, which is shorter with stand-ins', async () => {
+    const cluster = await startCluster({ monitors: 1, options: { monclave_recorder: at('dump') } })
+    try {
+      for (let i = 0; i < 20; i++)
+        await cluster.client.commandBytes('config-key set', { key: `k${i}` }, Buffer.alloc(50_000, '"'))
+      await cluster.command('config-key dump')
+    } finally {
+      await cluster.stop()
+    }
+    assert.ok(assertFolderReplays(at('dump'), [], RECORDER_BYTES).stepCount > 20)
+  })
+
   it('that cannot be written is named in the log, and the monitor works', async () => {
     writeFileSync(at('file'), '')
     const cluster = await startCluster({ monitors: 1, options: { monclave_recorder: at('file', 'below') } })

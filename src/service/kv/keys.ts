@@ -2,8 +2,7 @@
 import type { StoreView } from '../../store/view.ts'
 import type { CommandReply, Command } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { longOutput } from '../long-reply.ts'
-import { failed } from '../reply.ts'
+import { failed, output, structured } from '../reply.ts'
 import { KV_PREFIX } from './state.ts'
 import type { Json } from '../../base/json.ts'
 
@@ -48,6 +47,12 @@ export const answerFrom = <A>(
   return answer
 }
 
-/** Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. */
+/**
+ * Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. It is made
+ * in one step: the number of portions would depend on the characters of the values, which a replay does not have.
+ */
 export const listOutput = (command: Command, value: Json): CommandReply =>
-  longOutput(command, value, /^(json|xml)$/.test(command.format) ? '\n' : '')
+  output(
+    structured(command, value, { unasked: 'json-pretty' }) +
+      (/^(json|xml)$/.test(command.format) ? '\n' : ''),
+  )

@@ -52,7 +52,7 @@ export class Recorder {
     const bytesMax = options.int('monclave_recorder_size')
     this.config = config
     this.log = log
-    this.partBytes = Math.min(bytesMax * PART_SHARE, PART_BYTES_MAX)
+    this.partBytes = Math.min(Math.floor(bytesMax * PART_SHARE), PART_BYTES_MAX)
     this.tape = new Tape(disk, (error) => this.pause(describeSystemError(error)))
     this.files = new RecorderFiles(options.string('monclave_recorder'), name, bytesMax, (why) =>
       this.pause(why),

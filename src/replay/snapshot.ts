@@ -76,26 +76,19 @@ const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: 
 
 /** Parts that the recording's release did not have are as in a new monitor. Errors: what cannot be read. */
 export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
-  E.flatMap(
-    read(bytes),
-    ([
-      release,
-      {
-        state: { packedAnswers, ...state },
-        unflushed,
-      },
-    ]) =>
-      E.tryCatch(
-        () => ({
-          ...initialMonitor(state.config, StoreView.empty, state.monmap),
-          leaderCommands: monCommands(release),
-          ...state,
-          ...(packedAnswers && { answers: unpacked(packedAnswers) }),
-          store: unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),
-        }),
-        String,
-      ),
-  )
+  E.flatMap(read(bytes), ([release, snapshot]) => {
+    const { packedAnswers, ...state } = snapshot.state
+    return E.tryCatch(
+      () => ({
+        ...initialMonitor(state.config, StoreView.empty, state.monmap),
+        leaderCommands: monCommands(release),
+        ...state,
+        ...(packedAnswers && { answers: unpacked(packedAnswers) }),
+        store: snapshot.unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),
+      }),
+      String,
+    )
+  })
 
 /** The first field in which `state` differs from a snapshot, such as `paxos.stored.lastPn`. Options are not compared. */
 export const firstDifference = (state: MonitorState, recorded: Buffer): string | undefined => {

@@ -2,8 +2,8 @@
  * This monitor's own lines for the cluster log. They are collected for a second and then handed to the log service together,
  * like a client's MLog; a peon's lines go to the leader.
  *
- * Limits: LOG_QUEUE_MAX lines are kept; further ones are dropped. A message has mon_client_max_log_entries_per_message lines,
- *         and the next one follows after the same time.
+ * Limits: LOG_QUEUE_MAX lines are kept, and lines of level debug only among the first DEBUG_QUEUE_MAX; further ones are dropped.
+ *         A message has mon_client_max_log_entries_per_message lines, and the next one follows after the same time.
  * Source: ceph src/common/LogClient.cc; option mon_client_log_interval.
  */
 import { pushed, taken } from '../../base/fifo.ts'
@@ -17,7 +17,9 @@ import type { MonitorState } from '../state.ts'
 import type { ClusterLogTask } from '../task.ts'
 import type { Turn } from '../turn.ts'
 
-const LOG_QUEUE_MAX = 10_000
+const LOG_QUEUE_MAX = 20_000
+/** Each command that only reads leaves such a line. A flood of them must not hide who has changed something, or a warning. */
+const DEBUG_QUEUE_MAX = 10_000
 /** Number of the session through which this monitor talks to its own services. */
 export const SELF_SESSION = -1
 
@@ -29,7 +31,10 @@ const PRIO = { debug: 0, info: 1, sec: 2, warn: 3, error: 4 } as const
 /** Queues lines until the next flush. */
 export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTask[]): void => {
   const { state } = turn
-  const added = lines.slice(0, Math.max(0, LOG_QUEUE_MAX - state.logQueue.length))
+  const added: ClusterLogTask[] = []
+  for (const line of lines)
+    if (state.logQueue.length + added.length < (line.level === 'debug' ? DEBUG_QUEUE_MAX : LOG_QUEUE_MAX))
+      added.push(line)
   if (added.length === 0) return
   const entries = added.map(({ channel, level, text }, i): LogEntry => ({
     name: { type: ENTITY_TYPE.mon, id: state.config.name },

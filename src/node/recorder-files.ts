@@ -54,8 +54,9 @@ export class RecorderFiles {
   }
 
   /** After a problem, nothing may be appended until the next file has begun. */
-  append(bytes: Buffer): void {
-    this.currentBytes += bytes.length
+  append(parts: readonly Buffer[]): void {
+    const length = parts.reduce((sum, part) => sum + part.length, 0)
+    this.currentBytes += length
     if (this.currentBytes > this.bytesMax)
       this.onProblem(
         `the newest file alone needs more than ${this.bytesMax} bytes: raise monclave_recorder_size`,
@@ -63,8 +64,8 @@ export class RecorderFiles {
     else if (this.backlogBytes > BACKLOG_BYTES_MAX)
       this.onProblem('the disk does not keep up: use a faster one')
     else {
-      this.backlogBytes += bytes.length
-      this.later(() => this.write(bytes).finally(() => (this.backlogBytes -= bytes.length)))
+      this.backlogBytes += length
+      this.later(() => this.write(parts, length).finally(() => (this.backlogBytes -= length)))
     }
   }
 
@@ -82,15 +83,17 @@ export class RecorderFiles {
     })
   }
 
-  private async write(bytes: Buffer): Promise<void> {
+  private async write(parts: readonly Buffer[], length: number): Promise<void> {
     const { files, handle } = this
     const current = files.at(-1)
     if (handle === undefined || current === undefined) return
-    current.bytes += bytes.length
+    current.bytes += length
     const isFull = (): boolean =>
       files.length > FILES_MAX || files.reduce((sum, file) => sum + file.bytes, 0) > this.bytesMax
     while (files.length > 1 && isFull()) await rm(this.pathOf(files.shift()?.number ?? 0), { force: true })
-    await handle.writeFile(bytes)
+    const { bytesWritten } = await handle.writev([...parts])
+    // A write that fills the disk is only short. The next one has the error.
+    if (bytesWritten < length) await handle.writeFile(Buffer.concat(parts).subarray(bytesWritten))
   }
 
   private async closeFile(): Promise<void> {

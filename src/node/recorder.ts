@@ -20,6 +20,8 @@ import { RecorderFiles } from './recorder-files.ts'
 const FLUSH_MS = 500
 /** With a little more, still less than the 128 KiB for which bin/ceph-mon has malloc ask the system for new pages. */
 const BLOCK_BYTES_MAX = 96 << 10
+/** Blocks wait until they are so long together, or for FLUSH_MS: a write costs more than the bytes of one. */
+const UNSENT_BYTES_MAX = 1 << 20
 const PIECES_PER_BLOCK = 4
 const PAUSE_MS = 60_000
 /**
@@ -39,6 +41,9 @@ export class Recorder {
   private readonly files: RecorderFiles
   private readonly partBytes: number
   private fileBytes = 0
+  /** Frames that are not given to `files` yet. */
+  private unsent: Buffer[] = []
+  private unsentBytes = 0
   /** The state with which the current file begins, until it is written. */
   private snapshot:
     { readonly pieces: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
@@ -68,7 +73,8 @@ export class Recorder {
   /** As `step`. */
   readonly step = (state: MonitorState, event: MonitorEvent): Stepped => {
     if (this.tape.length >= BLOCK_BYTES_MAX) {
-      this.flush()
+      this.endBlock()
+      if (this.unsentBytes >= Math.min(UNSENT_BYTES_MAX, this.partBytes / 2)) this.flush()
       // However busy the monitor is, its steps do not outgrow the snapshot.
       for (let i = 0; i < PIECES_PER_BLOCK; i++) this.addPiece()
     }
@@ -91,9 +97,9 @@ export class Recorder {
     const { name, startedMs } = this.config
     this.fileBytes = 0
     this.files.begin()
-    this.files.append(
+    this.files.append([
       headBytes({ name, version: PACKAGE.version, startedMs, firstStep: this.tape.stepCount }),
-    )
+    ])
   }
 
   private cut(state: MonitorState): void {
@@ -119,9 +125,7 @@ export class Recorder {
     else if (next.right.done === true) {
       this.snapshot = undefined
       this.fileBytes += snapshot.bytes
-      this.files.append(
-        Buffer.concat([...snapshot.frames, frameBytes(FRAME.complete, Buffer.alloc(0), false)]),
-      )
+      this.files.append([...snapshot.frames, frameBytes(FRAME.complete, Buffer.alloc(0), false)])
     } else {
       const frame = this.frameOf(FRAME.piece, next.right.value)
       snapshot.frames.push(frame)
@@ -138,14 +142,27 @@ export class Recorder {
     this.log(`the newest file of the recording can only be replayed after the one before it: ${why}`)
   }
 
-  private flush(): void {
-    clearTimeout(this.timer)
-    this.timer = undefined
+  private endBlock(): void {
     const steps = this.tape.take()
     if (steps.length === 0) return
     const frame = this.frameOf(FRAME.steps, steps)
     this.fileBytes += frame.length
-    this.files.append(frame)
+    this.unsent.push(frame)
+    this.unsentBytes += frame.length
+  }
+
+  private flush(): void {
+    clearTimeout(this.timer)
+    this.timer = undefined
+    this.endBlock()
+    const { unsent } = this
+    this.dropUnsent()
+    if (unsent.length > 0) this.files.append(unsent)
+  }
+
+  private dropUnsent(): void {
+    this.unsent = []
+    this.unsentBytes = 0
   }
 
   private frameOf(kind: FrameKind, payload: Buffer): Buffer {
@@ -158,6 +175,7 @@ export class Recorder {
 
   private pause(why: string): void {
     this.tape.pause()
+    this.dropUnsent()
     this.snapshot = undefined
     if (this.pausedUntilMs !== undefined) return
     this.pausedUntilMs = awakeMs() + PAUSE_MS

@@ -8,14 +8,20 @@ import { describeDecodeError } from '../codec/error.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { monCommands } from '../monitor/command/registry.ts'
-import type { AnswerMemory } from '../monitor/commit/answer-memory.ts'
 import { releaseOf } from '../monitor/context.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
-import { packed, type PackedAnswers, unpacked } from './packed-answers.ts'
+import {
+  packAnswers,
+  type PackedAnswers,
+  packLog,
+  type Portions,
+  unpackAnswers,
+  unpackLog,
+} from './packed.ts'
 import { hideKeyTexts } from './stand-in.ts'
 import { type Maker, readValue, ValueWriter } from './value.ts'
 
@@ -23,12 +29,12 @@ import { type Maker, readValue, ValueWriter } from './value.ts'
 const PIECE_BYTES = 32 << 10
 
 /** Without the table of commands if it is that of the monitor's own release. */
-type Shown = Omit<MonitorState, 'store' | 'leaderCommands' | 'answers'> &
+type Shown = Omit<MonitorState, 'store' | 'leaderCommands' | 'answers' | 'logQueue'> &
   Partial<Pick<MonitorState, 'leaderCommands'>>
 
 interface Snapshot {
-  /** Older recordings have `answers` instead of `packedAnswers`. */
-  readonly state: Shown & { readonly packedAnswers?: PackedAnswers }
+  /** Older recordings have `answers` instead of `packedAnswers`, and `logQueue` instead of `packedLog`. */
+  readonly state: Shown & { readonly packedAnswers?: PackedAnswers; readonly packedLog?: Portions }
   readonly unflushed: readonly Transaction[]
 }
 
@@ -39,19 +45,20 @@ export const isBetweenJobs = ({ longAnswers, isEncoding }: MonitorState): boolea
 /** The state is immutable, so the monitor may go on between the pieces. Grammar: u32 release, value of a Snapshot. */
 export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
   forgetAll()
-  const { store: _store, leaderCommands, answers, ...rest } = whole
+  const { store: _store, leaderCommands, answers, logQueue, ...rest } = whole
   const release = releaseOf(whole)
   const state = leaderCommands === monCommands(release) ? rest : { ...rest, leaderCommands }
-  return piecesOf(release, { state, unflushed }, answers)
+  return piecesOf(release, { state, unflushed }, { answers, logQueue })
 }
 
 function* piecesOf(
   release: number,
   { state, unflushed }: Snapshot,
-  answers: AnswerMemory,
+  { answers, logQueue }: Pick<MonitorState, 'answers' | 'logQueue'>,
 ): Generator<Buffer> {
-  const packedAnswers = yield* packed(answers)
-  const writer = new ValueWriter({ state: { ...state, packedAnswers }, unflushed })
+  const packedAnswers = yield* packAnswers(answers)
+  const packedLog = yield* packLog(logQueue)
+  const writer = new ValueWriter({ state: { ...state, packedAnswers, packedLog }, unflushed })
   let w = new Writer(PIECE_BYTES)
   w.u32(release)
   for (let isDone = false; !isDone; w = new Writer(PIECE_BYTES)) {
@@ -77,13 +84,14 @@ const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: 
 /** Parts that the recording's release did not have are as in a new monitor. Errors: what cannot be read. */
 export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
   E.flatMap(read(bytes), ([release, snapshot]) => {
-    const { packedAnswers, ...state } = snapshot.state
+    const { packedAnswers, packedLog, ...state } = snapshot.state
     return E.tryCatch(
       () => ({
         ...initialMonitor(state.config, StoreView.empty, state.monmap),
         leaderCommands: monCommands(release),
         ...state,
-        ...(packedAnswers && { answers: unpacked(packedAnswers) }),
+        ...(packedAnswers && { answers: unpackAnswers(packedAnswers) }),
+        ...(packedLog && { logQueue: unpackLog(packedLog) }),
         store: snapshot.unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),
       }),
       String,

@@ -1,9 +1,8 @@
 /**
  * Runs the steps of a monitor and writes down all that they depend on: see step-record.ts. node/recorder.ts stores it.
  *
- * Events and effects are immutable, so they are only kept at first. Those of several steps are hashed and written together, which
- * takes less time: between two steps, the monitor's other work pushes this code out of the processor's caches. States are not kept,
- * nor log lines, whose functions hold them: the garbage collector would have to copy them.
+ * Events, states and effects are immutable, so they are only kept at first. Those of several steps are hashed and written together,
+ * which takes less time: between two steps, the monitor's other work pushes this code out of the processor's caches.
  *
  * Limits: KEPT_STEPS_MAX steps, or as many as have received and read KEPT_BYTES_MAX.
  */
@@ -20,7 +19,7 @@ import type { Disk, DiskEntry } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { UnreadError } from '../store/unread.ts'
 import { StoreView } from '../store/view.ts'
-import { digestOf, isHashed, StateHasher } from './digest.ts'
+import { digestOf, StateHasher } from './digest.ts'
 import { snapshotOf } from './snapshot.ts'
 import { hideKeyTexts } from './stand-in.ts'
 import { type Cause, type Failure, type Listing, type Note, type Inputs, writeStep } from './step-record.ts'
@@ -31,8 +30,8 @@ export type Stepped = readonly [MonitorState, readonly MonitorEffect[]]
 const KNOWN_KEYS_MAX = 100_000
 /** The memory of a block is used again, unless a large step has made it grow beyond this. */
 const BLOCK_BYTES_REUSED = 256 << 10
-/** With more, the garbage collector loses more time in copying them than is saved. */
-const KEPT_STEPS_MAX = 48
+/** With more, the steps themselves have left the caches, and the garbage collector must copy them. */
+const KEPT_STEPS_MAX = 10
 const KEPT_BYTES_MAX = 32 << 10
 
 interface Gathered extends Inputs {
@@ -46,9 +45,8 @@ interface Kept {
   readonly cause: Cause
   /** Most steps have none. */
   inputs: Gathered | undefined
-  stateHash: number
-  /** Those that are hashed, or why the step has not come to its end. */
-  effects: readonly MonitorEffect[] | 'missed' | 'failed'
+  /** Or why the step has not come to its end. */
+  stepped: Stepped | 'missed' | 'failed'
 }
 
 const inputsOf = (kept: Kept): Gathered => (kept.inputs ??= { values: [], notes: [], witnessed: [] })
@@ -69,7 +67,9 @@ export class Tape {
   private hasMissed = false
   private readonly hasher = new StateHasher()
   private readonly knownKeys = new Set<string>()
+  /** The transactions of `writes`, which are those of the last step that is written. */
   private readonly unflushed: Transaction[] = []
+  private writes: MonitorState['writes'] = []
 
   /** An error of the recording never reaches the monitor: it is given to `onError`, and the recording pauses. */
   constructor(disk: Disk, onError: Tape['onError']) {
@@ -81,7 +81,9 @@ export class Tape {
   start(config: MonitorConfig, monmap: MonMap): MonitorState {
     const kept = this.begin({ _tag: 'Start', config, monmap: monMapBytes(monmap) })
     try {
-      return this.keep(kept, [initialMonitor(config, StoreView.over(this.tapped()), monmap), []])[0]
+      const state = initialMonitor(config, StoreView.over(this.tapped()), monmap)
+      kept.stepped = [state, []]
+      return state
     } finally {
       this.end(kept)
     }
@@ -90,7 +92,7 @@ export class Tape {
   step(state: MonitorState, event: MonitorEvent): Stepped {
     const kept = this.begin(event)
     try {
-      return this.keep(kept, step(state, event))
+      return (kept.stepped = step(state, event))
     } finally {
       this.end(kept)
     }
@@ -125,27 +127,13 @@ export class Tape {
     this.stepCount++
     this.hasMissed = false
     setWitness(this.witness)
-    return (this.current = { cause, inputs: undefined, stateHash: 0, effects: 'failed' })
-  }
-
-  private keep(kept: Kept, stepped: Stepped): Stepped {
-    const state = stepped[0]
-    const hashed: MonitorEffect[] = []
-    for (const effect of stepped[1]) {
-      const { _tag: tag } = effect
-      if (tag === 'Write') this.unflushed.push(effect.transaction)
-      if (isHashed(tag)) hashed.push(effect)
-    }
-    while (this.unflushed.length > state.writes.length) this.unflushed.shift()
-    kept.stateHash = this.hasher.next(state)
-    kept.effects = hashed
-    return stepped
+    return (this.current = { cause, inputs: undefined, stepped: 'failed' })
   }
 
   private end(kept: Kept): void {
     setWitness(undefined)
     this.current = undefined
-    if (this.hasMissed && kept.effects === 'failed') kept.effects = 'missed'
+    if (this.hasMissed && kept.stepped === 'failed') kept.stepped = 'missed'
     const { raw }: Pick<Cause, '_tag'> & { readonly raw?: RawMessage } = kept.cause
     if (raw !== undefined) this.keptBytes += raw.front.length + raw.data.length
     if (this.kept.push(kept) >= KEPT_STEPS_MAX || this.keptBytes >= KEPT_BYTES_MAX) this.writeKept()
@@ -155,15 +143,26 @@ export class Tape {
     const { kept, block } = this
     this.kept = []
     this.keptBytes = 0
+    for (const { stepped } of kept) if (typeof stepped !== 'string') this.followWrites(stepped)
     if (block === undefined) return
     try {
-      for (const { cause, inputs, stateHash, effects } of kept)
-        writeStep(block, cause, inputs, typeof effects === 'string' ? effects : digestOf(stateHash, effects))
+      for (const { cause, inputs, stepped } of kept) {
+        const isDone = typeof stepped !== 'string'
+        writeStep(block, cause, inputs, isDone ? digestOf(this.hasher.next(stepped[0]), stepped[1]) : stepped)
+      }
       this.length = block.length
     } catch (error) {
       this.pause()
       this.onError(error)
     }
+  }
+
+  private followWrites(stepped: Stepped): void {
+    const { writes } = stepped[0]
+    if (writes === this.writes) return
+    this.writes = writes
+    for (const effect of stepped[1]) if (effect._tag === 'Write') this.unflushed.push(effect.transaction)
+    while (this.unflushed.length > writes.length) this.unflushed.shift()
   }
 
   private readonly witness: Witness = (label, compute) => {

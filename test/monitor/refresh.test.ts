@@ -10,6 +10,10 @@ const commandsOf = (n: number): readonly Readonly<Record<string, unknown>>[] => 
   { prefix: 'config-key set', key: `k${n % 3}`, val: `${n}` },
   { prefix: 'config-key set', key: 'config/osd/osd_max_backfills', val: `${n}` },
   { prefix: 'config set', who: 'osd', name: 'osd_max_scrubs', value: `${n}` },
+  { prefix: 'config set', who: `osd.${n % 3}`, name: 'debug_ms', value: `${n}` },
+  { prefix: 'config set', who: `osd/host:h${n % 2}`, name: 'osd_max_scrubs', value: `${n}` },
+  { prefix: 'config rm', who: `osd.${n % 3}`, name: 'debug_ms' },
+  { prefix: 'config-key set', key: 'config/osd_max_backfills', val: `${n}` },
   { prefix: 'auth get-or-create', entity: `client.c${n}`, caps: ['mon', 'allow r'] },
   { prefix: 'osd create' },
   { prefix: n % 2 === 0 ? 'osd in' : 'osd out', ids: ['all'] },
@@ -22,7 +26,7 @@ const commandsOf = (n: number): readonly Readonly<Record<string, unknown>>[] => 
 ]
 
 /** Fields that say how the state came about. */
-const HISTORY = new Set(['previousMap', 'isReread', 'inactiveSinceMs'])
+const HISTORY = new Set(['previousMap', 'previousVersion', 'isReread', 'inactiveSinceMs'])
 
 const plain = (value: unknown): unknown => {
   if (typeof value === 'function') return undefined
@@ -60,7 +64,7 @@ describe('services that read only what a commit has changed', () => {
         )
     }
     for (const { index } of quorum.mons) quorum.start(index)
-    for (let n = 1; n <= 60; n++) {
+    for (let n = 1; n <= 100; n++) {
       const { code, text } = quorum.ask(n % 3, quorum.random.pick(commandsOf(n)))
       assert.equal(code, 0, text)
     }

@@ -4,7 +4,7 @@
  * A key is `[section/][mask/…]option`: `global/mon_lease`, `osd.3/debug_ms`, `osd/class:ssd/osd_max_backfills`,
  * `mgr/mgr/balancer/active`. Source: ceph src/mon/ConfigMap.h, ConfigMap.cc.
  */
-import { byBytes } from '../../base/ordered.ts'
+import { byBytes, withEntry, withoutEntry } from '../../base/ordered.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 
 /** Limits a value to some entities of its section; empty texts mean no limit. */
@@ -15,9 +15,11 @@ export interface OptionMask {
   readonly deviceClass: string
 }
 
-const NO_MASK: OptionMask = { locationType: '', locationValue: '', deviceClass: '' }
+export const NO_MASK: OptionMask = { locationType: '', locationValue: '', deviceClass: '' }
 
 export interface MaskedValue {
+  /** As in the store, below `config/`. */
+  readonly key: string
   readonly name: string
   readonly value: string
   readonly mask: OptionMask
@@ -26,6 +28,7 @@ export interface MaskedValue {
 /** By name; values of one name in the order of their keys. */
 export type Section = readonly MaskedValue[]
 
+/** The sections are in no order. */
 export interface ConfigMap {
   readonly global: Section
   /** `osd` → its section. */
@@ -94,6 +97,9 @@ export const splitConfigKey = (key: string): readonly [who: string, name: string
   return last < 0 ? ['', key] : [key.slice(0, at), key.slice(at + 1)]
 }
 
+const byNameAndKey = (a: MaskedValue, b: MaskedValue): number =>
+  byBytes(a.name, b.name) || byBytes(a.key, b.key)
+
 /** Builds the map from entries that name their section; it does not validate them. */
 export const configMapOf = (entries: Iterable<readonly [section: string, value: MaskedValue]>): ConfigMap => {
   const sections = new Map<string, MaskedValue[]>()
@@ -102,9 +108,7 @@ export const configMapOf = (entries: Iterable<readonly [section: string, value: 
     values.push(value)
     sections.set(section, values)
   }
-  const sorted = [...sections]
-    .sort(([a], [b]) => byBytes(a, b))
-    .map(([section, values]) => [section, values.sort((a, b) => byBytes(a.name, b.name))] as const)
+  const sorted = [...sections].map(([section, values]) => [section, values.sort(byNameAndKey)] as const)
   return {
     global: sections.get('global') ?? [],
     byType: new Map(sorted.filter(([section]) => section !== 'global' && !section.includes('.'))),
@@ -115,3 +119,20 @@ export const configMapOf = (entries: Iterable<readonly [section: string, value: 
 /** A section by its name. */
 export const sectionNamed = (map: ConfigMap, name: string): Section =>
   name === 'global' ? map.global : (map.byType.get(name) ?? map.byId.get(name) ?? [])
+
+/** `map` with another value for `key` in this section, or with none. */
+export const withValue = (
+  map: ConfigMap,
+  section: string,
+  key: string,
+  value: MaskedValue | undefined,
+): ConfigMap => {
+  const others = sectionNamed(map, section).filter((one) => one.key !== key)
+  const values = value === undefined ? others : [...others, value].sort(byNameAndKey)
+  if (section === 'global') return { ...map, global: values }
+  const part = section.includes('.') ? 'byId' : 'byType'
+  return {
+    ...map,
+    [part]: values.length === 0 ? withoutEntry(map[part], section) : withEntry(map[part], section, values),
+  }
+}

@@ -4,13 +4,23 @@
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::load_config.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { textOf } from '../../base/text.ts'
 import type { Option } from '../../config/option.ts'
 import { parseOptionValue, printOptionValue } from '../../config/option-value.ts'
 import { RELEASE } from '../../codec/type/release.ts'
+import type { Changes } from '../../store/changes.ts'
 import type { Context } from '../contract.ts'
 import { keysFrom } from '../kv/keys.ts'
-import { configMapOf, parseTarget, splitConfigKey, type MaskedValue } from './config-map.ts'
+import { KV_PREFIX } from '../kv/state.ts'
+import {
+  configMapOf,
+  type MaskedValue,
+  NO_MASK,
+  parseTarget,
+  splitConfigKey,
+  withValue,
+} from './config-map.ts'
 import { findOption, hasFlag, strayOption } from './known-option.ts'
 import type { ConfigState } from './state.ts'
 
@@ -29,35 +39,62 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['mds_session_blacklist_on_evict', 'mds_session_blocklist_on_evict'],
 ])
 
-export const loadConfig = (context: Context): Pick<ConfigState, 'map' | 'current' | 'cleanup'> => {
+type Loaded = Pick<ConfigState, 'map' | 'current' | 'cleanup' | 'release'>
+
+/** The database after `changes` of the store. It may have a section for each OSD, so usually only the changed keys are read. */
+export const loadConfig = (context: Context, before: Loaded, changes: Changes): Loaded => {
+  const keys = changes === 'everything' ? 'all' : (changes.get(KV_PREFIX) ?? [])
+  if (keys === 'all' || before.cleanup.size > 0 || before.release !== context.release) return loadAll(context)
+  let { map, current } = before
+  for (const fullKey of keys) {
+    if (!fullKey.startsWith(CONFIG_PREFIX)) continue
+    const key = fullKey.slice(CONFIG_PREFIX.length)
+    const bytes = context.store.get(KV_PREFIX, fullKey)
+    const text = bytes && textOf(bytes)
+    const { entry, cleanup } = meaningOf(context, key, text ?? '')
+    if (entry === undefined || cleanup.length > 0) return loadAll(context)
+    map = withValue(map, entry[0], key, text === undefined ? undefined : entry[1])
+    current = text === undefined ? withoutEntry(current, key) : withEntry(current, key, text)
+  }
+  return { map, current, cleanup: before.cleanup, release: before.release }
+}
+
+type Entry = readonly [section: string, value: MaskedValue]
+
+const loadAll = (context: Context): Loaded => {
   const current = new Map<string, string>()
   const cleanup = new Map<string, string | undefined>()
-  const entries: (readonly [section: string, value: MaskedValue])[] = []
+  const entries: Entry[] = []
   for (const [fullKey, bytes] of keysFrom(context.store, CONFIG_PREFIX)) {
     const key = fullKey.slice(CONFIG_PREFIX.length)
     const value = textOf(bytes)
     current.set(key, value)
-    const [who, storedName] = splitConfigKey(key)
-    const name = RENAMED.get(storedName) ?? storedName
-    if (name !== storedName && context.monmap.minMonRelease >= RELEASE.pacific) {
-      cleanup.set(key, undefined)
-      cleanup.set(`${who}/${name}`, value)
-    }
-    const option = findOption(context, name) ?? strayOption(name)
-    const target = who === '' ? { section: '', mask: undefined } : parseTarget(who)
-    if (target === undefined || hasFlag(option, 'no_mon_update')) {
-      cleanup.set(key, undefined)
-      continue
-    }
-    if (target.section === '') {
-      cleanup.set(key, undefined)
-      cleanup.set(`global/${key}`, value)
-    }
-    const section = target.section === '' ? 'global' : target.section
-    const mask = target.mask ?? { locationType: '', locationValue: '', deviceClass: '' }
-    entries.push([section, { name, value: normalized(option, value), mask }])
+    const meaning = meaningOf(context, key, value)
+    for (const change of meaning.cleanup) cleanup.set(...change)
+    if (meaning.entry !== undefined) entries.push(meaning.entry)
   }
-  return { map: configMapOf(entries), current, cleanup }
+  return { map: configMapOf(entries), current, cleanup, release: context.release }
+}
+
+interface Meaning {
+  /** Undefined for a key that is invalid. */
+  readonly entry: Entry | undefined
+  readonly cleanup: readonly (readonly [key: string, value: string | undefined])[]
+}
+
+const meaningOf = (context: Context, key: string, value: string): Meaning => {
+  const cleanup: Meaning['cleanup'][number][] = []
+  const [who, storedName] = splitConfigKey(key)
+  const name = RENAMED.get(storedName) ?? storedName
+  if (name !== storedName && context.monmap.minMonRelease >= RELEASE.pacific)
+    cleanup.push([key, undefined], [`${who}/${name}`, value])
+  const option = findOption(context, name) ?? strayOption(name)
+  const target = who === '' ? { section: '', mask: NO_MASK } : parseTarget(who)
+  if (target === undefined || hasFlag(option, 'no_mon_update'))
+    return { entry: undefined, cleanup: [...cleanup, [key, undefined]] }
+  if (target.section === '') cleanup.push([key, undefined], [`global/${key}`, value])
+  const section = target.section === '' ? 'global' : target.section
+  return { entry: [section, { key, name, value: normalized(option, value), mask: target.mask }], cleanup }
 }
 
 // A debug level may have been stored without its second half.

@@ -2,21 +2,28 @@
  * Proposes changes of the database: the values go into the kv service's pending value, so that both services commit
  * together.
  *
+ * Differs (timing): Several `config set` or `config rm` of different options are committed together, each as a version of its own;
+ *          Ceph commits one at a time.
+ * Limits: VERSIONS_MAX versions in a proposal; further commands wait for the next one.
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command (after its label update).
  */
+import { withEntry } from '../../base/ordered.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { withChanges } from '../kv/state.ts'
 import { answered, prepared } from '../reply.ts'
 import { changesetEntries } from './changeset.ts'
 import { refuseConfigKeys } from './login-option.ts'
-import type { ConfigChanges } from './state.ts'
+import type { ConfigChanges, ConfigPending } from './state.ts'
+
+/** At its first start each OSD stores its speed. Source: ceph src/osd/OSD.cc maybe_override_max_osd_capacity_for_qos. */
+const VERSIONS_MAX = 1000
 
 /** The changes that differ from the current values. */
 const effective = (current: ReadonlyMap<string, string>, changes: ConfigChanges): ConfigChanges =>
   new Map([...changes].filter(([key, value]) => current.get(key) !== value))
 
-/** Pending values of both services with `changes`; undefined when they change nothing. */
+/** Pending values of both services with `changes`, of keys that are not pending; undefined when they change nothing. */
 export const pendingsWith = (
   context: Context,
   pendings: ServicePendings,
@@ -26,9 +33,20 @@ export const pendingsWith = (
   const { lastCommitted, current } = context.committed.config
   const real = effective(current, changes)
   if (real.size === 0) return undefined
-  const entries = changesetEntries(lastCommitted + 1n, utimeOfMs(context.now), description, current, real)
-  return { config: { changes: real, description }, kv: withChanges(pendings.kv, entries) }
+  const versionCount = pendings.config.versionCount + 1
+  const version = lastCommitted + BigInt(versionCount)
+  const entries = changesetEntries(version, utimeOfMs(context.now), description, current, real)
+  const all = [...real].reduce((map, [key, value]) => withEntry(map, key, value), pendings.config.changes)
+  return { config: { changes: all, versionCount }, kv: withChanges(pendings.kv, entries) }
 }
+
+/** Commands with several changes or a description have derived them from all of the committed database. */
+const mayJoin = (pending: ConfigPending, changes: ConfigChanges, description: string): boolean =>
+  pending.versionCount === 0 ||
+  (pending.versionCount < VERSIONS_MAX &&
+    description === '' &&
+    changes.size === 1 &&
+    ![...changes.keys()].some((key) => pending.changes.has(key)))
 
 /**
  * Answers `reply` after the commit, or at once when nothing changes. A version holds one command's changes.
@@ -43,9 +61,12 @@ export const prepareChanges = (
   reply: CommandReply,
   description = '',
 ): UpdateResult => {
-  if (pendings.config.changes.size > 0) return { _tag: 'RetryAfterCommit' }
+  if (!mayJoin(pendings.config, changes, description)) return { _tag: 'RetryAfterCommit' }
   const changed = pendingsWith(context, pendings, changes, description)
   if (changed === undefined) return answered(request, reply)
-  const refusal = refuseConfigKeys(request.session, changed.config.changes.keys())
+  const refusal = refuseConfigKeys(
+    request.session,
+    effective(context.committed.config.current, changes).keys(),
+  )
   return refusal === undefined ? prepared(request, changed, reply) : answered(request, refusal)
 }

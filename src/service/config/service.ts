@@ -28,21 +28,26 @@ const updateFromPaxos = (context: Context, state: ConfigState, changes: Changes)
       firstCommitted,
       lastCommitted,
       previousMap: state.isReread ? undefined : state.map,
+      previousVersion: state.lastCommitted,
       isReread: false,
-      ...loadConfig(context),
+      ...loadConfig(context, state, changes),
     }
   // A client may have written this service's keys through `config-key`. Ceph reads everything again after every commit.
   if (lastCommitted > 0n && touches(changes, KV_PREFIX, CONFIG_PREFIX))
-    return { ...state, firstCommitted, isReread: true, ...loadConfig(context) }
+    return { ...state, firstCommitted, isReread: true, ...loadConfig(context, state, changes) }
   return firstCommitted === state.firstCommitted ? state : { ...state, firstCommitted }
 }
 
-const encodePending = (context: Context): readonly Op[] => [
-  ...putLastCommitted(context, 'config', context.committed.config.lastCommitted + 1n),
+const encodePending = (context: Context, { versionCount }: ConfigPending): readonly Op[] => [
+  ...putLastCommitted(
+    context,
+    'config',
+    context.committed.config.lastCommitted + BigInt(Math.max(1, versionCount)),
+  ),
   ...putNoHealth(context, 'config'),
 ]
 
-const NOTHING_PENDING: ConfigPending = { changes: new Map(), description: '' }
+const NOTHING_PENDING: ConfigPending = { changes: new Map(), versionCount: 0 }
 
 const repair = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { cleanup } = context.committed.config

@@ -7,8 +7,11 @@ export type ConfigChanges = ReadonlyMap<string, string | undefined>
 
 export interface ConfigState extends Committed {
   readonly map: ConfigMap
-  /** The previous version's map, to notify only sessions whose own options changed; undefined: notify every session. */
+  /** The map of `previousVersion`, to notify only sessions whose own options changed; undefined: notify every session. */
   readonly previousMap: ConfigMap | undefined
+  readonly previousVersion: bigint
+  /** The one by whose table of options the map was made. */
+  readonly release: number | undefined
   /** The map was read again within its version, because a client wrote its keys through `config-key`. */
   readonly isReread: boolean
   /** Keys below `config/` and their values, as they are in the store. */
@@ -17,10 +20,11 @@ export interface ConfigState extends Committed {
   readonly cleanup: ConfigChanges
 }
 
-/** A version holds the changes of one command. */
+/** A version holds the changes of one command, and a proposal may have several versions. */
 export interface ConfigPending {
+  /** Of all its versions. */
   readonly changes: ConfigChanges
-  readonly description: string
+  readonly versionCount: number
 }
 
 export const INITIAL_CONFIG_STATE: ConfigState = {
@@ -28,6 +32,8 @@ export const INITIAL_CONFIG_STATE: ConfigState = {
   lastCommitted: 0n,
   map: EMPTY_CONFIG_MAP,
   previousMap: EMPTY_CONFIG_MAP,
+  previousVersion: 0n,
+  release: undefined,
   isReread: false,
   current: new Map(),
   cleanup: new Map(),

@@ -14,15 +14,14 @@ export const subscribeConfig = (
   session: Session,
   { start }: Subscription,
 ): SubscriptionAnswer | undefined => {
-  const { lastCommitted, previousMap } = context.committed.config
+  const { lastCommitted, previousMap, previousVersion } = context.committed.config
   if (start > lastCommitted) return undefined
   const { entityName } = session.identity
   const place = placeOfSession(context, session)
   const config = configFor(context, entityName, place)
-  // One version behind: the session has the options of the previous map.
+  // One commit behind: the session has the options of the previous map.
   const isUnchanged =
-    start > 0n &&
-    start === lastCommitted &&
+    start - 1n === previousVersion &&
     previousMap !== undefined &&
     sameEntries(config, configFor(context, entityName, place, previousMap))
   return {

@@ -46,7 +46,7 @@ const configOf = (entries: Readonly<Record<string, string>>): ConfigMap =>
         const [who, name] = splitConfigKey(key)
         const target = parseTarget(who)
         assert.ok(target !== undefined)
-        return [target.section, { name, value, mask: target.mask }] as const
+        return [target.section, { key, name, value, mask: target.mask }] as const
       }),
   )
 

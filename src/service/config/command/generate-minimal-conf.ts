@@ -28,7 +28,7 @@ export const configGenerateMinimalConf = serviceCommand({
   query: ({ fsid, monmap, committed }) => {
     const hosts = sortedEntries(monmap.mons, byBytes).map(([, mon]) => printHost(mon.publicAddrs))
     const { global, byType, byId } = committed.config.map
-    const sections = [...byType, ...byId]
+    const sections = [...sortedEntries(byType, byBytes), ...sortedEntries(byId, byBytes)]
       .map(([name, section]) => [name, minimal(section)] as const)
       .filter(([, text]) => text !== '')
       .map(([name, text]) => `\n[${name}]\n${text}`)

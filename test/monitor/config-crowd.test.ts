@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict'
+import { mock } from 'node:test'
+import { encodeMessage } from '../../src/message/message.ts'
+import { StoreView } from '../../src/store/view.ts'
+import { FSID } from '../service/context.ts'
+import { SimulatedQuorum } from './simulated-quorum.ts'
+
+const NAME = 'osd_max_backfills'
+const set = (osd: number, value: number) => ({
+  prefix: 'config set',
+  who: `osd.${osd}`,
+  name: NAME,
+  value: `${value}`,
+})
+
+/** Sends all commands at once, in their order; gives the number of commits until all have succeeded. */
+const atOnce = (quorum: SimulatedQuorum, commands: readonly Readonly<Record<string, unknown>>[]): number => {
+  let commits = 0
+  quorum.onStep = ({ index, state }, before) => {
+    if (index === 0 && state.services.config.lastCommitted > before.services.config.lastCommitted) commits++
+  }
+  const client = quorum.client(0)
+  const { connection } = client
+  for (const [i, fields] of commands.entries()) {
+    const cmd = [JSON.stringify(fields)]
+    const message = { _tag: 'MMonCommand', version: 0n, fsid: FSID, cmd, data: Buffer.alloc(0) } as const
+    const raw = encodeMessage(message, { tid: BigInt(i + 1) })
+    quorum.happen(quorum.mon(0), { _tag: 'MessageReceived', connection, raw, message })
+  }
+  for (let tid = 1n; tid <= commands.length; tid++) {
+    quorum.until(() => client.answers(tid).length > 0)
+    assert.equal(client.answers(tid)[0]!.result, 0)
+  }
+  return commits
+}
+
+const started = (): SimulatedQuorum => {
+  const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+  quorum.startAll()
+  quorum.ask(0, set(0, 1))
+  return quorum
+}
+
+const asked = <A>(quorum: SimulatedQuorum, fields: Readonly<Record<string, unknown>>): A =>
+  JSON.parse(quorum.ask(2, { ...fields, format: 'json' }).data) as A
+
+const valuesOf = (quorum: SimulatedQuorum): readonly string[] =>
+  asked<readonly { section: string; name: string; value: string }[]>(quorum, { prefix: 'config dump' })
+    .filter(({ name }) => name === NAME)
+    .map(({ section, value }) => `${section}=${value}`)
+
+describe('when every OSD stores an option', () => {
+  const OSDS = Array.from({ length: 1500 }, (_, osd) => osd)
+
+  it('few commits hold a version for each command, to which the database can be reset', () => {
+    const quorum = started()
+    const first = quorum.mon(0).state.services.config.lastCommitted
+    const commits = atOnce(
+      quorum,
+      OSDS.map((osd) => set(osd, 5)),
+    )
+    assert.ok(commits <= 10, `${commits} commits`)
+    assert.deepEqual(
+      valuesOf(quorum),
+      OSDS.map((osd) => `osd.${osd}=5`).sort((a, b) => (a.split('=')[0]! < b.split('=')[0]! ? -1 : 1)),
+    )
+    const log = asked<readonly { version: number; changes: readonly unknown[] }[]>(quorum, {
+      prefix: 'config log',
+      num: OSDS.length,
+    })
+    assert.deepEqual(
+      log.map(({ version, changes }) => [version, changes.length]),
+      OSDS.map((i) => [Number(first) + OSDS.length - i, 1]),
+    )
+    quorum.ask(0, { prefix: 'config reset', num: Number(first) + 3 })
+    assert.deepEqual(valuesOf(quorum), ['osd.0=5', 'osd.1=5', 'osd.2=5'])
+  })
+
+  it('commands about one option, and a reset, see what came before them', () => {
+    const quorum = started()
+    const first = Number(quorum.mon(0).state.services.config.lastCommitted)
+    atOnce(quorum, [
+      set(7, 1),
+      set(0, 2),
+      set(0, 1),
+      set(1, 3),
+      { prefix: 'config rm', who: 'osd.1', name: NAME },
+    ])
+    assert.deepEqual(valuesOf(quorum), ['osd.0=1', 'osd.7=1'])
+    atOnce(quorum, [set(8, 1), set(9, 1), { prefix: 'config reset', num: first }])
+    assert.deepEqual(valuesOf(quorum), ['osd.0=1'])
+  })
+
+  it('one more change does not read the others again', () => {
+    const quorum = started()
+    atOnce(
+      quorum,
+      OSDS.map((osd) => set(osd, 5)),
+    )
+    const range = mock.method(StoreView.prototype, 'range')
+    try {
+      atOnce(quorum, [set(3, 6)])
+      assert.deepEqual(range.mock.calls.filter((call) => call.arguments[1] === 'config/').length, 0)
+    } finally {
+      range.mock.restore()
+    }
+    assert.ok(valuesOf(quorum).includes('osd.3=6'))
+  })
+})

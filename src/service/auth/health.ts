@@ -4,8 +4,8 @@
  * Source: ceph src/mon/AuthMonitor.cc encode_pending; src/mon/HealthMonitor.cc check_member_health.
  */
 import { capsProblem } from '../../auth/cap/caps-syntax.ts'
-import { capsText } from '../../auth/entity-auth.ts'
-import { applyKeyServerIncrementals, entriesInOrder, type KeyServerData } from '../../auth/key-server-data.ts'
+import { type CapsMap, capsText } from '../../auth/entity-auth.ts'
+import { applyKeyServerIncrementals, type KeyServerData } from '../../auth/key-server-data.ts'
 import { byBytes } from '../../base/ordered.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
@@ -26,14 +26,13 @@ export const authHealth = (context: Context, pending: AuthPending): HealthCheckM
 
 /** AUTH_BAD_CAPS: entities with invalid capabilities. */
 const badCapsHealth = (context: Context, keys: KeyServerData): HealthCheckMap => {
-  const validatesAll = context.options.bool('mon_auth_validate_all_caps')
-  const bad = entriesInOrder(keys.secrets)
-    .map(({ name, auth }) => ({
-      entity: printEntityName(name),
-      problems: [...auth.caps].flatMap(([service, caps]) => problemOf(service, caps, validatesAll) ?? []),
-    }))
-    .filter(({ problems }) => problems.length > 0)
-    .sort((a, b) => byBytes(a.entity, b.entity))
+  const problemsOf = capsChecker(context.options.bool('mon_auth_validate_all_caps'))
+  const bad: { readonly entity: string; readonly problems: readonly string[] }[] = []
+  for (const { name, auth } of keys.secrets.values()) {
+    const problems = problemsOf(auth.caps)
+    if (problems.length > 0) bad.push({ entity: printEntityName(name), problems })
+  }
+  bad.sort((a, b) => byBytes(a.entity, b.entity))
   if (bad.length === 0) return NO_HEALTH_CHECKS
   const check: HealthCheck = {
     severity: HEALTH.ERR,
@@ -42,6 +41,31 @@ const badCapsHealth = (context: Context, keys: KeyServerData): HealthCheckMap =>
     count: BigInt(bad.length),
   }
   return new Map([['AUTH_BAD_CAPS', check]])
+}
+
+/** What has been found in an entity's capabilities, with and without mon_auth_validate_all_caps. */
+const checked = {
+  all: new WeakMap<CapsMap, readonly string[]>(),
+  known: new WeakMap<CapsMap, readonly string[]>(),
+}
+const NO_PROBLEMS: readonly string[] = []
+
+/** Every commit checks all entities. So each is checked only once, and so is a text that thousands of daemons have. */
+const capsChecker = (validatesAll: boolean): ((caps: CapsMap) => readonly string[]) => {
+  const byEntity = validatesAll ? checked.all : checked.known
+  const byText = new Map<string, string | undefined>()
+  const problemIn = ([service, bytes]: readonly [string, Buffer]): string | readonly [] => {
+    const key = `${service.length} ${service}${bytes.toString('latin1')}`
+    if (!byText.has(key)) byText.set(key, problemOf(service, bytes, validatesAll))
+    return byText.get(key) ?? []
+  }
+  return (caps) => {
+    const known = byEntity.get(caps)
+    if (known !== undefined) return known
+    const problems = [...caps].flatMap(problemIn)
+    byEntity.set(caps, problems.length === 0 ? NO_PROBLEMS : problems)
+    return problems
+  }
 }
 
 const problemOf = (service: string, caps: Buffer, validatesAll: boolean): string | undefined => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
 import { HEALTH } from '../../../src/codec/type/health.ts'
 import { authHealth, reclaimHealth } from '../../../src/service/auth/health.ts'
 import { authService } from '../../../src/service/auth/service.ts'
@@ -24,6 +25,22 @@ describe('health of the auth service', () => {
       detail: ["client.j1 mon capability parse failed, stopped at 'garbage' of 'garbage'"],
       count: 1n,
     })
+  })
+
+  it('reads the capabilities of an entity once, not at every commit', () => {
+    const entity = (i: number): string =>
+      `[osd.${i}]\nkey = ${KEY}\ncaps ${i === 7 ? 'mon' : 'osd'} = "allow class-read"\n`
+    const { context } = importing(Array.from({ length: 300 }, (_, i) => entity(i)).join(''))
+    const first = authHealth(context, NOTHING)
+    assert.equal(first.get('AUTH_BAD_CAPS')?.count, 1n)
+    // Node's types declare no prototype.
+    const read = mock.method(Buffer.prototype as Buffer, 'toString')
+    try {
+      assert.deepEqual(authHealth(context, NOTHING), first)
+      assert.equal(read.mock.callCount(), 0)
+    } finally {
+      read.mock.restore()
+    }
   })
 
   it('takes pending changes into account', () => {

@@ -30,7 +30,7 @@ import {
 } from './exceptions.ts'
 import * as field from './field-codec.ts'
 import { formOfFeatures, type MapForm, mapFeaturesOf } from './map-form.ts'
-import { type ColumnBytes, type ColumnName, osdColumns } from './osd-column.ts'
+import { type ColumnBytes, type ColumnName, noteReplaced, osdColumns } from './osd-column.ts'
 import { decodeOsdInfo, decodeOsdXinfo } from './osd-info.ts'
 import { NO_OSD, NO_STRETCH_MODE, type Osd, type OsdMap, type StretchMode } from './osd-map.ts'
 
@@ -81,20 +81,30 @@ export const osdMapCrc = (bytes: Buffer): number => bytes.readUInt32LE(bytes.len
  *
  * Errors: decoding errors, and BadValue when the checksum does not match the bytes.
  */
-export const osdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> => checkedMap(bytes, decodeExceptions)
+export const osdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> => checkedMap(bytes, PLAIN)
 
-/** The same as a monitor keeps it: see exceptions.ts. */
-export const packedOsdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> =>
-  checkedMap(bytes, decodePackedExceptions)
+/**
+ * The same as a monitor keeps it: see exceptions.ts. Most of a large map is the same in all epochs. What has the same bytes as in
+ * `like` is taken from there instead of being decoded, and so is all that is remembered about it.
+ */
+export const packedOsdMapOf = (bytes: Buffer, like?: OsdMap): E.Either<DecodeError, OsdMap> =>
+  checkedMap(bytes, { exceptions: decodePackedExceptions, like })
 
-const checkedMap = (bytes: Buffer, exceptions: DecodeExceptions): E.Either<DecodeError, OsdMap> =>
+interface Decoding {
+  readonly exceptions: DecodeExceptions
+  readonly like: OsdMap | undefined
+}
+
+const PLAIN: Decoding = { exceptions: decodeExceptions, like: undefined }
+
+const checkedMap = (bytes: Buffer, how: Decoding): E.Either<DecodeError, OsdMap> =>
   E.flatMap((map: OsdMap): E.Either<DecodeError, OsdMap> => {
     const actual = crc32c(CRC_SEED, bytes.subarray(0, bytes.length - CRC_BYTES))
     const what = `OSDMap crc ${osdMapCrc(bytes)} instead of ${actual}`
     return actual === osdMapCrc(bytes)
       ? E.right(map)
       : E.left({ _tag: 'BadValue', at: bytes.length - CRC_BYTES, what })
-  })(decodeWhole((r) => decodeWith(r, exceptions), bytes))
+  })(decodeWhole((r) => decodeWith(r, how), bytes))
 
 const osdSectionVersion = (map: OsdMap): number => {
   if (map.rangeBlocklist.size > 0) return OSD_V_RANGE_BLOCKLIST
@@ -198,21 +208,42 @@ export const crushPieces = (crush: CrushMap): readonly Buffer[] => {
 }
 
 /** Decodes a full map without verifying its checksum; see `osdMapOf`. */
-export const decodeOsdMap = (r: Reader): OsdMap => decodeWith(r, decodeExceptions)
+export const decodeOsdMap = (r: Reader): OsdMap => decodeWith(r, PLAIN)
 
-const decodeWith = (r: Reader, exceptions: DecodeExceptions): OsdMap =>
+const decodeWith = (r: Reader, how: Decoding): OsdMap =>
   r.versioned(8, (structV) => {
     if (!r.failed && structV < 8) r.bad(`unsupported OSDMap version ${structV}`)
-    const client = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, exceptions))
-    const rest = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV))
+    const client = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, how))
+    const rest = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV, how))
     r.u32()
-    return joinSections(r, client, rest)
+    const map = joinSections(r, client, rest)
+    if (how.like !== undefined) noteReplaced(how.like.osds, map.osds)
+    return map
   })
+
+/** Reads over `pieces` if they come next. */
+const skipped = (r: Reader, pieces: readonly Buffer[]): boolean => {
+  const ahead = r.ahead()
+  let at = 0
+  if (!pieces.every((piece) => piece.equals(ahead.subarray(at, (at += piece.length))))) return false
+  r.skip(at)
+  return true
+}
+
+const decodeColumn = <N extends ColumnName>(
+  r: Reader,
+  like: OsdMap | undefined,
+  name: N,
+  decode: (r: Reader) => readonly Osd[N][],
+): readonly Osd[N][] =>
+  like !== undefined && skipped(r, vector(like, osdColumns(like.osds), name))
+    ? like.osds.map((osd) => osd[name])
+    : decode(r)
 
 type ClientSection = ReturnType<typeof decodeClientSection>
 type OsdSection = ReturnType<typeof decodeOsdSection>
 
-const decodeClientSection = (r: Reader, structV: number, exceptions: DecodeExceptions) => {
+const decodeClientSection = (r: Reader, structV: number, { exceptions, like }: Decoding) => {
   if (!r.failed && structV < CLIENT_V) r.bad(`unsupported OSDMap client section version ${structV}`)
   return {
     map: {
@@ -228,11 +259,11 @@ const decodeClientSection = (r: Reader, structV: number, exceptions: DecodeExcep
     maxOsd: r.i32(),
     states: r.array(r.u32),
     weights: r.array(r.u32),
-    clientAddrs: decodePackedAddrsArray(r),
+    clientAddrs: decodeColumn(r, like, 'clientAddrs', decodePackedAddrsArray),
     placement: { pgTemp: exceptions(r, OSD_LIST), primaryTemp: exceptions(r, ONE_OSD) },
     affinities: r.array(r.u32),
     more: {
-      crush: decodeEmbeddedCrush(r),
+      crush: like !== undefined && skipped(r, crushPieces(like.crush)) ? like.crush : decodeEmbeddedCrush(r),
       erasureCodeProfiles: field.decodeProfiles(r),
       pgUpmap: exceptions(r, OSD_LIST),
       pgUpmapItems: exceptions(r, OSD_PAIRS),
@@ -259,17 +290,17 @@ const decodeEmbeddedCrush = (r: Reader): CrushMap => {
 // Placeholder after a failed decode, whose value is never used.
 const NO_CRUSH = {} as CrushMap
 
-const decodeOsdSection = (r: Reader, structV: number) => {
+const decodeOsdSection = (r: Reader, structV: number, { like }: Decoding) => {
   if (!r.failed && structV < OSD_V) r.bad(`unsupported OSDMap osd section version ${structV}`)
   return {
-    hbBackAddrs: decodePackedAddrsArray(r),
-    infos: r.array(decodeOsdInfo),
+    hbBackAddrs: decodeColumn(r, like, 'hbBackAddrs', decodePackedAddrsArray),
+    infos: decodeColumn(r, like, 'info', () => r.array(decodeOsdInfo)),
     blocklist: field.decodeBlocklist(r),
-    clusterAddrs: decodePackedAddrsArray(r),
+    clusterAddrs: decodeColumn(r, like, 'clusterAddrs', decodePackedAddrsArray),
     snapshot: { clusterSnapshotEpoch: r.u32(), clusterSnapshot: r.string() },
-    uuids: r.array(decodeUuid),
-    xinfos: r.array(decodeOsdXinfo),
-    hbFrontAddrs: decodePackedAddrsArray(r),
+    uuids: decodeColumn(r, like, 'uuid', () => r.array(decodeUuid)),
+    xinfos: decodeColumn(r, like, 'xinfo', () => r.array(decodeOsdXinfo)),
+    hbFrontAddrs: decodeColumn(r, like, 'hbFrontAddrs', decodePackedAddrsArray),
     more: {
       nearfullRatio: r.f32(),
       fullRatio: r.f32(),

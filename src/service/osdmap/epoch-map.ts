@@ -45,10 +45,10 @@ export const withMapOfEpoch = (context: Context, asked: number | undefined, run:
   const stored = storedMap(context.store, epoch)
   return stored === undefined
     ? failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`)
-    : longReply(withOldMap(stored, run))
+    : longReply(withOldMap(stored, map, run))
 }
 
-function* withOldMap(stored: StoredMap, run: Run): StoreWork<CommandReply> {
-  const map = yield* mapOf(stored)
+function* withOldMap(stored: StoredMap, newest: OsdMap, run: Run): StoreWork<CommandReply> {
+  const map = yield* mapOf(stored, newest)
   return yield* completed(run(map, () => (stored.incrementals.length === 0 ? stored.full : osdMapBytes(map))))
 }

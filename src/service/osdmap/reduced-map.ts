@@ -9,11 +9,12 @@ import { invariant } from '../../base/assert.ts'
 import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { fullCrcOf, incrementalBytes, incrementalOf } from '../../map/osd-map/incremental-codec.ts'
 import { mapFeaturesOf } from '../../map/osd-map/map-form.ts'
+import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 
-/** Returns the same bytes when the map uses none of the lacking features. */
-export const fullWithout = (bytes: Buffer, lacking: bigint): Buffer => {
+/** Returns the same bytes when the map uses none of the lacking features. `like`: see `packedOsdMapOf`. */
+export const fullWithout = (bytes: Buffer, lacking: bigint, like?: OsdMap): Buffer => {
   if (lacking === 0n) return bytes
-  const map = packedOsdMapOf(bytes)
+  const map = packedOsdMapOf(bytes, like)
   invariant(E.isRight(map), 'an osdmap in the store cannot be decoded')
   const features = mapFeaturesOf(map.right.requireOsdRelease)
   return (features & lacking) === 0n ? bytes : osdMapBytes(map.right, features & ~lacking)

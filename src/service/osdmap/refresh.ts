@@ -57,8 +57,11 @@ const ours = <A>(decoded: E.Either<DecodeError, A>, what: string): A => {
   return decoded.right
 }
 
-const loadFull = (store: StoreView, epoch: number): OsdMap =>
-  ours(packedOsdMapOf(known(fullMapBytes(store, epoch), `osdmap full_${epoch}`)), `osdmap full_${epoch}`)
+const loadFull = (store: StoreView, epoch: number, like: OsdMap): OsdMap =>
+  ours(
+    packedOsdMapOf(known(fullMapBytes(store, epoch), `osdmap full_${epoch}`), like),
+    `osdmap full_${epoch}`,
+  )
 
 /** In a large cluster, applying more incrementals takes longer than decoding a full map. */
 const APPLIED_MAX = 2
@@ -73,7 +76,7 @@ const startingMap = (
   const hasNext = map.epoch + 1 >= first && map.epoch <= last
   if (hasNext && map.epoch > 0 && last - map.epoch <= APPLIED_MAX) return { map }
   for (let epoch = last; epoch >= first && epoch > 0; epoch--)
-    if (store.has('osdmap', `full_${epoch}`)) return { map: loadFull(store, epoch) }
+    if (store.has('osdmap', `full_${epoch}`)) return { map: loadFull(store, epoch, map) }
   return { map }
 }
 
@@ -83,5 +86,5 @@ const nextMap = (store: StoreView, map: OsdMap): OsdMap => {
   const proposed = proposedAfter(map, bytes)
   const applied = projectedMap(map, ours(incrementalOf(proposed?.rest ?? bytes), `osdmap ${epoch}`))
   const next = { ...applied, ...proposed?.parts }
-  return osdMapChecksum(next) === fullCrcOf(bytes) ? next : loadFull(store, epoch)
+  return osdMapChecksum(next) === fullCrcOf(bytes) ? next : loadFull(store, epoch, map)
 }

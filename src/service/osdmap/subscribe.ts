@@ -118,8 +118,10 @@ const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'inc
   }
 }
 
-const fullOf = ({ context, lacking }: Reading, epoch: number): Buffer =>
-  fullWithout(known(fullMapBytes(context.store, epoch), `osdmap full_${epoch}`), lacking)
+const fullOf = ({ context, lacking }: Reading, epoch: number): Buffer => {
+  const { map } = context.committed.osdmap
+  return fullWithout(known(fullMapBytes(context.store, epoch, map), `osdmap full_${epoch}`), lacking, map)
+}
 
 const incrementalTo = ({ context, lacking }: Reading, epoch: number): Buffer | undefined => {
   const bytes = incrementalMapBytes(context.store, epoch)

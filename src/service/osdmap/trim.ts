@@ -33,7 +33,11 @@ export const trimExtra = (context: Context, _from: bigint, to: bigint): readonly
   const pinned = pinnedEpochs(store)
   const [firstPinned] = pinned
   return [
-    put('osdmap', `full_${to}`, known(fullMapBytes(store, Number(to)), `osdmap full_${to}`)),
+    put(
+      'osdmap',
+      `full_${to}`,
+      known(fullMapBytes(store, Number(to), context.committed.osdmap.map), `osdmap full_${to}`),
+    ),
     ...(firstPinned !== undefined && to > firstPinned ? [manifestOp(pinnedAfterTrim(pinned, to))] : []),
   ]
 }

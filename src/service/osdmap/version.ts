@@ -43,8 +43,9 @@ export const storedMap = (store: StoreView, epoch: number): StoredMap | undefine
 /** Bytes of a full map for which decoding it, or applying an incremental to it, is a unit of work. */
 const BYTES_PER_WORK = 8192
 
-export function* mapOf({ full, incrementals }: StoredMap): Work<OsdMap> {
-  const start = packedOsdMapOf(full)
+/** `like`: a map of another epoch; see `packedOsdMapOf`. */
+export function* mapOf({ full, incrementals }: StoredMap, like?: OsdMap): Work<OsdMap> {
+  const start = packedOsdMapOf(full, like)
   invariant(E.isRight(start), 'a full osdmap in the store cannot be decoded')
   let map = start.right
   for (const bytes of incrementals) {
@@ -58,7 +59,9 @@ export function* mapOf({ full, incrementals }: StoredMap): Work<OsdMap> {
 }
 
 /** The full map of `epoch`, rebuilt if it was pruned; undefined if the epoch never existed or is trimmed. */
-export const fullMapBytes = (store: StoreView, epoch: number): Buffer | undefined => {
+export const fullMapBytes = (store: StoreView, epoch: number, like?: OsdMap): Buffer | undefined => {
   const stored = storedMap(store, epoch)
-  return stored?.incrementals.length === 0 ? stored.full : stored && osdMapBytes(finished(mapOf(stored)))
+  return stored?.incrementals.length === 0
+    ? stored.full
+    : stored && osdMapBytes(finished(mapOf(stored, like)))
 }

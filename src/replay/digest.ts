@@ -6,6 +6,7 @@
 import { isMap } from '../base/shared-map.ts'
 import { crc32c } from '../codec/crc32c.ts'
 import type { EntityAddr } from '../codec/type/entity-addr.ts'
+import type { MMonCommandAck } from '../message/mon-command.ts'
 import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { Op } from '../store/transaction.ts'
@@ -141,11 +142,14 @@ type Sending = Extract<MonitorEffect, { readonly message: unknown }>
 
 const withMessage = (hash: number, to: number, { message, tid }: Sending): number => {
   const next = withName(withBigint(mixed(hash, to), tid), message._tag)
-  // The length of a dump of `config-key` depends on the characters of its values.
-  return message._tag === 'MMonCommandAck' && message.cmd[0]?.includes('config-key dump') === true
+  return message._tag === 'MMonCommandAck' && isDump(message)
     ? mixed(next, message.result)
     : withFields(next, message, 1)
 }
+
+/** The length of a dump of `config-key` depends on the characters of its values. */
+const isDump = ({ data, cmd }: MMonCommandAck): boolean =>
+  data.length > 0 && cmd[0]?.includes('config-key dump') === true
 
 /** Whether an effect counts in one of the hashes. */
 export const isHashed = (tag: MonitorEffect['_tag']): boolean =>

@@ -4,12 +4,11 @@
  * Events, states and effects are immutable, so they are only kept at first. Those of several steps are hashed and written together,
  * which takes less time: between two steps, the monitor's other work pushes this code out of the processor's caches.
  *
- * Limits: KEPT_STEPS_MAX steps, or as many as have received and read KEPT_BYTES_MAX.
+ * Limits: KEPT_STEPS_MAX steps, or as many as have read KEPT_BYTES_MAX from the store.
  */
 import { setWitness, type Witness } from '../base/witness.ts'
 import { Writer } from '../codec/writer.ts'
 import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
-import type { RawMessage } from '../message/raw.ts'
 import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
 import { initialMonitor } from '../monitor/start.ts'
@@ -134,8 +133,6 @@ export class Tape {
     setWitness(undefined)
     this.current = undefined
     if (this.hasMissed && kept.stepped === 'failed') kept.stepped = 'missed'
-    const { raw }: Pick<Cause, '_tag'> & { readonly raw?: RawMessage } = kept.cause
-    if (raw !== undefined) this.keptBytes += raw.front.length + raw.data.length
     if (this.kept.push(kept) >= KEPT_STEPS_MAX || this.keptBytes >= KEPT_BYTES_MAX) this.writeKept()
   }
 

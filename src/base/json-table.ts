@@ -50,16 +50,16 @@ const TABLE_LINES: readonly (readonly [start: string, PrintCell])[] = [
 /** A table with a border, in pieces; nothing for a value without fields. There may be millions of columns, so none is kept. */
 export function* tablePieces(value: Json, names: XmlNames): Generator<string> {
   for (const [start, print] of TABLE_LINES)
-    yield* linePieces(columnsOf(value, names), start, (column) =>
+    yield* rowPieces(columnsOf(value, names), start, (column) =>
       print(column, Math.max(widthOf(column.name), widthOf(column.text)) + 2),
     )
 }
 
 /** The same columns as `key::name="value"`, in one line. */
 export const keyValuePieces = (value: Json, names: XmlNames): Generator<string> =>
-  linePieces(columnsOf(value, names), '', ({ name, text }) => `key::${name}="${text}" `)
+  rowPieces(columnsOf(value, names), '', ({ name, text }) => `key::${name}="${text}" `)
 
-function* linePieces(
+function* rowPieces(
   columns: Iterable<Column>,
   start: string,
   print: (column: Column) => string,

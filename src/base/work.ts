@@ -67,6 +67,12 @@ export class Job<A, Source = never> {
   }
 }
 
+/** Work that is done in one piece, and only if its result is needed. */
+export function* atOnce<A>(compute: () => A): Work<A> {
+  yield 0
+  return compute()
+}
+
 /** `items.map(change)`, where each item takes `units` of work. */
 export function* mapped<A, B>(items: Iterable<A>, units: number, change: (item: A) => B): Work<B[]> {
   const results: B[] = []

@@ -60,21 +60,68 @@ export function* longStructured(
   return yield* outputOf(command, structuredPieces(command, yield* work), end)
 }
 
-function* outputOf(command: ParsedCommand, pieces: Iterable<string>, end = ''): Work<CommandReply> {
-  const chunks: Buffer[] = []
-  let [text, count, bytes] = ['', 0, 0]
-  for (const piece of pieces) {
-    text += piece
-    count++
-    if (text.length < CHUNK_CHARS) continue
-    const chunk = wireBytes(text)
-    bytes += chunk.length
-    if (bytes > OUTPUT_BYTES_MAX) return tooLong(command)
-    chunks.push(chunk)
-    yield text.length / CHARS_PER_WORK + count / PIECES_PER_WORK
-    ;[text, count] = ['', 0]
+/** The same, passed through `lines`. */
+export const streamedOutput = (command: ParsedCommand, value: Json): Work<CommandReply> =>
+  outputOf(command, linePieces(structuredPieces(command, value)))
+
+/**
+ * Structured output of `count` values that are secret. A replay has only stand-ins for them, which are printed with another length,
+ * so the portions depend only on the `bytes` that the values have in the store.
+ */
+export function* secretOutput(
+  command: ParsedCommand,
+  value: Json,
+  { count, bytes, end }: { readonly count: number; readonly bytes: number; readonly end: string },
+): Work<CommandReply> {
+  const units = bytes / Math.max(1, count) / CHARS_PER_WORK + 1 / PIECES_PER_WORK
+  const text = new LongText()
+  for (const piece of structuredPieces(command, value)) {
+    text.add(piece)
+    if (text.bytes > OUTPUT_BYTES_MAX) return tooLong(command)
+    yield units
   }
-  return output(yield* joined([...chunks, wireBytes(text + end)]))
+  return output(Buffer.concat(text.chunks(end)))
+}
+
+/** `reply` with a text for the user's stderr, unless it has failed. */
+export const withText = (work: StoreWork<CommandReply>, text: string): StoreWork<CommandReply> =>
+  afterwards(work, (reply) => (reply.code === 0 ? { ...reply, text } : reply))
+
+/** Text that comes in small pieces, kept as bytes. */
+class LongText {
+  /** Of the complete chunks. */
+  bytes = 0
+  private readonly complete: Buffer[] = []
+  private text = ''
+
+  /** Whether the piece has completed a chunk. */
+  add(piece: string): boolean {
+    this.text += piece
+    if (this.text.length < CHUNK_CHARS) return false
+    const chunk = wireBytes(this.text)
+    this.complete.push(chunk)
+    this.bytes += chunk.length
+    this.text = ''
+    return true
+  }
+
+  chunks(end: string): readonly Buffer[] {
+    return [...this.complete, wireBytes(this.text + end)]
+  }
+}
+
+/** The output that consists of `pieces` and `end`. */
+export function* outputOf(command: ParsedCommand, pieces: Iterable<string>, end = ''): Work<CommandReply> {
+  const text = new LongText()
+  let units = 0
+  for (const piece of pieces) {
+    units += piece.length / CHARS_PER_WORK + 1 / PIECES_PER_WORK
+    if (!text.add(piece)) continue
+    if (text.bytes > OUTPUT_BYTES_MAX) return tooLong(command)
+    yield units
+    units = 0
+  }
+  return output(yield* joined(text.chunks(end)))
 }
 
 const tooLong = ({ prefix, format }: ParsedCommand): CommandReply =>
@@ -119,7 +166,7 @@ function* linesOf(
   if (command.format === 'json') return yield* longStructured(command, json, '\n')
   if (command.format === 'json-pretty') return yield* longStructured(command, json)
   if (command.format === 'plain') return output(lines(yield* plain))
-  return yield* outputOf(command, linePieces(structuredPieces(command, yield* json)))
+  return yield* streamedOutput(command, yield* json)
 }
 
 /** JSON when the client asked for a format, else the plain text. */
@@ -127,4 +174,6 @@ export const longFormatted = (
   command: ParsedCommand,
   json: StoreWork<Json>,
   plain: StoreWork<string>,
-): CommandReply => longReply(wantsJson(command) ? longStructured(command, json) : afterwards(plain, output))
+  text = '',
+): CommandReply =>
+  longReply(withText(wantsJson(command) ? longStructured(command, json) : afterwards(plain, output), text))

@@ -168,7 +168,7 @@ export class StoreView {
       }
     }
     for (const entry of onDisk ?? []) {
-      yield* writtenBefore(entry.key)
+      if (next.done !== true && byBytes(next.value[0], entry.key) < 0) yield* writtenBefore(entry.key)
       const isReplaced = next.done !== true && next.value[0] === entry.key
       if (!isReplaced && !this.isErased(entry.key)) yield entry
     }

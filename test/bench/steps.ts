@@ -37,6 +37,13 @@ const command = (fields: Readonly<Record<string, unknown>>): Message => ({
   data: Buffer.alloc(0),
 })
 
+const told = (fields: Readonly<Record<string, unknown>>): Message => ({
+  _tag: 'MCommand',
+  fsid: FSID,
+  cmd: [JSON.stringify(fields)],
+  data: Buffer.alloc(0),
+})
+
 const subscribe = (what: string, start: bigint): Message => ({
   _tag: 'MMonSubscribe',
   what: new Map([[what, { start, onetime: false }]]),
@@ -164,7 +171,31 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     cluster.quorum.wait(10_000)
     process.stdout.write(`  ${cluster.map.pgTemp.size} temporary mappings\n`)
   },
+  'keys and options': (cluster) => {
+    const caps = ['mon', 'allow profile osd', 'mgr', 'allow profile osd', 'osd', 'allow *']
+    const [name, value] = ['osd_max_backfills', '2']
+    for (let osd = 0; osd < OSDS; osd++) {
+      const who = `osd.${osd}`
+      cluster.send(FIRST_CLIENT, osd % CLIENTS, command({ prefix: 'auth get-or-create', entity: who, caps }))
+      cluster.send(FIRST_CLIENT, osd % CLIENTS, command({ prefix: 'config set', who, name, value }))
+    }
+    for (let i = 0; i < CLIENTS; i++) {
+      const addr = `10.9.${i >> 8}.${i & 255}:0/${i + 1}`
+      cluster.send(FIRST_CLIENT, i, command({ prefix: 'osd blocklist', blocklistop: 'add', addr }))
+    }
+    cluster.quorum.until(() => cluster.map.blocklist.size >= CLIENTS, 120_000, 'all are blocklisted')
+    cluster.quorum.wait(5000)
+  },
   commands: (cluster) => {
+    for (const format of FORMATS) {
+      cluster.send(
+        FIRST_CLIENT,
+        0,
+        command({ prefix: 'log last', num: 10_000, level: 'debug', channel: '*', format }),
+      )
+      cluster.send(FIRST_CLIENT, 0, told({ prefix: 'sessions', format }))
+      cluster.quorum.wait(500)
+    }
     for (const { signature, perms } of monCommands(RELEASE.pacific)) {
       const [prefix = '', ...args] = signature.split(' name=')
       if (perms.includes('w') || !args.every((arg) => arg.includes('req=false'))) continue

@@ -54,6 +54,38 @@ describe('a long output', () => {
       assert.ok(data.length / steps < 300_000, `${data.length} bytes in ${steps} steps`)
     })
 
+  describe('of what a cluster has for each OSD or client', () => {
+    const COUNT = 2000
+    let quorum: SimulatedQuorum
+    before(() => {
+      quorum = clusterOf(COUNT)
+      quorum.ask(0, { prefix: 'config set', who: 'mon', name: 'mon_log_max_summary', value: `${COUNT}` })
+      const client = quorum.client(0)
+      const tids = Array.from({ length: COUNT }, (_, i) => [
+        client.command({ prefix: 'config-key set', key: `key${i}`, val: 'v' }),
+        client.command({ prefix: 'config set', who: `osd.${i}`, name: 'osd_max_backfills', value: '2' }),
+        client.command({ prefix: 'auth get-or-create', entity: `osd.${i}` }),
+        client.command({ prefix: 'osd blocklist', blocklistop: 'add', addr: `10.9.0.1:0/${i + 1}` }),
+      ]).flat()
+      for (const tid of tids) quorum.until(() => client.answers(tid).length > 0)
+      quorum.wait(5000)
+    })
+    for (const [fields, pattern] of [
+      [{ prefix: 'osd ls' }, /\| osds:osd\[/g],
+      [{ prefix: 'config-key ls' }, /\| key\d+ /g],
+      [{ prefix: 'config-key dump' }, /\| v /g],
+      [{ prefix: 'config dump' }, /\| osd_max_backfills /g],
+      [{ prefix: 'auth export' }, /\| osd\.\d+ /g],
+      [{ prefix: 'osd blocklist ls' }, /\| 10\.9\.0\.1:0\/\d+ /g],
+      [{ prefix: 'log last', num: COUNT, channel: 'audit' }, /\| audit /g],
+    ] as const)
+      it(`is made in several steps: ${fields.prefix}`, () => {
+        const { data, steps } = inSteps(quorum, { ...fields, format: 'table' })
+        assert.equal(data.toString().match(pattern)?.length, COUNT)
+        assert.ok(steps > 0, `${steps} steps`)
+      })
+  })
+
   it('is refused if no connection could carry it', () => {
     const value = mapped(Array(121).keys(), 1, () => 'x'.repeat(1 << 20))
     const command = {

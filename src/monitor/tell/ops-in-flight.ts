@@ -1,5 +1,6 @@
 /** Requests that have no answer yet, and what each waits for, in Ceph's words. Source: ceph src/mon/MonOpRequest.h; src/mon/PaxosService.h wait_for_readable and its neighbours. */
 import type { JsonRecord } from '../../base/json.ts'
+import { mapped, type Work } from '../../base/work.ts'
 import type { Request } from '../../service/contract.ts'
 import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { opOf } from '../request/op-history.ts'
@@ -15,8 +16,10 @@ interface Waiting {
   readonly isForwarded?: boolean
 }
 
+const OP_WORK = 1 / 2
+
 /** In the order in which they came. */
-export const opsInFlight = (state: MonitorState, now: number): readonly JsonRecord[] => {
+export const opsInFlight = (state: MonitorState, now: number): Work<JsonRecord[]> => {
   const { waiters, routed, mgrClient } = state
   const waiting: readonly Waiting[] = [
     ...[...waiters.values()].map(({ request, until, sinceMs }) => ({
@@ -42,11 +45,11 @@ export const opsInFlight = (state: MonitorState, now: number): readonly JsonReco
     })),
   ]
   const receivedMs = ({ request, sinceMs }: Waiting): number => request.receivedMs ?? sinceMs
-  return [...waiting]
-    .sort((a, b) => receivedMs(a) - receivedMs(b))
-    .map((one) =>
-      opJson(opOf(one.request, receivedMs(one), one.isForwarded), [[one.event, one.sinceMs]], now),
-    )
+  return mapped(
+    waiting.toSorted((a, b) => receivedMs(a) - receivedMs(b)),
+    OP_WORK,
+    (one) => opJson(opOf(one.request, receivedMs(one), one.isForwarded), [[one.event, one.sinceMs]], now),
+  )
 }
 
 const serviceOf = ({ command, message, definition }: Request): string =>

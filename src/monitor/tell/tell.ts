@@ -31,7 +31,7 @@ const answerTell = (turn: TellTurn, { audit, answer }: TellCommand, command: Com
   const { dispatch, end } = auditLines(command)
   turn.clusterLog('audit', audit, dispatch)
   const outcome = answer(turn, command)
-  turn.clusterLog('audit', audit, end('after' in outcome || outcome.code === 0))
+  turn.clusterLog('audit', audit, end('after' in outcome || outcome.job !== undefined || outcome.code === 0))
   return outcome
 }
 
@@ -94,7 +94,7 @@ export const handleAdminRequest = (
   const found = findTell(parsed, releaseOf(turn.state))
   const outcome = E.isLeft(found) ? found.left : answerTell(turn, found.right.known, found.right.command)
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'AdminSocket', id })
-  else turn.emit({ _tag: 'AdminReply', id, ...outcome })
+  else turn.emit({ _tag: 'AdminReply', id, code: outcome.code, text: outcome.text, data: outcome.data })
 }
 
 /** Clients older than Octopus send commands to a single monitor as ordinary commands. */

@@ -1,11 +1,14 @@
 /** Values of the configuration database as a table and as JSON. Source: ceph src/mon/ConfigMap.cc OptionMask::dump. */
 import type { JsonRecord } from '../../base/json.ts'
-import { printTable, type Column } from '../../base/text-table.ts'
+import { type Column, longTable } from '../../base/text-table.ts'
+import { mapped, type Work } from '../../base/work.ts'
 import type { Context } from '../contract.ts'
 import { printMask, type MaskedValue, type OptionMask } from './config-map.ts'
 import { findOption, isRuntime, strayOption } from './known-option.ts'
 
 export type SectionRow = readonly [section: string, value: MaskedValue]
+
+export const ROW_WORK = 1 / 16
 
 const COLUMNS: readonly Column[] = ['WHO', 'MASK', 'LEVEL', 'OPTION', 'VALUE', 'RO'].map((heading) => ({
   heading,
@@ -13,10 +16,10 @@ const COLUMNS: readonly Column[] = ['WHO', 'MASK', 'LEVEL', 'OPTION', 'VALUE', '
 }))
 
 /** One line a value; `RO` marks options that a running daemon does not read again. */
-export const printValues = (context: Context, rows: readonly SectionRow[]): string =>
-  printTable(
+export const printValues = (context: Context, rows: readonly SectionRow[]): Work<string> =>
+  longTable(
     COLUMNS,
-    rows.map(([section, { name, value, mask }]) => {
+    mapped(rows, ROW_WORK, ([section, { name, value, mask }]) => {
       const option = findOption(context, name) ?? strayOption(name)
       return [section, printMask(mask), option.level, name, value, isRuntime(option) ? '' : '*']
     }),

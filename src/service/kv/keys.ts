@@ -2,7 +2,8 @@
 import type { StoreView } from '../../store/view.ts'
 import type { CommandReply, Command } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { failed, output, structured } from '../reply.ts'
+import { longReply, secretOutput } from '../long-reply.ts'
+import { failed } from '../reply.ts'
 import { KV_PREFIX } from './state.ts'
 import type { Json } from '../../base/json.ts'
 
@@ -48,11 +49,10 @@ export const answerFrom = <A>(
 }
 
 /**
- * Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. It is made
- * in one step: the number of portions would depend on the characters of the values, which a replay does not have.
+ * Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. `count` keys
+ * and their values, if shown, have `bytes`.
  */
-export const listOutput = (command: Command, value: Json): CommandReply =>
-  output(
-    structured(command, value, { unasked: 'json-pretty' }) +
-      (/^(json|xml)$/.test(command.format) ? '\n' : ''),
+export const listOutput = (command: Command, value: Json, count: number, bytes: number): CommandReply =>
+  longReply(
+    secretOutput(command, value, { count, bytes, end: /^(json|xml)$/.test(command.format) ? '\n' : '' }),
   )

@@ -1,6 +1,8 @@
 /** `ops`, or `dump_ops_in_flight`: requests that have no answer yet. */
+import { afterwards } from '../../../base/work.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
-import { done, prettyOutput } from '../../../service/reply.ts'
+import { longReply, longStructured } from '../../../service/long-reply.ts'
+import { done } from '../../../service/reply.ts'
 import { opsInFlight } from '../ops-in-flight.ts'
 import { tellCommand } from '../tell-command.ts'
 
@@ -10,8 +12,8 @@ export const ops = tellCommand({
   audit: 'debug',
   answer: ({ state, now }, command) => {
     if (!state.config.options.bool('mon_enable_op_tracker')) return done()
-    const found = opsInFlight(state, now)
-    return prettyOutput(command, { ops: found, num_ops: found.length })
+    const json = afterwards(opsInFlight(state, now), (found) => ({ ops: found, num_ops: found.length }))
+    return longReply(longStructured(command, json))
   },
 })
 

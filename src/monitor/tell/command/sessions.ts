@@ -1,16 +1,21 @@
 /** `sessions`: the connected peers. */
-import { prettyOutput } from '../../../service/reply.ts'
+import { mapped } from '../../../base/work.ts'
+import { longReply, longStructured } from '../../../service/long-reply.ts'
 import { releaseOf } from '../../context.ts'
 import { sessionJson } from '../../status/session-json.ts'
 import { tellCommand } from '../tell-command.ts'
+
+const SESSION_WORK = 1 / 2
 
 export const sessions = tellCommand({
   signature: 'sessions',
   help: 'list existing sessions',
   audit: 'debug',
   answer: ({ state }, command) =>
-    prettyOutput(
-      command,
-      [...state.sessions.values()].map((session) => sessionJson(session, releaseOf(state))),
+    longReply(
+      longStructured(
+        command,
+        mapped(state.sessions.values(), SESSION_WORK, (session) => sessionJson(session, releaseOf(state))),
+      ),
     ),
 })

@@ -2,11 +2,13 @@
 import { NO_KEY, printCryptoKey } from '../../../auth/crypto-key.ts'
 import { entryOf } from '../../../auth/entity-auth.ts'
 import { entriesInOrder } from '../../../auth/key-server-data.ts'
+import { afterwards, mapped } from '../../../base/work.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { failed, formatted } from '../../reply.ts'
+import { longFormatted } from '../../long-reply.ts'
+import { failed } from '../../reply.ts'
 import { queryEntity } from '../entity-args.ts'
-import { entityJson, keyringText, remark } from '../keys.ts'
+import { ENTRY_WORK, entityJson, keyringText, remark } from '../keys.ts'
 
 export const authExport = serviceCommand({
   service: 'auth',
@@ -21,16 +23,17 @@ export const authExport = serviceCommand({
       if (name !== undefined && auth === undefined)
         return failed(ERRNO.ENOENT, `no key for auth(key=${printCryptoKey(NO_KEY)})`)
       const entries = name === undefined || auth === undefined ? entriesInOrder(secrets) : [{ name, auth }]
-      return {
-        ...formatted(
-          command,
-          () => entries.map(entityJson),
-          () => keyringText(entries),
+      return longFormatted(
+        command,
+        mapped(entries, ENTRY_WORK, entityJson),
+        afterwards(
+          mapped(entries, ENTRY_WORK, (entry) => keyringText([entry])),
+          (all) => all.join(''),
         ),
-        text: remark(
+        remark(
           context,
           auth === undefined ? 'exported master keyring' : `export auth(key=${printCryptoKey(auth.key)})`,
         ),
-      }
+      )
     }),
 })

@@ -8,9 +8,7 @@ import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import { longReply, longStructured } from '../../long-reply.ts'
 import { output, wantsJson } from '../../reply.ts'
-import { capsTexts, entityJson, remark } from '../keys.ts'
-
-const ENTRY_WORK = 1 / 2
+import { capsTexts, ENTRY_WORK, entityJson, remark } from '../keys.ts'
 
 const entryText = ({ name, auth }: KeyEntry): string =>
   [

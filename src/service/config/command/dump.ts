@@ -1,12 +1,14 @@
 /** `config dump`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
 import { RELEASE } from '../../../codec/type/release.ts'
 import type { JsonRecord } from '../../../base/json.ts'
+import { byBytes, sortedEntries } from '../../../base/ordered.ts'
+import { mapped } from '../../../base/work.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
-import { formatted } from '../../reply.ts'
+import { longFormatted } from '../../long-reply.ts'
 import { type ConfigMap, type MaskedValue, printMask } from '../config-map.ts'
 import { findOption, isRuntime, strayOption } from '../known-option.ts'
-import { maskJson, printValues, type SectionRow } from '../print.ts'
+import { maskJson, printValues, ROW_WORK, type SectionRow } from '../print.ts'
 
 // The sections of these types are shown, in this order; others are not.
 const TYPES = ['mon', 'mgr', 'osd', 'mds', 'client'] as const
@@ -20,14 +22,13 @@ export const configDump = serviceCommand({
   query: (context, _request, command) => {
     const rows = rowsOf(context.committed.config.map)
     const isIndented = context.release < RELEASE.reef
-    return formatted(
+    return longFormatted(
       command,
-      () => rows.map(([section, value]) => valueJson(context, section, value)),
-      () =>
-        printValues(
-          context,
-          rows.map(([section, value]) => [isIndented ? indented(section) : section, value]),
-        ),
+      mapped(rows, ROW_WORK, ([section, value]) => valueJson(context, section, value)),
+      printValues(
+        context,
+        rows.map(([section, value]) => [isIndented ? indented(section) : section, value]),
+      ),
     )
   },
 })
@@ -35,11 +36,12 @@ export const configDump = serviceCommand({
 const rowsOf = ({ global, byType, byId }: ConfigMap): readonly SectionRow[] => {
   const rows = (section: string, values: readonly MaskedValue[]): readonly SectionRow[] =>
     values.map((value) => [section, value])
+  const ids = sortedEntries(byId, byBytes)
   return [
     ...rows('global', global),
     ...TYPES.flatMap((type) => [
       ...rows(type, byType.get(type) ?? []),
-      ...[...byId].filter(([id]) => id.startsWith(type)).flatMap(([id, values]) => rows(id, values)),
+      ...ids.filter(([id]) => id.startsWith(type)).flatMap(([id, values]) => rows(id, values)),
     ]),
   ]
 }

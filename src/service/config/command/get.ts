@@ -1,4 +1,5 @@
 /** `config get <who> [name]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
+import { finished } from '../../../base/work.ts'
 import { parseEntityName, ENTITY_TYPE, type EntityName } from '../../../codec/type/entity-name.ts'
 import { defaultValue, printOptionValue } from '../../../config/option-value.ts'
 import { type Option, optionNameOf } from '../../../config/option.ts'
@@ -30,9 +31,11 @@ export const configGet = serviceCommand({
       command,
       () => new Map(rows.map((row) => [row.name, rowJson(context, row)])),
       () =>
-        printValues(
-          context,
-          rows.map((row) => [row.section, row]),
+        finished(
+          printValues(
+            context,
+            rows.map((row) => [row.section, row]),
+          ),
         ),
     )
   },

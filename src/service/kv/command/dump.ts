@@ -24,12 +24,16 @@ export const configKeyDump = serviceCommand({
   perms: 'r',
   query: ({ store }, _request, command) => {
     const { key: prefix = '' } = command.args
-    const answer = answerFrom(store, prefix, shown)
+    let bytes = 0
+    const answer = answerFrom(store, prefix, (value) => {
+      bytes += value.length
+      return shown(value)
+    })
     return answer === undefined
       ? failed(
           ERRNO.E2BIG,
           `keys that start with '${prefix}' and their values are too many for one answer; name a longer prefix, or list the keys with 'config-key ls'`,
         )
-      : listOutput(command, answer)
+      : listOutput(command, answer, answer.size, bytes)
   },
 })

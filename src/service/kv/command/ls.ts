@@ -10,7 +10,10 @@ export const configKeyLs = serviceCommand({
   help: 'list keys',
   module: 'config-key',
   perms: 'r',
-  query: ({ store }, _request, command) => listOutput(command, [...store.keys(KV_PREFIX)]),
+  query: ({ store }, _request, command) => {
+    const keys = [...store.keys(KV_PREFIX)]
+    return listOutput(command, keys, keys.length, 0)
+  },
 })
 
 export const configKeyList = {

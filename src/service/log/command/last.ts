@@ -3,18 +3,21 @@
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::preprocess_command.
  */
+import { afterwards, mapped } from '../../../base/work.ts'
 import { CLOG, type LogEntry, type LogIndex, type LogSummary } from '../../../codec/type/log-entry.ts'
 import { compareUtime } from '../../../codec/type/utime.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { failed, formatted } from '../../reply.ts'
+import { longFormatted } from '../../long-reply.ts'
+import { failed } from '../../reply.ts'
 import { levelOfName } from '../level.ts'
 import { lastLines } from '../line.ts'
 import { logEntryJson, printLogEntry } from '../print.ts'
 import { NO_LINES, orderedTail } from '../summary.ts'
 
 const NUM_DEFAULT = 20
+const LINE_WORK = 1 / 4
 const CHANNEL_DEFAULT = 'cluster'
 const CHANNEL_ALL = '*'
 
@@ -34,10 +37,13 @@ export const logLast = serviceCommand({
       summary.index === undefined || summary.tailByChannel.size > 0
         ? lastOf(channelOf(summary, channel), num, priority)
         : storedLines(context.store, summary.index, channel, num).filter((entry) => entry.prio >= priority)
-    return formatted(
+    return longFormatted(
       command,
-      () => entries.map(logEntryJson),
-      () => entries.map((entry) => `${printLogEntry(entry)}\n`).join(''),
+      mapped(entries, LINE_WORK, logEntryJson),
+      afterwards(
+        mapped(entries, LINE_WORK, (entry) => `${printLogEntry(entry)}\n`),
+        (all) => all.join(''),
+      ),
     )
   },
 })

@@ -2,13 +2,41 @@
  * `osd blocklist ls`: JSON output has a second list, for ranges.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
+import type { Json } from '../../../base/json.ts'
 import { sortedEntries } from '../../../base/ordered.ts'
-import { addrOfKey, byAddrKey } from '../../../codec/type/addr-key.ts'
+import { afterwards, mapped, type Work } from '../../../base/work.ts'
+import { type AddrKey, addrOfKey, byAddrKey } from '../../../codec/type/addr-key.ts'
 import { printAddr, printAddrNoType } from '../../../codec/type/entity-addr.ts'
-import { printUtime } from '../../../codec/type/utime.ts'
+import { printUtime, type Utime } from '../../../codec/type/utime.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
-import { output, structured, wantsJson } from '../../reply.ts'
+import type { Command, CommandReply } from '../../contract.ts'
+import { longReply, outputOf, withText } from '../../long-reply.ts'
+import { output, structuredPieces, wantsJson } from '../../reply.ts'
+
+type Entries = readonly (readonly [AddrKey, until: Utime])[]
+
+const ENTRY_WORK = 1 / 4
+
+const plainList = (entries: Entries): Work<CommandReply> =>
+  afterwards(
+    mapped(entries, ENTRY_WORK, ([key, until]) => `${printAddr(addrOfKey(key))} ${printUtime(until)}\n`),
+    (all) => output(all.join('')),
+  )
+
+function* sections(command: Command, entries: Entries, ranges: Entries): Work<CommandReply> {
+  const json = (list: Entries, name: string): Work<Json> =>
+    mapped(list, ENTRY_WORK, ([key, until]) => ({
+      [name]: printAddrNoType(addrOfKey(key)),
+      until: printUtime(until),
+    }))
+  const [first, second] = [yield* json(entries, 'addr'), yield* json(ranges, 'range')]
+  function* pieces(): Generator<string> {
+    yield* structuredPieces(command, first, 'blocklist')
+    yield* structuredPieces(command, second, 'range_blocklist')
+  }
+  return yield* outputOf(command, pieces())
+}
 
 export const blocklistLs = serviceCommand({
   service: 'osdmap',
@@ -21,20 +49,8 @@ export const blocklistLs = serviceCommand({
     const entries = sortedEntries(blocklist, byAddrKey)
     const ranges = sortedEntries(rangeBlocklist, byAddrKey)
     const text = `listed ${entries.length + ranges.length} entries`
-    if (!wantsJson(command))
-      return output(
-        [...entries, ...ranges]
-          .map(([key, until]) => `${printAddr(addrOfKey(key))} ${printUtime(until)}\n`)
-          .join(''),
-        text,
-      )
-    const section = (root: string, list: typeof entries, name: string): string =>
-      structured(
-        command,
-        list.map(([key, until]) => ({ [name]: printAddrNoType(addrOfKey(key)), until: printUtime(until) })),
-        { root },
-      )
-    return output(section('blocklist', entries, 'addr') + section('range_blocklist', ranges, 'range'), text)
+    const work = wantsJson(command) ? sections(command, entries, ranges) : plainList([...entries, ...ranges])
+    return longReply(withText(work, text))
   },
 })
 

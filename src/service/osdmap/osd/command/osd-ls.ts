@@ -3,10 +3,11 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
+import { atOnce } from '../../../../base/work.ts'
 import { osdIds } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
+import { longLines } from '../../../long-reply.ts'
 import { withMapOfEpoch } from '../../epoch-map.ts'
-import { linesOutput } from '../../output.ts'
 
 export const osdLs = serviceCommand({
   service: 'osdmap',
@@ -17,10 +18,10 @@ export const osdLs = serviceCommand({
   query: (context, _request, command) =>
     withMapOfEpoch(context, command.args.epoch, () => {
       const ids = osdIds(context.committed.osdmap.map)
-      return linesOutput(
+      return longLines(
         command,
-        () => ids,
-        () => ids.join('\n'),
+        atOnce(() => ids),
+        atOnce(() => ids.join('\n')),
       )
     }),
 })

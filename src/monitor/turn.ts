@@ -53,6 +53,7 @@ export class Turn<O extends Owner = never> {
   /** How many waiting requests this turn has handled again. */
   wokenCount = 0
   private work = 0
+  private heavyWork = 0
   readonly now: number
   readonly bootMs: number
   readonly awakeMs: number
@@ -96,6 +97,13 @@ export class Turn<O extends Owner = never> {
   /** How much more work this turn may do; 0 or less when the rest should wait for later steps. */
   get room(): number {
     return WORK_MAX - this.work
+  }
+
+  /** Counts heavy work when it is done, unless the turn has done its share. `spend` counts what was expected beforehand. */
+  mayDoHeavy(units: number): boolean {
+    if (this.heavyWork >= WORK_MAX) return false
+    this.heavyWork += units
+    return true
   }
 
   get isBusy(): boolean {

@@ -14,14 +14,17 @@ export const createClass = (draft: CrushDraft, name: string): number => {
   return id
 }
 
-/** Sets the class of a device, and creates the class if it does not exist. */
-export const setDeviceClass = (draft: CrushDraft, osd: number, name: string): void => {
-  draft.deviceClasses.set(osd, createClass(draft, name))
+/** Sets the class of devices, and creates the class if it does not exist. */
+export const setDeviceClass = (draft: CrushDraft, osds: readonly number[], name: string): void => {
+  if (osds.length === 0) return
+  const id = createClass(draft, name)
+  for (const osd of osds) draft.deviceClasses.set(osd, id)
   rebuildShadows(draft)
 }
 
-export const removeDeviceClass = (draft: CrushDraft, osd: number): void => {
-  draft.deviceClasses.delete(osd)
+export const removeDeviceClass = (draft: CrushDraft, osds: readonly number[]): void => {
+  if (osds.length === 0) return
+  for (const osd of osds) draft.deviceClasses.delete(osd)
   rebuildShadows(draft)
 }
 

@@ -41,6 +41,8 @@ export class CrushDraft {
   classBuckets: Map<number, Map<number, number>>
   readonly chooseArgs: Map<bigint, Map<number, ChooseArg>>
   private hasStaleSets = false
+  /** Item → ids of the buckets that hold it; see `withFixedShape`. */
+  private holders: ReadonlyMap<number, readonly number[]> | undefined
 
   constructor(map: CrushMap) {
     this.maxDevices = map.maxDevices
@@ -103,7 +105,24 @@ export class CrushDraft {
 
   /** Buckets that hold `item`, lowest index first. */
   holdersOf(item: number): readonly CrushBucket[] {
-    return this.buckets.filter((bucket) => bucket?.items.includes(item) === true) as CrushBucket[]
+    if (this.holders !== undefined)
+      return (this.holders.get(item) ?? []).flatMap((id) => this.bucket(id) ?? [])
+    return this.buckets.filter((bucket): bucket is CrushBucket => bucket?.items.includes(item) === true)
+  }
+
+  /** For an `edit` of many weights, which adds and removes no item: `holdersOf` then need not search all buckets. */
+  withFixedShape(edit: () => void): void {
+    const holders = new Map<number, number[]>()
+    for (const bucket of this.buckets)
+      for (const item of bucket?.items ?? []) {
+        const ids = holders.get(item)
+        if (bucket === undefined || ids?.at(-1) === bucket.id) continue
+        if (ids === undefined) holders.set(item, [bucket.id])
+        else ids.push(bucket.id)
+      }
+    this.holders = holders
+    edit()
+    this.holders = undefined
   }
 
   /** The bucket with the lowest index that holds `item`, shadow buckets excluded. */
@@ -153,6 +172,15 @@ export class CrushDraft {
     this.buckets[-1 - id] = bucketWith(head, bucket.alg, content, this.tunables.strawCalcVersion)
   }
 
+  /** Gives its items to an empty bucket that has no weight sets yet. */
+  fillBucket(id: number, content: readonly Weighed[]): void {
+    this.refill(
+      id,
+      () => content,
+      content.reduce((sum, [, weight]) => sum + weight, 0),
+    )
+  }
+
   /** Appends an item to a bucket and to its weight sets. The bucket must be able to grow; see `canGrow`. */
   addItem(bucketId: number, item: number, weight: number): void {
     this.refill(bucketId, (content) => [...content, [item, weight]], weight)
@@ -186,6 +214,13 @@ export class CrushDraft {
    * also set in the bucket's weight sets. False when the bucket does not hold the item.
    */
   setWeight(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
+    if (!this.setWeightInside(bucketId, item, weight, weightSets)) return false
+    this.raiseWeight(bucketId)
+    return true
+  }
+
+  /** The same without the buckets above, for which `raiseWeight` must follow. */
+  setWeightInside(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
     const bucket = this.bucket(bucketId)
     const position = bucket?.items.indexOf(item) ?? -1
     if (bucket === undefined || position < 0) return false
@@ -201,10 +236,14 @@ export class CrushDraft {
         ...arg,
         weightSet: arg.weightSet.map((row) => row.with(position, weight)),
       }))
-    const own = this.bucket(bucketId)?.weight ?? 0
-    for (const holder of this.holdersOf(bucketId)) this.setWeight(holder.id, bucketId, own, false)
     this.hasStaleSets = true
     return true
+  }
+
+  /** Updates the sums in the buckets above this one. */
+  raiseWeight(bucketId: number): void {
+    const own = this.bucket(bucketId)?.weight ?? 0
+    for (const holder of this.holdersOf(bucketId)) this.setWeight(holder.id, bucketId, own, false)
   }
 
   /** Whether `item` is `root` or below it. */

@@ -39,13 +39,19 @@ export const reweightSubtree = (
   weightSets: boolean,
 ): CrushEdit => {
   if (!isWeight(weight)) return E.left('EOVERFLOW')
-  const queue = [id]
-  for (let at = queue.shift(); at !== undefined; at = queue.shift()) {
-    const items = draft.bucket(at)?.items ?? []
-    for (const item of items)
-      if (item < 0) queue.push(item)
-      else draft.setWeight(at, item, weight, weightSets)
+  const set = (bucketId: number): boolean => {
+    let hasChanged = false
+    for (const item of draft.bucket(bucketId)?.items ?? []) {
+      if (item < 0 && !set(item)) continue
+      const own = item < 0 ? (draft.bucket(item)?.weight ?? 0) : weight
+      draft.setWeightInside(bucketId, item, own, weightSets && item >= 0)
+      hasChanged = true
+    }
+    // A bucket may also be linked outside of the subtree.
+    if (hasChanged && (bucketId === id || draft.holdersOf(bucketId).length > 1)) draft.raiseWeight(bucketId)
+    return hasChanged
   }
+  draft.withFixedShape(() => set(id))
   rebuildShadows(draft)
   return EDITED
 }
@@ -54,10 +60,12 @@ export const reweightSubtree = (
 export const reweightAll = (draft: CrushDraft): void => {
   const sum = (id: number): number => {
     const bucket = draft.bucket(id)
-    for (const item of bucket?.items ?? []) if (item < 0) draft.setWeight(id, item, sum(item), false)
+    for (const item of bucket?.items ?? []) if (item < 0) draft.setWeightInside(id, item, sum(item), false)
     return draft.bucket(id)?.weight ?? 0
   }
-  for (const bucket of draft.buckets)
-    if (bucket !== undefined && draft.holdersOf(bucket.id).length === 0) sum(bucket.id)
+  draft.withFixedShape(() => {
+    for (const bucket of draft.buckets)
+      if (bucket !== undefined && draft.holdersOf(bucket.id).length === 0) sum(bucket.id)
+  })
   rebuildShadows(draft)
 }

@@ -20,15 +20,20 @@ export const rebuildShadows = (draft: CrushDraft): void => {
   draft.classBuckets = new Map()
   const used = new Set([...before.values()].flatMap((classes) => [...classes.values()]))
   const sums = new Map<bigint, Map<number, readonly number[]>>()
+  const copies = new Map<string, number>()
+  for (const [id, name] of draft.itemNames) if (name.includes('~') && !copies.has(name)) copies.set(name, id)
+  const rebuild = { draft, before, unused: unusedIds(draft, used), sums, copies }
   for (const root of rootsOf(draft, false))
     for (const [deviceClass] of sortedEntries(draft.classNames, byNumber))
-      cloneForClass({ draft, before, used, sums }, root, deviceClass)
+      cloneForClass(rebuild, root, deviceClass)
 }
 
 const isShadow = (draft: CrushDraft, id: number): boolean => draft.itemNames.get(id)?.includes('~') ?? false
 
 const rootsOf = (draft: CrushDraft, shadow: boolean): readonly number[] => {
-  const contained = new Set(draft.buckets.flatMap((bucket) => bucket?.items ?? []))
+  const contained = new Set<number>()
+  for (const bucket of draft.buckets)
+    for (const item of bucket?.items ?? []) if (item < 0) contained.add(item)
   return draft.buckets
     .flatMap((bucket) => (bucket === undefined ? [] : [bucket.id]))
     .filter((id) => !contained.has(id) && isShadow(draft, id) === shadow)
@@ -49,21 +54,21 @@ const dropDeadClasses = (draft: CrushDraft): void => {
       (rule?.steps ?? []).filter(({ op }) => op === RULE_OP.take).map(({ arg1 }) => arg1),
     ),
   )
-  for (const deviceClass of [...draft.classNames.keys()]) {
-    const hasDevice = [...draft.deviceClasses].some(([id, c]) => id >= 0 && c === deviceClass)
-    const hasRule = [...draft.classBuckets.values()].some((classes) =>
-      taken.has(classes.get(deviceClass) ?? 0),
-    )
-    if (!hasDevice && !hasRule) draft.classNames.delete(deviceClass)
-  }
+  const living = new Set<number>()
+  draft.deviceClasses.forEach((deviceClass, id) => id >= 0 && living.add(deviceClass))
+  for (const classes of draft.classBuckets.values())
+    for (const [deviceClass, copy] of classes) if (taken.has(copy)) living.add(deviceClass)
+  for (const deviceClass of [...draft.classNames.keys()])
+    if (!living.has(deviceClass)) draft.classNames.delete(deviceClass)
 }
 
 interface Rebuild {
   readonly draft: CrushDraft
   /** Bucket → class → the id that its copy had. */
   readonly before: ReadonlyMap<number, ReadonlyMap<number, number>>
-  /** Ids of all earlier copies. */
-  readonly used: ReadonlySet<number>
+  readonly unused: Iterator<number, never>
+  /** Name → id of the copies so far. */
+  readonly copies: Map<string, number>
   /** Weight set → copy → sums of its rows. */
   readonly sums: Map<bigint, Map<number, readonly number[]>>
 }
@@ -71,7 +76,7 @@ interface Rebuild {
 const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number): number => {
   const { draft } = rebuild
   const name = `${draft.itemNames.get(originalId) ?? ''}~${draft.classNames.get(deviceClass) ?? ''}`
-  const existing = draft.idOfName(name)
+  const existing = rebuild.copies.get(name)
   if (existing !== undefined) return existing
   const original = known(draft.bucket(originalId), `CRUSH bucket ${originalId}`)
   const copied = original.items.flatMap((item, position) => {
@@ -82,10 +87,14 @@ const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number
     const child = cloneForClass(rebuild, item, deviceClass)
     return [{ item: child, position, weight: draft.bucket(child)?.weight ?? 0 }]
   })
-  const id = rebuild.before.get(originalId)?.get(deviceClass) ?? unusedId(rebuild)
+  const id = rebuild.before.get(originalId)?.get(deviceClass) ?? rebuild.unused.next().value
   // The items of a copy may have different weights, which a uniform bucket cannot store.
   draft.addBucket(original.type, [], id, original.alg === 'uniform' ? 'straw2' : original.alg)
-  for (const { item, weight } of copied) draft.addItem(id, item, weight)
+  draft.fillBucket(
+    id,
+    copied.map(({ item, weight }) => [item, weight]),
+  )
+  rebuild.copies.set(name, id)
   draft.deviceClasses.set(id, deviceClass)
   draft.itemNames.set(id, name)
   const classes = draft.classBuckets.get(originalId) ?? new Map<number, number>()
@@ -94,11 +103,9 @@ const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number
   return id
 }
 
-// An id that is free and that no earlier copy had, because that copy may need it again.
-const unusedId = ({ draft, used }: Rebuild): number => {
-  let id = -1
-  while (draft.bucket(id) !== undefined || used.has(id)) id -= 1
-  return id
+// Ids that are free and that no earlier copy had, because that copy may need it again.
+function* unusedIds(draft: CrushDraft, used: ReadonlySet<number>): Generator<number, never> {
+  for (let id = -1; ; id--) if (draft.bucket(id) === undefined && !used.has(id)) yield id
 }
 
 const copyWeightSets = (

@@ -25,7 +25,7 @@ import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
 import { mayRead } from './may-read.ts'
-import { mustQueue, wait } from './waiter.ts'
+import { fitsIntoStep, mustQueue, wait } from './waiter.ts'
 import { contextOf } from '../context.ts'
 
 const queryOf = (context: Context, service: ServiceName, request: Request): QueryResult => {
@@ -112,6 +112,7 @@ export const dispatchToService = (
     wait(turn, { _tag: 'Writeable' }, request)
     return
   }
+  if (!fitsIntoStep(turn, request)) return
   const update = updateOf(contextOf(turn), service, pendings, request)
   turn.log(10, () => {
     const changed = update._tag === 'Prepared' ? Object.keys(update.pendings).join(',') : 'nothing'

@@ -85,6 +85,7 @@ export class WaiterTable {
   take(
     holds: (until: Condition) => boolean,
     room: number,
+    osdCount: number,
   ): readonly [taken: readonly Waiter[], rest: WaiterTable, work: number] {
     const { requests, groups } = this.parts
     const ready = [...groups.values()].filter(({ until }) => holds(until))
@@ -97,7 +98,7 @@ export class WaiterTable {
       const waiter = requests.get(number)
       if (waiter === undefined || work >= room) break
       waiters.push(waiter)
-      work += workOf(waiter)
+      work += workOf(waiter, osdCount)
     }
     const rest =
       waiters.length === requests.size ? WaiterTable.empty : this.without(numbers.slice(0, waiters.length))

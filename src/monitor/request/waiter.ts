@@ -11,7 +11,7 @@ import { makeRoom } from './request-bytes.ts'
 import type { Condition, Waiter } from './state.ts'
 import { requestsUnderWay } from './under-way.ts'
 import { WaiterTable } from './waiter-table.ts'
-import { REQUEST_WORK } from './work.ts'
+import { heavyWorkOf, REQUEST_WORK } from './work.ts'
 import type { Turn } from '../turn.ts'
 
 /**
@@ -31,7 +31,7 @@ export const wakeWaiters = (turn: Turn<'request'>, holds: (until: Condition) => 
     turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
     return
   }
-  const [woken, waiters, work] = all.take(holds, room)
+  const [woken, waiters, work] = all.take(holds, room, osdCountOf(turn))
   const hasMore = work >= room
   turn.spend(work)
   const wakingCount = hasMore ? Math.max(1, before + work / REQUEST_WORK) : 0
@@ -39,6 +39,19 @@ export const wakeWaiters = (turn: Turn<'request'>, holds: (until: Condition) => 
   if (hasMore) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
   turn.wokenCount += woken.length
   for (const { request } of woken) turn.defer({ _tag: 'Dispatch', request })
+}
+
+const osdCountOf = ({ state }: Turn): number => state.services.osdmap.map.osds.length
+
+/** Whether this step may do the update of `request`. After heavy ones, another heavy one waits for the next step. */
+export const fitsIntoStep = (turn: Turn<'request'>, request: Request): boolean => {
+  const work = heavyWorkOf(request, osdCountOf(turn))
+  if (work === 0 || turn.mayDoHeavy(work)) return true
+  wait(turn, { _tag: 'Writeable' }, request)
+  turn.spend(Math.max(0, turn.room))
+  turn.update({ wakingCount: Math.max(1, turn.state.wakingCount) })
+  turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
+  return false
 }
 
 /** Whether earlier requests that could be handled now still wait, so that a new one has to wait behind them. */

@@ -89,7 +89,7 @@ const withClass = (context: Context, pendings: ServicePendings, osd: number, nam
   draft.maxDevices = Math.max(draft.maxDevices, osd + 1)
   if (!draft.itemNames.has(osd)) draft.itemNames.set(osd, `osd.${osd}`)
   if (draft.deviceClasses.has(osd)) return pendings.osdmap
-  setDeviceClass(draft, osd, name)
+  setDeviceClass(draft, [osd], name)
   return withCrush(pendings.osdmap, draft)
 }
 

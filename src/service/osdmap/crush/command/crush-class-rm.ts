@@ -32,7 +32,10 @@ export const crushClassRm = serviceCommand({
     if (profiles.length > 0)
       return refuse(`class '${name}' is still referenced by erasure-code-profile(s): ${profiles.join(',')}`)
     const osds = [...draft.deviceClasses].filter(([item, c]) => item >= 0 && c === id)
-    for (const [osd] of osds) removeDeviceClass(draft, osd)
+    removeDeviceClass(
+      draft,
+      osds.map(([osd]) => osd),
+    )
     draft.classNames.delete(id)
     return proposeCrush(request, pendings, draft, `removed class ${name} with id ${id} from crush map`)
   },

@@ -18,12 +18,11 @@ export const crushRmDeviceClass = serviceCommand({
     const unreadable = complaints.find((text) => text.includes('unable to parse'))
     if (unreadable !== undefined) return answered(request, failed(ERRNO.EINVAL, unreadable))
     const texts = [...complaints]
-    const updated: number[] = []
+    const updated = new Set<number>()
     for (const osd of osds)
-      if (draft.deviceClasses.has(osd)) {
-        removeDeviceClass(draft, osd)
-        updated.push(osd)
-      } else texts.push(`osd.${osd} belongs to no class, `)
+      if (draft.deviceClasses.has(osd) && !updated.has(osd)) updated.add(osd)
+      else texts.push(`osd.${osd} belongs to no class, `)
+    removeDeviceClass(draft, [...updated])
     texts.push(`done removing class of osd(s): ${printOsds(updated)}`)
     return proposeCrush(request, pendings, draft, texts.join(''))
   },

@@ -42,10 +42,11 @@ export const crushSetDeviceClass = serviceCommand({
     const { osds, isAll, complaints } = listedOsds(context, ids)
     const texts = [...complaints]
     const updated = new Set<number>()
+    const bound = new Set<number>()
     let hasChanged = false
     for (const osd of osds) {
       const isKnown = draft.itemNames.has(osd) && draft.maxDevices > osd
-      const outcome = bindClass(draft, osd, name)
+      const outcome = bindClass(draft, bound, osd, name)
       if ('refusal' in outcome) return answered(request, failed(ERRNO.EBUSY, outcome.refusal))
       hasChanged ||= outcome.changed || !isKnown
       if (outcome.changed || hasPendingCrush(pendings)) updated.add(osd)
@@ -54,6 +55,7 @@ export const crushSetDeviceClass = serviceCommand({
         if (!isAll) texts.push(noChange(osd, name))
       }
     }
+    setDeviceClass(draft, [...bound], name)
     texts.push(wasSet(updated, name))
     const text = texts.join('')
     if (hasChanged) return proposeCrush(request, pendings, draft, text)
@@ -76,16 +78,18 @@ const alreadyBound = (osd: number, old: string, name: string): string =>
   `osd.${osd} has already bound to class '${old}', can not reset class to '${name}'; ` +
   "use 'ceph osd crush rm-device-class <id>' to remove old class first"
 
+/** Adds the OSD to `bound` if it is to get the class. */
 const bindClass = (
   draft: CrushDraft,
+  bound: Set<number>,
   osd: number,
   name: string,
 ): { readonly changed: boolean } | { readonly refusal: string } => {
   draft.maxDevices = Math.max(draft.maxDevices, osd + 1)
   if (!draft.itemNames.has(osd)) draft.itemNames.set(osd, `osd.${osd}`)
   const old = draft.classNames.get(draft.deviceClasses.get(osd) ?? -1)
-  if (old === name) return { changed: false }
+  if (old === name || bound.has(osd)) return { changed: false }
   if (old !== undefined) return { refusal: alreadyBound(osd, old, name) }
-  setDeviceClass(draft, osd, name)
+  bound.add(osd)
   return { changed: true }
 }

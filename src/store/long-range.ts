@@ -1,6 +1,6 @@
 /** Reads thousands of entries in portions, each from the store as it is in the step that reads it. */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../base/assert.ts'
+import { invariant, known } from '../base/assert.ts'
 import type { ReadOf, Work } from '../base/work.ts'
 import { mustRead, passMiss, UnreadError } from './unread.ts'
 import type { StoreView } from './view.ts'
@@ -50,18 +50,29 @@ export function* eachInRange(
   }
 }
 
-/** A miss ends the step; any other failure ends the work. */
-function* portionFrom(first: StoreView, prefix: string, from: string): StoreWork<Portion> {
-  let outcome: E.Either<UnreadError['why'], Portion> = E.right({ entries: [], next: undefined })
+const portionFrom = (first: StoreView, prefix: string, from: string): StoreWork<Portion> =>
+  readLater(
+    first,
+    (store) => portionOf(store, prefix, from, RANGE_PORTION),
+    ({ entries }) => entries.length * ENTRY_WORK,
+  )
+
+/** The result of `read` on the store of the step that gets here. A miss ends the step; any other failure ends the work. */
+export function* readLater<A>(
+  first: StoreView,
+  read: (store: StoreView) => A,
+  workOf: (result: A) => number,
+): StoreWork<A> {
+  let outcome: E.Either<UnreadError['why'], A> | undefined
   yield (store = first) => {
     try {
-      outcome = E.right(portionOf(store, prefix, from, RANGE_PORTION))
+      outcome = E.right(read(store))
     } catch (error) {
       passMiss(error)
-      invariant(error instanceof UnreadError, `reading ${prefix} has failed: ${String(error)}`)
+      invariant(error instanceof UnreadError, `reading the store has failed: ${String(error)}`)
       outcome = E.left(error.why)
     }
-    return E.isRight(outcome) ? outcome.right.entries.length * ENTRY_WORK : 0
+    return E.isRight(outcome) ? workOf(outcome.right) : 0
   }
-  return mustRead(outcome)
+  return mustRead(known(outcome, 'the result of a read'))
 }

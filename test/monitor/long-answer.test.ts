@@ -86,6 +86,39 @@ describe('a long output', () => {
       })
   })
 
+  for (const [trimmed, count] of [
+    [false, 3],
+    [true, 700],
+  ] as const)
+    it(`of config-key shows one version, if ${count} are committed while it is read`, () => {
+      const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+      const keys = Array.from({ length: 9000 }, (_, i) => `key${10_000 + i}`)
+      const ops = keys.map((key) => put('mon_config_key', key, Buffer.from('old')))
+      quorum.start(0, firstStore(['a']).apply(transactionOf(ops)))
+      quorum.ask(0, { prefix: 'config-key set', key: 'other', val: 'v' })
+      const mon = quorum.mon(0)
+      const client = quorum.client(0)
+      const tid = client.command({ prefix: 'config-key dump', key: 'key', format: 'json' })
+      quorum.until(() => mon.state.longAnswers.size > 0)
+      // The output does not go on during these commits.
+      const { longAnswers } = mon.state
+      mon.state = { ...mon.state, longAnswers: new Map() }
+      quorum.ask(0, { prefix: 'config-key rm', key: 'key10000' })
+      quorum.ask(0, { prefix: 'config-key set', key: 'key100005', val: 'new' })
+      for (let i = 2; i < count; i++)
+        quorum.ask(0, { prefix: 'config-key set', key: 'key18999', val: `${i}` })
+      quorum.wait(10_000)
+      assert.equal(mon.state.services.kv.firstCommitted > 5n, trimmed)
+      mon.state = { ...mon.state, longAnswers }
+      quorum.happen(mon, { _tag: 'TimerFired', timer: 'output' })
+      quorum.until(() => client.answers(tid).length > 0)
+      assert.deepEqual(Object.entries(JSON.parse(client.answers(tid)[0]!.data.toString()) as object), [
+        ['key100005', 'new'],
+        ...keys.slice(1, -1).map((key) => [key, 'old']),
+        ['key18999', `${count - 1}`],
+      ])
+    })
+
   it('is refused if no connection could carry it', () => {
     const value = mapped(Array(121).keys(), 1, () => 'x'.repeat(1 << 20))
     const command = {

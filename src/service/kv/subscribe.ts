@@ -25,7 +25,7 @@ export const subscribeKv = (
   const incremental = start > 0n && start > firstCommitted
   const data = incremental
     ? changedBetween(context.store, prefix, start, lastCommitted)
-    : answerFrom(context.store, prefix, (value) => value)
+    : answerFrom(context.store, prefix)
   const message: MKVData = {
     _tag: 'MKVData',
     version: lastCommitted,

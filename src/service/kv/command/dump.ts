@@ -1,14 +1,22 @@
 /**
- * `config-key dump [prefix]`.
+ * `config-key dump [prefix]`. The keys are read in several steps. Then the changes since the first of them are applied, so the dump
+ * shows one version.
  *
  * Limit: ANSWER_BYTES_MAX of keys and values, including binary values, which are not shown.
  * Source: ceph src/mon/KVMonitor.cc KVMonitor::preprocess_command.
  */
+import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { textOf } from '../../../base/text.ts'
+import { RANGE_PORTION, readLater, type StoreWork } from '../../../store/long-range.ts'
+import type { StoreView } from '../../../store/view.ts'
 import { serviceCommand } from '../../command.ts'
+import type { Command, CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
+import { longReply } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
-import { answerFrom, listOutput } from '../keys.ts'
+import { changedBetween } from '../changed.ts'
+import { ANSWER_BYTES_MAX, answerBytesOf, keysFrom, listOutput } from '../keys.ts'
+import type { KvChanges } from '../state.ts'
 
 // Printable ASCII, tab and line end; everything else is not shown.
 const isText = (value: Buffer): boolean => /^[\t\n\x20-\x7e]*$/.test(value.toString('latin1'))
@@ -16,24 +24,81 @@ const isText = (value: Buffer): boolean => /^[\t\n\x20-\x7e]*$/.test(value.toStr
 const shown = (value: Buffer): string =>
   isText(value) ? textOf(value) : `<<< binary blob of length ${value.length} >>>`
 
+const BYTES_PER_WORK = 2048
+
+interface Portion {
+  readonly version: bigint
+  readonly entries: readonly (readonly [key: string, shown: string])[]
+  readonly bytes: number
+  /** The key that follows them. */
+  readonly next: string | undefined
+}
+
+const portionOf = (store: StoreView, prefix: string, from: string): Portion => {
+  const version = store.u64('kv', 'last_committed')
+  const entries: Portion['entries'][number][] = []
+  let bytes = 0
+  for (const [key, value] of keysFrom(store, prefix, from)) {
+    if (entries.length === RANGE_PORTION) return { version, entries, bytes, next: key }
+    bytes += answerBytesOf(key, value)
+    entries.push([key, shown(value)])
+  }
+  return { version, entries, bytes, next: undefined }
+}
+
+/** Undefined if the store no longer has the changes after `version`. */
+const changedAfter = (store: StoreView, prefix: string, version: bigint): KvChanges | undefined => {
+  const last = store.u64('kv', 'last_committed')
+  return last < version || store.u64('kv', 'first_committed') > version + 1n
+    ? undefined
+    : changedBetween(store, prefix, version + 1n, last)
+}
+
+function* dumped(first: StoreView, command: Command, prefix: string): StoreWork<CommandReply> {
+  const all = new Map<string, string>()
+  let [version, bytes]: [bigint | undefined, number] = [undefined, 0]
+  for (let next: string | undefined = prefix; next !== undefined;) {
+    const from: string = next
+    const portion = yield* readLater(
+      first,
+      (store) => portionOf(store, prefix, from),
+      (read) => read.bytes / BYTES_PER_WORK,
+    )
+    version ??= portion.version
+    bytes += portion.bytes
+    if (bytes > ANSWER_BYTES_MAX) return tooMany(prefix)
+    for (const [key, text] of portion.entries) all.set(key, text)
+    next = portion.next
+  }
+  const since = version ?? 0n
+  const changes = yield* readLater(
+    first,
+    (store) => changedAfter(store, prefix, since),
+    (read) => read?.size ?? 0,
+  )
+  if (changes === undefined) return yield* dumped(first, command, prefix)
+  for (const [key, value] of changes)
+    if (value === undefined) all.delete(key)
+    else all.set(key, shown(value))
+  return yield* listOutput(
+    command,
+    changes.size === 0 ? all : new Map(sortedEntries(all, byBytes)),
+    all.size,
+    bytes,
+  )
+}
+
+const tooMany = (prefix: string): CommandReply =>
+  failed(
+    ERRNO.E2BIG,
+    `keys that start with '${prefix}' and their values are too many for one answer; name a longer prefix, or list the keys with 'config-key ls'`,
+  )
+
 export const configKeyDump = serviceCommand({
   service: 'kv',
   signature: 'config-key dump name=key,type=CephString,req=false',
   help: 'dump keys and values (with optional prefix)',
   module: 'config-key',
   perms: 'r',
-  query: ({ store }, _request, command) => {
-    const { key: prefix = '' } = command.args
-    let bytes = 0
-    const answer = answerFrom(store, prefix, (value) => {
-      bytes += value.length
-      return shown(value)
-    })
-    return answer === undefined
-      ? failed(
-          ERRNO.E2BIG,
-          `keys that start with '${prefix}' and their values are too many for one answer; name a longer prefix, or list the keys with 'config-key ls'`,
-        )
-      : listOutput(command, answer, answer.size, bytes)
-  },
+  query: ({ store }, _request, command) => longReply(dumped(store, command, command.args.key ?? '')),
 })

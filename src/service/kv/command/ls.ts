@@ -1,6 +1,7 @@
 /** `config-key ls`, `config-key list`. Source: ceph src/mon/KVMonitor.cc KVMonitor::preprocess_command. */
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
+import { longReply } from '../../long-reply.ts'
 import { listOutput } from '../keys.ts'
 import { KV_PREFIX } from '../state.ts'
 
@@ -12,7 +13,7 @@ export const configKeyLs = serviceCommand({
   perms: 'r',
   query: ({ store }, _request, command) => {
     const keys = [...store.keys(KV_PREFIX)]
-    return listOutput(command, keys, keys.length, 0)
+    return longReply(listOutput(command, keys, keys.length, 0))
   },
 })
 

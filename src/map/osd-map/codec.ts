@@ -156,9 +156,7 @@ const clientSection = (map: OsdMap, columns: Columns, form: MapForm): readonly B
 const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
   ...vector(map, columns, 'hbBackAddrs'),
   ...vector(map, columns, 'info'),
-  encoded((w) => {
-    field.encodeBlocklist(w, map.blocklist)
-  }),
+  blocklistBytes(map.blocklist),
   ...vector(map, columns, 'clusterAddrs'),
   encoded((w) => {
     w.u32(map.clusterSnapshotEpoch)
@@ -171,6 +169,15 @@ const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
     encodeRest(w, map)
   }),
 ]
+
+// After a power failure it has an entry for each client of a file system or an image.
+const blocklists = new WeakMap<OsdMap['blocklist'], Buffer>()
+
+const blocklistBytes = (list: OsdMap['blocklist']): Buffer => {
+  const bytes = blocklists.get(list) ?? encoded((w) => field.encodeBlocklist(w, list))
+  blocklists.set(list, bytes)
+  return bytes
+}
 
 const encodeRest = (w: Writer, map: OsdMap): void => {
   w.f32(map.nearfullRatio)

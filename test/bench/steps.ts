@@ -8,6 +8,9 @@ import { known } from '../../src/base/assert.ts'
 import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
 import { type Message } from '../../src/message/message.ts'
 import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
+import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
+import { CLOG } from '../../src/codec/type/log-entry.ts'
+import { utimeOfMs } from '../../src/codec/type/utime.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
 import { pinnedEpochs } from '../../src/service/osdmap/manifest.ts'
@@ -15,7 +18,7 @@ import { aligned } from '../aligned.ts'
 import { FSID } from '../service/context.ts'
 import { bootAt, classCommand, clientAddrsOf, pgsOf, placeCommand } from '../monitor/large-cluster.ts'
 import { leaveFigures } from './figures.ts'
-import { profiled } from './step-profile.ts'
+import { profiled, watchFullCollections } from './step-profile.ts'
 import {
   CLIENTS,
   Cluster,
@@ -23,6 +26,7 @@ import {
   FIRST_OSD,
   options,
   OSDS,
+  PGS,
   primaryGroups,
   STEP_MS_MAX,
   Steps,
@@ -61,6 +65,47 @@ const beacon = (cluster: Cluster) => {
     reportIntervalSeconds: TIMEOUT_S / 3,
   })
 }
+
+const logLine = ({ map, quorum }: Cluster, osd: number): Message => {
+  const entry = {
+    name: { type: ENTITY_TYPE.osd, id: `${osd}` },
+    rank: { type: ENTITY_TYPE.osd, num: BigInt(osd) },
+    addrs: clientAddrsOf(map, osd),
+    stamp: utimeOfMs(quorum.now),
+    seq: 1n,
+    prio: CLOG.warn,
+    msg: '1 slow requests',
+    channel: 'cluster',
+  }
+  return { _tag: 'MLog', version: 0n, fsid: FSID, entries: [entry] }
+}
+
+const MOVED_OSDS = 96
+const LAST = `osd.${OSDS - 1}`
+/** Each works on all of a map. */
+const CHANGES: readonly Readonly<Record<string, unknown>>[] = [
+  { prefix: 'osd crush add-bucket', name: 'row0', type: 'row', args: ['root=default'] },
+  { prefix: 'osd crush move', name: 'rack0', args: ['root=default', 'row=row0'] },
+  { prefix: 'osd crush reweight', name: LAST, weight: 2 },
+  { prefix: 'osd crush reweight-subtree', name: 'default', weight: 3 },
+  { prefix: 'osd crush reweight-all' },
+  { prefix: 'osd crush weight-set create-compat' },
+  { prefix: 'osd crush weight-set rm-compat' },
+  { prefix: 'osd crush rm-device-class', ids: ['all'] },
+  { prefix: 'osd crush set-device-class', class: 'hdd', ids: ['all'] },
+  { prefix: 'osd crush rule create-replicated', name: 'racks', root: 'default', type: 'rack', class: 'hdd' },
+  { prefix: 'osd crush tunables', profile: 'optimal' },
+  { prefix: 'osd pool create', pool: 'new', pg_num: PGS / 16, rule: 'racks' },
+  { prefix: 'osd pool set', pool: 'pool1', var: 'crush_rule', val: 'racks' },
+  { prefix: 'osd pool set', pool: 'pool1', var: 'size', val: '2' },
+  { prefix: 'config set', who: 'mon', name: 'mon_allow_pool_delete', value: 'true' },
+  { prefix: 'osd pool rm', pool: 'new', pool2: 'new', yes_i_really_really_mean_it: true },
+  { prefix: 'osd set-group', flags: 'noout', who: ['all'] },
+  { prefix: 'osd unset-group', flags: 'noout', who: ['all'] },
+  { prefix: 'osd down', ids: [LAST] },
+  { prefix: 'osd lost', id: OSDS - 1, yes_i_really_mean_it: true },
+  { prefix: 'config reset', num: 2 },
+]
 
 const allDown = (cluster: Cluster): void => {
   cluster.quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
@@ -186,6 +231,16 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     cluster.quorum.until(() => cluster.map.blocklist.size >= CLIENTS, 120_000, 'all are blocklisted')
     cluster.quorum.wait(5000)
   },
+  'news for all': (cluster) => {
+    for (const what of ['config', 'mgrmap']) {
+      cluster.osds(() => subscribe(what, 0n))
+      for (let i = 0; i < CLIENTS; i++) cluster.send(FIRST_CLIENT, i, subscribe(what, 0n))
+    }
+    cluster.quorum.ask(0, { prefix: 'config set', who: 'global', name: 'osd_max_scrubs', value: '2' })
+    cluster.quorum.ask(0, { prefix: 'mgr set', var: 'down', val: 'true' })
+    cluster.osds((osd) => logLine(cluster, osd))
+    cluster.quorum.wait(5000)
+  },
   commands: (cluster) => {
     for (const format of FORMATS) {
       cluster.send(
@@ -241,24 +296,46 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     cluster.quorum.start(leader.index)
     cluster.settle()
   },
+  'OSDs at a new place': (cluster) => {
+    const count = Math.min(OSDS, MOVED_OSDS)
+    // The commit makes their commands wait, so that all are due in one step.
+    cluster.send(FIRST_CLIENT, 0, command({ prefix: 'osd set', key: 'noscrub' }))
+    for (let osd = 0; osd < count; osd++)
+      cluster.send(FIRST_OSD, osd, command(placeCommand(osd, `new${osd >> 3}`)))
+    const last = `new${(count - 1) >> 3}`
+    cluster.quorum.until(() => [...cluster.map.crush.itemNames.values()].includes(last))
+    cluster.quorum.wait(5000)
+  },
+  "an operator's changes": ({ quorum }) => {
+    for (const fields of CHANGES) {
+      const { code, text } = quorum.ask(0, fields)
+      if (code !== 0) throw new Error(`${JSON.stringify(fields)}: ${text}`)
+      quorum.wait(1000)
+    }
+  },
 }
 
 const cluster = new Cluster()
-const rows = [['disaster', 'steps', `over ${STEP_MS_MAX} ms`, 'longest', 'its event']]
+const rows = [
+  ['disaster', 'steps', `over ${STEP_MS_MAX} ms`, 'also without full collections', 'longest', 'its event'],
+]
 
 const measure = async (name: string, play: () => void): Promise<void> => {
   cluster.steps = new Steps()
+  const endWatch = watchFullCollections()
   const explain = options.profile ? await profiled(play) : void play()
   const { count, sumMs, overLimit, longest } = cluster.steps
+  const pausedMs = await endWatch()
+  const own = overLimit.filter(({ ms, fromUs, toUs }) => ms - pausedMs(fromUs, toUs) > STEP_MS_MAX)
   console.log(
-    `${name}: ${count} steps, ${sumMs.toFixed(0)} ms in all, ${overLimit} longer than ${STEP_MS_MAX} ms`,
+    `${name}: ${count} steps, ${sumMs.toFixed(0)} ms in all, ${overLimit.length} longer than ${STEP_MS_MAX} ms`,
   )
   for (const { mon, what, ms, fromUs, toUs } of longest)
     console.log(
       `  ${ms.toFixed(1).padStart(9)} ms  mon.${mon} ${what}${explain === undefined ? '' : `: ${explain(fromUs, toUs)}`}`,
     )
   const { ms, what } = known(longest[0], 'a step')
-  rows.push([name, `${count}`, `${overLimit}`, `${ms.toFixed(0)} ms`, what])
+  rows.push([name, `${count}`, `${overLimit.length}`, `${own.length}`, `${ms.toFixed(0)} ms`, what])
 }
 
 await measure('a new cluster from a prepared map', () => cluster.create())

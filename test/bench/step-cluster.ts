@@ -54,14 +54,14 @@ export const STEP_MS_MAX = 100
 export class Steps {
   count = 0
   sumMs = 0
-  readonly overLimit: Step[] = []
+  overLimit = 0
   /** Longest first. */
   longest: readonly Step[] = []
 
   add(ms: number, describeStep: () => Omit<Step, 'ms'>): void {
     this.count++
     this.sumMs += ms
-    if (ms > STEP_MS_MAX) this.overLimit.push({ ...describeStep(), ms })
+    if (ms > STEP_MS_MAX) this.overLimit++
     const top = Number(options.top)
     if (ms <= (this.longest[top - 1]?.ms ?? 0)) return
     this.longest = [...this.longest, { ...describeStep(), ms }].sort((a, b) => b.ms - a.ms).slice(0, top)

@@ -1,8 +1,6 @@
 /** Where single steps spent their time: a profile of a whole run, cut to the steps that are of interest. */
 import type { Profiler } from 'node:inspector'
 import { Session } from 'node:inspector/promises'
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks'
-import { setTimeout as sleep } from 'node:timers/promises'
 import koffi from 'koffi'
 
 /** Source: clock_gettime(2). */
@@ -20,31 +18,6 @@ export const cpuMs = (): number => {
 
 /** The clock of a profile. */
 export const profileUs = (): number => Number(process.hrtime.bigint() / 1000n)
-
-/**
- * Notes the pauses of full garbage collections from now on. The result, once the run has ended, gives the ms of those that began
- * between two readings of `profileUs`.
- */
-export const watchFullCollections = (): (() => Promise<(fromUs: number, toUs: number) => number>) => {
-  const offsetUs = profileUs() - performance.now() * 1000
-  const pauses: (readonly [atUs: number, ms: number])[] = []
-  const observer = new PerformanceObserver((list) => {
-    for (const entry of list.getEntries()) {
-      // Entries of the type `gc` have this detail.
-      const { detail } = entry as typeof entry & { readonly detail: NodeGCPerformanceDetail }
-      if (detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR)
-        pauses.push([offsetUs + entry.startTime * 1000, entry.duration])
-    }
-  })
-  observer.observe({ entryTypes: ['gc'] })
-  return async () => {
-    // They are delivered in later turns of the event loop.
-    await sleep(50)
-    observer.disconnect()
-    return (fromUs, toUs) =>
-      pauses.reduce((sum, [atUs, ms]) => (fromUs <= atUs && atUs <= toUs ? sum + ms : sum), 0)
-  }
-}
 
 /** Calls with a smaller share of a step are left out. */
 const SHARE_MIN = 0.07

@@ -18,7 +18,7 @@ import { aligned } from '../aligned.ts'
 import { FSID } from '../service/context.ts'
 import { bootAt, classCommand, clientAddrsOf, pgsOf, placeCommand } from '../monitor/large-cluster.ts'
 import { leaveFigures } from './figures.ts'
-import { profiled, watchFullCollections } from './step-profile.ts'
+import { profiled } from './step-profile.ts'
 import {
   CLIENTS,
   Cluster,
@@ -316,26 +316,21 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
 }
 
 const cluster = new Cluster()
-const rows = [
-  ['disaster', 'steps', `over ${STEP_MS_MAX} ms`, 'also without full collections', 'longest', 'its event'],
-]
+const rows = [['disaster', 'steps', `over ${STEP_MS_MAX} ms`, 'longest', 'its event']]
 
 const measure = async (name: string, play: () => void): Promise<void> => {
   cluster.steps = new Steps()
-  const endWatch = watchFullCollections()
   const explain = options.profile ? await profiled(play) : void play()
   const { count, sumMs, overLimit, longest } = cluster.steps
-  const pausedMs = await endWatch()
-  const own = overLimit.filter(({ ms, fromUs, toUs }) => ms - pausedMs(fromUs, toUs) > STEP_MS_MAX)
   console.log(
-    `${name}: ${count} steps, ${sumMs.toFixed(0)} ms in all, ${overLimit.length} longer than ${STEP_MS_MAX} ms`,
+    `${name}: ${count} steps, ${sumMs.toFixed(0)} ms in all, ${overLimit} longer than ${STEP_MS_MAX} ms`,
   )
   for (const { mon, what, ms, fromUs, toUs } of longest)
     console.log(
       `  ${ms.toFixed(1).padStart(9)} ms  mon.${mon} ${what}${explain === undefined ? '' : `: ${explain(fromUs, toUs)}`}`,
     )
   const { ms, what } = known(longest[0], 'a step')
-  rows.push([name, `${count}`, `${overLimit.length}`, `${own.length}`, `${ms.toFixed(0)} ms`, what])
+  rows.push([name, `${count}`, `${overLimit}`, `${ms.toFixed(0)} ms`, what])
 }
 
 await measure('a new cluster from a prepared map', () => cluster.create())

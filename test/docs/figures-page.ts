@@ -52,7 +52,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     about:
       'A monitor answers nobody during a step, so none should take more than 100 ms. Three simulated monitors in one process have ' +
       '10,000 OSDs, 262,144 placement groups, 20,000 upmaps and 5,000 clients. A step is measured by the processor time of its ' +
-      'thread, with the garbage collections that fall into it. The stores are in memory, and no messenger runs. Operation 4 of ' +
+      'thread, with the garbage collections that fall into it; a full collection here works on the memory of all three. ' +
+      'The stores are in memory, and no messenger runs. Operation 4 of ' +
       'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',
   },
   {

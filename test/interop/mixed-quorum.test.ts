@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { entityClient } from '../../src/auth/cephx/client.ts'
 import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { known } from '../../src/base/assert.ts'
@@ -57,6 +59,27 @@ for (const [title, port, monitors] of ARRANGEMENTS)
       cluster.ok(['auth', 'get-or-create', 'client.mixed', 'mon', 'allow r'])
       assert.match(cluster.ceph(['osd', 'pool', 'create', 'mixed', '16']).stderr, /pool 'mixed' created/)
     })
+
+    if (monitors[0] === 'ours')
+      it('commits many options together, and real monitors have a version for each', async () => {
+        const count = 200
+        const committed = (): number =>
+          (JSON.parse(cluster.ok(['report'])) as { paxos: { last_committed: number } }).paxos.last_committed
+        const before = committed()
+        execFileSync('/usr/bin/python3', [
+          join(import.meta.dirname, 'config-crowd.py'),
+          cluster.conf,
+          `${count}`,
+        ])
+        const commits = committed() - before
+        assert.ok(commits < count, `${commits} commits`)
+        const args = ['config', 'log', `${count}`, '-f', 'json']
+        const log = JSON.parse(await cluster.okAt('b', args)) as { changes: { name: string }[] }[]
+        assert.deepEqual(
+          log.map(({ changes }) => changes.map(({ name }) => name).join()).sort(),
+          Array.from({ length: count }, (_, osd) => `osd.${osd}/osd_max_backfills`).sort(),
+        )
+      })
 
     it('returns the same data from each monitor', async () => {
       const reads = [

@@ -119,6 +119,24 @@ describe('a long output', () => {
       ])
     })
 
+  it('of `ceph tell` is also made by a monitor that has no store yet', () => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+    quorum.start(0)
+    for (let i = 0; i < 500; i++) quorum.client(0)
+    const client = quorum.client(0)
+    const { config, paxos } = quorum.mon(0).state
+    assert.equal(paxos.stored.lastCommitted, 0n)
+    client.send({
+      _tag: 'MCommand',
+      fsid: config.fsid,
+      cmd: ['{"prefix":"sessions"}'],
+      data: Buffer.alloc(0),
+    })
+    quorum.until(() => quorum.mon(0).state.longAnswers.size > 0)
+    quorum.until(() => client.all('MCommandReply').length > 0, 500)
+    assert.equal((JSON.parse(client.all('MCommandReply')[0]!.data.toString()) as unknown[]).length, 501)
+  })
+
   it('is refused if no connection could carry it', () => {
     const value = mapped(Array(121).keys(), 1, () => 'x'.repeat(1 << 20))
     const command = {

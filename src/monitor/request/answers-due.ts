@@ -3,7 +3,7 @@
  * the next ones. If the quorum ends first, the rest are handled again like all requests under way: their values are committed,
  * so the next leader only answers them.
  */
-import { EMPTY_FIFO, itemsOf, pushed, taken } from '../../base/fifo.ts'
+import { EMPTY_FIFO, itemsOf, oldest, pushed, taken } from '../../base/fifo.ts'
 import type { OutputJob, Request, ServiceEffect } from '../../service/contract.ts'
 import { answer } from '../../service/reply.ts'
 import type { Turn } from '../turn.ts'
@@ -53,10 +53,13 @@ const STORE_WAIT_MS = 1000
  * others, and few are in memory at once. See service/long-reply.ts.
  */
 export const continueLongAnswers = (turn: Turn<'request'>): void => {
-  const [first, ...others] = turn.state.longAnswers
-  if (first === undefined) return
-  // The store was dropped for a copy of another one: an output would lack what it has yet to read.
-  if (turn.state.paxos.stored.lastCommitted === 0n) {
+  const all = [...turn.state.longAnswers]
+  if (all.length === 0) return
+  // The store was dropped for a copy of another one: an output would lack what it has yet to read. Those of `ceph tell` read nothing.
+  const isDropped = turn.state.paxos.stored.lastCommitted === 0n
+  const first = all.find(([, askers]) => !isDropped || oldest(askers)?.message._tag === 'MCommand')
+  const others = all.filter((one) => one !== first)
+  if (first === undefined) {
     turn.emit({ _tag: 'StartTimer', timer: 'output', ms: STORE_WAIT_MS })
     return
   }

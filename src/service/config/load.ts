@@ -39,12 +39,21 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['mds_session_blacklist_on_evict', 'mds_session_blocklist_on_evict'],
 ])
 
+/** With more changed keys, including those of the history, reading all options is faster. */
+const CHANGED_KEYS_MAX = 5000
+
 type Loaded = Pick<ConfigState, 'map' | 'current' | 'cleanup' | 'release'>
 
 /** The database after `changes` of the store. It may have a section for each OSD, so usually only the changed keys are read. */
 export const loadConfig = (context: Context, before: Loaded, changes: Changes): Loaded => {
   const keys = changes === 'everything' ? 'all' : (changes.get(KV_PREFIX) ?? [])
-  if (keys === 'all' || before.cleanup.size > 0 || before.release !== context.release) return loadAll(context)
+  if (
+    keys === 'all' ||
+    keys.length > CHANGED_KEYS_MAX ||
+    before.cleanup.size > 0 ||
+    before.release !== context.release
+  )
+    return loadAll(context)
   let { map, current } = before
   for (const fullKey of keys) {
     if (!fullKey.startsWith(CONFIG_PREFIX)) continue

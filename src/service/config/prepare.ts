@@ -5,7 +5,8 @@
  * Differs (timing): Several `config set` or `config rm` of different options are committed together, each as a version of its own;
  *          Ceph commits one at a time.
  * Limits: VERSIONS_MAX versions in a proposal; further commands wait for the next one.
- * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command (after its label update).
+ * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command (after its label update); update_from_paxos, which reads
+ *         the newest version whatever its number.
  */
 import { withEntry } from '../../base/ordered.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import type { MMonScrub } from '../../src/message/mon-scrub.ts'
 import { ERRNO } from '../../src/service/errno.ts'
 import { put } from '../../src/store/transaction.ts'
 import { Turn } from '../../src/monitor/turn.ts'
@@ -45,6 +46,31 @@ describe('mon scrub', () => {
       assert.ok(counts.slice(0, -1).every((n) => n === 20))
       assert.equal(quorum.leader()?.state.scrub, undefined)
     }
+  })
+
+  it("names no empty key, which Ceph's monitors take for the beginning, and answers them as they expect", () => {
+    const quorum = formed(3, { mon_scrub_max_keys: '1', monclave_strict_lease: 'false' })
+    const [asked, answers]: [MMonScrub[], MMonScrub[]] = [[], []]
+    let repeat = (_message: MMonScrub): void => assert.fail('the peon was not asked')
+    quorum.onStep = (mon, _before, happening) => {
+      if (happening._tag !== 'MessageReceived' || happening.message._tag !== 'MMonScrub') return
+      if (mon.index === 0) answers.push(happening.message)
+      if (mon.index !== 1) return
+      asked.push(happening.message)
+      repeat = (message) => quorum.happen(mon, { ...happening, message })
+    }
+    quorum.ask(0, { prefix: 'mon scrub' })
+    quorum.until(() => asked.some(({ lastKey: [prefix] }) => prefix === 'mgrstat'))
+    assert.ok(answers.some(({ lastKey: [prefix, key] }) => prefix === 'mgr_command_descs' && key === ''))
+    assert.deepEqual(
+      asked.filter(({ lastKey: [, key] }) => key === '').map(({ lastKey }) => lastKey),
+      [['', '']],
+    )
+    quorum.until(() => quorum.mon(0).state.scrub === undefined)
+    const version = quorum.mon(1).state.paxos.stored.lastCommitted
+    repeat({ ...asked[0]!, version, lastKey: ['mgr_command_descs', ''] })
+    quorum.wait(50)
+    assert.deepEqual(answers.at(-1)?.result, answers[0]?.result)
   })
 
   it('reports a peon whose store differs', () => {

@@ -20,6 +20,12 @@ const STRETCH_BYTES_MAX = 4 << 20
 
 const BEGINNING: ScrubPlace = ['', '']
 
+/**
+ * Ceph takes a place with an empty key for the beginning, and `mgr_command_descs` has such a key. So a leader names the least key
+ * after it. Source: ceph src/mon/MonitorDBStore.h get_synchronizer.
+ */
+const placeAfter = ([prefix, key]: ScrubPlace): ScrubPlace => [prefix, key === '' ? '\0' : key]
+
 /** Schedules the next scrub when this monitor leads others; otherwise stops the timer. */
 export const scheduleScrub = (turn: Turn): void => {
   const { phase, monmap, config } = turn.state
@@ -86,14 +92,16 @@ const scrubMessage = (
 ): MMonScrub => ({ _tag: 'MMonScrub', op, version, result, keyCount, lastKey })
 
 export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
-  const { phase, store, paxos, quorum } = turn.state
+  const { phase, store, paxos, quorum, lease } = turn.state
   const from = rankOfConnection(turn, connection)
   if (m.op === SCRUB_OP.RESULT) {
     if (phase === 'leader' && quorum.ranks.includes(from)) handleResult(turn, from, m)
     return
   }
   if (phase !== 'peon' || from !== quorum.leader || m.version !== paxos.stored.lastCommitted) return
-  const { result, keyCount, lastKey } = stretchAfter(store, m.lastKey, m.keyCount)
+  // A leader of Ceph has then checked the first keys again: see `placeAfter`. Under the strict rule, the leader is none of Ceph's.
+  const place = m.lastKey[1] === '' && lease.rule !== 'strict' ? BEGINNING : m.lastKey
+  const { result, keyCount, lastKey } = stretchAfter(store, place, m.keyCount)
   turn.send(connection, scrubMessage(SCRUB_OP.RESULT, m.version, keyCount, lastKey, result))
 }
 
@@ -108,7 +116,7 @@ const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MM
   }
   tellResults(turn, compared)
   if (!compared.isLast) {
-    scrubAfter(turn, compared.lastKey)
+    scrubAfter(turn, placeAfter(compared.lastKey))
     return
   }
   forgetScrub(turn)

@@ -22,7 +22,10 @@ const BEGINNING: ScrubPlace = ['', '']
 
 /**
  * Ceph takes a place with an empty key for the beginning, and `mgr_command_descs` has such a key. So a leader names the least key
- * after it. Source: ceph src/mon/MonitorDBStore.h get_synchronizer.
+ * after it.
+ *
+ * Differs (safe): A scrub goes on after an empty key. Ceph's leader begins again there, and never checks the rest of the store.
+ * Source: ceph src/mon/MonitorDBStore.h get_synchronizer.
  */
 const placeAfter = ([prefix, key]: ScrubPlace): ScrubPlace => [prefix, key === '' ? '\0' : key]
 

@@ -49,6 +49,7 @@ const portionOf = (store: StoreView, prefix: string, from: string): Portion => {
 /** Undefined if the store no longer has the changes after `version`. */
 const changedAfter = (store: StoreView, prefix: string, version: bigint): KvChanges | undefined => {
   const last = store.u64('kv', 'last_committed')
+  if (last === version) return new Map()
   return last < version || store.u64('kv', 'first_committed') > version + 1n
     ? undefined
     : changedBetween(store, prefix, version + 1n, last)

@@ -1,0 +1,23 @@
+#!/usr/bin/env bash
+# A scrub may never reach the osdmap
+#
+# Monitors compare their stores in stretches of `mon_scrub_max_keys` keys. The list of the manager's commands has an empty key. When a
+# stretch ends with it, the next one starts at the beginning of the store again, and so on without a pause. By default about one scrub
+# in a hundred meets this; the script uses stretches of one key.
+#
+# Monclave: src/monitor/scrub/scrub.ts
+# Seen in: 16 18 20
+source "$(dirname "$0")/cluster.bash"
+
+make_cluster 'a b' mon_scrub_max_keys=1
+start a
+start b
+eventually in_quorum 0,1
+ceph mon scrub
+
+checks_of() { grep -cE "log_channel.*scrub ok .*keys \{$1=" "$DIR/a.log" || true; }
+has_ended_or_repeats() { (($(checks_of osdmap) > 0 || $(checks_of mgr_command_descs) >= 3)); }
+eventually has_ended_or_repeats
+
+echo "checks of the manager's commands: $(checks_of mgr_command_descs); of the osdmap: $(checks_of osdmap)"
+shown_if [ "$(checks_of osdmap)" -eq 0 ]

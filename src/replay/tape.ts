@@ -29,8 +29,8 @@ export type Stepped = readonly [MonitorState, readonly MonitorEffect[]]
 const KNOWN_KEYS_MAX = 100_000
 /** The memory of a block is used again, unless a large step has made it grow beyond this. */
 const BLOCK_BYTES_REUSED = 256 << 10
-/** With more, the steps themselves have left the caches, and the garbage collector must copy them. */
-const KEPT_STEPS_MAX = 10
+/** Writes cost less with more. A flood of reads costs more then: its steps leave the caches, and the garbage collector copies them. */
+const KEPT_STEPS_MAX = 24
 const KEPT_BYTES_MAX = 32 << 10
 
 interface Gathered extends Inputs {

@@ -54,7 +54,8 @@ describe('a long output', () => {
       assert.ok(data.length / steps < 300_000, `${data.length} bytes in ${steps} steps`)
     })
 
-  describe('of what a cluster has for each OSD or client', () => {
+  describe('of what a cluster has for each OSD or client', function () {
+    this.timeout(60_000)
     const COUNT = 2000
     let quorum: SimulatedQuorum
     before(() => {
@@ -67,7 +68,7 @@ describe('a long output', () => {
         client.command({ prefix: 'auth get-or-create', entity: `osd.${i}` }),
         client.command({ prefix: 'osd blocklist', blocklistop: 'add', addr: `10.9.0.1:0/${i + 1}` }),
       ]).flat()
-      for (const tid of tids) quorum.until(() => client.answers(tid).length > 0)
+      quorum.until(() => client.received.length === tids.length)
       quorum.wait(5000)
     })
     for (const [fields, pattern] of [

@@ -7,6 +7,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import PACKAGE from '../../package.json' with { type: 'json' }
 import type { MonMap } from '../map/mon-map/mon-map.ts'
+import type { RawMessage } from '../message/raw.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import { FRAME, frameBytes, type FrameKind, headBytes } from '../replay/file.ts'
@@ -85,6 +86,11 @@ export class Recorder {
     if (isDue && this.snapshot === undefined && isBetweenJobs(state)) this.cut(state)
     this.timer ??= setTimeout(() => this.flush(), FLUSH_MS)
     return this.tape.step(state, event)
+  }
+
+  /** Before the step of a message, so that large ones do not make a file much longer than it should be. */
+  expect({ front, data }: RawMessage): void {
+    this.tape.expect(front.length + data.length)
   }
 
   close(): Promise<void> {

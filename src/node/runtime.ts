@@ -193,6 +193,7 @@ class Runtime {
     const message = decodeMessage(raw)
     if (E.isRight(message)) {
       this.watch?.count('received', message.right._tag, raw)
+      this.recorder?.expect(raw)
       if (event._tag === 'MessageReceived') {
         if (!this.lookout.takes(connection, message.right, raw.tid))
           this.happen({ _tag: 'MessageReceived', connection, raw, message: message.right })

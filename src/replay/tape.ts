@@ -4,7 +4,7 @@
  * Events, states and effects are immutable, so they are only kept at first. Those of several steps are hashed and written together,
  * which takes less time: between two steps, the monitor's other work pushes this code out of the processor's caches.
  *
- * Limits: KEPT_STEPS_MAX steps, or as many as have read KEPT_BYTES_MAX from the store.
+ * Limits: KEPT_STEPS_MAX steps, or as many as have received and read KEPT_BYTES_MAX.
  */
 import { setWitness, type Witness } from '../base/witness.ts'
 import { Writer } from '../codec/writer.ts'
@@ -95,6 +95,11 @@ export class Tape {
     } finally {
       this.end(kept)
     }
+  }
+
+  /** Announces the bytes of a message before its step. Looking for them in every kind of event would take longer. */
+  expect(bytes: number): void {
+    this.keptBytes += bytes
   }
 
   /** The steps since the last call; the next step may overwrite these bytes. */

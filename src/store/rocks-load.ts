@@ -55,6 +55,14 @@ export class LoadedRanges {
     )
   }
 
+  /** The beginning of the first loaded span after `key`; a load from `key` on may end there. */
+  nextAfter(key: Buffer): Buffer | undefined {
+    return this.spans
+      .map(({ from }) => from)
+      .filter((from) => from.compare(key) > 0)
+      .sort((a, b) => a.compare(b))[0]
+  }
+
   add(span: Span): void {
     let bytes = 0
     this.spans = [span, ...this.spans].filter(
@@ -75,7 +83,7 @@ export const noteWritten = ({ names, small }: Loaded, { ops }: Transaction): voi
   small.written(ops)
 }
 
-/** Loads what a read has missed; of a range `bytes` or slightly more. */
+/** Loads what a read has missed; of a range `bytes` or slightly more, unless the rest is loaded. */
 export const loadMissed = (
   db: RocksDb,
   { ranges, names }: Loaded,
@@ -106,13 +114,14 @@ const loadRange = async (
 ): Promise<E.Either<Error, void>> => {
   let bytes = 0
   let last: Buffer | undefined
-  const end = await db.walk(from, (key, valueBytes) => {
+  const end = ranges.nextAfter(from)
+  const walked = await db.walk(from, (key, valueBytes) => {
     // The entry at `from` was read before, so it does not count.
     if (!key.equals(from)) bytes += key.length + valueBytes
-    const isEnough = bytes >= bytesMax
+    const isEnough = bytes >= bytesMax || (end !== undefined && key.compare(end) >= 0)
     last = isEnough ? key : undefined
     return !isEnough
   })()
-  if (E.isRight(end)) ranges.add({ from, last, bytes })
-  return end
+  if (E.isRight(walked)) ranges.add({ from, last, bytes })
+  return walked
 }

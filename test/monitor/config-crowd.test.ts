@@ -76,6 +76,61 @@ describe('when every OSD stores an option', () => {
     assert.deepEqual(valuesOf(quorum), ['osd.0=5', 'osd.1=5', 'osd.2=5'])
   })
 
+  for (const command of [
+    { prefix: 'config log', num: OSDS.length },
+    { prefix: 'config reset', num: 2 },
+  ])
+    it(`${command.prefix} reads the history oldest first, and a part of it in each step`, () => {
+      const quorum = started()
+      atOnce(
+        quorum,
+        OSDS.map((osd) => set(osd, 5)),
+      )
+      const range = mock.method(StoreView.prototype, 'range')
+      const steps: number[][] = []
+      quorum.onStep = () => {
+        const starts = range.mock.calls.map((call) => /^config-history\/(\d+)/.exec(call.arguments[1] ?? ''))
+        steps.push(starts.flatMap((start) => (start === null ? [] : [Number(start[1])])))
+        range.mock.resetCalls()
+      }
+      try {
+        assert.equal(quorum.ask(0, command).code, 0)
+      } finally {
+        range.mock.restore()
+      }
+      const versions = steps.flat()
+      assert.ok(new Set(versions).size >= OSDS.length, `${versions.length} reads`)
+      assert.deepEqual(
+        versions,
+        versions.toSorted((a, b) => a - b),
+      )
+      assert.ok(Math.max(...steps.map(({ length }) => length)) < OSDS.length / 4)
+    })
+
+  it('two resets at once both end, and a reset of thousands of options is shown and undone whole', () => {
+    const quorum = started()
+    atOnce(
+      quorum,
+      [...OSDS, ...OSDS].map((osd, i) => set(osd, i < OSDS.length ? 5 : 6)),
+    )
+    const last = Number(quorum.mon(0).state.services.config.lastCommitted)
+    const [all, first] = [valuesOf(quorum), last - 2 * OSDS.length]
+    quorum.ask(0, { prefix: 'config reset', num: first })
+    assert.deepEqual(valuesOf(quorum), ['osd.0=1'])
+    const log = asked<readonly { changes: readonly unknown[] }[]>(quorum, { prefix: 'config log', num: 2 })
+    assert.deepEqual(
+      log.map(({ changes }) => changes.length),
+      [OSDS.length, 1],
+    )
+    atOnce(quorum, [
+      { prefix: 'config reset', num: first + 1 },
+      { prefix: 'config reset', num: first + 2 },
+    ])
+    assert.equal(quorum.mon(0).state.services.config.lastCommitted, BigInt(last + 3))
+    quorum.ask(0, { prefix: 'config reset', num: last })
+    assert.deepEqual(valuesOf(quorum), all)
+  })
+
   it('commands about one option, and a reset, see what came before them', () => {
     const quorum = started()
     const first = Number(quorum.mon(0).state.services.config.lastCommitted)

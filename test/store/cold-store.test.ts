@@ -107,6 +107,16 @@ describe('a store on disk', () => {
     assert.equal((await loading(() => firstKeys(300))).loads, 1)
   })
 
+  it('ends the load of a range where a loaded part begins', async () => {
+    const loadFrom = (n: number, bytes: number): Promise<void> =>
+      right(kv.load({ _tag: 'StoreMiss', key: combinedKey('p', keyOf(n)), of: 'range' }, bytes))
+    const isLoaded = (from: number, until: number): boolean =>
+      missOf(() => void [...view.range('p', keyOf(from), keyOf(until))]) === undefined
+    await loadFrom(20, 10 * VALUE_BYTES)
+    await loadFrom(10, AHEAD_BYTES)
+    assert.deepEqual([isLoaded(10, 30), isLoaded(10, 32)], [true, false])
+  })
+
   it('waits for the disk when it is told to', () => {
     kv.readsWait(true)
     assert.equal([...view.range('p')].length, KEYS)

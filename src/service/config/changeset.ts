@@ -5,14 +5,16 @@
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::encode_pending_to_kvmon, load_changeset.
  */
 import { textOf, wireBytes } from '../../base/text.ts'
+import type { Work } from '../../base/work.ts'
 import { Reader } from '../../codec/reader.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
+import { RANGE_PORTION, readLater, type StoreWork } from '../../store/long-range.ts'
 import type { StoreView } from '../../store/view.ts'
 import { keysFrom } from '../kv/keys.ts'
 import type { KvChanges } from '../kv/state.ts'
 import { CONFIG_PREFIX, HISTORY_PREFIX } from './load.ts'
-import type { ConfigChanges } from './state.ts'
+import type { ConfigChanges, HistoryPlace } from './state.ts'
 
 interface ChangedValue {
   readonly before: string | undefined
@@ -27,18 +29,94 @@ export interface Changeset {
   readonly diff: ReadonlyMap<string, ChangedValue>
 }
 
-/** What version `version` changed; empty for one without a history. */
-export const loadChangeset = (store: StoreView, version: bigint): Changeset => {
-  const prefix = `${HISTORY_PREFIX}${version}/`
+/** An entry of the history. Its key is empty, or a sign and the key of an option. */
+interface HistoryEntry extends HistoryPlace {
+  readonly bytes: Buffer
+}
+
+interface HistoryPortion {
+  readonly entries: readonly HistoryEntry[]
+  /** The entries, and SEEK_ENTRIES for each version. */
+  readonly size: number
+  /** Where the next portion begins; beyond the last version when there is none. */
+  readonly next: HistoryPlace
+}
+
+/** Finding a version takes as long as reading so many entries. */
+const SEEK_ENTRIES = 8
+const ENTRIES_PER_WORK = 4
+
+/**
+ * The history from `from` on, up to version `last`, until it has `sizeMax`. It is read oldest first, because the store reads ahead
+ * only in this direction: newest first, each version would wait for the disk.
+ */
+export const historyPortion = (
+  store: StoreView,
+  from: HistoryPlace,
+  last: bigint,
+  sizeMax: number,
+): HistoryPortion => {
+  const entries: HistoryEntry[] = []
+  let size = 0
+  let { version } = from
+  for (; version <= last && size < sizeMax; version++) {
+    const prefix = `${HISTORY_PREFIX}${version}/`
+    for (const [fullKey, bytes] of keysFrom(
+      store,
+      prefix,
+      version === from.version ? prefix + from.key : prefix,
+    )) {
+      const key = fullKey.slice(prefix.length)
+      if (size++ >= sizeMax) return { entries, size, next: { version, key } }
+      entries.push({ version, key, bytes })
+    }
+    size += SEEK_ENTRIES
+  }
+  return { entries, size, next: { version, key: '' } }
+}
+
+/** What each of the versions `from` to `last` changed; nothing for one without a history. */
+export function* loadChangesets(
+  first: StoreView,
+  from: bigint,
+  last: bigint,
+): StoreWork<readonly Changeset[]> {
+  const changesets: Changeset[] = []
+  let entries: HistoryEntry[] = []
+  let version = from
+  function* completeBefore(next: bigint): Work<void> {
+    for (; version < next; version++) {
+      changesets.push(yield* changesetOf(version, entries))
+      entries = []
+    }
+  }
+  for (let place: HistoryPlace = { version: from, key: '' }; place.version <= last;) {
+    const start = place
+    const portion = yield* readLater(
+      first,
+      (store) => historyPortion(store, start, last, RANGE_PORTION),
+      ({ size }) => size / ENTRIES_PER_WORK,
+    )
+    for (const entry of portion.entries) {
+      yield* completeBefore(entry.version)
+      entries.push(entry)
+    }
+    place = portion.next
+    yield* completeBefore(place.version)
+  }
+  return changesets
+}
+
+function* changesetOf(version: bigint, entries: readonly HistoryEntry[]): Work<Changeset> {
   const diff = new Map<string, ChangedValue>()
   let head: Pick<Changeset, 'stamp' | 'description'> = { stamp: UTIME_ZERO, description: '' }
-  for (const [fullKey, bytes] of keysFrom(store, prefix)) {
-    const sign = fullKey.charAt(prefix.length)
-    const key = fullKey.slice(prefix.length + 1)
+  for (const { key: signed, bytes } of entries) {
+    const key = signed.slice(1)
     const known = diff.get(key) ?? { before: undefined, after: undefined }
-    if (sign === '') head = decodeHead(bytes)
-    else if (sign === '-') diff.set(key, { ...known, before: textOf(bytes) })
-    else if (sign === '+') diff.set(key, { ...known, after: textOf(bytes) })
+    if (signed === '') head = decodeHead(bytes)
+    else if (signed.startsWith('-')) diff.set(key, { ...known, before: textOf(bytes) })
+    else if (signed.startsWith('+')) diff.set(key, { ...known, after: textOf(bytes) })
+    yield 1 / 32
   }
   return { version, ...head, diff: new Map([...diff].sort(([a], [b]) => (a < b ? -1 : 1))) }
 }

@@ -38,7 +38,7 @@ export const pendingsWith = (
   const version = lastCommitted + BigInt(versionCount)
   const entries = changesetEntries(version, utimeOfMs(context.now), description, current, real)
   const all = [...real].reduce((map, [key, value]) => withEntry(map, key, value), pendings.config.changes)
-  return { config: { changes: all, versionCount }, kv: withChanges(pendings.kv, entries) }
+  return { config: { ...pendings.config, changes: all, versionCount }, kv: withChanges(pendings.kv, entries) }
 }
 
 /** Commands with several changes or a description have derived them from all of the committed database. */

@@ -64,7 +64,8 @@ export const configService: PaxosService<'config'> = {
   reads: ['config', KV_PREFIX],
   updateFromPaxos,
   createInitial: () => NOTHING_PENDING,
-  createPending: () => NOTHING_PENDING,
+  createPending: (_context, previous) =>
+    previous?.resets === undefined ? NOTHING_PENDING : { ...NOTHING_PENDING, resets: previous.resets },
   encodePending,
   preprocessQuery: (context, request) =>
     request.message._tag === 'MGetConfig'

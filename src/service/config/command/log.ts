@@ -1,10 +1,12 @@
 /** `config log [num]`. Source: ceph src/mon/ConfigMonitor.cc; src/mon/ConfigMap.cc ConfigChangeSet::dump, print. */
 import type { JsonRecord } from '../../../base/json.ts'
+import { afterwards } from '../../../base/work.ts'
 import { printUtime } from '../../../codec/type/utime.ts'
+import type { StoreWork } from '../../../store/long-range.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
-import { formatted } from '../../reply.ts'
-import { loadChangeset, type Changeset } from '../changeset.ts'
+import { longFormatted } from '../../long-reply.ts'
+import { loadChangesets, type Changeset } from '../changeset.ts'
 
 const NUM_DEFAULT = 10
 
@@ -16,22 +18,36 @@ export const configLog = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     const changesets = lastChangesets(context, command.args.num ?? NUM_DEFAULT)
-    return formatted(
+    return longFormatted(
       command,
-      () => changesets.map(changesetJson),
-      () => changesets.map(printChangeset).join(''),
+      eachOf(changesets, changesetJson),
+      afterwards(eachOf(changesets, printChangeset), (texts) => texts.join('')),
     )
   },
 })
 
+/** Units of work to show a version, or one of its changes. */
+const LINE_WORK = 1 / 16
+
 // Newest first. A negative number is treated as a very large one.
-const lastChangesets = ({ committed, store }: Context, num: number): readonly Changeset[] => {
+const lastChangesets = ({ committed, store }: Context, num: number): StoreWork<readonly Changeset[]> => {
   const { lastCommitted } = committed.config
   const count = num < 0 || BigInt(num) > lastCommitted ? lastCommitted : BigInt(num)
-  const changesets: Changeset[] = []
-  for (let version = lastCommitted; version > lastCommitted - count; version--)
-    changesets.push(loadChangeset(store, version))
-  return changesets
+  return afterwards(loadChangesets(store, lastCommitted - count + 1n, lastCommitted), (all) =>
+    all.toReversed(),
+  )
+}
+
+function* eachOf<A>(
+  changesets: StoreWork<readonly Changeset[]>,
+  show: (one: Changeset) => A,
+): StoreWork<A[]> {
+  const shown: A[] = []
+  for (const changeset of yield* changesets) {
+    shown.push(show(changeset))
+    yield (1 + changeset.diff.size) * LINE_WORK
+  }
+  return shown
 }
 
 const changesetJson = ({ version, stamp, description, diff }: Changeset): JsonRecord => ({

@@ -1,11 +1,15 @@
 /** `config reset <num>`: reverts to a version of the history. Source: ceph src/mon/ConfigMonitor.cc prepare_command. */
+import { withEntry } from '../../../base/ordered.ts'
+import { textOf } from '../../../base/text.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed } from '../../reply.ts'
-import { loadChangeset } from '../changeset.ts'
+import { historyPortion } from '../changeset.ts'
 import { prepareChanges } from '../prepare.ts'
-import type { ConfigChanges } from '../state.ts'
+import type { ResetRead } from '../state.ts'
+
+const PORTION_SIZE = 2048
 
 const NO_SUCH_VERSION =
   'must specify a valid historical version to revert to; ' +
@@ -22,21 +26,40 @@ export const configReset = serviceCommand({
     const version = BigInt(args.num)
     if (version < 0n || version > context.committed.config.lastCommitted)
       return answered(request, failed(ERRNO.EINVAL, NO_SUCH_VERSION))
-    return prepareChanges(
+    const { resets, ...config } = pendings.config
+    const before = resets?.get(`${version}`) ?? {
+      values: new Map(),
+      next: { version: version + 1n, key: '' },
+    }
+    const read = readOn(context, before)
+    if (read.next.version <= context.committed.config.lastCommitted)
+      return {
+        _tag: 'Unfinished',
+        pendings: { config: { ...config, resets: new Map(resets).set(`${version}`, read) } },
+      }
+    const changes = new Map([...read.values].map(([key, { text }]) => [key, text]))
+    const result = prepareChanges(
       context,
-      pendings,
+      { ...pendings, config },
       request,
-      changesBack(context, version),
+      changes,
       done(),
       `reset to ${version}`,
     )
+    return result._tag === 'Answered' ? { ...result, pendings: { config } } : result
   },
 })
 
-/** Undoes the newest version first, so that the oldest undone version decides the value. */
-const changesBack = ({ committed, store }: Context, to: bigint): ConfigChanges => {
-  const changes = new Map<string, string | undefined>()
-  for (let version = committed.config.lastCommitted; version > to; version--)
-    for (const [key, { before }] of loadChangeset(store, version).diff) changes.set(key, before)
-  return changes
+/** Reads the next portion of the history. The oldest version that has changed an option decides its value. */
+const readOn = ({ committed, store }: Context, before: ResetRead): ResetRead => {
+  const { entries, next } = historyPortion(store, before.next, committed.config.lastCommitted, PORTION_SIZE)
+  let { values } = before
+  for (const { version, key: signed, bytes } of entries) {
+    const key = signed.slice(1)
+    const isFirst = (values.get(key)?.version ?? version) === version
+    // The new value of an option comes before its old one.
+    if (isFirst && /^[+-]/.test(signed))
+      values = withEntry(values, key, { version, text: signed.startsWith('-') ? textOf(bytes) : undefined })
+  }
+  return { values, next }
 }

@@ -270,7 +270,8 @@ describe('lossless sessions over a network that breaks connections', () => {
     front.messenger.send(out, testMessage('into the void'))
     await until(() => behind.messages().length === 2, 'the message that was stuck', 2000)
     assert.deepEqual(texts(behind), ['before', 'into the void'])
-    assert.ok(front.log.some((line) => line.includes('the peer does not answer')))
+    // Either side may notice the silence first.
+    assert.ok([...front.log, ...behind.log].some((line) => line.includes('the peer does not answer')))
     await end({ low: front, high: behind })
     relay.close()
   })

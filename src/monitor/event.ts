@@ -23,7 +23,16 @@ export interface Stamp {
   readonly entropy: Buffer
 }
 
+interface Haste {
+  /**
+   * The step leaves the clients that it would serve to the timer `wake`. Set when their data is not in memory: a commit or a
+   * lease must not wait for the disk with them.
+   */
+  readonly isBrief?: true
+}
+
 export type MonitorEvent = Stamp &
+  Haste &
   (
     | { readonly _tag: 'Started' }
     | { readonly _tag: 'TimerFired'; readonly timer: TimerName }

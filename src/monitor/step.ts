@@ -17,6 +17,7 @@ import { rankOfAddrs } from '../map/mon-map/rank.ts'
 import { timerEvent } from '../paxos/event.ts'
 import type { Peer } from '../net/contract.ts'
 import type { Request } from '../service/contract.ts'
+import { markingMiss } from '../store/unread.ts'
 import { backupEnded } from './backup/backup.ts'
 import { packed } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
@@ -80,8 +81,12 @@ export const step = (
   event: MonitorEvent,
 ): readonly [MonitorState, readonly MonitorEffect[]] => {
   const turn: Whole = new Turn(state, event)
-  handleEvent(turn, event)
-  settle(turn, state.wakingCount === 0 || (event._tag === 'TimerFired' && event.timer === 'wake'))
+  const isWake = event._tag === 'TimerFired' && event.timer === 'wake'
+  const handle = (): void => {
+    handleEvent(turn, event)
+    settle(turn, state.wakingCount === 0 || isWake)
+  }
+  markingMiss(handle, () => turn.hasServed && !isWake)
   const { counters, averages } = turn.state
   if (turn.counted.length > 0) turn.update({ counters: withCounted(counters, turn.counted) })
   if (turn.amounts.length > 0) turn.update({ averages: withAmounts(averages, turn.amounts) })

@@ -52,7 +52,9 @@ export class Turn<O extends Owner = never> {
   readonly amounts: (readonly [AveragePath, number])[] = []
   /** How many waiting requests this turn has handled again. */
   wokenCount = 0
-  private work = 0
+  /** Whether it has begun to serve clients that have waited; see `serve`. */
+  hasServed = false
+  private work: number
   private heavyWork = 0
   readonly now: number
   readonly bootMs: number
@@ -68,6 +70,7 @@ export class Turn<O extends Owner = never> {
     this.bootMs = event.bootMs
     this.awakeMs = event.awakeMs
     this.entropy = event.entropy
+    this.work = '_tag' in event && event.isBrief === true ? WORK_MAX : 0
     this.received =
       '_tag' in event && event._tag === 'MessageReceived'
         ? { connection: event.connection, seq: event.raw.seq }
@@ -92,6 +95,12 @@ export class Turn<O extends Owner = never> {
   /** Counts work; see WORK_MAX. */
   spend(units: number): void {
     this.work += units
+  }
+
+  /** Counts work for waiting clients, which a turn without room leaves to the timer `wake`. Called before that work. */
+  serve(units: number): void {
+    this.work += units
+    this.hasServed ||= units > 0
   }
 
   /** How much more work this turn may do; 0 or less when the rest should wait for later steps. */

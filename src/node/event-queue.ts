@@ -5,6 +5,9 @@
  * neither heartbeats nor elections. Then the event is handled again, as if it had arrived only now. Events of the same lane,
  * such as the messages of one connection, keep their order and wait behind it.
  *
+ * An event does not wait for the data of clients whom its step serves at the end, after a commit or an election: it is handled
+ * again at once as a brief one, and the timer `wake` waits instead.
+ *
  * Limits: After MISSES_MAX misses, or when it needs more than RANGE_BYTES_MAX of ranges, which the cache would not keep for
  * it, an event reads from the disk directly, and all other events wait. So does the first event of a lane with more than
  * LANE_EVENTS_MAX.
@@ -106,7 +109,8 @@ export class EventQueue {
     const { handle, readsWait, load } = this.options
     const { misses, rangeBytes, aheadBytes } = tried
     readsWait(misses >= MISSES_MAX || rangeBytes >= RANGE_BYTES_MAX)
-    const miss = missOf(() => handle(happening))
+    const first = missOf(() => handle(happening))
+    const miss = first?.isAvoidable === true ? missOf(() => handle({ ...happening, isBrief: true })) : first
     if (miss === undefined) return true
     load(miss, aheadBytes, (isLoaded) => {
       const next = miss.of === 'range' ? aheadRead(tried) : tried

@@ -2,7 +2,7 @@
  * A step as it is recorded: its event, what it has read, and what it has led to.
  *
  * Grammar: step    = cause, (VALUE | NOTE | WITNESS)*, END
- *          cause   = START value | (MESSAGE message | TIMER string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
+ *          cause   = START value | BRIEF?, (MESSAGE message | TIMER string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
  *          message = i32 connection, u64 seq, u64 tid, u16 type, u16 priority, u16 version, u16 compat,
  *                    three u32 lengths, front, middle, data
  *          VALUE   = string key, optional blob: a value of the store, the first time that a step of this file reads it
@@ -33,6 +33,7 @@ const TAG = {
   note: 7,
   witness: 8,
   end: 9,
+  brief: 10,
 } as const
 
 /** What a process is made of besides its store. */
@@ -79,6 +80,7 @@ export interface StepRecord extends Inputs {
 }
 
 export const writeStep = (w: Writer, cause: Cause, inputs: Inputs | undefined, outcome: Outcome): void => {
+  if ('isBrief' in cause) w.u8(TAG.brief)
   if (cause._tag === 'MessageReceived') writeMessage(w, cause)
   else writeCause(w, cause)
   if (inputs !== undefined) writeInputs(w, inputs)
@@ -201,7 +203,7 @@ const NO_ENTROPY = Buffer.alloc(32)
 const readCause = (r: Reader): Cause => {
   const tag = r.u8()
   if (tag === TAG.start) return readValue(r) as Start
-  const happening = readHappening(r, tag)
+  const happening = tag === TAG.brief ? { ...readHappening(r, r.u8()), isBrief: true } : readHappening(r, tag)
   return {
     ...happening,
     now: r.f64(),

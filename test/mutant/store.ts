@@ -159,5 +159,11 @@ export const CACHES: MutantKind = {
       '    tickServices(turn)\n',
       'liveness',
     ),
+    inFile('monitor/request/waiter.ts')(
+      'PaxosWaitsForReaders',
+      'turn.serve(work)',
+      'turn.spend(work)',
+      'liveness',
+    ),
   ],
 }

@@ -41,7 +41,7 @@ export const sendAnswersDue = (turn: Turn<'request'>): void => {
   if (answersDue.length === 0) return
   const [answers, rest] = taken(answersDue, turn.room)
   turn.update({ answersDue: rest.length === 0 ? EMPTY_FIFO : rest })
-  turn.spend(answers.length)
+  turn.serve(answers.length)
   runServiceEffects(turn, answers)
   if (rest.length > 0) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
 }

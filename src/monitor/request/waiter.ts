@@ -33,7 +33,7 @@ export const wakeWaiters = (turn: Turn<'request'>, holds: (until: Condition) => 
   }
   const [woken, waiters, work] = all.take(holds, room, osdCountOf(turn))
   const hasMore = work >= room
-  turn.spend(work)
+  turn.serve(work)
   const wakingCount = hasMore ? Math.max(1, before + work / REQUEST_WORK) : 0
   if (woken.length > 0 || wakingCount !== before) turn.update({ waiters, wakingCount })
   if (hasMore) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })

@@ -123,7 +123,7 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
     for (const connection of around(sessions, next)) {
       if (turn.room <= 0) break
       checked.push(connection)
-      turn.spend(1)
+      turn.serve(1)
       for (const what of turn.state.sessions.get(connection)?.subscriptions.keys() ?? [])
         if (ruleOf(what)?.service === service) checkSubscription(turn, connection, what)
     }

@@ -219,7 +219,7 @@ export class CrushDraft {
     return true
   }
 
-  /** The same without the buckets above, for which `raiseWeight` must follow. */
+  /** The same without the buckets above: the caller updates their sums, for example with `raiseWeight`. */
   setWeightInside(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
     const bucket = this.bucket(bucketId)
     const position = bucket?.items.indexOf(item) ?? -1

@@ -19,7 +19,7 @@ export const MISSES_MAX = 64
 export const LANE_EVENTS_MAX = 256
 export const RANGE_BYTES_MAX = 32 << 20
 /** Initial read-ahead in a range; each miss of the same event doubles it. */
-const AHEAD_BYTES_MIN = 256 << 10
+const AHEAD_BYTES_MIN = 32 << 10
 
 /** An event without its stamp, which it gets when it is handled. */
 type Unstamped<A> = A extends unknown ? Omit<A, keyof Stamp> : never

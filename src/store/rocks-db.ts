@@ -5,10 +5,10 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
-import koffi from 'koffi'
 import { known } from '../base/assert.ts'
 import { ReadTurns } from './read-turns.ts'
-import { checked, later, outcome } from './rocksdb-call.ts'
+import { Cursor, Walk } from './rocks-cursor.ts'
+import { checked, copyOf, later, outcome } from './rocksdb-call.ts'
 import type { ErrorOut, Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
 import { SharedLoads } from './shared-loads.ts'
 import { StoreMeasures } from './store-measures.ts'
@@ -21,8 +21,8 @@ const MEMTABLE_BYTES = 32 << 20
 /** Enough for the full map of 10,000 OSDs, twice. */
 const SPARE_BATCH_BYTES_MAX = 12 << 20
 
-/** Entries that a walk reads before it lets others read. */
-const TURN_ENTRIES_MAX = 256
+/** Calls in the pool that a walk makes before it lets others read. */
+const TURN_CALLS_MAX = 256
 
 /**
  * The default of mon_rocksdb_options, and a table format that every release of Ceph from 16 on can read: by default RocksDB
@@ -146,33 +146,21 @@ export class RocksDb {
     return E.map(() => undefined)(slice)
   }
 
-  /**
-   * Reads the entries from `from` on into the block cache, until `visit` returns false. Each entry is a separate call in the
-   * pool, because any of them may need the disk.
-   */
+  /** Reads the entries from `from` on into the block cache, until `visit` returns false. */
   walk(from: Buffer, visit: (key: Buffer, valueBytes: number) => boolean): TE.TaskEither<Error, void> {
-    const { library, db, turns } = this
     return this.operation(async () => {
-      const iterator = library.iteratorCreate(db, library.plainRead)
-      const cursor = new Cursor(library, iterator)
-      let move = (done: (failure: unknown, moved: unknown) => void): void => {
-        library.iteratorSeek.async(iterator, from, from.length, done)
-      }
-      let key: ReturnType<typeof cursor.key> = E.left(CLOSED)
+      const walk = new Walk(this.library, this.db, from, visit)
+      let isOn: E.Either<Error, boolean> = E.right(true)
       const walkOn = async (): Promise<boolean> => {
-        for (let entries = 0; entries < TURN_ENTRIES_MAX; entries++) {
-          const moved = this.isClosing ? E.left(CLOSED) : await later(library, (_error, done) => move(done))
-          key = E.flatMap(() => cursor.key())(moved)
-          if (E.isLeft(key) || key.right === undefined || !visit(key.right, cursor.valueBytes())) return false
-          move = (done) => {
-            library.iteratorNext.async(iterator, done)
-          }
+        for (let calls = 0; calls < TURN_CALLS_MAX; calls++) {
+          isOn = this.isClosing ? E.left(CLOSED) : await walk.advance()
+          if (E.isLeft(isOn) || !isOn.right) return false
         }
         return true
       }
-      while (await turns.take('walk', walkOn));
-      cursor.close()
-      return E.map(() => undefined)(key)
+      while (await this.turns.take('walk', walkOn));
+      walk.close()
+      return E.map(() => undefined)(isOn)
     })
   }
 
@@ -300,44 +288,6 @@ export class RocksDb {
   }
 }
 
-/** A position among the entries of a database. */
-class Cursor {
-  private readonly library: RocksdbLibrary
-  private readonly iterator: Pointer
-  private readonly length: Out<number> = [0]
-
-  constructor(library: RocksdbLibrary, iterator: Pointer) {
-    this.library = library
-    this.iterator = iterator
-  }
-
-  /** The key at this position; undefined after the last one. */
-  key(): E.Either<Error, Buffer | undefined> {
-    const { library, iterator, length } = this
-    return library.iteratorValid(iterator) !== 0
-      ? E.right(copyOf(library.iteratorKey(iterator, length), length))
-      : iteratorEnd(library, iterator)
-  }
-
-  /** The value of the key at this position. */
-  value(): Buffer {
-    return copyOf(this.library.iteratorValue(this.iterator, this.length), this.length)
-  }
-
-  valueBytes(): number {
-    this.library.iteratorValue(this.iterator, this.length)
-    return this.length[0]
-  }
-
-  next(): void {
-    this.library.iteratorNext(this.iterator)
-  }
-
-  close(): void {
-    this.library.iteratorDestroy(this.iterator)
-  }
-}
-
 const addToBatch = (library: RocksdbLibrary, batch: Pointer, op: BatchOp): void => {
   if (op.type === 'put') library.batchPut(batch, op.key, op.key.length, op.value, op.value.length)
   else if (op.type === 'delete') library.batchDelete(batch, op.key, op.key.length)
@@ -357,16 +307,5 @@ const optionsOf = (library: RocksdbLibrary, text: string): E.Either<Error, Point
   return E.map(() => options)(set)
 }
 
-/** Why the iterator has stopped: an error, or undefined at the end of the entries. */
-const iteratorEnd = (library: RocksdbLibrary, iterator: Pointer): E.Either<Error, undefined> =>
-  checked(library, (error) => {
-    library.iteratorError(iterator, error)
-  })
-
 /** Whether a read has failed only because it did not wait for the disk. */
 export const isIncomplete = ({ message }: Error): boolean => message.startsWith('Result incomplete')
-
-const copyOf = (memory: Pointer, [length]: Out<number>): Buffer => {
-  const bytes = koffi.decode(memory, 'uint8_t', length) as Uint8Array
-  return Buffer.from(bytes.buffer, bytes.byteOffset, length)
-}

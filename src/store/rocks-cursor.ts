@@ -1,0 +1,105 @@
+/** RocksDB's iterators: one that is moved on the calling thread, and one that leaves the disk to libuv's pool. */
+import * as E from 'fp-ts/lib/Either.js'
+import { checked, copyOf, later } from './rocksdb-call.ts'
+import type { Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
+
+/** A position among the entries of a database. */
+export class Cursor {
+  private readonly library: RocksdbLibrary
+  private readonly iterator: Pointer
+  private readonly length: Out<number> = [0]
+
+  constructor(library: RocksdbLibrary, iterator: Pointer) {
+    this.library = library
+    this.iterator = iterator
+  }
+
+  /** The key at this position; undefined after the last one. */
+  key(): E.Either<Error, Buffer | undefined> {
+    const { library, iterator, length } = this
+    return library.iteratorValid(iterator) !== 0
+      ? E.right(copyOf(library.iteratorKey(iterator, length), length))
+      : iteratorEnd(library, iterator)
+  }
+
+  /** The value of the key at this position. */
+  value(): Buffer {
+    return copyOf(this.library.iteratorValue(this.iterator, this.length), this.length)
+  }
+
+  valueBytes(): number {
+    this.library.iteratorValue(this.iterator, this.length)
+    return this.length[0]
+  }
+
+  next(): void {
+    this.library.iteratorNext(this.iterator)
+  }
+
+  close(): void {
+    this.library.iteratorDestroy(this.iterator)
+  }
+}
+
+/** Why the iterator has stopped: an error, or undefined at the end of the entries. */
+const iteratorEnd = (library: RocksdbLibrary, iterator: Pointer): E.Either<Error, undefined> =>
+  checked(library, (error) => {
+    library.iteratorError(iterator, error)
+  })
+
+/** Entries that a walk reads on the calling thread in one go: about a millisecond. */
+const RUN_ENTRIES_MAX = 512
+
+/**
+ * Visits the entries from a key on, without waiting for the disk on the calling thread. A call in the pool ends only in the next
+ * turn of the event loop, which in a busy monitor takes long. So only the move to an entry that is not in memory is such a call.
+ *
+ * A second iterator, which reads only from memory, moves first and so tells where that is. It does not decide what is visited: it
+ * can mistake the end of a table for the end of its level. Then a few blocks are read on the calling thread.
+ */
+export class Walk {
+  private readonly library: RocksdbLibrary
+  private readonly iterator: Pointer
+  private readonly scout: Pointer
+  private readonly cursor: Cursor
+  private readonly visit: (key: Buffer, valueBytes: number) => boolean
+  private from: Buffer | undefined
+
+  constructor(library: RocksdbLibrary, db: Pointer, from: Buffer, visit: Walk['visit']) {
+    this.library = library
+    this.iterator = library.iteratorCreate(db, library.plainRead)
+    this.scout = library.iteratorCreate(db, library.cachedRead)
+    this.cursor = new Cursor(library, this.iterator)
+    this.visit = visit
+    this.from = from
+  }
+
+  /** Makes one call in the pool, and visits what is in memory then. False at the end, or when `visit` has returned false. */
+  async advance(): Promise<E.Either<Error, boolean>> {
+    const { library, iterator, from } = this
+    const moved = await later(library, (_error, done) => {
+      if (from === undefined) library.iteratorNext.async(iterator, done)
+      else library.iteratorSeek.async(iterator, from, from.length, done)
+    })
+    this.from = undefined
+    return E.flatMap(() => this.visitRun())(moved)
+  }
+
+  private visitRun(): E.Either<Error, boolean> {
+    const { library, cursor, scout } = this
+    for (let count = 1; ; count++) {
+      const key = cursor.key()
+      if (E.isLeft(key)) return key
+      if (key.right === undefined || !this.visit(key.right, cursor.valueBytes())) return E.right(false)
+      if (count === 1) library.iteratorSeek(scout, key.right, key.right.length)
+      if (library.iteratorValid(scout) !== 0) library.iteratorNext(scout)
+      if (library.iteratorValid(scout) === 0 || count === RUN_ENTRIES_MAX) return E.right(true)
+      cursor.next()
+    }
+  }
+
+  close(): void {
+    this.cursor.close()
+    this.library.iteratorDestroy(this.scout)
+  }
+}

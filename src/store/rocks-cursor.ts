@@ -1,13 +1,13 @@
 /** RocksDB's iterators: one that is moved on the calling thread, and one that leaves the disk to libuv's pool. */
 import * as E from 'fp-ts/lib/Either.js'
-import { checked, copyOf, later } from './rocksdb-call.ts'
-import type { Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
+import { checked, later } from './rocksdb-call.ts'
+import type { Pointer, RocksdbLibrary, SizeOut } from './rocksdb-library.ts'
 
 /** A position among the entries of a database. */
 export class Cursor {
   private readonly library: RocksdbLibrary
   private readonly iterator: Pointer
-  private readonly length: Out<number> = [0]
+  private readonly length: SizeOut = new Uint32Array(2)
 
   constructor(library: RocksdbLibrary, iterator: Pointer) {
     this.library = library
@@ -18,18 +18,25 @@ export class Cursor {
   key(): E.Either<Error, Buffer | undefined> {
     const { library, iterator, length } = this
     return library.iteratorValid(iterator) !== 0
-      ? E.right(copyOf(library.iteratorKey(iterator, length), length))
+      ? E.right(this.copyOf(library.iteratorKey(iterator, length)))
       : iteratorEnd(library, iterator)
   }
 
   /** The value of the key at this position. */
   value(): Buffer {
-    return copyOf(this.library.iteratorValue(this.iterator, this.length), this.length)
+    return this.copyOf(this.library.iteratorValue(this.iterator, this.length))
   }
 
   valueBytes(): number {
     this.library.iteratorValue(this.iterator, this.length)
-    return this.length[0]
+    return this.length[0] ?? 0
+  }
+
+  /** Small entries share their memory: a buffer for each would take longer than all else. */
+  private copyOf(memory: Pointer): Buffer {
+    const bytes = Buffer.allocUnsafe(this.length[0] ?? 0)
+    if (bytes.length > 0) this.library.copy(bytes, memory, bytes.length)
+    return bytes
   }
 
   next(): void {

@@ -5,10 +5,11 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
+import koffi from 'koffi'
 import { known } from '../base/assert.ts'
 import { ReadTurns } from './read-turns.ts'
 import { Cursor, Walk } from './rocks-cursor.ts'
-import { checked, copyOf, later, outcome } from './rocksdb-call.ts'
+import { checked, later, outcome } from './rocksdb-call.ts'
 import type { ErrorOut, Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
 import { SharedLoads } from './shared-loads.ts'
 import { StoreMeasures } from './store-measures.ts'
@@ -309,3 +310,9 @@ const optionsOf = (library: RocksdbLibrary, text: string): E.Either<Error, Point
 
 /** Whether a read has failed only because it did not wait for the disk. */
 export const isIncomplete = ({ message }: Error): boolean => message.startsWith('Result incomplete')
+
+/** The bytes at `memory`, which RocksDB owns. */
+const copyOf = (memory: Pointer, [length]: Out<number>): Buffer => {
+  const bytes = koffi.decode(memory, 'uint8_t', length) as Uint8Array
+  return Buffer.from(bytes.buffer, bytes.byteOffset, length)
+}

@@ -14,6 +14,8 @@ import type { StoreMiss } from './unread.ts'
 
 /** Total size of the loaded ranges that are remembered: less than the block cache, and more than one event reads. */
 const LOADED_BYTES_MAX = 40 << 20
+/** A smaller range counts as so much, which limits their number. */
+const SPAN_BYTES_MIN = 32 << 10
 
 interface Span {
   readonly from: Buffer
@@ -25,6 +27,8 @@ interface Span {
 /** Ranges that were loaded recently. If the cache has evicted one of them, reading it waits for the disk. */
 export class LoadedRanges {
   private spans: readonly Span[] = []
+  /** The one that was found last: a reader asks for each entry. */
+  private recent: Span | undefined
   /** By the key where they begin. */
   private readonly loads = new SharedLoads<E.Either<Error, void>>()
 
@@ -43,9 +47,10 @@ export class LoadedRanges {
 
   /** The loaded span that includes the entry after `key`. */
   private spanOf(key: Buffer): Span | undefined {
-    return this.spans.find(
-      ({ from, last }) => from.compare(key) <= 0 && (last === undefined || key.compare(last) < 0),
-    )
+    const includes = ({ from, last }: Span): boolean =>
+      from.compare(key) <= 0 && (last === undefined || key.compare(last) < 0)
+    if (this.recent === undefined || !includes(this.recent)) this.recent = this.spans.find(includes)
+    return this.recent
   }
 
   /** Whether the first entry from `key` on, or the one after `key`, can be read without waiting. */
@@ -57,16 +62,17 @@ export class LoadedRanges {
 
   /** The beginning of the first loaded span after `key`; a load from `key` on may end there. */
   nextAfter(key: Buffer): Buffer | undefined {
-    return this.spans
-      .map(({ from }) => from)
-      .filter((from) => from.compare(key) > 0)
-      .sort((a, b) => a.compare(b))[0]
+    let next: Buffer | undefined
+    for (const { from } of this.spans)
+      if (from.compare(key) > 0 && (next === undefined || from.compare(next) < 0)) next = from
+    return next
   }
 
   add(span: Span): void {
     let bytes = 0
+    this.recent = undefined
     this.spans = [span, ...this.spans].filter(
-      (one) => (bytes += one.bytes) <= LOADED_BYTES_MAX || one === span,
+      (one) => (bytes += Math.max(one.bytes, SPAN_BYTES_MIN)) <= LOADED_BYTES_MAX || one === span,
     )
   }
 }

@@ -1,7 +1,7 @@
 /** Calls of RocksDB's functions, on this thread or in libuv's pool, and the errors that they report. */
 import * as E from 'fp-ts/lib/Either.js'
 import koffi from 'koffi'
-import type { ErrorOut, Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
+import type { ErrorOut, RocksdbLibrary } from './rocksdb-library.ts'
 
 /** After this time, a call that koffi has refused is tried again. */
 const REFUSED_MS = 5
@@ -48,10 +48,4 @@ export const outcome = <A>(library: RocksdbLibrary, [text]: ErrorOut, result: A)
   const message = koffi.decode.string(text)
   library.free(text)
   return E.left(new Error(message))
-}
-
-/** The bytes at `memory`, which RocksDB owns. */
-export const copyOf = (memory: Pointer, [length]: Out<number>): Buffer => {
-  const bytes = koffi.decode(memory, 'uint8_t', length) as Uint8Array
-  return Buffer.from(bytes.buffer, bytes.byteOffset, length)
 }

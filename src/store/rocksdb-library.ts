@@ -12,10 +12,14 @@ import { wholeLibrary } from './whole-library.ts'
 export type Pointer = bigint
 /** An output parameter for one value. */
 export type Out<A> = [A]
+/** An output parameter for a size_t, its lower half first. It is passed five times as fast as an Out. */
+export type SizeOut = Uint32Array
 export type ErrorOut = Out<Pointer | null>
 
 export interface RocksdbLibrary {
   readonly free: (memory: Pointer) => void
+  /** memcpy of the C library. */
+  readonly copy: (to: Buffer, from: Pointer, bytes: number) => void
   readonly optionsCreate: () => Pointer
   readonly optionsDestroy: (options: Pointer) => void
   /** Writes to `changed` the options `base` with the changes in `text`, in RocksDB's notation. */
@@ -83,8 +87,8 @@ export interface RocksdbLibrary {
   readonly iteratorNext: KoffiFunc<(iterator: Pointer) => void>
   readonly iteratorValid: (iterator: Pointer) => number
   /** Key and value belong to the iterator, and are valid until it moves. */
-  readonly iteratorKey: (iterator: Pointer, bytes: Out<number>) => Pointer
-  readonly iteratorValue: (iterator: Pointer, bytes: Out<number>) => Pointer
+  readonly iteratorKey: (iterator: Pointer, bytes: SizeOut) => Pointer
+  readonly iteratorValue: (iterator: Pointer, bytes: SizeOut) => Pointer
   readonly iteratorError: (iterator: Pointer, error: ErrorOut) => void
 }
 
@@ -156,6 +160,7 @@ const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
   setReadTier(cachedRead, BLOCK_CACHE_TIER)
   return {
     free: nothing('free', POINTER),
+    copy: library.func('memcpy', 'void', [POINTER, POINTER, SIZE]),
     optionsCreate: of('options_create', POINTER),
     optionsDestroy: nothing('options_destroy', POINTER),
     optionsFromText: nothing('get_options_from_string', POINTER, 'str', POINTER, ERROR_OUT),
@@ -199,8 +204,8 @@ const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
     iteratorSeek: nothing('iter_seek', POINTER, POINTER, SIZE),
     iteratorNext: nothing('iter_next', POINTER),
     iteratorValid: of('iter_valid', FLAG, POINTER),
-    iteratorKey: of('iter_key', POINTER, POINTER, SIZE_OUT),
-    iteratorValue: of('iter_value', POINTER, POINTER, SIZE_OUT),
+    iteratorKey: of('iter_key', POINTER, POINTER, POINTER),
+    iteratorValue: of('iter_value', POINTER, POINTER, POINTER),
     iteratorError: nothing('iter_get_error', POINTER, ERROR_OUT),
   }
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { encodeMessage } from '../../src/message/message.ts'
+import { RESETS_MAX } from '../../src/service/config/command/reset.ts'
 import { StoreView } from '../../src/store/view.ts'
 import { FSID } from '../service/context.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
@@ -13,12 +14,10 @@ const set = (osd: number, value: number) => ({
   value: `${value}`,
 })
 
-/** Sends all commands at once, in their order; gives the number of commits until all have succeeded. */
-const atOnce = (quorum: SimulatedQuorum, commands: readonly Readonly<Record<string, unknown>>[]): number => {
-  let commits = 0
-  quorum.onStep = ({ index, state }, before) => {
-    if (index === 0 && state.services.config.lastCommitted > before.services.config.lastCommitted) commits++
-  }
+type Commands = readonly Readonly<Record<string, unknown>>[]
+
+/** Sends all commands at once, in their order; gives their results. */
+const resultsOf = (quorum: SimulatedQuorum, commands: Commands): readonly number[] => {
   const client = quorum.client(0)
   const { connection } = client
   for (const [i, fields] of commands.entries()) {
@@ -27,10 +26,19 @@ const atOnce = (quorum: SimulatedQuorum, commands: readonly Readonly<Record<stri
     const raw = encodeMessage(message, { tid: BigInt(i + 1) })
     quorum.happen(quorum.mon(0), { _tag: 'MessageReceived', connection, raw, message })
   }
-  for (let tid = 1n; tid <= commands.length; tid++) {
-    quorum.until(() => client.answers(tid).length > 0)
-    assert.equal(client.answers(tid)[0]!.result, 0)
+  return commands.map((_, i) => {
+    quorum.until(() => client.answers(BigInt(i + 1)).length > 0)
+    return client.answers(BigInt(i + 1))[0]!.result
+  })
+}
+
+/** The same; gives the number of commits until all have succeeded. */
+const atOnce = (quorum: SimulatedQuorum, commands: Commands): number => {
+  let commits = 0
+  quorum.onStep = ({ index, state }, before) => {
+    if (index === 0 && state.services.config.lastCommitted > before.services.config.lastCommitted) commits++
   }
+  assert.deepEqual(new Set(resultsOf(quorum, commands)), new Set([0]))
   return commits
 }
 
@@ -129,6 +137,22 @@ describe('when every OSD stores an option', () => {
     assert.equal(quorum.mon(0).state.services.config.lastCommitted, BigInt(last + 3))
     quorum.ask(0, { prefix: 'config reset', num: last })
     assert.deepEqual(valuesOf(quorum), all)
+  })
+
+  it('one reset too many at once is refused, and the others end', () => {
+    const quorum = started()
+    atOnce(
+      quorum,
+      OSDS.map((osd) => set(osd, 5)),
+    )
+    const codes = resultsOf(
+      quorum,
+      Array.from({ length: RESETS_MAX + 1 }, (_, i) => ({ prefix: 'config reset', num: 3 + i })),
+    )
+    assert.deepEqual(
+      codes.filter((code) => code !== 0),
+      [-11],
+    )
   })
 
   it('commands about one option, and a reset, see what came before them', () => {

@@ -38,7 +38,7 @@ export interface ConfigPending {
   /** Of all its versions. */
   readonly changes: ConfigChanges
   readonly versionCount: number
-  /** By the version to go back to. Only the leader remembers them, until one of them is complete. */
+  /** By the version to go back to. Only the leader remembers them. */
   readonly resets?: ReadonlyMap<string, ResetRead>
 }
 

@@ -1,6 +1,7 @@
 /**
  * `monclave_recorder`: keeps the last steps of a monitor in a few files, each of which can be replayed without the earlier ones.
  * No problem of the recorder ends the monitor: it is logged, and the recording goes on in a new file after PAUSE_MS.
+ * Steps that cannot be replayed without an earlier file never push that file out.
  *
  * Limits: a step is passed to the system within FLUSH_MS, so a killed process loses the steps of that time.
  */
@@ -25,6 +26,10 @@ const BLOCK_BYTES_MAX = 96 << 10
 const UNSENT_BYTES_MAX = 1 << 20
 const PIECES_PER_BLOCK = 4
 const PAUSE_MS = 60_000
+/** After a snapshot that was too large; it doubles with each. The state is large for a moment while a monitor catches up. */
+const RETRY_MS_FIRST = 1000
+/** Left free for the heads of files whose snapshots are given up. */
+const HEADS_BYTES = 16 << 10
 /**
  * The snapshot of a file may take this share of the recording's size, and at most PART_BYTES_MAX, because a replay reads a file at
  * once. With its steps it may take twice as much, so that the file before it stays until the snapshot is complete.
@@ -41,7 +46,13 @@ export class Recorder {
   private readonly tape: Tape
   private readonly files: RecorderFiles
   private readonly partBytes: number
+  private readonly bytesMax: number
   private fileBytes = 0
+  /** Of the earlier files that a replay of the current one needs; Infinity if steps between them are lost. */
+  private neededBytes = 0
+  private retryMs = RETRY_MS_FIRST
+  /** When to try a snapshot again. */
+  private retryAtMs = Infinity
   /** Frames that are not given to `files` yet. */
   private unsent: Buffer[] = []
   private unsentBytes = 0
@@ -58,6 +69,7 @@ export class Recorder {
     const bytesMax = options.int('monclave_recorder_size')
     this.config = config
     this.log = log
+    this.bytesMax = bytesMax
     this.partBytes = Math.min(Math.floor(bytesMax * PART_SHARE), PART_BYTES_MAX)
     this.tape = new Tape(disk, (error) => this.pause(describeSystemError(error)))
     this.files = new RecorderFiles(options.string('monclave_recorder'), name, bytesMax, (why) =>
@@ -81,7 +93,7 @@ export class Recorder {
     }
     const isDue =
       this.pausedUntilMs === undefined
-        ? this.fileBytes >= 2 * this.partBytes
+        ? this.fileBytes >= 2 * this.partBytes || event.awakeMs >= this.retryAtMs
         : event.awakeMs >= this.pausedUntilMs
     if (isDue && this.snapshot === undefined && isBetweenJobs(state)) this.cut(state)
     this.timer ??= setTimeout(() => this.flush(), FLUSH_MS)
@@ -94,8 +106,8 @@ export class Recorder {
   }
 
   close(): Promise<void> {
-    this.flush()
     while (this.snapshot !== undefined) this.addPiece()
+    this.flush()
     return this.files.close()
   }
 
@@ -111,6 +123,8 @@ export class Recorder {
   private cut(state: MonitorState): void {
     this.flush()
     this.pausedUntilMs = undefined
+    this.retryAtMs = Infinity
+    this.neededBytes += this.files.currentBytes
     this.snapshot = { pieces: this.tape.cut(state), frames: [], bytes: 0 }
     this.beginFile()
     this.continueSnapshot()
@@ -130,6 +144,8 @@ export class Recorder {
     if (E.isLeft(next)) this.giveUpSnapshot(next.left)
     else if (next.right.done === true) {
       this.snapshot = undefined
+      this.neededBytes = 0
+      this.retryMs = RETRY_MS_FIRST
       this.fileBytes += snapshot.bytes
       this.files.append([...snapshot.frames, frameBytes(FRAME.complete, Buffer.alloc(0), false)])
     } else {
@@ -145,6 +161,8 @@ export class Recorder {
 
   private giveUpSnapshot(why: string): void {
     this.snapshot = undefined
+    this.retryAtMs = awakeMs() + this.retryMs
+    this.retryMs *= 2
     this.log(`the newest file of the recording can only be replayed after the one before it: ${why}`)
   }
 
@@ -161,9 +179,21 @@ export class Recorder {
     clearTimeout(this.timer)
     this.timer = undefined
     this.endBlock()
-    const { unsent } = this
-    this.dropUnsent()
-    if (unsent.length > 0) this.files.append(unsent)
+    const { unsent, neededBytes, files } = this
+    if (unsent.length === 0) return
+    if (
+      neededBytes === 0 ||
+      neededBytes + files.currentBytes + this.unsentBytes <= this.bytesMax - HEADS_BYTES
+    ) {
+      this.dropUnsent()
+      files.append(unsent)
+    } else if (this.snapshot === undefined)
+      this.pause(
+        "no new file could begin with the monitor's state: raise monclave_recorder_size",
+        this.retryMs,
+      )
+    // These steps wait for their snapshot.
+    else this.timer = setTimeout(() => this.flush(), FLUSH_MS)
   }
 
   private dropUnsent(): void {
@@ -179,13 +209,14 @@ export class Recorder {
     return frameBytes(kind, payload, until <= nowMs)
   }
 
-  private pause(why: string): void {
+  private pause(why: string, ms = PAUSE_MS): void {
+    this.neededBytes = Infinity
     this.tape.pause()
     this.dropUnsent()
     this.snapshot = undefined
     if (this.pausedUntilMs !== undefined) return
-    this.pausedUntilMs = awakeMs() + PAUSE_MS
+    this.pausedUntilMs = awakeMs() + ms
     const folder = this.config.options.string('monclave_recorder')
-    this.log(`the recording in ${folder} pauses for ${PAUSE_MS / 1000} s: ${why}`)
+    this.log(`the recording in ${folder} pauses for ${ms / 1000} s: ${why}`)
   }
 }

@@ -81,15 +81,7 @@ export function* loadChangesets(
   from: bigint,
   last: bigint,
 ): StoreWork<readonly Changeset[]> {
-  const changesets: Changeset[] = []
-  let entries: HistoryEntry[] = []
-  let version = from
-  function* completeBefore(next: bigint): Work<void> {
-    for (; version < next; version++) {
-      changesets.push(yield* changesetOf(version, entries))
-      entries = []
-    }
-  }
+  const byVersion = new Map<bigint, HistoryEntry[]>()
   for (let place: HistoryPlace = { version: from, key: '' }; place.version <= last;) {
     const start = place
     const portion = yield* readLater(
@@ -98,12 +90,15 @@ export function* loadChangesets(
       ({ size }) => size / ENTRIES_PER_WORK,
     )
     for (const entry of portion.entries) {
-      yield* completeBefore(entry.version)
+      const entries = byVersion.get(entry.version) ?? []
+      byVersion.set(entry.version, entries)
       entries.push(entry)
     }
     place = portion.next
-    yield* completeBefore(place.version)
   }
+  const changesets: Changeset[] = []
+  for (let version = from; version <= last; version++)
+    changesets.push(yield* changesetOf(version, byVersion.get(version) ?? []))
   return changesets
 }
 

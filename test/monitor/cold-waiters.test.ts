@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict'
 import { known } from '../../src/base/assert.ts'
-import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
 import { combinedKey } from '../../src/store/key.ts'
-import { put, transactionOf } from '../../src/store/transaction.ts'
 import { assertReplays, livesOf, Recording } from '../replay/recording.ts'
 import { bootAt, largeMap, osdPeer } from './large-cluster.ts'
-import { firstStore } from './simulated-mon.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
+import { startWithMap } from './start-with-map.ts'
 
 const SETTINGS = { size: 3, seed: 1, writeMsMax: [60, 60, 60], missChance: Number.MIN_VALUE }
 const KEYS = Array.from({ length: 300 }, (_, i) => `cold${i}`)
@@ -75,8 +73,7 @@ describe('clients whose data is not in memory', () => {
     const quorum = new SimulatedQuorum(SETTINGS)
     const lives = livesOf(quorum)
     const map = () => quorum.mon(0).state.services.osdmap.map
-    const mkfs = transactionOf([put('mkfs', 'osdmap', osdMapBytes(largeMap(16, 64)))])
-    for (const { index } of quorum.mons) quorum.start(index, firstStore(['a', 'b', 'c']).apply(mkfs))
+    startWithMap(quorum, largeMap(16, 64))
     quorum.until(() => quorum.isQuorum(0, 1, 2) && map().epoch > 0)
     quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
     const seen = map().epoch

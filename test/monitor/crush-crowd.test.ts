@@ -1,19 +1,15 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { CrushDraft } from '../../src/map/crush/draft.ts'
-import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
-import { put, transactionOf } from '../../src/store/transaction.ts'
 import { largeMap, placeCommand } from './large-cluster.ts'
-import { firstStore } from './simulated-mon.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
+import { startWithMap } from './start-with-map.ts'
 
 const OSDS = 320
 
 const started = (size: number): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size, seed: 1 })
-  const mkfs = transactionOf([put('mkfs', 'osdmap', osdMapBytes(largeMap(OSDS, 8)))])
-  const store = firstStore(quorum.mons.map(({ name }) => name)).apply(mkfs)
-  for (const { index } of quorum.mons) quorum.start(index, store)
+  startWithMap(quorum, largeMap(OSDS, 8))
   quorum.ask(0, { prefix: 'osd set', key: 'noout' })
   return quorum
 }

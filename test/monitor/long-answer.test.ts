@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { formatJson } from '../../src/base/json.ts'
 import { finished, mapped } from '../../src/base/work.ts'
-import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { osdMapDump } from '../../src/map/osd-map/dump.ts'
 import { LONG_ANSWERS_MAX } from '../../src/monitor/request/service-effect.ts'
 import { UNSENT_BYTES_MAX } from '../../src/net/limit.ts'
@@ -12,13 +11,11 @@ import { put, transactionOf } from '../../src/store/transaction.ts'
 import { largeMap } from './large-cluster.ts'
 import { firstStore } from './simulated-mon.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
+import { startWithMap } from './start-with-map.ts'
 
 const clusterOf = (osds: number): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
-  quorum.start(
-    0,
-    firstStore(['a']).apply(transactionOf([put('mkfs', 'osdmap', osdMapBytes(largeMap(osds, 8)))])),
-  )
+  startWithMap(quorum, largeMap(osds, 8))
   quorum.ask(0, { prefix: 'osd set', key: 'noout' })
   return quorum
 }

@@ -3,15 +3,15 @@ import assert from 'node:assert/strict'
 import { version } from '../../src/base/brand.ts'
 import { encodeStringMap } from '../../src/codec/type/string-map.ts'
 import { encoded } from '../../src/codec/writer.ts'
-import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { osdIsUp } from '../../src/map/osd-map/osd-map.ts'
 import { ERRNO } from '../../src/service/errno.ts'
 import { combinedKey } from '../../src/store/key.ts'
 import { RANGE_PORTION } from '../../src/store/long-range.ts'
-import { put, transactionOf } from '../../src/store/transaction.ts'
+import { put } from '../../src/store/transaction.ts'
 import { bootAt, largeMap, osdPeer } from './large-cluster.ts'
 import { firstStore } from './simulated-mon.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
+import { startWithMap } from './start-with-map.ts'
 
 const OSDS = 4000
 /** As many as the work of a step allows. */
@@ -34,8 +34,7 @@ const clusterOf = (missChance = Number.MIN_VALUE): SimulatedQuorum => {
       encoded((w) => encodeStringMap(w, new Map(Object.entries(fieldsOf(osd))))),
     ),
   )
-  const map = put('mkfs', 'osdmap', osdMapBytes(largeMap(OSDS, 8)))
-  quorum.start(0, firstStore(['a']).apply(transactionOf([map, ...metadata])))
+  startWithMap(quorum, largeMap(OSDS, 8), metadata)
   quorum.ask(0, { prefix: 'osd set', key: 'noout' })
   return quorum
 }

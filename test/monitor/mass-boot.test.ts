@@ -2,14 +2,12 @@
 import assert from 'node:assert/strict'
 import { known } from '../../src/base/assert.ts'
 import { printLocation } from '../../src/map/crush/location.ts'
-import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { countUpOsds, type OsdMap } from '../../src/map/osd-map/osd-map.ts'
 import type { Message } from '../../src/message/message.ts'
 import { FULL_EPOCH_BOOTS } from '../../src/monitor/commit/pace.ts'
-import { put, transactionOf } from '../../src/store/transaction.ts'
 import { bootAt, classCommand, largeMap, osdPeer, placeCommand } from './large-cluster.ts'
-import { firstStore } from './simulated-mon.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
+import { startWithMap } from './start-with-map.ts'
 
 const OSDS = 1000
 /** EPOCH_MS_PER_OSD in src/monitor/commit/pace.ts. */
@@ -20,9 +18,7 @@ const mapOf = (quorum: SimulatedQuorum): OsdMap => quorum.mon(0).state.services.
 
 const allDown = (options: Readonly<Record<string, string>> = {}, osds = OSDS): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 3, seed: 3, writeMsMax: [4, 4, 4], options })
-  const mkfs = put('mkfs', 'osdmap', osdMapBytes(largeMap(osds, 0)))
-  const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs]))
-  for (const { index } of quorum.mons) quorum.start(index, store)
+  startWithMap(quorum, largeMap(osds, 0))
   quorum.until(() => quorum.isQuorum(0, 1, 2) && mapOf(quorum).epoch > 0)
   quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
   quorum.wait(10_000)

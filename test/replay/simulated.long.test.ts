@@ -1,11 +1,9 @@
 /** Recordings of simulated quorums under random faults, and of a large cluster, replay as recorded from every file on. */
 import assert from 'node:assert/strict'
-import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { countUpOsds } from '../../src/map/osd-map/osd-map.ts'
-import { put, transactionOf } from '../../src/store/transaction.ts'
 import { bootAt, largeMap, osdPeer } from '../monitor/large-cluster.ts'
-import { firstStore } from '../monitor/simulated-mon.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
+import { startWithMap } from '../monitor/start-with-map.ts'
 import { FaultRun } from '../sim/fault-run.ts'
 import { worldOf } from '../sim/world.ts'
 import { assertReplays, type Life, livesOf, Recording } from './recording.ts'
@@ -35,8 +33,7 @@ describe('the recording of a simulated quorum replays', function () {
     const quorum = new SimulatedQuorum({ size: 3, seed: 3, writeMsMax: [4, 4, 4] })
     const lives = livesOf(quorum)
     const map = () => quorum.mon(0).state.services.osdmap.map
-    const mkfs = transactionOf([put('mkfs', 'osdmap', osdMapBytes(largeMap(1000, 64)))])
-    for (const { index } of quorum.mons) quorum.start(index, firstStore(['a', 'b', 'c']).apply(mkfs))
+    startWithMap(quorum, largeMap(1000, 64))
     quorum.until(() => quorum.isQuorum(0, 1, 2) && map().epoch > 0)
     quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
     for (let osd = 0; osd < 200; osd++) {

@@ -19,6 +19,9 @@ import type { TraceStep } from '../trace/record.ts'
  */
 export type Chore = 'CompactStore' | 'DumpLog' | 'ReopenLog' | BackupOrder
 
+export const LOG_SUBSYSTEMS = ['mon', 'paxos', 'auth'] as const
+export type LogSubsystem = (typeof LOG_SUBSYSTEMS)[number]
+
 /** A function is called for its text only when the line is written. */
 export type LogText = string | (() => string)
 
@@ -72,7 +75,7 @@ export type MonitorEffect =
   /** A line for the monitor's own log; level 0 is always shown, higher ones with debug_<subsystem>. */
   | {
       readonly _tag: 'Log'
-      readonly subsystem: 'mon' | 'paxos' | 'auth'
+      readonly subsystem: LogSubsystem
       readonly level: number
       readonly text: LogText
     }

@@ -21,6 +21,8 @@ export interface Stamp {
   readonly awakeMs: number
   /** 32 random bytes. */
   readonly entropy: Buffer
+  /** The step may leave out log lines above this level, which nobody would write. It changes nothing else. */
+  readonly logLevelMax?: number
 }
 
 interface Haste {

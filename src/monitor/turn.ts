@@ -9,7 +9,7 @@ import { transactionOf, type Op, type Transaction } from '../store/transaction.t
 import type { Message } from '../message/message.ts'
 import type { LogLevel } from '../service/contract.ts'
 import { copyOfState } from './copy-state.ts'
-import type { LogText, MonitorEffect } from './effect.ts'
+import type { LogSubsystem, LogText, MonitorEffect } from './effect.ts'
 import type { MonitorEvent, Stamp } from './event.ts'
 import type { MonitorState, Owned, Owner, WriteThen } from './state.ts'
 import type { ClusterLogTask, Task } from './task.ts'
@@ -56,6 +56,9 @@ export class Turn<O extends Owner = never> {
   hasServed = false
   private work: number
   private heavyWork = 0
+  private readonly logLevelMax: number
+  /** The options for which `logLevelMax` holds. */
+  private readonly firstConfig: MonitorState['config']
   readonly now: number
   readonly bootMs: number
   readonly awakeMs: number
@@ -70,6 +73,8 @@ export class Turn<O extends Owner = never> {
     this.bootMs = event.bootMs
     this.awakeMs = event.awakeMs
     this.entropy = event.entropy
+    this.logLevelMax = event.logLevelMax ?? Infinity
+    this.firstConfig = state.config
     this.work = '_tag' in event && event.isBrief === true ? WORK_MAX : 0
     this.received =
       '_tag' in event && event._tag === 'MessageReceived'
@@ -185,8 +190,9 @@ export class Turn<O extends Owner = never> {
    * Writes a line to this monitor's own log. For a line that is seldom written, pass a function: it is called only when
    * needed.
    */
-  log(level: number, text: LogText, subsystem: 'mon' | 'paxos' | 'auth' = 'mon'): void {
-    this.emit({ _tag: 'Log', subsystem, level, text })
+  log(level: number, text: LogText, subsystem: LogSubsystem = 'mon'): void {
+    if (level <= this.logLevelMax || this.state.config !== this.firstConfig)
+      this.emit({ _tag: 'Log', subsystem, level, text })
   }
 
   /** A line for the cluster log, in this monitor's name. */

@@ -52,7 +52,7 @@ export class Recorder {
   private neededBytes = 0
   private retryMs = RETRY_MS_FIRST
   /** When to try a snapshot again. */
-  private retryAtMs = Infinity
+  private retryAtMs: number | undefined
   /** Frames that are not given to `files` yet. */
   private unsent: Buffer[] = []
   private unsentBytes = 0
@@ -91,11 +91,7 @@ export class Recorder {
       // However busy the monitor is, its steps do not outgrow the snapshot.
       for (let i = 0; i < PIECES_PER_BLOCK; i++) this.addPiece()
     }
-    const isDue =
-      this.pausedUntilMs === undefined
-        ? this.fileBytes >= 2 * this.partBytes || event.awakeMs >= this.retryAtMs
-        : event.awakeMs >= this.pausedUntilMs
-    if (isDue && this.snapshot === undefined && isBetweenJobs(state)) this.cut(state)
+    if (this.isCutDue(event) && this.snapshot === undefined && isBetweenJobs(state)) this.cut(state)
     this.timer ??= setTimeout(() => this.flush(), FLUSH_MS)
     return this.tape.step(state, event)
   }
@@ -111,6 +107,14 @@ export class Recorder {
     return this.files.close()
   }
 
+  private isCutDue(event: MonitorEvent): boolean {
+    if (this.pausedUntilMs !== undefined) return event.awakeMs >= this.pausedUntilMs
+    return (
+      this.fileBytes >= 2 * this.partBytes ||
+      (this.retryAtMs !== undefined && event.awakeMs >= this.retryAtMs)
+    )
+  }
+
   private beginFile(): void {
     const { name, startedMs } = this.config
     this.fileBytes = 0
@@ -123,7 +127,7 @@ export class Recorder {
   private cut(state: MonitorState): void {
     this.flush()
     this.pausedUntilMs = undefined
-    this.retryAtMs = Infinity
+    this.retryAtMs = undefined
     this.neededBytes += this.files.currentBytes
     this.snapshot = { pieces: this.tape.cut(state), frames: [], bytes: 0 }
     this.beginFile()

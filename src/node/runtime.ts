@@ -213,7 +213,8 @@ class Runtime {
 
   private handle(happening: Happening): void {
     if (this.isEnding) return
-    const stamp: Stamp = { now: now(), bootMs: bootMs(), awakeMs: awakeMs(), entropy: this.entropy.next() }
+    const [entropy, logLevelMax] = [this.entropy.next(), this.setup.logger.levelMax()]
+    const stamp: Stamp = { now: now(), bootMs: bootMs(), awakeMs: awakeMs(), entropy, logLevelMax }
     const before = this.state
     const event = Object.assign(stamp, happening)
     const [state, effects] = (this.recorder?.step ?? step)(before, event)

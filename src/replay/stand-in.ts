@@ -32,8 +32,21 @@ export const standInKey = (key: CryptoKey): CryptoKey => {
 /** The text of a key of either type with a secret of 16 or 32 bytes: see auth/crypto-key.ts. */
 const KEY_TEXT = /A[Qg][A-D][A-Za-z0-9+/]{11}AA(?:[A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{43}=)/g
 
+const KEY_MARK = Buffer.from('AA')
+const KEY_MARK_AT = 14
+
+/** Where KEY_TEXT may first match, or -1. Most blocks of a recording have no such place, and need not become a string. */
+const firstPossibleKey = (bytes: Buffer): number => {
+  let at = bytes.indexOf(KEY_MARK, KEY_MARK_AT)
+  while (at >= 0 && bytes[at - KEY_MARK_AT] !== KEY_MARK[0]) at = bytes.indexOf(KEY_MARK, at + 1)
+  return at - KEY_MARK_AT
+}
+
 /** Keys as keyrings and commands spell them, wherever they are. */
-export const hideKeyTexts = (bytes: Buffer): void => {
+export const hideKeyTexts = (whole: Buffer): void => {
+  const first = firstPossibleKey(whole)
+  if (first < 0) return
+  const bytes = whole.subarray(first)
   for (const found of bytes.toString('latin1').matchAll(KEY_TEXT)) {
     const key = parseCryptoKey(found[0])
     if (key === undefined) continue

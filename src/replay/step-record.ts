@@ -21,7 +21,7 @@ import { splitKey } from '../store/key.ts'
 import type { Digest } from './digest.ts'
 import { hideStored } from './stand-in.ts'
 import { hideInMessage, mayHaveSecret } from './stand-in-message.ts'
-import { readValue, writeCopy, writeText, writeValue } from './value.ts'
+import { readValue, writeCopy, writeValue } from './value.ts'
 
 const TAG = {
   start: 1,
@@ -79,10 +79,8 @@ export interface StepRecord extends Inputs {
   readonly outcome: Outcome
 }
 
-export const writeStep = (w: Writer, cause: Cause, inputs: Inputs | undefined, outcome: Outcome): void => {
-  if ('isBrief' in cause) w.u8(TAG.brief)
-  if (cause._tag === 'MessageReceived') writeMessage(w, cause)
-  else writeCause(w, cause)
+/** What follows the cause of a step. */
+export const writeRest = (w: Writer, inputs: Inputs | undefined, outcome: Outcome): void => {
   if (inputs !== undefined) writeInputs(w, inputs)
   writeEnd(w, outcome)
 }
@@ -90,12 +88,12 @@ export const writeStep = (w: Writer, cause: Cause, inputs: Inputs | undefined, o
 const writeInputs = (w: Writer, { values, notes, witnessed }: Inputs): void => {
   for (const [key, value] of values) {
     w.u8(TAG.value)
-    writeText(w, key)
+    w.string(key)
     w.optional(value, (out, bytes) => writeCopy(out, bytes, (copy) => hideStored(...splitKey(key), copy)))
   }
   for (const [label, result] of witnessed) {
     w.u8(TAG.witness)
-    writeText(w, label)
+    w.string(label)
     writeValue(w, result)
   }
   for (const note of notes) {
@@ -113,27 +111,43 @@ const viewOf = (out: Buffer): DataView => {
   return view
 }
 
-type Received = Extract<MonitorEvent, { _tag: 'MessageReceived' }>
+export type Received = Extract<MonitorEvent, { _tag: 'MessageReceived' }>
 
-const writeCause = (w: Writer, cause: Exclude<Cause, Received>): void => {
-  switch (cause._tag) {
-    case 'Start':
-      w.u8(TAG.start)
-      writeValue(w, cause)
-      return
-    case 'TimerFired':
-      w.u8(TAG.timer)
-      writeText(w, cause.timer)
-      break
-    case 'WriteDone':
-      w.u8(TAG.written)
-      w.u32(cause.write)
-      break
-    default: {
-      const { now: _now, bootMs: _bootMs, awakeMs: _awakeMs, entropy: _entropy, ...happening } = cause
-      w.u8(TAG.event)
-      writeValue(w, happening)
-    }
+export const writeCause = (w: Writer, cause: Cause): void => {
+  if (cause._tag === 'Start') {
+    w.u8(TAG.start)
+    writeValue(w, cause)
+    return
+  }
+  if (cause.isBrief === true) w.u8(TAG.brief)
+  if (cause._tag === 'WriteDone') writeWritten(w, cause)
+  else if (cause._tag === 'MessageReceived') writeMessage(w, cause)
+  else writeOther(w, cause)
+}
+
+const writeWritten = (w: Writer, cause: Extract<MonitorEvent, { _tag: 'WriteDone' }>): void => {
+  const at = w.length
+  const to = viewOf(w.bytesAt(WRITTEN_BYTES + STAMP_BYTES))
+  to.setUint8(at, TAG.written)
+  to.setUint32(at + 1, cause.write, true)
+  setStamp(to, at + WRITTEN_BYTES, cause.now, cause.bootMs, cause.awakeMs)
+}
+
+const writeOther = (w: Writer, cause: MonitorEvent): void => {
+  if (cause._tag === 'TimerFired') {
+    w.u8(TAG.timer)
+    w.string(cause.timer)
+  } else {
+    const {
+      now: _now,
+      bootMs: _boot,
+      awakeMs: _awake,
+      entropy: _entropy,
+      logLevelMax: _level,
+      ...happening
+    } = cause
+    w.u8(TAG.event)
+    writeValue(w, happening)
   }
   setStamp(viewOf(w.bytesAt(STAMP_BYTES)), w.length - STAMP_BYTES, cause.now, cause.bootMs, cause.awakeMs)
 }
@@ -148,9 +162,14 @@ const setStamp = (to: DataView, at: number, now: number, bootMs: number, awakeMs
 // What is written for most steps is written in one piece, which takes half as long as field by field.
 const STAMP_BYTES = 24
 const MESSAGE_HEAD_BYTES = 41
+const WRITTEN_BYTES = 5
 const END_BYTES = 18
 
-const writeMessage = (w: Writer, { connection, raw, message, now, bootMs, awakeMs }: Received): void => {
+/** For a step that is not brief, the same as `writeCause`. */
+export const writeMessage = (
+  w: Writer,
+  { connection, raw, message, now, bootMs, awakeMs }: Received,
+): void => {
   const { front, middle, data } = raw
   const at = w.length
   const frontAt = at + MESSAGE_HEAD_BYTES

@@ -21,7 +21,17 @@ import { StoreView } from '../store/view.ts'
 import { digestOf, StateHasher } from './digest.ts'
 import { snapshotOf } from './snapshot.ts'
 import { hideKeyTexts } from './stand-in.ts'
-import { type Cause, type Failure, type Listing, type Note, type Inputs, writeStep } from './step-record.ts'
+import {
+  type Cause,
+  type Failure,
+  type Listing,
+  type Note,
+  type Inputs,
+  type Received,
+  writeMessage,
+  writeCause,
+  writeRest,
+} from './step-record.ts'
 
 export type Stepped = readonly [MonitorState, readonly MonitorEffect[]]
 
@@ -42,6 +52,8 @@ interface Gathered extends Inputs {
 /** A step that is not written yet. */
 interface Kept {
   readonly cause: Cause
+  /** The cause again, if it is a message and the step was not brief. Later, the kind of an event takes longer to find out. */
+  message: Received | undefined
   /** Most steps have none. */
   inputs: Gathered | undefined
   /** Or why the step has not come to its end. */
@@ -49,6 +61,22 @@ interface Kept {
 }
 
 const inputsOf = (kept: Kept): Gathered => (kept.inputs ??= { values: [], notes: [], witnessed: [] })
+
+/** Writes end in their order, so those that are not on disk are the last ones. `before`: those before the first step. */
+const unflushedAfter = (kept: readonly Kept[], before: readonly Transaction[]): readonly Transaction[] => {
+  let count: number | undefined
+  const newestFirst: Transaction[] = []
+  for (let i = kept.length - 1; i >= 0 && newestFirst.length < (count ?? Infinity); i--) {
+    const stepped = kept[i]?.stepped
+    if (typeof stepped !== 'object') continue
+    count ??= stepped[0].writes.length
+    if (count > 0)
+      for (const effect of stepped[1].toReversed())
+        if (effect._tag === 'Write') newestFirst.push(effect.transaction)
+  }
+  if (count === undefined) return before
+  return count === 0 ? [] : [...before, ...newestFirst.reverse()].slice(-count)
+}
 
 export class Tape {
   /** How many steps the process has made, recorded or not. */
@@ -66,9 +94,8 @@ export class Tape {
   private hasMissed = false
   private readonly hasher = new StateHasher()
   private readonly knownKeys = new Set<string>()
-  /** The transactions of `writes`, which are those of the last step that is written. */
-  private readonly unflushed: Transaction[] = []
-  private writes: MonitorState['writes'] = []
+  /** The writes that are not on disk after the last step that is written. */
+  private unflushed: readonly Transaction[] = []
 
   /** An error of the recording never reaches the monitor: it is given to `onError`, and the recording pauses. */
   constructor(disk: Disk, onError: Tape['onError']) {
@@ -91,7 +118,9 @@ export class Tape {
   step(state: MonitorState, event: MonitorEvent): Stepped {
     const kept = this.begin(event)
     try {
-      return (kept.stepped = step(state, event))
+      kept.stepped = step(state, event)
+      if (event._tag === 'MessageReceived' && event.isBrief === undefined) kept.message = event
+      return kept.stepped
     } finally {
       this.end(kept)
     }
@@ -124,14 +153,14 @@ export class Tape {
     this.block = new Writer()
     this.length = 0
     this.knownKeys.clear()
-    return snapshotOf(state, [...this.unflushed])
+    return snapshotOf(state, this.unflushed)
   }
 
   private begin(cause: Cause): Kept {
     this.stepCount++
     this.hasMissed = false
     setWitness(this.witness)
-    return (this.current = { cause, inputs: undefined, stepped: 'failed' })
+    return (this.current = { cause, message: undefined, inputs: undefined, stepped: 'failed' })
   }
 
   private end(kept: Kept): void {
@@ -145,26 +174,20 @@ export class Tape {
     const { kept, block } = this
     this.kept = []
     this.keptBytes = 0
-    for (const { stepped } of kept) if (typeof stepped !== 'string') this.followWrites(stepped)
+    this.unflushed = unflushedAfter(kept, this.unflushed)
     if (block === undefined) return
     try {
-      for (const { cause, inputs, stepped } of kept) {
+      for (const { cause, message, inputs, stepped } of kept) {
+        if (message === undefined) writeCause(block, cause)
+        else writeMessage(block, message)
         const isDone = typeof stepped !== 'string'
-        writeStep(block, cause, inputs, isDone ? digestOf(this.hasher.next(stepped[0]), stepped[1]) : stepped)
+        writeRest(block, inputs, isDone ? digestOf(this.hasher.next(stepped[0]), stepped[1]) : stepped)
       }
       this.length = block.length
     } catch (error) {
       this.pause()
       this.onError(error)
     }
-  }
-
-  private followWrites(stepped: Stepped): void {
-    const { writes } = stepped[0]
-    if (writes === this.writes) return
-    this.writes = writes
-    for (const effect of stepped[1]) if (effect._tag === 'Write') this.unflushed.push(effect.transaction)
-    while (this.unflushed.length > writes.length) this.unflushed.shift()
   }
 
   private readonly witness: Witness = (label, compute) => {

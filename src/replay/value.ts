@@ -29,6 +29,7 @@ const TAG = {
   object: 12,
   made: 13,
   again: 14,
+  u128: 15,
 } as const
 
 /** An object whose parts are being written. */
@@ -123,28 +124,8 @@ const opened = (value: object): Open => {
   invariant(false, `an object of class ${value.constructor.name} cannot be recorded`)
 }
 
-const SHORT_TEXT_MAX = 64
-const ASCII_END = 0x80
-
-/** As `w.string`, which calls into Node.js three times: for a short text, that takes longer than copying it. */
-export const writeText = (w: Writer, text: string): void => {
-  const { length } = text
-  let bits = length > SHORT_TEXT_MAX ? ASCII_END : 0
-  for (let i = 0; i < length && bits < ASCII_END; i++) bits |= text.charCodeAt(i)
-  if (bits >= ASCII_END) {
-    w.string(text)
-    return
-  }
-  w.u32(length)
-  const out = w.bytesAt(length)
-  for (let i = 0, at = w.length - length; i < length; i++) out[at + i] = text.charCodeAt(i)
-}
-
 const U64_END = 1n << 64n
 const U128_END = 1n << 128n
-const U128_BYTES = 16
-const HEX_DIGITS = Buffer.from('0123456789abcdef')
-const u128 = new DataView(new ArrayBuffer(U128_BYTES))
 
 const writeBigint = (w: Writer, value: bigint): void => {
   if (value < 0n || value >= U128_END) {
@@ -155,16 +136,9 @@ const writeBigint = (w: Writer, value: bigint): void => {
     w.u64(value)
   } else {
     // Every write of a client has such a fingerprint, and `toString` is slow.
-    u128.setBigUint64(0, value >> 64n)
-    u128.setBigUint64(8, value)
-    w.u8(TAG.bigint)
-    w.u32(2 * U128_BYTES)
-    const out = w.bytesAt(2 * U128_BYTES)
-    for (let i = 0, at = w.length - 2 * U128_BYTES; i < U128_BYTES; i++) {
-      const byte = u128.getUint8(i)
-      out[at++] = HEX_DIGITS[byte >> 4] ?? 0
-      out[at++] = HEX_DIGITS[byte & 0xf] ?? 0
-    }
+    w.u8(TAG.u128)
+    w.u64(BigInt.asUintN(64, value))
+    w.u64(value >> 64n)
   }
 }
 
@@ -240,6 +214,8 @@ const readPrimitive = (r: Reader, tag: number): unknown => {
       return r.f64()
     case TAG.u64:
       return r.u64()
+    case TAG.u128:
+      return r.u64() | (r.u64() << 64n)
     case TAG.bigint: {
       const text = r.string()
       return text.startsWith('-') ? -BigInt(`0x0${text.slice(1)}`) : BigInt(`0x0${text}`)

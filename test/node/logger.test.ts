@@ -40,6 +40,17 @@ describe('the log', () => {
     assert.equal(logTime(0), '1970-01-01T00:00:00.000+0000')
   })
 
+  it('tells the highest level that it writes or gathers for the core, also after new options', () => {
+    const logger = loggerOf(optionsWith({ debug_ms: '30' }))
+    assert.equal(logger.levelMax(), 5)
+    for (const subsystem of ['mon', 'paxos', 'auth'])
+      for (const levels of ['12/0', '0/12']) {
+        logger.configure(optionsWith({ [`debug_${subsystem}`]: levels }))
+        assert.equal(logger.levelMax(), 12)
+      }
+    logger.close()
+  })
+
   it('has lines up to the first number of a subsystem’s debug level', () => {
     const logger = loggerOf(optionsWith({ debug_mon: '2/5', debug_paxos: '0' }))
     logger.log('mon', 2, 'two')

@@ -88,7 +88,7 @@ const sampled = ({ kind, clients }: Load, settings: readonly string[]): Promise<
       }))
     const run = { leader: stretches(), peons: stretches() }
     let first: number | undefined
-    for (const sample of samplesIn(pids, cluster.folder)) {
+    for (const sample of samplesIn(pids, cluster.folder, settings.length > 0)) {
       first ??= sample.seconds
       const at = Math.floor(((sample.seconds - first) / seconds) * STRETCHES_MIN)
       const counts = run[sample.pid === pids[0] ? 'leader' : 'peons'][at]

@@ -12,6 +12,10 @@ export const NODE_OPTIONS = '--perf-prof --interpreted-frames-native-stack'
 const SAMPLES_PER_SECOND = 1499
 const PAGE_BYTES = 4096
 const SCRIPT = 'ceph-mon.cjs'
+const CROSSINGS = [
+  { from: 'src/node/runtime.ts', call: /recorder\?\.step\b/, to: 'src/node/recorder.ts' },
+  { from: 'src/replay/tape.ts', call: /= step\d*\(/, to: 'src/monitor/step.ts' },
+] as const
 
 /** `file` is the source of a JavaScript function, such as `src/replay/tape.ts`, and empty for other code. */
 export interface Frame {
@@ -99,12 +103,21 @@ const framesAt = (
   }
 }
 
-/** esbuild puts the path of each source before its code. */
-const filesByLine = (): readonly string[] => {
+/**
+ * esbuild puts the path of each source before its code. Many of V8's builtins have no frame, so a sample in one lacks the function
+ * that has called it. Where the recorder is entered and left, the line of the call therefore counts as a line of the called file.
+ */
+const filesByLine = (isRecording: boolean): readonly string[] => {
   let file = ''
-  return readFileSync(join(import.meta.dirname, '../../dist/cli', SCRIPT), 'latin1')
-    .split('\n')
-    .map((line) => (file = /^\/\/ (\S+\.\w+)$/.exec(line)?.[1] ?? file))
+  const lines = readFileSync(join(import.meta.dirname, '../../dist/cli', SCRIPT), 'latin1').split('\n')
+  const files = lines.map((line) => (file = /^\/\/ (\S+\.\w+)$/.exec(line)?.[1] ?? file))
+  for (const { from, call, to } of isRecording ? CROSSINGS : []) {
+    const at = lines.findIndex((line, i) => files[i] === from && call.test(line))
+    if (at < 0)
+      throw new Error(`${from} has no call like ${call.source}: update CROSSINGS in ${import.meta.filename}`)
+    files[at] = to
+  }
+  return files
 }
 
 /** Samples all threads of the processes for `seconds`, also in the kernel. `folder` is their working folder. Errors: those of `perf`. */
@@ -117,8 +130,8 @@ export const record = async (pids: readonly string[], seconds: number, folder: s
 }
 
 /** What `record` has taken. */
-export function* samplesIn(pids: readonly string[], folder: string): Generator<Sample> {
-  const files = filesByLine()
+export function* samplesIn(pids: readonly string[], folder: string, isRecording: boolean): Generator<Sample> {
+  const files = filesByLine(isRecording)
   const frames = new Map(
     pids.map((pid) => [pid, framesAt(codesIn(readFileSync(join(folder, `jit-${pid}.dump`)), files))]),
   )

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { encoded } from '../../src/codec/writer.ts'
 import { hiddenCommand } from '../../src/replay/stand-in-message.ts'
-import { hideInTransaction } from '../../src/replay/stand-in.ts'
+import { hideInTransaction, hideKeyTexts } from '../../src/replay/stand-in.ts'
 import { deltaBytes } from '../../src/service/kv/delta.ts'
 import { encodeTransaction, erase, type Op, put, transactionOf } from '../../src/store/transaction.ts'
 
@@ -88,6 +88,27 @@ describe('stand-ins in a command', () => {
           cmd.map((piece) => Buffer.byteLength(piece)),
         )
       }),
+      RUNS,
+    )
+  })
+})
+
+describe('a key as text', () => {
+  const KEY = 'AQBNkgNr1NgxNBAA8utvm3oz719xHkFgaDzKuw=='
+  const hidden = (text: string): string => {
+    const bytes = Buffer.from(text)
+    hideKeyTexts(bytes)
+    return bytes.toString()
+  }
+
+  it('gets its stand-in at any place, whatever resembles a key before it', () => {
+    const standIn = hidden(KEY)
+    assert.notEqual(standIn.slice(16), KEY.slice(16))
+    const filler = fc.string({ unit: fc.constantFrom('A', '-'), maxLength: 40, size: 'max' })
+    fc.assert(
+      fc.property(filler, filler, (a, b) =>
+        assert.equal(hidden(a + KEY + b + KEY), a + standIn + b + standIn),
+      ),
       RUNS,
     )
   })

@@ -5,7 +5,7 @@ import { SharedMap } from '../../src/base/shared-map.ts'
 import { Table } from '../../src/base/table.ts'
 import { Reader } from '../../src/codec/reader.ts'
 import { encoded } from '../../src/codec/writer.ts'
-import { readValue, writeText, writeValue } from '../../src/replay/value.ts'
+import { readValue, writeValue } from '../../src/replay/value.ts'
 
 const again = <A>(value: A): A => {
   const r = new Reader(encoded((w) => writeValue(w, value)))
@@ -28,14 +28,6 @@ describe('a recorded value', () => {
     for (const bits of [0n, 64n, 65n, 127n, 128n])
       for (const n of [(1n << bits) - 1n, 1n << bits, 0xfedc_ba98_7654_3210n << bits, -(1n << bits)])
         assert.equal(again(n), n)
-  })
-
-  it('has short and long texts as the encoder writes them', () => {
-    for (const text of ['', 'tick', '\x7f', 'a\x80', 'é', '\udc80', 'k'.repeat(64), 'k'.repeat(65)])
-      assert.deepEqual(
-        encoded((w) => writeText(w, text)),
-        encoded((w) => w.string(text)),
-      )
   })
 
   it('keeps the order of tables, and which objects are the same', () => {

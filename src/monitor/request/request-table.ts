@@ -29,10 +29,12 @@ interface Parts<K extends number | bigint, V> {
 }
 
 export class RequestTable<K extends number | bigint, V extends { readonly request: Request }> {
+  readonly size: number
   private readonly parts: Parts<K, V>
 
   private constructor(parts: Parts<K, V>) {
     this.parts = parts
+    this.size = parts.entries.size
   }
 
   static empty<K extends number | bigint, V extends { readonly request: Request }>(): RequestTable<K, V> {
@@ -58,10 +60,6 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     }
     const sessions = Table.of([...keys].map(([id, ofSession]) => [id, Table.of(ofSession)] as const))
     return new RequestTable<K, V>({ entries: Table.of(entries), sessions, bytes })
-  }
-
-  get size(): number {
-    return this.parts.entries.size
   }
 
   get lastKey(): K | undefined {

@@ -26,10 +26,12 @@ const keyOf = (until: Condition): string => {
 }
 
 export class WaiterTable {
+  readonly size: number
   private readonly parts: Parts
 
   private constructor(parts: Parts) {
     this.parts = parts
+    this.size = parts.requests.size
   }
 
   static readonly empty = new WaiterTable({ requests: RequestTable.empty(), groups: new Map() })
@@ -50,10 +52,6 @@ export class WaiterTable {
       requests: RequestTable.of(waiters.map((waiter, i) => [i + 1, waiter] as const)),
       groups: new Map([...groups].map(([key, { until, keys }]) => [key, { until, numbers: Table.of(keys) }])),
     })
-  }
-
-  get size(): number {
-    return this.parts.requests.size
   }
 
   values(): Iterable<Waiter> {

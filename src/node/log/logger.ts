@@ -14,6 +14,7 @@ import { closeSync, writeSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { oneLine } from '../../base/text.ts'
 import type { Options } from '../../config/options.ts'
+import { LOG_SUBSYSTEMS } from '../../monitor/effect.ts'
 import { now } from '../os/clock.ts'
 import { openShared } from '../os/file-mode.ts'
 import { PLACES, Receivers } from './receivers.ts'
@@ -22,6 +23,8 @@ import { describeSystemError, systemError } from '../os/system-error.ts'
 export interface Logger {
   /** Whether a line of this level is written or gathered; if not, its text need not be built. */
   readonly takes: (subsystem: string, level: number) => boolean
+  /** The highest level that is written or gathered for a subsystem of the core. */
+  readonly levelMax: () => number
   readonly log: (subsystem: string, level: number, text: string) => void
   /** Logs at level -1; each line of the text becomes one line of the log. */
   readonly error: (text: string) => void
@@ -70,6 +73,7 @@ export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
   const recent: Entry[] = []
   let options = initial
   let levels = new Map<string, readonly [written: number, gathered: number]>()
+  let levelMax: number | undefined
 
   const levelsOf = (subsystem: string): readonly [number, number] => {
     const known = levels.get(subsystem)
@@ -109,11 +113,13 @@ export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
 
   return {
     takes,
+    levelMax: () => (levelMax ??= Math.max(...LOG_SUBSYSTEMS.flatMap(levelsOf))),
     log,
     error,
     configure: (next) => {
       options = next
       levels = new Map()
+      levelMax = undefined
       sink.configure(next)
     },
     reopen: sink.reopen,

@@ -53,8 +53,8 @@ export class RecorderFiles {
     })
   }
 
-  /** After a problem, nothing may be appended until the next file has begun. */
-  append(parts: readonly Buffer[]): void {
+  /** After a problem, nothing may be appended until the next file has begun. `onWritten`: the memory of `parts` is free again. */
+  append(parts: readonly Buffer[], onWritten?: () => void): void {
     const length = parts.reduce((sum, part) => sum + part.length, 0)
     this.currentBytes += length
     if (this.currentBytes > this.bytesMax)
@@ -65,7 +65,10 @@ export class RecorderFiles {
       this.onProblem('the disk does not keep up: use a faster one')
     else {
       this.backlogBytes += length
-      this.later(() => this.write(parts, length).finally(() => (this.backlogBytes -= length)))
+      this.later(async () => {
+        await this.write(parts, length).finally(() => (this.backlogBytes -= length))
+        onWritten?.()
+      })
     }
   }
 

@@ -7,11 +7,12 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import PACKAGE from '../../package.json' with { type: 'json' }
+import { Writer } from '../codec/writer.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
-import { FRAME, frameBytes, type FrameKind, headBytes } from '../replay/file.ts'
+import { FRAME, frameBytes, headBytes, writeFrame } from '../replay/file.ts'
 import { isBetweenJobs } from '../replay/snapshot.ts'
 import { type Stepped, Tape } from '../replay/tape.ts'
 import type { Disk } from '../store/disk.ts'
@@ -20,7 +21,6 @@ import { describeSystemError, systemError } from './os/system-error.ts'
 import { RecorderFiles } from './recorder-files.ts'
 
 const FLUSH_MS = 500
-/** With a little more, still less than the 128 KiB for which bin/ceph-mon has malloc ask the system for new pages. */
 const BLOCK_BYTES_MAX = 96 << 10
 /** Blocks wait until they are so long together, or for FLUSH_MS: a write costs more than the bytes of one. */
 const UNSENT_BYTES_MAX = 1 << 20
@@ -54,8 +54,9 @@ export class Recorder {
   /** When to try a snapshot again. */
   private retryAtMs: number | undefined
   /** Frames that are not given to `files` yet. */
-  private unsent: Buffer[] = []
-  private unsentBytes = 0
+  private unsent = new Writer()
+  /** Memory for the next of them. New memory would wait long enough to become old, and then cause full garbage collections. */
+  private spare: Writer | undefined
   /** The state with which the current file begins, until it is written. */
   private snapshot:
     { readonly pieces: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
@@ -87,7 +88,7 @@ export class Recorder {
   readonly step = (state: MonitorState, event: MonitorEvent): Stepped => {
     if (this.tape.length >= BLOCK_BYTES_MAX) {
       this.endBlock()
-      if (this.unsentBytes >= Math.min(UNSENT_BYTES_MAX, this.partBytes / 2)) this.flush()
+      if (this.unsent.length >= Math.min(UNSENT_BYTES_MAX, this.partBytes / 2)) this.flush()
       // However busy the monitor is, its steps do not outgrow the snapshot.
       for (let i = 0; i < PIECES_PER_BLOCK; i++) this.addPiece()
     }
@@ -153,7 +154,7 @@ export class Recorder {
       this.fileBytes += snapshot.bytes
       this.files.append([...snapshot.frames, frameBytes(FRAME.complete, Buffer.alloc(0), false)])
     } else {
-      const frame = this.frameOf(FRAME.piece, next.right.value)
+      const frame = frameBytes(FRAME.piece, next.right.value, this.mayDeflate(next.right.value))
       snapshot.frames.push(frame)
       snapshot.bytes += frame.length
       if (snapshot.bytes > this.partBytes)
@@ -173,10 +174,10 @@ export class Recorder {
   private endBlock(): void {
     const steps = this.tape.take()
     if (steps.length === 0) return
-    const frame = this.frameOf(FRAME.steps, steps)
-    this.fileBytes += frame.length
-    this.unsent.push(frame)
-    this.unsentBytes += frame.length
+    const { unsent } = this
+    const before = unsent.length
+    writeFrame(unsent, FRAME.steps, steps, this.mayDeflate(steps))
+    this.fileBytes += unsent.length - before
   }
 
   private flush(): void {
@@ -185,13 +186,9 @@ export class Recorder {
     this.endBlock()
     const { unsent, neededBytes, files } = this
     if (unsent.length === 0) return
-    if (
-      neededBytes === 0 ||
-      neededBytes + files.currentBytes + this.unsentBytes <= this.bytesMax - HEADS_BYTES
-    ) {
-      this.dropUnsent()
-      files.append(unsent)
-    } else if (this.snapshot === undefined)
+    if (neededBytes === 0 || neededBytes + files.currentBytes + unsent.length <= this.bytesMax - HEADS_BYTES)
+      this.send()
+    else if (this.snapshot === undefined)
       this.pause(
         "no new file could begin with the monitor's state: raise monclave_recorder_size",
         this.retryMs,
@@ -200,23 +197,28 @@ export class Recorder {
     else this.timer = setTimeout(() => this.flush(), FLUSH_MS)
   }
 
-  private dropUnsent(): void {
-    this.unsent = []
-    this.unsentBytes = 0
+  private send(): void {
+    const { unsent } = this
+    const frames = unsent.rewind()
+    this.unsent = this.spare ?? new Writer()
+    this.spare = undefined
+    this.files.append([frames], () => {
+      if (frames.length <= 2 * UNSENT_BYTES_MAX) this.spare = unsent
+    })
   }
 
-  private frameOf(kind: FrameKind, payload: Buffer): Buffer {
+  private mayDeflate(payload: Buffer): boolean {
     const nowMs = awakeMs()
     const from = Math.max(this.deflatedUntilMs, nowMs - DEFLATED_AT_ONCE_MAX / DEFLATED_BYTES_PER_MS)
     const until = from + payload.length / DEFLATED_BYTES_PER_MS
     this.deflatedUntilMs = Math.min(until, nowMs + FLUSH_MS)
-    return frameBytes(kind, payload, until <= nowMs)
+    return until <= nowMs
   }
 
   private pause(why: string, ms = PAUSE_MS): void {
     this.neededBytes = Infinity
     this.tape.pause()
-    this.dropUnsent()
+    this.unsent = new Writer()
     this.snapshot = undefined
     if (this.pausedUntilMs !== undefined) return
     this.pausedUntilMs = awakeMs() + ms

@@ -11,7 +11,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { crc32c, CRC_SEED } from '../codec/crc32c.ts'
 import { Reader } from '../codec/reader.ts'
-import { encoded } from '../codec/writer.ts'
+import { encoded, type Writer } from '../codec/writer.ts'
 
 const FORMAT = 1
 const FIRST_LINE = /^monclave recording (\d+)\n/
@@ -47,16 +47,17 @@ export const parseFileName = (
   return name === undefined ? undefined : { name, number: Number(number) }
 }
 
-export const frameBytes = (kind: FrameKind, payload: Buffer, deflate: boolean): Buffer => {
+export const writeFrame = (w: Writer, kind: FrameKind, payload: Buffer, deflate: boolean): void => {
   const body = deflate ? deflateRawSync(payload, { level: 1 }) : payload
-  return encoded((w) => {
-    w.u8(kind)
-    w.bool(deflate)
-    w.u32(body.length)
-    w.u32(crc32c(CRC_SEED, body))
-    w.raw(body)
-  }, FRAME_HEAD_BYTES + body.length)
+  w.u8(kind)
+  w.bool(deflate)
+  w.u32(body.length)
+  w.u32(crc32c(CRC_SEED, body))
+  w.raw(body)
 }
+
+export const frameBytes = (kind: FrameKind, payload: Buffer, deflate: boolean): Buffer =>
+  encoded((w) => writeFrame(w, kind, payload, deflate), FRAME_HEAD_BYTES + payload.length)
 
 export const headBytes = (head: Head): Buffer =>
   Buffer.concat([

@@ -22,7 +22,7 @@ describe('changes of a large CRUSH map', () => {
   it('rebuild the trees of classes once, however many OSDs they name', () => {
     const quorum = started(1)
     const before = crushOf(quorum)
-    const made = mock.method(CrushDraft.prototype, 'addBucket')
+    const made = mock.method(CrushDraft.prototype, 'putBucket')
     const ids = ['0', '0', ...Array.from({ length: OSDS - 1 }, (_, i) => `${i + 1}`)]
     const removed = quorum.ask(0, { prefix: 'osd crush rm-device-class', ids })
     assert.match(removed.text, /^osd\.0 belongs to no class, done removing class of osd\(s\): 0,1,2,.*,319$/)

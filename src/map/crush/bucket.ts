@@ -14,11 +14,19 @@ import {
   treeNode,
 } from './crush-map.ts'
 
-/** An item and its weight. */
-export type Weighed = readonly [item: number, weight: number]
+/** The items of a bucket, and at the same positions their weights. */
+export interface Content {
+  readonly items: readonly number[]
+  readonly weights: readonly number[]
+}
 
-export const contentOf = (bucket: CrushBucket): readonly Weighed[] =>
-  bucket.items.map((item, position) => [item, itemWeight(bucket, position)])
+export const contentOf = (bucket: CrushBucket): Content => ({
+  items: bucket.items,
+  weights:
+    'itemWeights' in bucket
+      ? bucket.itemWeights
+      : bucket.items.map((_, position) => itemWeight(bucket, position)),
+})
 
 type Head = Pick<CrushBucket, 'id' | 'type' | 'hash' | 'weight'>
 
@@ -29,11 +37,12 @@ type Head = Pick<CrushBucket, 'id' | 'type' | 'hash' | 'weight'>
 export const bucketWith = (
   { id, type, hash, weight }: Head,
   alg: BucketAlg,
-  content: readonly Weighed[],
+  { items, weights: itemWeights }: Content,
   strawCalcVersion: number,
 ): CrushBucket => {
-  const itemWeights = content.map(([, each]) => each)
-  const base = { id, type, hash, weight: weight >>> 0, items: content.map(([item]) => item) }
+  // The usual kind. A spread takes several times as long.
+  if (alg === 'straw2') return { id, type, hash, weight: weight >>> 0, items, alg, itemWeights }
+  const base = { id, type, hash, weight: weight >>> 0, items }
   switch (alg) {
     case 'uniform':
       return { ...base, alg, itemWeight: itemWeights[0] ?? 0 }
@@ -43,10 +52,22 @@ export const bucketWith = (
       return { ...base, alg, nodeWeights: nodeWeightsOf(itemWeights) }
     case 'straw':
       return { ...base, alg, itemWeights, straws: strawsOf(itemWeights, strawCalcVersion) }
-    case 'straw2':
-      return { ...base, alg, itemWeights }
   }
 }
+
+const areSame = (a: readonly number[], b: readonly number[]): boolean =>
+  a.length === b.length && a.every((one, i) => one === b[i])
+
+/** False for buckets of the other kinds, which are rare. */
+export const isSameStraw2 = (a: CrushBucket, b: CrushBucket): boolean =>
+  a.alg === 'straw2' &&
+  b.alg === 'straw2' &&
+  a.id === b.id &&
+  a.type === b.type &&
+  a.hash === b.hash &&
+  a.weight === b.weight &&
+  areSame(a.items, b.items) &&
+  areSame(a.itemWeights, b.itemWeights)
 
 /**
  * Whether items can be added. All items of a uniform bucket have the same weight, and Ceph crashes when a new item has

@@ -8,6 +8,7 @@
  *          rule   = u32 0 | u32 1, u32 steps, u8 ruleset, u8 type, u8 min_size, u8 max_size, steps { u32 op, i32, i32 }
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::encode, decode, decode_crush_bucket.
  */
+import { known } from '../../base/assert.ts'
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
 import { encoded, type Writer } from '../../codec/writer.ts'
@@ -203,9 +204,9 @@ export const encodeCrushMap = (w: Writer, map: CrushMap, hasMsr = false): void =
   for (const rule of map.rules) encodeRule(w, rule)
   for (const names of [map.typeNames, map.itemNames, map.ruleNames]) encodeNames(w, names)
   encodeTunables(w, map.tunables)
-  w.map(map.deviceClasses, byNumber, i32, i32)
+  encodeById(w, map.deviceClasses, i32)
   encodeNames(w, map.classNames)
-  w.map(map.classBuckets, byNumber, i32, (out, shadows) => out.map(shadows, byNumber, i32, i32))
+  encodeById(w, map.classBuckets, (out, shadows) => out.map(shadows, byNumber, i32, i32))
   w.map(map.chooseArgs, byBigint, (out, id) => out.i64(id), encodeChooseArgs)
   if (!hasMsr) return
   w.u32(map.tunables.msrDescents)
@@ -216,7 +217,23 @@ const i32 = (w: Writer, n: number): void => w.i32(n)
 const u32 = (w: Writer, n: number): void => w.u32(n)
 
 const encodeNames = (w: Writer, names: ReadonlyMap<number, string>): void =>
-  w.map(names, byNumber, i32, (out, name) => out.string(name))
+  encodeById(w, names, (out, name) => out.string(name))
+
+/** As `w.map`, which sorts pairs: that takes longer than all the rest of a large map. */
+const encodeById = <V>(
+  w: Writer,
+  map: ReadonlyMap<number, V>,
+  encode: (w: Writer, value: V) => void,
+): void => {
+  w.u32(map.size)
+  const ids = new Int32Array(map.size)
+  let count = 0
+  map.forEach((_, id) => (ids[count++] = id))
+  for (const id of ids.sort()) {
+    w.i32(id)
+    encode(w, known(map.get(id), 'an id of 32 bits'))
+  }
+}
 
 const encodeBucket = (w: Writer, bucket: CrushBucket | undefined): void => {
   if (bucket === undefined) return void w.u32(0)
@@ -227,7 +244,8 @@ const encodeBucket = (w: Writer, bucket: CrushBucket | undefined): void => {
   w.u8(alg)
   w.u8(bucket.hash)
   w.u32(bucket.weight)
-  w.array(bucket.items, i32)
+  w.u32(bucket.items.length)
+  for (const item of bucket.items) w.i32(item)
   switch (bucket.alg) {
     case 'uniform':
       return void w.u32(bucket.itemWeight)

@@ -6,8 +6,9 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../base/assert.ts'
-import { bucketWith, contentOf, defaultAlg, type Weighed } from './bucket.ts'
+import { bucketWith, type Content, contentOf, defaultAlg, isSameStraw2 } from './bucket.ts'
 import {
+  type BucketAlg,
   type ChooseArg,
   CRUSH_HASH_RJENKINS1,
   type CrushBucket,
@@ -28,6 +29,8 @@ export const EDITED: CrushEdit = E.right(undefined)
 // The number of slots starts at eight and then doubles.
 const SLOTS_INITIAL = 8
 
+const sum = (a: number, b: number): number => a + b
+
 export class CrushDraft {
   maxDevices: number
   readonly buckets: (CrushBucket | undefined)[]
@@ -38,7 +41,7 @@ export class CrushDraft {
   tunables: CrushTunables
   readonly deviceClasses: Map<number, number>
   readonly classNames: Map<number, string>
-  classBuckets: Map<number, Map<number, number>>
+  classBuckets: Map<number, ReadonlyMap<number, number>>
   readonly chooseArgs: Map<bigint, Map<number, ChooseArg>>
   private hasStaleSets = false
   /** Item → ids of the buckets that hold it; see `withFixedShape`. */
@@ -54,7 +57,7 @@ export class CrushDraft {
     this.tunables = map.tunables
     this.deviceClasses = new Map(map.deviceClasses)
     this.classNames = new Map(map.classNames)
-    this.classBuckets = new Map([...map.classBuckets].map(([id, classes]) => [id, new Map(classes)]))
+    this.classBuckets = new Map(map.classBuckets)
     this.chooseArgs = new Map([...map.chooseArgs].map(([id, args]) => [id, new Map(args)]))
   }
 
@@ -132,18 +135,23 @@ export class CrushDraft {
 
   /** Adds a bucket, by default of the kind that the tunables prefer. `id` 0 takes the first free slot. The items get weight 0. */
   addBucket(type: number, items: readonly number[], id = 0, alg = defaultAlg(this.tunables)): number {
-    let slot = id === 0 ? this.buckets.findIndex((bucket) => bucket === undefined) : -1 - id
-    if (slot < 0) slot = this.buckets.length
-    while (slot >= this.buckets.length) this.grow()
-    const content = items.map((item) => [item, 0] as const)
-    const head = { id: -1 - slot, type, hash: CRUSH_HASH_RJENKINS1, weight: 0 }
-    this.buckets[slot] = bucketWith(head, alg, content, this.tunables.strawCalcVersion)
+    const free = id === 0 ? this.buckets.findIndex((bucket) => bucket === undefined) : -1 - id
+    const slot = free < 0 ? this.buckets.length : free
+    this.putBucket(-1 - slot, type, alg, { items, weights: items.map(() => 0) })
     if (items.length > 0)
       for (const args of this.chooseArgs.values()) {
         const row = items.map(() => 0)
         args.set(slot, { weightSet: Array.from({ length: positionsOf(args) }, () => row), ids: [] })
       }
-    return head.id
+    return -1 - slot
+  }
+
+  /** Makes a bucket with this id, and without weight sets. If `like` is just that bucket, it takes less memory to keep it. */
+  putBucket(id: number, type: number, alg: BucketAlg, content: Content, like?: CrushBucket): void {
+    while (-1 - id >= this.buckets.length) this.grow()
+    const head = { id, type, hash: CRUSH_HASH_RJENKINS1, weight: content.weights.reduce(sum, 0) }
+    const bucket = bucketWith(head, alg, content, this.tunables.strawCalcVersion)
+    this.buckets[-1 - id] = like !== undefined && isSameStraw2(like, bucket) ? like : bucket
   }
 
   private grow(): void {
@@ -153,37 +161,33 @@ export class CrushDraft {
 
   /** Deletes a bucket with its name, classes and weight sets; its items are not changed. */
   dropBucket(id: number): void {
-    this.buckets[-1 - id] = undefined
+    this.emptySlot(id)
     this.itemNames.delete(id)
     this.classBuckets.delete(id)
     this.deviceClasses.delete(id)
+  }
+
+  /** Deletes only a bucket and its weight sets. */
+  emptySlot(id: number): void {
+    this.buckets[-1 - id] = undefined
     for (const args of this.chooseArgs.values()) args.delete(-1 - id)
   }
 
   // Replaces the content of a bucket and adds `added` to its weight.
-  private refill(
-    id: number,
-    change: (content: readonly Weighed[]) => readonly Weighed[],
-    added: number,
-  ): void {
+  private refill(id: number, change: (content: Content) => Content, added: number): void {
     const bucket = known(this.bucket(id), `CRUSH bucket ${id}`)
-    const head = { ...bucket, weight: bucket.weight + added }
+    const head = { id, type: bucket.type, hash: bucket.hash, weight: bucket.weight + added }
     const content = change(contentOf(bucket))
     this.buckets[-1 - id] = bucketWith(head, bucket.alg, content, this.tunables.strawCalcVersion)
   }
 
-  /** Gives its items to an empty bucket that has no weight sets yet. */
-  fillBucket(id: number, content: readonly Weighed[]): void {
-    this.refill(
-      id,
-      () => content,
-      content.reduce((sum, [, weight]) => sum + weight, 0),
-    )
-  }
-
   /** Appends an item to a bucket and to its weight sets. The bucket must be able to grow; see `canGrow`. */
   addItem(bucketId: number, item: number, weight: number): void {
-    this.refill(bucketId, (content) => [...content, [item, weight]], weight)
+    this.refill(
+      bucketId,
+      ({ items, weights }) => ({ items: [...items, item], weights: [...weights, weight] }),
+      weight,
+    )
     this.changeArgs(bucketId, ({ weightSet, ids }) => ({
       weightSet: weightSet.map((row) => [...row, weight]),
       ids: ids.length === 0 ? ids : [...ids, item],
@@ -195,7 +199,11 @@ export class CrushDraft {
     const bucket = known(this.bucket(bucketId), `CRUSH bucket ${bucketId}`)
     const position = bucket.items.indexOf(item)
     const without = <A>(list: readonly A[]): readonly A[] => list.filter((_, i) => i !== position)
-    this.refill(bucketId, without, -Math.min(bucket.weight, itemWeight(bucket, position)))
+    this.refill(
+      bucketId,
+      ({ items, weights }) => ({ items: without(items), weights: without(weights) }),
+      -Math.min(bucket.weight, itemWeight(bucket, position)),
+    )
     this.changeArgs(bucketId, ({ weightSet, ids }) => ({
       weightSet: weightSet.map(without),
       ids: without(ids),
@@ -228,7 +236,10 @@ export class CrushDraft {
     const change = (weight - itemWeight(bucket, position)) * (isUniform ? bucket.items.length : 1)
     this.refill(
       bucketId,
-      (content) => content.map(([id, own], i) => [id, isUniform || i === position ? weight : own]),
+      ({ items, weights }) => ({
+        items,
+        weights: weights.map((own, i) => (isUniform || i === position ? weight : own)),
+      }),
       change,
     )
     if (weightSets)

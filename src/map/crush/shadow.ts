@@ -8,43 +8,59 @@
  */
 import { known } from '../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { itemWeight, RULE_OP } from './crush-map.ts'
+import { type Content } from './bucket.ts'
+import { type CrushBucket, itemWeight, RULE_OP } from './crush-map.ts'
 import type { CrushDraft } from './draft.ts'
 
-/** Rebuilds all shadow trees of `draft`. */
+/** Rebuilds all shadow trees of `draft`. Each OSD that is added causes this twice, so what stays the same is not made again. */
 export const rebuildShadows = (draft: CrushDraft): void => {
   draft.settleWeightSets()
   const before = draft.classBuckets
+  const classOf = classesOfDevices(draft)
   dropDeadClasses(draft)
-  for (const root of rootsOf(draft, true)) dropTree(draft, root)
+  const old = new Map<number, CrushBucket>()
+  for (const root of rootsOf(draft, true)) takeTree(draft, root, old)
   draft.classBuckets = new Map()
-  const used = new Set([...before.values()].flatMap((classes) => [...classes.values()]))
-  const sums = new Map<bigint, Map<number, readonly number[]>>()
   const copies = new Map<string, number>()
-  for (const [id, name] of draft.itemNames) if (name.includes('~') && !copies.has(name)) copies.set(name, id)
-  const rebuild = { draft, before, unused: unusedIds(draft, used), sums, copies }
+  draft.itemNames.forEach((name, id) => {
+    if (name.includes('~') && !old.has(id) && !copies.has(name)) copies.set(name, id)
+  })
+  const rebuild = { draft, before, classOf, old, unused: unusedIds(draft, before), sums: new Map(), copies }
   for (const root of rootsOf(draft, false))
     for (const [deviceClass] of sortedEntries(draft.classNames, byNumber))
       cloneForClass(rebuild, root, deviceClass)
+  for (const id of old.keys()) if (draft.bucket(id) === undefined) draft.dropBucket(id)
+}
+
+/** By device. Reading an array takes a fraction of the time of a large map. */
+const classesOfDevices = (draft: CrushDraft): Rebuild['classOf'] => {
+  const classOf: (number | undefined)[] = []
+  draft.deviceClasses.forEach((deviceClass, id) => {
+    if (id >= 0) classOf[id] = deviceClass
+  })
+  return classOf
 }
 
 const isShadow = (draft: CrushDraft, id: number): boolean => draft.itemNames.get(id)?.includes('~') ?? false
 
 const rootsOf = (draft: CrushDraft, shadow: boolean): readonly number[] => {
-  const contained = new Set<number>()
+  const isContained = new Uint8Array(draft.buckets.length)
   for (const bucket of draft.buckets)
-    for (const item of bucket?.items ?? []) if (item < 0) contained.add(item)
-  return draft.buckets
-    .flatMap((bucket) => (bucket === undefined ? [] : [bucket.id]))
-    .filter((id) => !contained.has(id) && isShadow(draft, id) === shadow)
-    .sort(byNumber)
+    if (bucket !== undefined) for (const item of bucket.items) if (item < 0) isContained[-1 - item] = 1
+  const roots: number[] = []
+  for (const bucket of draft.buckets)
+    if (bucket !== undefined && isContained[-1 - bucket.id] !== 1 && isShadow(draft, bucket.id) === shadow)
+      roots.push(bucket.id)
+  return roots.sort(byNumber)
 }
 
-const dropTree = (draft: CrushDraft, id: number): void => {
+/** Moves the buckets of a tree to `old`. Their names and classes stay, because most of them come back. */
+const takeTree = (draft: CrushDraft, id: number, old: Map<number, CrushBucket>): void => {
   const bucket = draft.bucket(id)
   if (bucket === undefined) return
-  for (const item of bucket.items) if (item < 0) dropTree(draft, item)
-  draft.dropBucket(id)
+  for (const item of bucket.items) if (item < 0) takeTree(draft, item, old)
+  old.set(id, bucket)
+  draft.emptySlot(id)
 }
 
 // Deletes the classes that neither a device nor a rule uses.
@@ -66,6 +82,9 @@ interface Rebuild {
   readonly draft: CrushDraft
   /** Bucket → class → the id that its copy had. */
   readonly before: ReadonlyMap<number, ReadonlyMap<number, number>>
+  readonly classOf: readonly (number | undefined)[]
+  /** The former copies, by id. */
+  readonly old: ReadonlyMap<number, CrushBucket>
   readonly unused: Iterator<number, never>
   /** Name → id of the copies so far. */
   readonly copies: Map<string, number>
@@ -79,32 +98,48 @@ const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number
   const existing = rebuild.copies.get(name)
   if (existing !== undefined) return existing
   const original = known(draft.bucket(originalId), `CRUSH bucket ${originalId}`)
-  const copied = original.items.flatMap((item, position) => {
-    if (item >= 0)
-      return draft.deviceClasses.get(item) === deviceClass
-        ? [{ item, position, weight: itemWeight(original, position) }]
-        : []
-    const child = cloneForClass(rebuild, item, deviceClass)
-    return [{ item: child, position, weight: draft.bucket(child)?.weight ?? 0 }]
-  })
+  const content = contentOfCopy(rebuild, original, deviceClass)
   const id = rebuild.before.get(originalId)?.get(deviceClass) ?? rebuild.unused.next().value
   // The items of a copy may have different weights, which a uniform bucket cannot store.
-  draft.addBucket(original.type, [], id, original.alg === 'uniform' ? 'straw2' : original.alg)
-  draft.fillBucket(
+  draft.putBucket(
     id,
-    copied.map(({ item, weight }) => [item, weight]),
+    original.type,
+    original.alg === 'uniform' ? 'straw2' : original.alg,
+    content,
+    rebuild.old.get(id),
   )
   rebuild.copies.set(name, id)
   draft.deviceClasses.set(id, deviceClass)
-  draft.itemNames.set(id, name)
-  const classes = draft.classBuckets.get(originalId) ?? new Map<number, number>()
-  draft.classBuckets.set(originalId, classes.set(deviceClass, id))
-  copyWeightSets(rebuild, originalId, id, copied)
+  if (draft.itemNames.get(id) !== name) draft.itemNames.set(id, name)
+  draft.classBuckets.set(originalId, new Map(draft.classBuckets.get(originalId)).set(deviceClass, id))
+  if (draft.chooseArgs.size > 0) copyWeightSets(rebuild, originalId, id, content)
   return id
 }
 
+interface Copied extends Content {
+  /** Of the items in the original. */
+  readonly positions: readonly number[]
+}
+
+const contentOfCopy = (rebuild: Rebuild, original: CrushBucket, deviceClass: number): Copied => {
+  const items: number[] = []
+  const weights: number[] = []
+  const positions: number[] = []
+  for (let position = 0; position < original.items.length; position++) {
+    const own = original.items[position] ?? 0
+    if (own >= 0 && rebuild.classOf[own] !== deviceClass) continue
+    const item = own >= 0 ? own : cloneForClass(rebuild, own, deviceClass)
+    items.push(item)
+    weights.push(own >= 0 ? itemWeight(original, position) : (rebuild.draft.bucket(item)?.weight ?? 0))
+    positions.push(position)
+  }
+  return { items, weights, positions }
+}
+
 // Ids that are free and that no earlier copy had, because that copy may need it again.
-function* unusedIds(draft: CrushDraft, used: ReadonlySet<number>): Generator<number, never> {
+function* unusedIds(draft: CrushDraft, before: Rebuild['before']): Generator<number, never> {
+  const used = new Set<number>()
+  for (const classes of before.values()) for (const id of classes.values()) used.add(id)
   for (let id = -1; ; id--) if (draft.bucket(id) === undefined && !used.has(id)) yield id
 }
 
@@ -112,16 +147,14 @@ const copyWeightSets = (
   { draft, sums }: Rebuild,
   originalId: number,
   copyId: number,
-  copied: readonly { readonly item: number; readonly position: number }[],
+  { items, positions }: Copied,
 ): void => {
   for (const [set, args] of draft.chooseArgs) {
     const rows = args.get(-1 - originalId)?.weightSet ?? []
     if (rows.length === 0) continue
     const sumsOfSet = sums.get(set) ?? new Map<number, readonly number[]>()
     const weightSet = rows.map((row, i) =>
-      copied.map(({ item, position }) =>
-        item >= 0 ? (row[position] ?? 0) : (sumsOfSet.get(item)?.[i] ?? 0),
-      ),
+      items.map((item, at) => (item >= 0 ? (row[positions[at] ?? 0] ?? 0) : (sumsOfSet.get(item)?.[i] ?? 0))),
     )
     args.set(-1 - copyId, { weightSet, ids: [] })
     sumsOfSet.set(

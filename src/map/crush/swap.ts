@@ -6,7 +6,8 @@
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::swap_bucket.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { canGrow, contentOf, type Weighed } from './bucket.ts'
+import { canGrow } from './bucket.ts'
+import { itemWeight } from './crush-map.ts'
 import type { CrushDraft, CrushEditError } from './draft.ts'
 import { rebuildShadows } from './shadow.ts'
 
@@ -38,9 +39,9 @@ const reweigh = (draft: CrushDraft, item: number, weight: number): void => {
   for (const { id } of draft.holdersOf(item)) draft.setWeight(id, item, weight, true)
 }
 
-const emptied = (draft: CrushDraft, id: number): readonly Weighed[] => {
+const emptied = (draft: CrushDraft, id: number): readonly (readonly [item: number, weight: number])[] => {
   const bucket = draft.bucket(id)
-  const content = bucket === undefined ? [] : contentOf(bucket)
+  const content = bucket?.items.map((item, position) => [item, itemWeight(bucket, position)] as const) ?? []
   for (const [item] of content) draft.removeItem(id, item)
   return content
 }

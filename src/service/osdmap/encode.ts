@@ -13,6 +13,7 @@ import { byNumber, sortedEntries } from '../../base/ordered.ts'
 import { finished, Job, type Work } from '../../base/work.ts'
 import { type Utime, utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
+import { crushMapBytes } from '../../map/crush/codec.ts'
 import { withCleanUpmaps } from '../../map/osd-map/clean-upmaps.ts'
 import { minCompatClient } from '../../map/osd-map/min-compat-client.ts'
 import { osdMapBytes, osdMapCrc } from '../../map/osd-map/codec.ts'
@@ -83,7 +84,7 @@ const ENTRIES_PER_WORK = 25
 /** Reads nothing from the store, which may only be read in the step of `context`. */
 function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
   const { map, creatingPgs } = context.committed.osdmap
-  const given = yield* withPreparedMap(context, pending)
+  const given = yield* withCrushBytes(yield* withPreparedMap(context, pending), pending)
   const entries = map.osds.length + map.pgTemp.size + map.pgUpmapItems.size
   const pass = entries / ENTRIES_PER_WORK + workOfFullMap(given.fullmap)
   yield pass
@@ -122,6 +123,12 @@ function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
   const health = putHealth('osdmap', checks)
   yield pass
   return { inc, next, incremental, full, creating: encoded((w) => encodeCreatingPgs(w, creating)), health }
+}
+
+function* withCrushBytes(inc: Incremental, { crush }: OsdmapPending): Work<Incremental> {
+  if (crush === undefined) return inc
+  yield crush.itemNames.size / ENTRIES_PER_WORK
+  return { ...inc, crush: crushMapBytes(crush) }
 }
 
 // A state change of 0 would be read as UP.

@@ -7,7 +7,9 @@ import { known } from '../../base/assert.ts'
 import { withEntry } from '../../base/ordered.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { OptionsView } from '../../config/view.ts'
+import type { CrushMap } from '../../map/crush/crush-map.ts'
 import { emptyIncremental, type Incremental } from '../../map/osd-map/incremental.ts'
+import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import type { Context } from '../contract.ts'
 import { type FormerNotes, type LeaderNotes, newLeaderNotes, notesUnderMap } from './leader-notes.ts'
@@ -68,6 +70,9 @@ export const withFormerNotes = (
 /** The pool `id` as it will be in the next epoch; asserts that it exists. */
 export const nextPool = (context: Context, pending: OsdmapPending, id: bigint): Pool =>
   known(pending.inc.newPools.get(id) ?? context.committed.osdmap.map.pools.get(id), `pool ${id}`)
+
+/** The CRUSH map as it will be in the next epoch. Source: OSDMonitor::_get_pending_crush. */
+export const nextCrush = (map: OsdMap, pending: OsdmapPending): CrushMap => pending.crush ?? map.crush
 
 /** `pending` with a pool set or replaced. */
 export const withPool = (pending: OsdmapPending, id: bigint, pool: Pool): OsdmapPending =>

@@ -1,5 +1,6 @@
 /** Committed state and pending change of the osdmap service. */
 import type { PgKey } from '../../codec/type/pg-key.ts'
+import type { CrushMap } from '../../map/crush/crush-map.ts'
 import { defaultCrushMap } from '../../map/crush/default-map.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { emptyOsdMap, type OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -16,8 +17,10 @@ export interface OsdmapState extends Committed {
 
 export interface OsdmapPending {
   readonly _service: 'osdmap'
-  /** The incremental for the next epoch. */
+  /** The incremental for the next epoch, without its CRUSH map. */
   readonly inc: Incremental
+  /** Its CRUSH map, if it has one. Each new OSD changes that twice, so it is encoded only for the proposal. */
+  readonly crush?: CrushMap
   /** The bytes of the map that was passed to mkfs, from which the first incremental is yet to be made. */
   readonly prepared?: Buffer
   /** OSD → the metadata that it sent at boot; undefined erases the stored metadata. */

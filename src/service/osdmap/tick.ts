@@ -46,7 +46,7 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
     pending: emptied?.pending ?? before,
     effects: emptied === undefined ? [] : [clusterLog('info', emptied.text)],
   })
-  return pending.inc === before.inc && !shouldPrune(context)
+  return pending.inc === before.inc && pending.crush === before.crush && !shouldPrune(context)
     ? { _tag: 'Answered', effects, pendings: { osdmap: pending } }
     : { _tag: 'Prepared', pendings: { osdmap: pending }, effects, afterCommit: [] }
 }

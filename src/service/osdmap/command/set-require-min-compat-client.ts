@@ -7,7 +7,7 @@ import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
-import { withInc } from '../pending.ts'
+import { nextCrush, withInc } from '../pending.ts'
 import { projectedMap } from '../projected.ts'
 
 export const osdSetRequireMinCompatClient = serviceCommand({
@@ -21,7 +21,8 @@ export const osdSetRequireMinCompatClient = serviceCommand({
     const release = releaseOfName(version, context.release)
     if (release === undefined)
       return answered(request, failed(ERRNO.EINVAL, `version ${version} is not recognized`))
-    const next = projectedMap(context.committed.osdmap.map, pendings.osdmap.inc)
+    const { map } = context.committed.osdmap
+    const next = { ...projectedMap(map, pendings.osdmap.inc), crush: nextCrush(map, pendings.osdmap) }
     const needed = minCompatClient(next)
     if (release < needed)
       return answered(

@@ -4,19 +4,20 @@ import { CrushDraft, type CrushEditError } from '../../../map/crush/draft.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
-import { pendingCrush, pendingCrushBytes } from './pending-crush.ts'
-import { withInc } from '../pending.ts'
+import { nextCrush } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
 /** The CRUSH map of the next epoch, to be edited. */
 export const crushDraft = (context: Context, pendings: ServicePendings): CrushDraft =>
-  new CrushDraft(pendingCrush(context.committed.osdmap.map, pendings.osdmap.inc))
+  new CrushDraft(nextCrush(context.committed.osdmap.map, pendings.osdmap))
 
 /** `pending` with the draft as its CRUSH map. */
-export const withCrush = (pending: OsdmapPending, draft: CrushDraft): OsdmapPending =>
-  withInc(pending, { crush: pendingCrushBytes(draft.done()) })
+export const withCrush = (pending: OsdmapPending, draft: CrushDraft): OsdmapPending => ({
+  ...pending,
+  crush: draft.done(),
+})
 
-export const hasPendingCrush = (pendings: ServicePendings): boolean => pendings.osdmap.inc.crush.length > 0
+export const hasPendingCrush = (pendings: ServicePendings): boolean => pendings.osdmap.crush !== undefined
 
 /** The reply to a command that sets an empty name. Ceph accepts such a name and then cannot read its own map. */
 export const NAME_IS_EMPTY = failed(ERRNO.EINVAL, 'a name in the crush map cannot be empty')

@@ -3,10 +3,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../base/ordered.ts'
 import { byPgKey, type PgKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
-import { crushMapBytes } from '../../../map/crush/codec.ts'
 import { CrushDraft } from '../../../map/crush/draft.ts'
 import { withCrush } from '../crush/crush-change.ts'
-import { pendingCrush } from '../crush/pending-crush.ts'
 import { isPoolInUse } from '../../../map/fs-map/fs-map-query.ts'
 import { POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import { type OsdMap, poolIdOfName } from '../../../map/osd-map/osd-map.ts'
@@ -14,7 +12,7 @@ import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
-import { withInc } from '../pending.ts'
+import { nextCrush, withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { intoTrash, trashName, trashUntilMs } from './trash.ts'
 
@@ -110,7 +108,7 @@ const withoutRule = (
   if (context.release < RELEASE.tentacle || type !== POOL_TYPE.erasure) return pending
   const pools = [...map.pools, ...pending.inc.newPools]
   if (pools.some(([other, pool]) => other !== id && pool.crushRule === crushRule)) return pending
-  const draft = new CrushDraft(pendingCrush(map, pending.inc))
+  const draft = new CrushDraft(nextCrush(map, pending))
   const rule = draft.rules.findIndex((one) => one?.ruleset === crushRule)
   if (rule < 0) return pending
   draft.removeRule(rule)
@@ -149,9 +147,9 @@ const withoutPool = (map: OsdMap, pending: OsdmapPending, id: bigint): OsdmapPen
     [...pgs].filter((pg) => poolOfPgKey(pg) === id).sort(byPgKey)
   const others = <V>(entries: ReadonlyMap<PgKey, V>): ReadonlyMap<PgKey, V> =>
     new Map([...entries].filter(([pg]) => poolOfPgKey(pg) !== id))
-  const crush = pendingCrush(map, inc)
+  const crush = nextCrush(map, pending)
   const chooseArgs = new Map(crush.chooseArgs)
-  return withInc(pending, {
+  return withInc(chooseArgs.delete(id) ? { ...pending, crush: { ...crush, chooseArgs } } : pending, {
     oldPools: new Set([...inc.oldPools, id]),
     newPgTemp: new Map([...inc.newPgTemp, ...ofPool(map.pgTemp.keys()).map((pg) => [pg, []] as const)]),
     newPrimaryTemp: new Map([
@@ -163,6 +161,5 @@ const withoutPool = (map: OsdMap, pending: OsdmapPending, id: bigint): OsdmapPen
     oldPgUpmapItems: new Set([...inc.oldPgUpmapItems, ...ofPool(map.pgUpmapItems.keys())]),
     oldPgUpmapPrimaries: new Set([...inc.oldPgUpmapPrimaries, ...ofPool(map.pgUpmapPrimaries.keys())]),
     newPgUpmapItems: others(inc.newPgUpmapItems),
-    ...(chooseArgs.delete(id) ? { crush: crushMapBytes({ ...crush, chooseArgs }) } : {}),
   })
 }

@@ -12,10 +12,8 @@ import { setDeviceClass } from '../../../../map/crush/class-edit.ts'
 import type { CrushDraft } from '../../../../map/crush/draft.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { answered, done, failed } from '../../../reply.ts'
 import { crushDraft, hasPendingCrush, proposeCrush } from '../crush-change.ts'
-import { pendingCrush, pendingCrushBytes } from '../pending-crush.ts'
-import { withInc } from '../../pending.ts'
 import { listedOsds, printOsds } from '../listed-osds.ts'
 
 export const crushSetDeviceClass = serviceCommand({
@@ -43,12 +41,9 @@ export const crushSetDeviceClass = serviceCommand({
     const texts = [...complaints]
     const updated = new Set<number>()
     const bound = new Set<number>()
-    let hasChanged = false
     for (const osd of osds) {
-      const isKnown = draft.itemNames.has(osd) && draft.maxDevices > osd
       const outcome = bindClass(draft, bound, osd, name)
       if ('refusal' in outcome) return answered(request, failed(ERRNO.EBUSY, outcome.refusal))
-      hasChanged ||= outcome.changed || !isKnown
       if (outcome.changed || hasPendingCrush(pendings)) updated.add(osd)
       else {
         texts.push(alreadySet(osd, name))
@@ -57,12 +52,8 @@ export const crushSetDeviceClass = serviceCommand({
     }
     setDeviceClass(draft, [...bound], name)
     texts.push(wasSet(updated, name))
-    const text = texts.join('')
-    if (hasChanged) return proposeCrush(request, pendings, draft, text)
-    // An unchanged map is not encoded again. As in Ceph, it gets a new version.
-    const { osdmap } = pendings
-    const crush = pendingCrushBytes(pendingCrush(context.committed.osdmap.map, osdmap.inc))
-    return prepared(request, { osdmap: withInc(osdmap, { crush }) }, done(text))
+    // As in Ceph, an unchanged map also gets a new version.
+    return proposeCrush(request, pendings, draft, texts.join(''))
   },
 })
 

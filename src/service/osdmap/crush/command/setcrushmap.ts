@@ -7,7 +7,6 @@ import { serviceCommand } from '../../../command.ts'
 import type { CommandReply } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
 import { hasPendingCrush } from '../crush-change.ts'
 import { crushMapRefusal, readCrushMap } from '../crush-input.ts'
 
@@ -25,7 +24,7 @@ export const osdSetCrushMap = serviceCommand({
     const outcome =
       otherVersion(map, args.prior_version, crush.right) ?? crushMapRefusal(context, pendings, crush.right)
     if (outcome !== undefined) return answered(request, outcome)
-    const osdmap = withInc(pendings.osdmap, { crush: crushMapBytes(crush.right) })
+    const osdmap = { ...pendings.osdmap, crush: crush.right }
     return prepared(request, { osdmap }, done(`${map.crushVersion + 1}`))
   },
 })

@@ -21,6 +21,12 @@ export const byBytes: Compare<string> = (a, b) => {
   return one < SURROGATES && other < SURROGATES ? one - other : wireBytes(a).compare(wireBytes(b))
 }
 
+const NOT_ASCII = /[\x80-\uffff]/
+
+/** A text that `<` compares as `byBytes` compares the original, in a fraction of the time. */
+export const sortable = (text: string): string =>
+  NOT_ASCII.test(text) ? wireBytes(text).toString('latin1') : text
+
 /** The entries of a map, sorted by key. */
 export const sortedEntries = <K, V>(
   map: ReadonlyMap<K, V>,
@@ -54,6 +60,15 @@ export const withEntries = <K extends SharedKey, V>(
   for (const [key, value] of entries) copy.set(key, value)
   return copy
 }
+
+/** `map` with all `entries` set, in the time that they take: few are shared, and many are worth a copy. */
+export const withAll = <K extends SharedKey, V>(
+  map: ReadonlyMap<K, V>,
+  entries: readonly (readonly [K, V])[],
+): ReadonlyMap<K, V> =>
+  entries.length >= Math.max(map.size, SHARED_SIZE_MIN)
+    ? withEntries(map, entries)
+    : entries.reduce((all, [key, value]) => withEntry(all, key, value), map)
 
 /** `map` without `key`; the same map if it has no such key. */
 export const withoutEntry = <K extends SharedKey, V>(map: ReadonlyMap<K, V>, key: K): ReadonlyMap<K, V> => {

@@ -9,15 +9,17 @@
  * A view without a disk holds everything and stays readable for ever, so a simulator can keep thousands.
  */
 import { BTree } from '../base/btree.ts'
-import { byBytes } from '../base/ordered.ts'
+import { byBytes, sortable } from '../base/ordered.ts'
 import type { Disk, DiskEntry } from './disk.ts'
 import { combinedKey, splitKey, u64Of } from './key.ts'
 import type { Op, Transaction } from './transaction.ts'
 
+/** By the `sortable` form of the combined keys. */
 type Tree = InstanceType<typeof BTree<string, Written>>
 
 /** The result of the last write to a key; the value is undefined when the key was erased. */
 interface Written {
+  readonly key: string
   readonly value: Buffer | undefined
 }
 
@@ -29,7 +31,7 @@ interface Erased {
 
 /** The changes of a transaction that is not on disk yet. */
 interface Unflushed {
-  readonly keys: readonly (readonly [key: string, written: Written])[]
+  readonly keys: readonly Written[]
   readonly erased: readonly Erased[]
 }
 
@@ -37,6 +39,8 @@ interface Unflushed {
 const PREFIX_END = '\x01'
 /** A value is copied when the buffer behind it is larger by more than this. */
 const SLACK_BYTES_MAX = 16_384
+
+const byCodeUnits = (a: string, b: string): number => (a < b ? -1 : a === b ? 0 : 1)
 
 export class StoreView {
   private readonly tree: Tree
@@ -50,7 +54,7 @@ export class StoreView {
     this.unflushed = unflushed
   }
 
-  static readonly empty = new StoreView(new BTree<string, Written>(undefined, byBytes))
+  static readonly empty = new StoreView(new BTree<string, Written>(undefined, byCodeUnits))
 
   static over(disk: Disk): StoreView {
     return new StoreView(StoreView.empty.tree, disk)
@@ -58,14 +62,14 @@ export class StoreView {
 
   get(prefix: string, key: string): Buffer | undefined {
     const combined = combinedKey(prefix, key)
-    const written = this.tree.get(combined)
+    const written = this.tree.get(sortable(combined))
     if (written !== undefined) return written.value && unshared(written.value)
     return this.isErased(combined) ? undefined : this.disk?.get(combined)
   }
 
   has(prefix: string, key: string): boolean {
     const combined = combinedKey(prefix, key)
-    const written = this.tree.get(combined)
+    const written = this.tree.get(sortable(combined))
     if (written !== undefined) return written.value !== undefined
     return !this.isErased(combined) && this.disk?.has(combined) === true
   }
@@ -109,7 +113,7 @@ export class StoreView {
       for (const op of transaction.ops) change(next, op)
       return new StoreView(next)
     }
-    const keys: (readonly [string, Written])[] = []
+    const keys: Written[] = []
     const erased: Erased[] = []
     for (const op of transaction.ops) {
       const key = combinedKey(op.prefix, op.key)
@@ -119,9 +123,9 @@ export class StoreView {
       }
       if (op.type !== 'put' && op.type !== 'erase') continue
       // Most values are on disk before they are read, so they are copied only when they are read.
-      const written = { value: op.type === 'put' ? op.value : undefined }
-      next.set(key, written)
-      keys.push([key, written])
+      const written = { key, value: op.type === 'put' ? op.value : undefined }
+      next.set(sortable(key), written)
+      keys.push(written)
     }
     return new StoreView(next, this.disk, [...this.unflushed, { keys, erased }])
   }
@@ -133,7 +137,10 @@ export class StoreView {
     if (rest.length === 0) return new StoreView(StoreView.empty.tree, this.disk)
     const tree = this.tree.clone()
     // An entry of a later transaction stays.
-    for (const [key, written] of oldest.keys) if (tree.get(key) === written) tree.delete(key)
+    for (const written of oldest.keys) {
+      const key = sortable(written.key)
+      if (tree.get(key) === written) tree.delete(key)
+    }
     return new StoreView(tree, this.disk, rest)
   }
 
@@ -158,18 +165,18 @@ export class StoreView {
 
   /** The entries of the tree and of the disk, merged in order; the tree's entry replaces the disk's. */
   private *entries(from: string, onDisk = this.disk?.entries(from)): Generator<DiskEntry> {
-    const written = this.tree.entries(from)
+    const written = this.tree.values(sortable(from))
     let next = written.next()
     const writtenBefore = function* (key: string | undefined): Generator<DiskEntry> {
       for (; next.done !== true; next = written.next()) {
-        const [writtenKey, { value }] = next.value
+        const { key: writtenKey, value } = next.value
         if (key !== undefined && byBytes(writtenKey, key) >= 0) return
         if (value !== undefined) yield { key: writtenKey, value: () => unshared(value) }
       }
     }
     for (const entry of onDisk ?? []) {
-      if (next.done !== true && byBytes(next.value[0], entry.key) < 0) yield* writtenBefore(entry.key)
-      const isReplaced = next.done !== true && next.value[0] === entry.key
+      if (next.done !== true && byBytes(next.value.key, entry.key) < 0) yield* writtenBefore(entry.key)
+      const isReplaced = next.done !== true && next.value.key === entry.key
       if (!isReplaced && !this.isErased(entry.key)) yield entry
     }
     yield* writtenBefore(undefined)
@@ -184,9 +191,10 @@ const NOTHING = Buffer.alloc(0)
 
 const change = (tree: Tree, op: Op): void => {
   const key = combinedKey(op.prefix, op.key)
-  if (op.type === 'put') tree.set(key, { value: unshared(op.value) })
-  else if (op.type === 'erase') tree.delete(key)
-  else if (op.type === 'eraseRange') tree.deleteRange(key, combinedKey(op.prefix, op.endKey), false)
+  if (op.type === 'put') tree.set(sortable(key), { key, value: unshared(op.value) })
+  else if (op.type === 'erase') tree.delete(sortable(key))
+  else if (op.type === 'eraseRange')
+    tree.deleteRange(sortable(key), sortable(combinedKey(op.prefix, op.endKey)), false)
 }
 
 // The value may be a small slice of a Paxos value of megabytes, which would stay in memory as long as the slice.

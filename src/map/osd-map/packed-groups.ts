@@ -89,9 +89,11 @@ export class PackedGroups<V> extends Map<PgKey, V> {
 
   /** With `changes` set first and `removed` deleted afterwards. Undefined when a key is too large for a number. */
   updated(changes: ReadonlyMap<PgKey, V>, removed: readonly PgKey[]): PackedGroups<V> | undefined {
-    const changed = new Float64Array([...changes.keys(), ...removed].map(Number)).sort()
+    const values = new Map<number, V | undefined>()
+    changes.forEach((value, key) => values.set(Number(key), value))
+    for (const key of removed) values.set(Number(key), undefined)
+    const changed = new Float64Array([...values.keys()]).sort()
     if ((changed.at(-1) ?? 0) > Number.MAX_SAFE_INTEGER) return undefined
-    const gone = new Set(removed.map(Number))
     const old = this.packed
     const room = this.size + changes.size
     const [numbers, starts] = [new Float64Array(room), new Uint32Array(room + 1)]
@@ -109,11 +111,10 @@ export class PackedGroups<V> extends Map<PgKey, V> {
     const bytes = encoded(
       (w) => {
         w.u32(0)
-        changed.forEach((number, i) => {
-          if (number === changed[i - 1]) return
+        changed.forEach((number) => {
           keepUntil(w, this.placeOf(number))
           if (old.numbers[taken] === number) taken++
-          const value = gone.has(number) ? undefined : changes.get(keyOf(number))
+          const value = values.get(number)
           if (value === undefined) return
           numbers[count] = number
           starts[count++] = w.length

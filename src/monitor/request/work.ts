@@ -11,9 +11,9 @@ const BEACON_GROUP_WORK = 1 / 16
 
 const HEAVY_WORK_MIN = 100
 const OSDS_PER_WORK = 25
-const HEAVY = /^osd (crush|new|create|destroy|purge|require-osd-release)/
+const HEAVY = /^(osd (crush|new|create|destroy|purge|require-osd-release)|config reset)/
 
-/** The work of a command that copies and encodes the CRUSH map, or reads a portion of the OSDs' metadata; 0 for other requests. */
+/** The work of a command that copies the CRUSH map, or goes through the metadata or the options of all OSDs; 0 for other requests. */
 export const heavyWorkOf = ({ command }: Request, osdCount: number): number =>
   command !== undefined && HEAVY.test(command.prefix) ? Math.max(HEAVY_WORK_MIN, osdCount / OSDS_PER_WORK) : 0
 

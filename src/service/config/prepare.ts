@@ -8,7 +8,7 @@
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command (after its label update); update_from_paxos, which reads
  *         the newest version whatever its number.
  */
-import { withEntry } from '../../base/ordered.ts'
+import { withAll } from '../../base/ordered.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { withChanges } from '../kv/state.ts'
@@ -37,7 +37,7 @@ export const pendingsWith = (
   const versionCount = pendings.config.versionCount + 1
   const version = lastCommitted + BigInt(versionCount)
   const entries = changesetEntries(version, utimeOfMs(context.now), description, current, real)
-  const all = [...real].reduce((map, [key, value]) => withEntry(map, key, value), pendings.config.changes)
+  const all = withAll(pendings.config.changes, [...real])
   return { config: { ...pendings.config, changes: all, versionCount }, kv: withChanges(pendings.kv, entries) }
 }
 

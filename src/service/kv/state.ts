@@ -1,5 +1,5 @@
 /** Committed state and pending change of the kv service. */
-import { withEntry } from '../../base/ordered.ts'
+import { withAll } from '../../base/ordered.ts'
 import type { Committed } from '../committed.ts'
 
 /** Store prefix of the keys; it is not the service's name. */
@@ -21,8 +21,4 @@ export const INITIAL_KV_STATE: KvState = { firstCommitted: 0n, lastCommitted: 0n
 export const withChanges = (
   pending: KvPending,
   changes: Iterable<readonly [key: string, value: Buffer | undefined]>,
-): KvPending => {
-  let all = pending.changes
-  for (const [key, value] of changes) all = withEntry(all, key, value)
-  return { changes: all }
-}
+): KvPending => ({ changes: withAll(pending.changes, [...changes]) })

@@ -55,7 +55,7 @@ export class Recorder {
   private retryAtMs: number | undefined
   /** Frames that are not given to `files` yet. */
   private unsent = new Writer()
-  /** Memory for the next of them. New memory would wait long enough to become old, and then cause full garbage collections. */
+  /** Memory for the next of them. New memory would wait so long that only a full garbage collection frees it. */
   private spare: Writer | undefined
   /** The state with which the current file begins, until it is written. */
   private snapshot:

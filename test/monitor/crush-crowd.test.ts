@@ -65,3 +65,31 @@ describe('changes of a large CRUSH map', () => {
     assert.equal(most, 4)
   })
 })
+
+describe('a change that a CRUSH map cannot hold', () => {
+  it('is refused, and the other changes of its epoch are made', () => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+    const map = largeMap(16, 8)
+    const typeNames = new Map([...map.crush.typeNames, [70_000, 'huge']])
+    startWithMap(quorum, { ...map, crush: { ...map.crush, typeNames } })
+    const profile = ['k=2', 'm=1', 'crush-num-failure-domains=9999999999']
+    assert.equal(quorum.ask(0, { prefix: 'osd erasure-code-profile set', name: 'wide', profile }).code, 0)
+    const client = quorum.client(0)
+    // The others wait for the commit of the first, and are then prepared together.
+    const tids = [
+      { prefix: 'osd set', key: 'noout' },
+      { prefix: 'osd crush add-bucket', name: 'one', type: 'huge' },
+      { prefix: 'osd crush rule create-erasure', name: 'wide', profile: 'wide' },
+      { prefix: 'osd crush add-bucket', name: 'other', type: 'rack' },
+    ].map((fields) => client.command(fields))
+    quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
+    assert.deepEqual(
+      tids.slice(1).flatMap((tid) => client.answers(tid).map(({ result, text }) => [result, text])),
+      [
+        [-22, 'a crush map cannot have a bucket of type 70000; the range is 0 to 65535'],
+        [-22, 'a crush map cannot have a rule step with the number 9999999999; the range is -2147483648 to 2147483647'],
+        [0, 'added bucket other type rack to crush map'],
+      ],
+    )
+  })
+})

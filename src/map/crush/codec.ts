@@ -219,7 +219,7 @@ const u32 = (w: Writer, n: number): void => w.u32(n)
 const encodeNames = (w: Writer, names: ReadonlyMap<number, string>): void =>
   encodeById(w, names, (out, name) => out.string(name))
 
-/** As `w.map`, which sorts pairs: that takes longer than all the rest of a large map. */
+/** As `w.map`, without making a pair of each entry. */
 const encodeById = <V>(
   w: Writer,
   map: ReadonlyMap<number, V>,
@@ -244,8 +244,7 @@ const encodeBucket = (w: Writer, bucket: CrushBucket | undefined): void => {
   w.u8(alg)
   w.u8(bucket.hash)
   w.u32(bucket.weight)
-  w.u32(bucket.items.length)
-  for (const item of bucket.items) w.i32(item)
+  w.array(bucket.items, i32)
   switch (bucket.alg) {
     case 'uniform':
       return void w.u32(bucket.itemWeight)

@@ -146,7 +146,7 @@ export class CrushDraft {
     return -1 - slot
   }
 
-  /** Makes a bucket with this id, and without weight sets. If `like` is just that bucket, it takes less memory to keep it. */
+  /** Makes a bucket with this id, and without weight sets. If `like` is equal to it, that object is kept. */
   putBucket(id: number, type: number, alg: BucketAlg, content: Content, like?: CrushBucket): void {
     while (-1 - id >= this.buckets.length) this.grow()
     const head = { id, type, hash: CRUSH_HASH_RJENKINS1, weight: content.weights.reduce(sum, 0) }

@@ -8,7 +8,7 @@
  */
 import { known } from '../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { type Content } from './bucket.ts'
+import type { Content } from './bucket.ts'
 import { type CrushBucket, itemWeight, RULE_OP } from './crush-map.ts'
 import type { CrushDraft } from './draft.ts'
 
@@ -25,7 +25,8 @@ export const rebuildShadows = (draft: CrushDraft): void => {
   draft.itemNames.forEach((name, id) => {
     if (name.includes('~') && !old.has(id) && !copies.has(name)) copies.set(name, id)
   })
-  const rebuild = { draft, before, classOf, old, unused: unusedIds(draft, before), sums: new Map(), copies }
+  const unused = unusedIds(draft, before)
+  const rebuild: Rebuild = { draft, before, classOf, old, unused, sums: new Map(), copies }
   for (const root of rootsOf(draft, false))
     for (const [deviceClass] of sortedEntries(draft.classNames, byNumber))
       cloneForClass(rebuild, root, deviceClass)

@@ -1,6 +1,8 @@
 /** Shared code of the commands that change the CRUSH map. */
 import * as E from 'fp-ts/lib/Either.js'
+import type { CrushMap } from '../../../map/crush/crush-map.ts'
 import { CrushDraft, type CrushEditError } from '../../../map/crush/draft.ts'
+import { whyNotStorable } from '../../../map/crush/storable.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
@@ -22,16 +24,23 @@ export const hasPendingCrush = (pendings: ServicePendings): boolean => pendings.
 /** The reply to a command that sets an empty name. Ceph accepts such a name and then cannot read its own map. */
 export const NAME_IS_EMPTY = failed(ERRNO.EINVAL, 'a name in the crush map cannot be empty')
 
+export const refuseUnstorable = (crush: CrushMap | CrushDraft): CommandReply | undefined => {
+  const why = whyNotStorable(crush)
+  return why === undefined ? undefined : failed(ERRNO.EINVAL, why)
+}
+
 /** Proposes the draft; `text` is the reply. */
 export const proposeCrush = (
   request: Request,
   pendings: ServicePendings,
   draft: CrushDraft,
   text = '',
-): UpdateResult =>
-  draft.hasEmptyName()
-    ? answered(request, NAME_IS_EMPTY)
-    : prepared(request, { osdmap: withCrush(pendings.osdmap, draft) }, done(text))
+): UpdateResult => {
+  const refusal = draft.hasEmptyName() ? NAME_IS_EMPTY : refuseUnstorable(draft)
+  return refusal === undefined
+    ? prepared(request, { osdmap: withCrush(pendings.osdmap, draft) }, done(text))
+    : answered(request, refusal)
+}
 
 export const missingItem = (name: string): CommandReply => failed(ERRNO.ENOENT, `item ${name} does not exist`)
 

@@ -11,6 +11,7 @@ import type { CommandReply, Context, ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { clientsTooOld } from './client-support.ts'
+import { refuseUnstorable } from './crush-change.ts'
 
 /** Bytes that follow the map are ignored. */
 export const readCrushMap = (input: Buffer): E.Either<CommandReply, CrushMap> =>
@@ -33,7 +34,8 @@ export const crushMapRefusal = (
   return (
     clientsTooOld(context, pendings, crush) ??
     (wrongRule === undefined ? undefined : failed(ERRNO.EINVAL, wrongRule)) ??
-    smokeTest(context, crush)
+    smokeTest(context, crush) ??
+    refuseUnstorable(crush)
   )
 }
 

@@ -21,7 +21,7 @@ import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
-import { crushDraft, NAME_IS_EMPTY, withCrush } from '../crush/crush-change.ts'
+import { crushDraft, NAME_IS_EMPTY, refuseUnstorable, withCrush } from '../crush/crush-change.ts'
 import { clientsTooOld } from '../crush/client-support.ts'
 import { refuseMoreRules, ruleIdOfName, type RuleStart, ruleStart } from '../crush/crush-rule-start.ts'
 import { type ErasureCode, loadErasureCode } from './erasure-code.ts'
@@ -84,7 +84,7 @@ export const erasureRule = (
   return E.flatMap(id, (made): E.Either<Undecided, NewRule> => {
     const rule = draft.rules[made]
     const refusal =
-      rule !== undefined && isMsrRule(rule) ? clientsTooOld(context, pendings, draft.done()) : undefined
+      refuseUnstorable(draft) ?? (rule !== undefined && isMsrRule(rule) ? clientsTooOld(context, pendings, draft.done()) : undefined)
     return refusal === undefined
       ? E.right({ id: made, osdmap: withCrush(osdmap, draft), existed: undefined })
       : E.left(refusal)

@@ -94,7 +94,7 @@ bench-disaster: build ## measure how a large cluster recovers: make bench-disast
 
 bench-steps: install ## measure the longest steps of monitors when a large cluster fails: make bench-steps [ARGS="--osds 3000"]
 	esbuild test/bench/steps.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=.cache/steps.mjs
-	node .cache/steps.mjs $(ARGS)
+	node=node; eval "$$(sed -n '/^threads=/,/^esac/p' bin/ceph-mon)"; node $${options?} .cache/steps.mjs $(ARGS)
 
 bench-library: build ## measure how long a cluster inside a test takes to start
 	$(TSX) test/bench/library.ts

@@ -87,7 +87,10 @@ describe('a change that a CRUSH map cannot hold', () => {
       tids.slice(1).flatMap((tid) => client.answers(tid).map(({ result, text }) => [result, text])),
       [
         [-22, 'a crush map cannot have a bucket of type 70000; the range is 0 to 65535'],
-        [-22, 'a crush map cannot have a rule step with the number 9999999999; the range is -2147483648 to 2147483647'],
+        [
+          -22,
+          'a crush map cannot have a rule step with the number 9999999999; the range is -2147483648 to 2147483647',
+        ],
         [0, 'added bucket other type rack to crush map'],
       ],
     )

@@ -4,16 +4,24 @@ import type { CrushMap } from './crush-map.ts'
 const [U8_MAX, U16_MAX, I32_MAX] = [0xff, 0xffff, 0x7fff_ffff]
 
 const outside = (what: string, number: number, min: number, max: number): string | undefined =>
-  number < min || number > max ? `a crush map cannot have ${what} ${number}; the range is ${min} to ${max}` : undefined
+  number < min || number > max
+    ? `a crush map cannot have ${what} ${number}; the range is ${min} to ${max}`
+    : undefined
 
 /** Why the map cannot be encoded. That is done only for a proposal, whose other changes must not fail with it. */
-export const whyNotStorable = ({ buckets, rules, maxDevices }: Pick<CrushMap, 'buckets' | 'rules' | 'maxDevices'>): string | undefined => {
+export const whyNotStorable = ({
+  buckets,
+  rules,
+  maxDevices,
+}: Pick<CrushMap, 'buckets' | 'rules' | 'maxDevices'>): string | undefined => {
   let why = outside('the device', maxDevices - 1, -1, I32_MAX - 1)
   for (const bucket of buckets) why ??= outside('a bucket of type', bucket?.type ?? 0, 0, U16_MAX)
   for (const rule of rules) {
     if (rule === undefined) continue
-    why ??= outside('the rule', rule.ruleset, 0, U8_MAX) ?? outside('a rule for size', rule.maxSize, 0, U8_MAX)
-    for (const { arg1 } of rule.steps) why ??= outside('a rule step with the number', arg1, -I32_MAX - 1, I32_MAX)
+    why ??=
+      outside('the rule', rule.ruleset, 0, U8_MAX) ?? outside('a rule for size', rule.maxSize, 0, U8_MAX)
+    for (const { arg1 } of rule.steps)
+      why ??= outside('a rule step with the number', arg1, -I32_MAX - 1, I32_MAX)
   }
   return why
 }

@@ -84,7 +84,8 @@ export const erasureRule = (
   return E.flatMap(id, (made): E.Either<Undecided, NewRule> => {
     const rule = draft.rules[made]
     const refusal =
-      refuseUnstorable(draft) ?? (rule !== undefined && isMsrRule(rule) ? clientsTooOld(context, pendings, draft.done()) : undefined)
+      refuseUnstorable(draft) ??
+      (rule !== undefined && isMsrRule(rule) ? clientsTooOld(context, pendings, draft.done()) : undefined)
     return refusal === undefined
       ? E.right({ id: made, osdmap: withCrush(osdmap, draft), existed: undefined })
       : E.left(refusal)

@@ -17,7 +17,7 @@ const FORMAT = 1
 const FIRST_LINE = /^monclave recording (\d+)\n/
 const FRAME_HEAD_BYTES = 10
 export const FRAME = { head: 1, piece: 2, complete: 3, steps: 4 } as const
-export type FrameKind = (typeof FRAME)[keyof typeof FRAME]
+type FrameKind = (typeof FRAME)[keyof typeof FRAME]
 
 const Head = t.readonly(
   t.type({

@@ -33,6 +33,10 @@ export const sortedEntries = <K, V>(
   compare: Compare<K>,
 ): readonly (readonly [K, V])[] => [...map].sort((a, b) => compare(a[0], b[0]))
 
+/** Whether two lists have the same numbers in the same order. */
+export const sameNumbers = (a: readonly number[], b: readonly number[]): boolean =>
+  a.length === b.length && a.every((one, i) => one === b[i])
+
 /** Whether two maps have the same keys with the same values, in any order. */
 export const sameEntries = <K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean =>
   a.size === b.size && [...a].every(([key, value]) => b.get(key) === value)

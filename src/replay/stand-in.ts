@@ -35,7 +35,7 @@ const KEY_TEXT = /A[Qg][A-D][A-Za-z0-9+/]{11}AA(?:[A-Za-z0-9+/]{22}==|[A-Za-z0-9
 const KEY_MARK = Buffer.from('AA')
 const KEY_MARK_AT = 14
 
-/** Where KEY_TEXT may first match, or -1. Most blocks of a recording have no such place, and need not become a string. */
+/** Where KEY_TEXT may first match; negative if nowhere. Most blocks of a recording have no such place, and need not become a string. */
 const firstPossibleKey = (bytes: Buffer): number => {
   let at = bytes.indexOf(KEY_MARK, KEY_MARK_AT)
   while (at >= 0 && bytes[at - KEY_MARK_AT] !== KEY_MARK[0]) at = bytes.indexOf(KEY_MARK, at + 1)

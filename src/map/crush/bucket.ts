@@ -5,6 +5,7 @@
  * Differs (output): when an item is removed from a tree bucket, the items after it move up; Ceph leaves an empty slot.
  * Source: ceph src/crush/builder.c crush_make_*_bucket, crush_calc_straw.
  */
+import { sameNumbers } from '../../base/ordered.ts'
 import {
   BUCKET_ALG,
   type BucketAlg,
@@ -55,9 +56,6 @@ export const bucketWith = (
   }
 }
 
-const areSame = (a: readonly number[], b: readonly number[]): boolean =>
-  a.length === b.length && a.every((one, i) => one === b[i])
-
 /** False for buckets of the other kinds, which are rare. */
 export const isSameStraw2 = (a: CrushBucket, b: CrushBucket): boolean =>
   a.alg === 'straw2' &&
@@ -66,8 +64,8 @@ export const isSameStraw2 = (a: CrushBucket, b: CrushBucket): boolean =>
   a.type === b.type &&
   a.hash === b.hash &&
   a.weight === b.weight &&
-  areSame(a.items, b.items) &&
-  areSame(a.itemWeights, b.itemWeights)
+  sameNumbers(a.items, b.items) &&
+  sameNumbers(a.itemWeights, b.itemWeights)
 
 /**
  * Whether items can be added. All items of a uniform bucket have the same weight, and Ceph crashes when a new item has

@@ -133,9 +133,9 @@ export class CrushDraft {
     return this.holdersOf(item).find(({ id }) => !this.itemNames.get(id)?.includes('~'))
   }
 
-  /** Adds a bucket, by default of the kind that the tunables prefer. `id` 0 takes the first free slot. The items get weight 0. */
-  addBucket(type: number, items: readonly number[], id = 0, alg = defaultAlg(this.tunables)): number {
-    const free = id === 0 ? this.buckets.findIndex((bucket) => bucket === undefined) : -1 - id
+  /** Adds a bucket in the first free slot, by default of the kind that the tunables prefer. The items get weight 0. */
+  addBucket(type: number, items: readonly number[], alg = defaultAlg(this.tunables)): number {
+    const free = this.buckets.findIndex((bucket) => bucket === undefined)
     const slot = free < 0 ? this.buckets.length : free
     this.putBucket(-1 - slot, type, alg, { items, weights: items.map(() => 0) })
     if (items.length > 0)

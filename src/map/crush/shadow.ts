@@ -113,7 +113,7 @@ const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number
   draft.deviceClasses.set(id, deviceClass)
   if (draft.itemNames.get(id) !== name) draft.itemNames.set(id, name)
   draft.classBuckets.set(originalId, new Map(draft.classBuckets.get(originalId)).set(deviceClass, id))
-  if (draft.chooseArgs.size > 0) copyWeightSets(rebuild, originalId, id, content)
+  copyWeightSets(rebuild, originalId, id, content)
   return id
 }
 

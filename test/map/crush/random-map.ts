@@ -66,7 +66,7 @@ export const randomCrushMap = (
   draft.ruleNames.clear()
   const weight = (): number => (random.chance(0.05) ? 0 : random.below(4 * WEIGHT_ONE) + 1)
   const bucketOf = (type: number, name: string, items: readonly number[]): number => {
-    const id = draft.addBucket(type, [], 0, alg)
+    const id = draft.addBucket(type, [], alg)
     draft.itemNames.set(id, name)
     const common = weight()
     for (const item of items) {

@@ -4,6 +4,7 @@
  *
  * Source: ceph src/osd/OSDMap.cc OSDMap::clean_temps; src/mon/OSDMonitor.cc OSDMonitor::prime_pg_temp.
  */
+import { sameNumbers } from '../../../base/ordered.ts'
 import type { Work } from '../../../base/work.ts'
 import { type PgKey, pgOfKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
@@ -11,9 +12,6 @@ import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import { crushWork, placementOf } from '../../../map/osd-map/placement.ts'
 
 type Verdict = 'keep' | 'clear' | 'forget'
-
-const sameOsds = (a: readonly number[], b: readonly number[]): boolean =>
-  a.length === b.length && a.every((osd, i) => osd === b[i])
 
 // A mapping that this epoch adds need not be cleared: it is dropped from the incremental.
 const redundant = (isOld: boolean): Verdict => (isOld ? 'clear' : 'forget')
@@ -23,7 +21,7 @@ const judgePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number
   // Differs (output): Ceph keeps temporary mappings of placement groups that were merged away; this monitor clears them.
   if (pool === undefined || pgOfKey(pg).seed >= pool.pgNum || !osds.some((osd) => osdIsUp(next, osd)))
     return 'clear'
-  return osds.length > pool.size || sameOsds(placementOf(next, pg).up, osds)
+  return osds.length > pool.size || sameNumbers(placementOf(next, pg).up, osds)
     ? redundant(old.pgTemp.has(pg))
     : 'keep'
 }
@@ -78,7 +76,7 @@ const primed = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undef
   // A group that had too few OSDs to work needs the one that comes back.
   if (served.filter((osd) => osdIsUp(old, osd)).length < minSize) return undefined
   const { up, acting } = placementOf(next, pg)
-  return sameOsds(up, acting) || sameOsds(up, served) ? NOBODY : served
+  return sameNumbers(up, acting) || sameNumbers(up, served) ? NOBODY : served
 }
 
 /**

@@ -5,7 +5,7 @@
  *         src/osd/osd_types.cc PastIntervals::check_new_interval.
  */
 import { known } from '../../../../base/assert.ts'
-import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
+import { byBigint, sameNumbers, sortedEntries } from '../../../../base/ordered.ts'
 import { pgKey, pgOfKey, type PgKey, poolOfPgKey } from '../../../../codec/type/pg-key.ts'
 import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
@@ -94,9 +94,6 @@ const followPlacement = (creating: CreatingPgs, change: CreatingPgsChange): Crea
   return { ...creating, pgs }
 }
 
-const sameOsds = (a: readonly number[], b: readonly number[]): boolean =>
-  a.length === b.length && a.every((osd, i) => osd === b[i])
-
 // Splits and merges of groups that are not created yet count as changes of the whole pool.
 const poolChanged = (before: Pool, after: Pool): boolean =>
   before.size !== after.size ||
@@ -116,8 +113,8 @@ const nextInterval = (
   const samePlacement =
     pg.actingPrimary === placement.actingPrimary &&
     pg.upPrimary === placement.upPrimary &&
-    sameOsds(pg.acting, placement.acting) &&
-    sameOsds(pg.up, placement.up)
+    sameNumbers(pg.acting, placement.acting) &&
+    sameNumbers(pg.up, placement.up)
   if (samePlacement && !poolChanged(before, after)) return pg
   const interval = {
     first: pg.history.sameIntervalSince,
@@ -127,7 +124,7 @@ const nextInterval = (
   const history = {
     ...pg.history,
     sameIntervalSince: inc.epoch,
-    sameUpSince: sameOsds(pg.up, placement.up) ? pg.history.sameUpSince : inc.epoch,
+    sameUpSince: sameNumbers(pg.up, placement.up) ? pg.history.sameUpSince : inc.epoch,
     samePrimarySince: pg.actingPrimary === placement.actingPrimary ? pg.history.samePrimarySince : inc.epoch,
     lastEpochSplit: after.pgNum > before.pgNum ? inc.epoch : pg.history.lastEpochSplit,
   }

@@ -185,6 +185,18 @@ export const encoded = (write: (w: Writer) => void, room?: number): Buffer => {
   return copy
 }
 
+/** For a value that many peers get: its bytes are made once, and shared. */
+export const encodedOnce = <A extends object>(
+  encode: (w: Writer, value: A) => void,
+): ((value: A) => Buffer) => {
+  const known = new WeakMap<A, Buffer>()
+  return (value) => {
+    const bytes = known.get(value) ?? encoded((w) => encode(w, value))
+    known.set(value, bytes)
+    return bytes
+  }
+}
+
 /** Versioned envelope around bytes in several pieces; `more` further bytes will follow inside it. */
 export const versionedPieces = (
   structV: number,

@@ -61,7 +61,7 @@ import { handleLoginMessage } from './session/login.ts'
 import { sendMgrDigests } from './session/mgr-digest.ts'
 import { sendOsdmaps } from './session/osdmap-push.ts'
 import { closeSession, openSession, resetSession, touchSession } from './session/session.ts'
-import { pushUnsent } from './session/subscription.ts'
+import { pushBehind, pushUnsent } from './session/subscription.ts'
 import { shutdown, start } from './start.ts'
 import type { MonitorState, Owner, WrittenEvent } from './state.ts'
 import { providerLost, providerReset, resetRequester, syncStart } from './sync/requester.ts'
@@ -352,6 +352,7 @@ const handleTimer = (turn: Whole, timer: TimerName): void => {
       return
     case 'output':
       continueLongAnswers(turn)
+      pushBehind(turn)
       return
     case 'ping':
       pingTimer(turn)

@@ -318,6 +318,10 @@ export interface SubscriptionAnswer {
   readonly next: bigint
   /** What is missing from the answer, for the log. */
   readonly lack?: string
+  /** Units of work that it took, if that is more than a message; see base/work.ts. */
+  readonly work?: number
+  /** Versions from `next` on are committed too, and follow in later steps. */
+  readonly isPartial?: boolean
 }
 
 export interface Subscription {

@@ -22,7 +22,7 @@ import { readsOldMaps } from '../../codec/type/feature.ts'
 import { decodeMonFeature, encodeMonFeature } from '../../codec/type/mon-feature.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid, UUID_ZERO } from '../../codec/type/uuid.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { encodedOnce, type Writer } from '../../codec/writer.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { type CipherPolicy, decodeCipherPolicy, encodeCipherPolicy } from './cipher-policy.ts'
 import { releaseOfMonFeatures } from './mon-feature.ts'
@@ -174,18 +174,7 @@ const encodeOldMonMap = (w: Writer, map: MonMap): void => {
   encodeUtime(w, map.created)
 }
 
-/** Encodes each map once: every client gets it twice when it connects. */
-const encodedOnce = (encode: (w: Writer, map: MonMap) => void): ((map: MonMap) => Buffer) => {
-  const known = new WeakMap<MonMap, Buffer>()
-  return (map) => {
-    const before = known.get(map)
-    if (before !== undefined) return before
-    const bytes = encoded((w) => encode(w, map))
-    known.set(map, bytes)
-    return bytes
-  }
-}
-
+// Every client gets the map twice when it connects.
 const oldMonMapBytes = encodedOnce(encodeOldMonMap)
 
 /** The bytes that are sent, stored, and compared in probes. */

@@ -31,13 +31,17 @@ export const ruleOf = (what: string): SubscriptionRule | undefined =>
 /** Sessions that subscribe to anything of a service. */
 export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
 
-/** The sessions that a commit concerns and that have not been checked yet, and the one from which this goes on. */
+/** What is committed and has not been sent to its subscribers yet. */
 export interface Unsent {
+  /** The sessions that a commit concerns and that have not been checked yet, and the one from which this goes on. */
   readonly to: Subscribers
   readonly next: number
+  /** By session, the subscriptions that lack more than a step had room for, and the session whose turn is next. */
+  readonly behind: Table<number, ReadonlySet<string>>
+  readonly nextBehind: number
 }
 
-export const NOTHING_UNSENT: Unsent = { to: {}, next: 0 }
+export const NOTHING_UNSENT: Unsent = { to: {}, next: 0, behind: Table.empty(), nextBehind: 0 }
 
 const servicesOf = (names: Iterable<string>): ReadonlySet<ServiceName> =>
   new Set([...names].flatMap((what) => ruleOf(what)?.service ?? []))

@@ -1,6 +1,7 @@
 /**
  * Subscriptions: a session names the first version of a map that it wants, gets it once it exists, and gets later versions
- * as they are committed. One-time subscriptions end with their first answer.
+ * as they are committed. One-time subscriptions end with their first answer. A subscription that lacks many versions gets them
+ * in portions, and those that are up to date go first.
  *
  * Limits: SUBSCRIPTIONS_MAX subscriptions of a session, NAME_CHARS_MAX characters of a name.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_subscribe; check_sub of each service.
@@ -17,8 +18,6 @@ import type { SessionState } from './state.ts'
 import { keepSubscriptions, ruleOf } from './subscribers.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
-
-type ReadonlySessions = Table<number, true>
 
 const SUBSCRIPTIONS_MAX = 64
 /** Characters of a subscription's name, and of a client's host name. */
@@ -65,12 +64,48 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
     osdmapSent: resent ? 0 : session.osdmapSent,
   }
   keepSubscriptions(turn, updated)
-  for (const [what] of wanted) checkSubscription(turn, connection, what)
+  const names = wanted.map(([what]) => what).filter((what) => subscriptions.has(what))
+  checkSubscriptions(turn, connection, names)
   // A manager waits for its first digest before it starts.
   if (m.what.has(MGR_DIGEST)) sendMgrDigests(turn)
 }
 
-/** Sends the versions that a subscription has not received yet, if there are any. */
+/** When earlier ones have used up the step, the others fall behind. */
+const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: Iterable<string>): void => {
+  const { room } = turn
+  for (const what of names) {
+    if (turn.state.unsent.behind.get(connection)?.has(what) === true) continue
+    if (turn.room < room && turn.room <= 0) fallBehind(turn, connection, what)
+    else checkSubscription(turn, connection, what)
+  }
+}
+
+const fallBehind = (turn: Turn<'session'>, connection: number, what: string): void => {
+  const { unsent } = turn.state
+  const names = new Set(unsent.behind.get(connection)).add(what)
+  turn.update({ unsent: { ...unsent, behind: unsent.behind.with(connection, names) } })
+  turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
+}
+
+/** Sends a portion to the next sessions that are behind; to one even in a step without room, so that they all arrive. */
+export const pushBehind = (turn: Turn<'session'>): void => {
+  const { behind, nextBehind } = turn.state.unsent
+  for (const connection of around(behind, nextBehind)) {
+    const [what, ...others] = behind.get(connection) ?? []
+    const { unsent } = turn.state
+    const left =
+      others.length === 0
+        ? unsent.behind.without(connection)
+        : unsent.behind.with(connection, new Set(others))
+    turn.update({ unsent: { ...unsent, behind: left, nextBehind: connection + 1 } })
+    turn.spend(1)
+    if (what !== undefined) checkSubscription(turn, connection, what)
+    if (turn.room <= 0) break
+  }
+  if (turn.state.unsent.behind.size > 0) turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
+}
+
+/** Sends the versions that a subscription has not received yet, if there are any, or the first portion of them. */
 const checkSubscription = (turn: Turn<'session'>, connection: number, what: string): void => {
   const session = turn.state.sessions.get(connection)
   const subscription = session?.subscriptions.get(what)
@@ -84,7 +119,7 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
     name === 'osdmap' && subscription.start > 0n
       ? newestIn(answer.messages, session.osdmapSent)
       : session.osdmapSent
-  if (subscription.onetime) {
+  if (subscription.onetime && answer.isPartial !== true) {
     subscriptions.delete(what)
     keepSubscriptions(turn, { ...session, subscriptions, osdmapSent })
   } else {
@@ -95,6 +130,8 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
   turn.log(10, () => `check_sub ${what}: ${answer.messages.length} messages to session ${connection}`)
   if (answer.lack !== undefined) turn.log(0, `check_sub ${what} of session ${connection}: ${answer.lack}`)
   for (const message of answer.messages) turn.send(connection, message)
+  turn.spend(answer.work ?? 0)
+  if (answer.isPartial === true) fallBehind(turn, connection, what)
 }
 
 /**
@@ -124,23 +161,30 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
       if (turn.room <= 0) break
       checked.push(connection)
       turn.serve(1)
-      for (const what of turn.state.sessions.get(connection)?.subscriptions.keys() ?? [])
-        if (ruleOf(what)?.service === service) checkSubscription(turn, connection, what)
+      const names = [...(turn.state.sessions.get(connection)?.subscriptions.keys() ?? [])]
+      checkSubscriptions(
+        turn,
+        connection,
+        names.filter((what) => ruleOf(what)?.service === service),
+      )
     }
+    const { unsent } = turn.state
     const { [service]: _, ...others } = to
     if (checked.length === sessions.size) {
-      turn.update({ unsent: { to: others, next: 0 } })
+      turn.update({ unsent: { ...unsent, to: others, next: 0 } })
       continue
     }
     const left = sessions.withoutAll(checked)
-    turn.update({ unsent: { to: { ...others, [service]: left }, next: 1 + (checked.at(-1) ?? next - 1) } })
+    turn.update({
+      unsent: { ...unsent, to: { ...others, [service]: left }, next: 1 + (checked.at(-1) ?? next - 1) },
+    })
     turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
     return
   }
 }
 
 /** All keys, from `first` on and then from the beginning. */
-function* around(sessions: ReadonlySessions, first: number): Generator<number> {
+function* around(sessions: Table<number, unknown>, first: number): Generator<number> {
   yield* sessions.keys(first)
   for (const connection of sessions.keys()) {
     if (connection >= first) return

@@ -4,14 +4,35 @@ import { invariant } from '../../base/assert.ts'
 import { decodeWhole } from '../../codec/reader.ts'
 import type { StoreView } from '../../store/view.ts'
 import { decodeDelta } from './delta.ts'
+import { entryWork } from './keys.ts'
 import type { KvChanges } from './state.ts'
 
-/** The last change of every key below `prefix` in the versions `from` to `to`, all of which must be in the store. */
-export const changedBetween = (store: StoreView, prefix: string, from: bigint, to: bigint): KvChanges => {
+interface Changed {
+  /** The last change of each key. */
+  readonly changes: KvChanges
+  /** The last version that was read. */
+  readonly to: bigint
+  readonly work: number
+}
+
+/**
+ * The changes below `prefix` in the versions `from` to `last`, all of which must be in the store. Reading stops after the version
+ * that reaches `workMax`.
+ */
+export const changedBetween = (
+  store: StoreView,
+  prefix: string,
+  [from, last]: readonly [bigint, bigint],
+  workMax = Infinity,
+): Changed => {
   const changes = new Map<string, Buffer | undefined>()
-  for (let version = from; version <= to; version++)
-    for (const [key, value] of deltaOf(store, version)) if (key.startsWith(prefix)) changes.set(key, value)
-  return changes
+  let [to, work] = [from - 1n, 0]
+  while (to < last && work < workMax)
+    for (const [key, value] of deltaOf(store, ++to)) {
+      work += entryWork(key, value)
+      if (key.startsWith(prefix)) changes.set(key, value)
+    }
+  return { changes, to, work }
 }
 
 const deltaOf = (store: StoreView, version: bigint): KvChanges => {

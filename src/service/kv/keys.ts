@@ -34,6 +34,12 @@ export function* keysFrom(
 /** The size of an entry, as it counts towards ANSWER_BYTES_MAX. */
 export const answerBytesOf = (key: string, value: Buffer): number => BYTES_PER_KEY + key.length + value.length
 
+export const BYTES_PER_WORK = 32 << 10
+
+/** Units of work to read an entry and to send it as it is. */
+export const entryWork = (key: string, value: Buffer | undefined): number =>
+  1 / 16 + (key.length + (value?.length ?? 0)) / BYTES_PER_WORK
+
 /** All keys that start with `prefix`, and their values. Undefined when they exceed ANSWER_BYTES_MAX; reading stops there. */
 export const answerFrom = (store: StoreView, prefix: string): ReadonlyMap<string, Buffer> | undefined => {
   const answer = new Map<string, Buffer>()

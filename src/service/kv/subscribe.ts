@@ -4,15 +4,18 @@
  * Differs (refuses): a `kv:` subscriber gets no data when its keys and values exceed 30 MiB (ANSWER_BYTES_MAX), and the log
  *          says so; Ceph has no such limit.
  *
- * Source: ceph src/mon/KVMonitor.cc KVMonitor::maybe_send_update.
+ * Source: ceph src/mon/KVMonitor.cc KVMonitor::maybe_send_update; src/mgr/Mgr.cc Mgr::ms_dispatch2, which applies each message
+ *         as it comes.
  */
-import type { MKVData } from '../../message/kv-data.ts'
 import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
 import { changedBetween } from './changed.ts'
-import { answerFrom } from './keys.ts'
+import { ANSWER_BYTES_MAX, answerFrom, BYTES_PER_WORK, entryWork } from './keys.ts'
 
 /** Subscription names start with this; the rest is the prefix of the keys. */
 export const KV_SUBSCRIPTION = 'kv:'
+
+/** The changes of further versions follow in another message. */
+const PORTION_WORK = 200
 
 export const subscribeKv = (
   context: Context,
@@ -22,22 +25,23 @@ export const subscribeKv = (
   const { firstCommitted, lastCommitted } = context.committed.kv
   if (start > lastCommitted) return undefined
   const prefix = what.slice(KV_SUBSCRIPTION.length)
-  const incremental = start > 0n && start > firstCommitted
-  const data = incremental
-    ? changedBetween(context.store, prefix, start, lastCommitted)
-    : answerFrom(context.store, prefix)
-  const message: MKVData = {
-    _tag: 'MKVData',
-    version: lastCommitted,
-    prefix,
-    incremental,
-    data: data ?? new Map(),
+  const message = { _tag: 'MKVData', version: lastCommitted, prefix, incremental: false } as const
+  if (start > 0n && start > firstCommitted) {
+    const { changes, to, work } = changedBetween(context.store, prefix, [start, lastCommitted], PORTION_WORK)
+    const messages = [{ ...message, version: to, incremental: true, data: changes }]
+    return { messages, next: to + 1n, work, isPartial: to < lastCommitted }
   }
-  return {
-    messages: [message],
-    next: lastCommitted + 1n,
-    ...(data === undefined
-      ? { lack: `keys that start with '${prefix}' are too many for one message and are left out` }
-      : {}),
+  const data = answerFrom(context.store, prefix)
+  const next = lastCommitted + 1n
+  if (data === undefined) {
+    const lack = `keys that start with '${prefix}' are too many for one message and are left out`
+    return {
+      messages: [{ ...message, data: new Map() }],
+      next,
+      work: ANSWER_BYTES_MAX / BYTES_PER_WORK,
+      lack,
+    }
   }
+  const work = [...data].reduce((sum, [key, value]) => sum + entryWork(key, value), 0)
+  return { messages: [{ ...message, data }], next, work }
 }

@@ -1,13 +1,18 @@
 /**
  * `log-info` and the other levels: lines of that level and above, as they are committed.
  *
- * Source: ceph src/mon/LogMonitor.cc LogMonitor::check_sub, _create_sub_incremental.
+ * Differs (timing): A follower of the cluster log that lacks many versions gets them in several messages; Ceph reads them all for one.
+ * Source: ceph src/mon/LogMonitor.cc LogMonitor::check_sub, _create_sub_incremental; src/librados/RadosClient.cc handle_log, which
+ *         takes each message with a newer version.
  */
+import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { CLOG, type LogEntry } from '../../codec/type/log-entry.ts'
+import type { MLog } from '../../message/log.ts'
 import { READ_MON } from '../access.ts'
 import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
 import { levelOfName } from './level.ts'
+import type { LogState } from './state.ts'
 import { logValueOf } from './value.ts'
 
 const PREFIX = 'log-'
@@ -26,14 +31,57 @@ export const subscribeLog = (
   if (level === undefined || start > lastCommitted) return undefined
   const wanted = start === 0n ? lastCommitted : start
   const from = wanted < firstCommitted ? firstCommitted : wanted
-  const entries = wanted < from ? [skippedEntry(context, wanted, from)] : []
-  for (let version = from; version > 0n && version <= lastCommitted; version++)
-    entries.push(...logValueOf(context.store, version).entries.filter((entry) => entry.prio >= level))
+  const { message, work } = sharedPortion(context, level, from)
+  const sent =
+    wanted < from
+      ? { ...message, entries: [skippedEntry(context, wanted, from), ...message.entries] }
+      : message
   return {
-    messages:
-      entries.length === 0 ? [] : [{ _tag: 'MLog', version: lastCommitted, fsid: context.fsid, entries }],
-    next: lastCommitted + 1n,
+    messages: sent.entries.length === 0 ? [] : [sent],
+    next: message.version + 1n,
+    work,
+    isPartial: message.version < lastCommitted,
   }
+}
+
+interface Portion {
+  readonly from: bigint
+  /** Its version is the last one that was read. */
+  readonly message: MLog
+  readonly work: number
+}
+
+/** By level, what was read last: after a commit, all followers get the same message. */
+const lastRead = new ForgetfulMap<LogState, Map<number, Portion>>()
+
+const sharedPortion = (context: Context, level: number, from: bigint): Portion => {
+  const { logm } = context.committed
+  const byLevel = lastRead.get(logm) ?? new Map<number, Portion>()
+  const before = byLevel.get(level)
+  if (before?.from === from) return { ...before, work: 0 }
+  const portion = portionFrom(context, level, from)
+  lastRead.set(logm, byLevel.set(level, portion))
+  return portion
+}
+
+/** A portion ends with the version that reaches this much work. */
+const PORTION_WORK = 200
+const VERSION_WORK = 4
+const LINE_WORK = 1 / 8
+const CHARS_PER_WORK = 8192
+
+const portionFrom = ({ committed, store, fsid }: Context, level: number, from: bigint): Portion => {
+  const entries: LogEntry[] = []
+  let work = 0
+  let version = from === 0n ? 1n : from
+  for (; version <= committed.logm.lastCommitted && work < PORTION_WORK; version++) {
+    work += VERSION_WORK
+    for (const entry of logValueOf(store, version).entries) {
+      work += LINE_WORK + entry.msg.length / CHARS_PER_WORK
+      if (entry.prio >= level) entries.push(entry)
+    }
+  }
+  return { from, message: { _tag: 'MLog', version: version - 1n, fsid, entries }, work }
 }
 
 const skippedEntry = (context: Context, wanted: bigint, from: bigint): LogEntry => ({

@@ -32,13 +32,14 @@ export const subscribeOsdmap = (
     return { messages: [mapMessage(context, { fulls })], next: lastCommitted + 1n }
   }
   const lacking = lackingMapFeatures(map.requireOsdRelease, features)
-  const asked = { start: Number(start), onetime: start > 0n && onetime, pause: pauseFor(map, session, start) }
-  return { messages: sharedMaps({ context, lacking }, asked), next: lastCommitted + 1n }
+  const asked = { start: Number(start), pause: pauseFor(map, session, start) }
+  const { messages, last, work } = sharedMaps({ context, lacking }, asked)
+  // Who subscribes once asks again for what follows. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
+  return { messages, next: BigInt(last) + 1n, work, isPartial: !onetime && last < lastCommitted }
 }
 
 interface Asked {
   readonly start: number
-  readonly onetime: boolean
   /** An epoch with which a message has to end; 0 for none. */
   readonly pause: number
 }
@@ -72,7 +73,12 @@ const SHARED_BYTES_MAX = 32 << 20
 interface SentMaps {
   readonly messages: readonly MOSDMap[]
   readonly bytes: number
+  /** The newest epoch in them. */
+  readonly last: number
 }
+
+/** Bytes of maps for a unit of work: to read and send them, and to encode them for a peer that lacks features. */
+const BYTES_PER_WORK = { stored: 64 << 10, reduced: 4 << 10 }
 
 /** Answers by what was asked for, the least recently used first. */
 const lastSent = new ForgetfulMap<OsdmapState, { readonly answers: Map<string, SentMaps>; bytes: number }>()
@@ -83,17 +89,20 @@ const bytesIn = (messages: readonly MOSDMap[]): number =>
     .reduce((sum, { length }) => sum + length, 0)
 
 // Thousands of subscribers need the same maps, after a commit or a power failure: they share one message, which is encoded once.
-const sharedMaps = (reading: Reading, what: Asked): readonly MOSDMap[] => {
+const sharedMaps = (reading: Reading, what: Asked): SentMaps & { readonly work: number } => {
   const { osdmap } = reading.context.committed
   const sent = lastSent.get(osdmap) ?? { answers: new Map<string, SentMaps>(), bytes: 0 }
   lastSent.set(osdmap, sent)
   const { answers } = sent
-  const asked = `${what.start} ${what.onetime} ${what.pause} ${reading.lacking}`
+  const asked = `${what.start} ${what.pause} ${reading.lacking}`
   let answer = answers.get(asked)
+  let work = 0
   if (answer === undefined) {
     const messages = what.start === 0 ? [latestFull(reading)] : mapsFrom(reading, what)
-    answer = { messages, bytes: bytesIn(messages) }
+    const epochs = messages.flatMap(({ fulls, incrementals }) => [...fulls.keys(), ...incrementals.keys()])
+    answer = { messages, bytes: bytesIn(messages), last: epochs.reduce((a, b) => Math.max(a, b)) }
     sent.bytes += answer.bytes
+    work = epochs.length + answer.bytes / BYTES_PER_WORK[reading.lacking === 0n ? 'stored' : 'reduced']
   }
   answers.delete(asked)
   for (const [oldest, { bytes }] of answers) {
@@ -102,7 +111,7 @@ const sharedMaps = (reading: Reading, what: Asked): readonly MOSDMap[] => {
     sent.bytes -= bytes
   }
   answers.set(asked, answer)
-  return answer.messages
+  return { ...answer, work }
 }
 
 const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'incrementals'>>): MOSDMap => {
@@ -134,10 +143,10 @@ const latestFull = (reading: Reading): MOSDMap => {
 }
 
 /**
- * Incrementals from `start` on, at most osd_map_message_max per message. If `start` is already trimmed, the oldest full map
- * is sent before them. A onetime subscription gets only the first message of incrementals, and the one after a pause.
+ * One message of at most osd_map_message_max incrementals from `start` on, and a second one after a pause. If `start` is already
+ * trimmed, the oldest full map is sent before them.
  */
-const mapsFrom = (reading: Reading, { start, onetime, pause }: Asked): readonly MOSDMap[] => {
+const mapsFrom = (reading: Reading, { start, pause }: Asked): readonly MOSDMap[] => {
   const { context } = reading
   const first = Number(context.committed.osdmap.firstCommitted)
   const last = Number(context.committed.osdmap.lastCommitted)
@@ -152,7 +161,7 @@ const mapsFrom = (reading: Reading, { start, onetime, pause }: Asked): readonly 
     const end = Math.min(epoch + perMessage - 1, pause >= epoch ? pause : last)
     messages.push(incrementalMessage(reading, epoch, end))
     epoch = end + 1
-    if (onetime && end !== pause) break
+    if (end !== pause) break
   }
   return messages
 }

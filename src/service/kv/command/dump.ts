@@ -52,7 +52,7 @@ const changedAfter = (store: StoreView, prefix: string, version: bigint): KvChan
   if (last === version) return new Map()
   return last < version || store.u64('kv', 'first_committed') > version + 1n
     ? undefined
-    : changedBetween(store, prefix, version + 1n, last)
+    : changedBetween(store, prefix, [version + 1n, last]).changes
 }
 
 function* dumped(first: StoreView, command: Command, prefix: string): StoreWork<CommandReply> {

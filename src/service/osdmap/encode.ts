@@ -101,7 +101,7 @@ function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
   const stamped = stampChanges(map, yield* withCleanUpmaps(map, wanted, primed))
   yield pass
   const draft = projectedMap(map, stamped)
-  const creating = updateCreatingPgs(context, {
+  const creating = yield* updateCreatingPgs(context, {
     creating: { ...creatingPgs, pgs: new Map([...creatingPgs.pgs, ...pending.forcedPgs]) },
     created: new Set(pending.createdPgs.keys()),
     inc: stamped,

@@ -11,6 +11,8 @@ import { placementOf } from '../../../map/osd-map/placement.ts'
 import type { PgToCreate } from '../../../message/osd-pg-create.ts'
 import { sortedEntries } from '../../../base/ordered.ts'
 import type { Session, Subscription, SubscriptionAnswer, Context } from '../../contract.ts'
+import type { OsdmapState } from '../state.ts'
+import type { CreatingPg } from './creating-pgs/creating-pgs.ts'
 import { encodePastIntervals } from './creating-pgs/past-intervals.ts'
 import { encodePgHistory } from './creating-pgs/pg-history.ts'
 
@@ -20,29 +22,51 @@ export const subscribePgCreates = (
   session: Session,
   { start }: Subscription,
 ): SubscriptionAnswer | undefined => {
-  const { map, creatingPgs } = context.committed.osdmap
+  const { osdmap } = context.committed
+  const { map } = osdmap
   const osd = Number(session.num)
   if (session.peerType !== ENTITY_TYPE.osd || !osdIsUp(map, osd)) return undefined
-  const pgs = sortedEntries(creatingPgs.pgs, byPgKey).flatMap(([key, pg]): readonly PgToCreate[] => {
-    const { pool: poolId, seed } = pgOfKey(key)
-    const pool = map.pools.get(poolId)
-    const { acting, actingPrimary } = placementOf(map, key)
-    if (pool === undefined || seed >= pool.pgNum || actingPrimary !== osd) return []
-    // The OSD has already been told of this interval.
-    if (BigInt(pg.history.sameIntervalSince) < start) return []
-    return [
-      {
-        pg: { pool: poolId, seed, shard: pool.type === POOL_TYPE.erasure ? acting.indexOf(osd) : -1 },
-        createdEpoch: pg.createEpoch,
-        createdStamp: pg.createStamp,
-        history: encoded((w) => encodePgHistory(w, pg.history)),
-        pastIntervals: encoded((w) => encodePastIntervals(w, pg.pastIntervals)),
-      },
-    ]
-  })
+  const pgs = (groupsByPrimary(osdmap).get(osd) ?? [])
+    // The OSD has already been told of earlier intervals.
+    .filter(({ creating }) => BigInt(creating.history.sameIntervalSince) >= start)
+    .map(({ pg, creating }) => ({
+      pg,
+      createdEpoch: creating.createEpoch,
+      createdStamp: creating.createStamp,
+      history: encoded((w) => encodePgHistory(w, creating.history)),
+      pastIntervals: encoded((w) => encodePastIntervals(w, creating.pastIntervals)),
+    }))
   if (pgs.length === 0) return undefined
   return {
     messages: [{ _tag: 'MOSDPGCreate2', epoch: map.epoch, pgs }],
     next: BigInt(map.epoch) + 1n,
   }
+}
+
+interface Group {
+  readonly pg: PgToCreate['pg']
+  readonly creating: CreatingPg
+}
+
+const keptGroups = new WeakMap<OsdmapState, ReadonlyMap<number, readonly Group[]>>()
+
+/** Made once for an epoch, because every OSD subscribes. */
+const groupsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Group[]> => {
+  const kept = keptGroups.get(state)
+  if (kept !== undefined) return kept
+  const { map, creatingPgs } = state
+  const byPrimary = new Map<number, Group[]>()
+  for (const [key, creating] of sortedEntries(creatingPgs.pgs, byPgKey)) {
+    const { pool: poolId, seed } = pgOfKey(key)
+    const pool = map.pools.get(poolId)
+    if (pool === undefined || seed >= pool.pgNum) continue
+    // The leader has stored each group's place in this map, unless it has not begun the group's history.
+    const { acting, actingPrimary } = creating.history.epochCreated === 0 ? placementOf(map, key) : creating
+    const shard = pool.type === POOL_TYPE.erasure ? acting.indexOf(actingPrimary) : -1
+    const groups = byPrimary.get(actingPrimary) ?? []
+    groups.push({ pg: { pool: poolId, seed, shard }, creating })
+    byPrimary.set(actingPrimary, groups)
+  }
+  keptGroups.set(state, byPrimary)
+  return byPrimary
 }

@@ -6,6 +6,7 @@
  */
 import { known } from '../../../../base/assert.ts'
 import { byBigint, sameNumbers, sortedEntries } from '../../../../base/ordered.ts'
+import type { Work } from '../../../../base/work.ts'
 import { pgKey, pgOfKey, type PgKey, poolOfPgKey } from '../../../../codec/type/pg-key.ts'
 import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
@@ -13,7 +14,7 @@ import type { Incremental } from '../../../../map/osd-map/incremental.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
 import type { Context } from '../../../contract.ts'
-import { placementOf, type Placement } from '../../../../map/osd-map/placement.ts'
+import { crushWork, placementOf, type Placement } from '../../../../map/osd-map/placement.ts'
 import { type CreatingPg, type CreatingPgs, newCreatingPg, type QueuedPool } from './creating-pgs.ts'
 import { addPastInterval, type PgShard } from './past-intervals.ts'
 import { newPgHistory } from './pg-history.ts'
@@ -29,7 +30,7 @@ interface CreatingPgsChange {
 }
 
 /** The groups to be created once `inc` is committed. */
-export const updateCreatingPgs = (context: Context, change: CreatingPgsChange): CreatingPgs => {
+export const updateCreatingPgs = (context: Context, change: CreatingPgsChange): Work<CreatingPgs> => {
   const scanned = scan(change)
   const existing = {
     ...scanned,
@@ -80,9 +81,13 @@ const drainQueue = (creating: CreatingPgs, epoch: number, max: number): Creating
   return { ...creating, pgs, queue }
 }
 
-const followPlacement = (creating: CreatingPgs, change: CreatingPgsChange): CreatingPgs => {
+/** For a group, besides the work of CRUSH. */
+const GROUP_WORK = 1 / 4
+
+function* followPlacement(creating: CreatingPgs, change: CreatingPgsChange): Work<CreatingPgs> {
   const pgs = new Map<PgKey, CreatingPg>()
   for (const [key, pg] of creating.pgs) {
+    const before = crushWork.done
     const placement = placementOf(change.next, key)
     pgs.set(
       key,
@@ -90,6 +95,7 @@ const followPlacement = (creating: CreatingPgs, change: CreatingPgsChange): Crea
         ? { ...pg, ...placement, history: newPgHistory(pg.createEpoch, pg.createStamp) }
         : nextInterval(change, key, pg, placement),
     )
+    yield GROUP_WORK + crushWork.done - before
   }
   return { ...creating, pgs }
 }

@@ -24,39 +24,57 @@ export const encodeSnapIntervals = (w: Writer, set: SnapIntervals): void =>
 
 /** Everything in `a` or `b`. */
 export const unionSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals => {
-  const out: [bigint, bigint][] = []
-  for (const [start, length] of [...a, ...b].sort(([x], [y]) => byBigint(x, y))) {
+  const out: SnapInterval[] = []
+  let end = 0n
+  for (const one of a.concat(b).sort((x, y) => byBigint(x[0], y[0]))) {
     const last = out.at(-1)
-    if (last === undefined || start > last[0] + last[1]) out.push([start, length])
-    else if (start + length > last[0] + last[1]) last[1] = start + length - last[0]
+    const oneEnd = endOf(one)
+    if (last === undefined || one[0] > end) out.push(one)
+    else if (oneEnd > end) out[out.length - 1] = [last[0], oneEnd - last[0]]
+    if (oneEnd > end) end = oneEnd
   }
   return out
 }
 
-/** Everything in `a` that is not in `b`. */
-export const subtractSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals =>
-  b.reduce<SnapIntervals>(
-    (left, [cutStart, cutLength]) => left.flatMap((i) => cut(i, cutStart, cutLength)),
-    a,
-  )
+const endOf = (interval: SnapInterval): bigint => interval[0] + interval[1]
 
-const cut = ([start, length]: SnapInterval, cutStart: bigint, cutLength: bigint): SnapInterval[] => {
-  const end = start + length
-  const cutEnd = cutStart + cutLength
-  if (cutEnd <= start || cutStart >= end) return [[start, length]]
-  const pieces: SnapInterval[] = [
-    [start, cutStart - start],
-    [cutEnd, end - cutEnd],
-  ]
-  return pieces.filter(([, left]) => left > 0n)
+/** The index of the first interval that has `snap` or later ones; the length of the set if there is none. */
+const firstFrom = (set: SnapIntervals, snap: bigint): number => {
+  let [low, high] = [0, set.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    const interval = set[middle]
+    if (interval !== undefined && endOf(interval) <= snap) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** Everything in `a` that is not in `b`. Both may be a peer's, and out of order. */
+export const subtractSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals => {
+  const cuts = unionSnaps(b, NO_SNAPS)
+  const out: SnapInterval[] = []
+  for (const interval of a) {
+    const end = endOf(interval)
+    let [start] = interval
+    for (let i = firstFrom(cuts, start); start < end; i++) {
+      const cut = cuts[i] ?? [end, 0n]
+      const keptEnd = cut[0] < end ? cut[0] : end
+      if (start < keptEnd) out.push([start, keptEnd - start])
+      start = endOf(cut)
+    }
+  }
+  return out
 }
 
 /** True when all of `part` is in `whole`. */
 export const containsSnaps = (whole: SnapIntervals, part: SnapIntervals): boolean =>
   subtractSnaps(part, whole).length === 0
 
-export const hasSnap = (set: SnapIntervals, snap: bigint): boolean =>
-  set.some(([start, length]) => start <= snap && snap < start + length)
+export const hasSnap = (set: SnapIntervals, snap: bigint): boolean => {
+  const interval = set[firstFrom(set, snap)]
+  return interval !== undefined && interval[0] <= snap
+}
 
 /** Number of snapshots in the set. */
 export const countSnaps = (set: SnapIntervals): bigint => set.reduce((sum, [, length]) => sum + length, 0n)

@@ -113,20 +113,18 @@ const FULL_STATES = [
 ] as const
 
 // An OSD that is up and in is counted in its worst state only. Source: OSDMap::get_full_osd_counts.
-const checkFullOsds = (map: OsdMap): readonly Check[] => {
-  const worst = new Map<number, readonly number[]>()
-  map.osds.forEach(({ state, weight }, osd) => {
-    if ((state & OSD_STATE.EXISTS) === 0 || (state & OSD_STATE.UP) === 0 || weight === 0) return
-    const found = FULL_STATES.find(([, , , , bit]) => (state & bit) !== 0)
-    if (found !== undefined) worst.set(found[4], [...(worst.get(found[4]) ?? []), osd])
+const checkFullOsds = (map: OsdMap): readonly Check[] =>
+  FULL_STATES.flatMap(([code, adjective, words, severity, bit], i): readonly Check[] => {
+    const worse = FULL_STATES.slice(0, i).reduce((bits, state) => bits | state[4], 0)
+    const wanted = OSD_STATE.EXISTS | OSD_STATE.UP | bit
+    const detail: string[] = []
+    map.osds.forEach(({ state, weight }, osd) => {
+      if ((state & (wanted | worse)) === wanted && weight !== 0) detail.push(`osd.${osd} is ${words}`)
+    })
+    return detail.length === 0
+      ? []
+      : [[code, healthCheck(severity, `${detail.length} ${adjective} osd(s)`, detail)]]
   })
-  return FULL_STATES.flatMap(([code, adjective, words, severity, bit]): readonly Check[] => {
-    const osds = worst.get(bit)
-    if (osds === undefined) return []
-    const detail = osds.map((osd) => `osd.${osd} is ${words}`)
-    return [[code, healthCheck(severity, `${osds.length} ${adjective} osd(s)`, detail)]]
-  })
-}
 
 const WARN_FLAGS =
   OSDMAP_FLAG.PAUSERD |

@@ -26,7 +26,7 @@ export const purgeReported = (context: Context, pending: OsdmapPending): OsdmapP
   for (const [pool, reported] of sortedEntries(context.committed.mgrstat.digest.purgedSnaps, byBigint)) {
     const queue = map.removedSnapsQueue.get(pool)
     if (queue === undefined || !map.pools.has(pool) || count >= limit) continue
-    const next = upTo(limit - count, notYetNoted(context, pool, reported))
+    const next = notYetNoted(context, pool, upTo(limit - count, reported))
     const fresh = subtractSnaps(queue, subtractSnaps(queue, next))
     if (fresh.length === 0) continue
     purged.set(pool, fresh)

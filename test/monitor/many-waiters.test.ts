@@ -44,4 +44,22 @@ describe('many requests that wait for a quorum', () => {
     for (const tid of tids) assert.equal(client.answers(tid)[0]?.result, 0)
     assert.equal(quorum.ask(0, { prefix: 'config-key get', key: 'x' }).data, 'late')
   })
+
+  it('are handled ten a step when they are commands that read, because each may take milliseconds', () => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 3, options: {} })
+    quorum.start(0)
+    const client = quorum.client(0)
+    const tids = Array.from({ length: 100 }, (_, i) =>
+      client.command({ prefix: i % 2 === 0 ? 'status' : 'osd dump' }),
+    )
+    quorum.until(() => quorum.mon(0).state.waiters.size === tids.length)
+    let [answers, most] = [0, 0]
+    quorum.onStep = () => (answers = 0)
+    quorum.onEffect = (_, effect) => {
+      if (effect._tag === 'Send' && effect.connection === client.connection) most = Math.max(most, ++answers)
+    }
+    quorum.startAll()
+    quorum.until(() => tids.every((tid) => client.answers(tid).length === 1))
+    assert.ok(most > 1 && most <= 10, `${most} in one step`)
+  })
 })

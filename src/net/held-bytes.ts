@@ -13,6 +13,7 @@ export interface Holder {
 }
 
 export class HeldBytes {
+  /** Those whose bytes have moved since they last held none: most sockets are idle. */
   private readonly holders = new Set<Holder>()
   private readonly bytesMax: number
   private movedBytes = 0
@@ -21,17 +22,14 @@ export class HeldBytes {
     this.bytesMax = bytesMax
   }
 
-  add(holder: Holder): void {
-    this.holders.add(holder)
-  }
-
   /** The socket is closed, or its peer is a monitor, which has its own limits. */
   remove(holder: Holder): void {
     this.holders.delete(holder)
   }
 
   /** Counts bytes that were received or are to be sent. */
-  moved(bytes: number): void {
+  moved(holder: Holder, bytes: number): void {
+    this.holders.add(holder)
     this.movedBytes += bytes
     if (this.movedBytes < Math.min(STEP_BYTES, this.bytesMax)) return
     this.movedBytes = 0
@@ -40,7 +38,11 @@ export class HeldBytes {
 
   private enforce(): void {
     let total = 0
-    for (const { heldBytes } of this.holders) total += heldBytes
+    for (const holder of this.holders) {
+      const { heldBytes } = holder
+      if (heldBytes === 0) this.holders.delete(holder)
+      total += heldBytes
+    }
     if (total <= this.bytesMax) return
     const held = [...this.holders].map((holder) => ({ holder, bytes: holder.heldBytes }))
     held.sort((a, b) => b.bytes - a.bytes)

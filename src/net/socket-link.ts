@@ -47,7 +47,8 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private flushScheduled = false
   private lateFlush: NodeJS.Timeout | undefined
   private readonly unsentBytesMax: number
-  private readonly held: HeldBytes | undefined
+  /** Undefined when this socket no longer counts. */
+  private held: HeldBytes | undefined
 
   constructor(socket: Socket, addrType: AddrType, options: LinkOptions<Handler>) {
     this.socket = socket
@@ -55,7 +56,6 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.handler = options.handler
     this.unsentBytesMax = options.unsentBytesMax ?? UNSENT_BYTES_MAX
     this.held = options.held
-    this.held?.add(this)
     this.peerAddr = options.peerAddr ?? socketAddr(socket, addrType)
     this.heardMs = options.now()
     let cause = 'peer closed the socket'
@@ -65,11 +65,11 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
       this.push(chunk)
       while (!this.closed && this.readOne());
       if (!this.closed) this.handler.chunkDone()
-      this.held?.moved(chunk.length)
+      this.held?.moved(this, chunk.length)
     })
     socket.on('error', (error) => (cause = error.message))
     socket.on('close', () => {
-      this.held?.remove(this)
+      this.uncount()
       this.outbox.drop()
       this.lose(cause)
     })
@@ -97,7 +97,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   /** The peer is a monitor: its session has its own limits. */
   trust(): void {
-    this.held?.remove(this)
+    this.uncount()
     this.isTrusted = true
     this.outbox.isUrgent = true
   }
@@ -141,6 +141,11 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.lateFlush ??= setTimeout(() => this.flush(), LATE_MS)
   }
 
+  private uncount(): void {
+    this.held?.remove(this)
+    this.held = undefined
+  }
+
   private flush(): void {
     clearTimeout(this.lateFlush)
     this.lateFlush = undefined
@@ -154,7 +159,10 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
       this.lose(`too many unsent bytes: ${unsentBytes}`)
     // A large frame that others are sending too takes memory only for one piece.
     if (unsentBytes > 0)
-      this.held?.moved(Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, PIECE_BYTES))
+      this.held?.moved(
+        this,
+        Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, PIECE_BYTES),
+      )
   }
 }
 

@@ -101,11 +101,28 @@ describe('HeldBytes', () => {
     const holder = (heldBytes: number): Holder => ({ heldBytes, giveWay: () => gone.push(heldBytes) })
     const held = new HeldBytes(100)
     const trusted = holder(1000)
-    for (const one of [holder(30), holder(90), trusted, holder(60), holder(20)]) held.add(one)
+    for (const one of [holder(30), holder(90), trusted, holder(60), holder(20)]) held.moved(one, 1)
     held.remove(trusted)
-    held.moved(99)
+    held.moved(holder(0), 94)
     assert.deepEqual(gone, [])
-    held.moved(1)
+    held.moved(holder(0), 1)
     assert.deepEqual(gone, [90, 60])
+  })
+
+  it('looks at an idle holder only once, until its bytes move again', () => {
+    let looks = 0
+    const idle: Holder = {
+      get heldBytes() {
+        looks++
+        return 0
+      },
+      giveWay: () => assert.fail('it holds nothing'),
+    }
+    const held = new HeldBytes(100)
+    held.moved(idle, 1)
+    for (let i = 0; i < 5; i++) held.moved({ heldBytes: 1, giveWay: idle.giveWay }, 100)
+    assert.equal(looks, 1)
+    held.moved(idle, 100)
+    assert.equal(looks, 2)
   })
 })

@@ -46,6 +46,13 @@ export default tseslint.config(
     plugins: { regexp },
     rules: {
       'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector: 'CallExpression[callee.property.name=/^(push|unshift)$/] > SpreadElement',
+          message: 'A long list overflows the stack here; use append of src/base/append.ts.',
+        },
+      ],
       // src/ matches text from clients, so the time for a match must not grow faster than the length of the text.
       'regexp/no-super-linear-backtracking': ['error', { report: 'potential' }],
       'regexp/no-super-linear-move': ['error', { report: 'potential' }],

@@ -4,6 +4,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { append } from '../base/append.ts'
 import { electionMachine } from '../election/machine.ts'
 import { systemError } from '../node/os/system-error.ts'
 import { paxosMachine } from '../paxos/machine.ts'
@@ -39,7 +40,7 @@ const filesOf = async (paths: readonly string[]): Promise<E.Either<string, reado
     const found = isFolder ? await tracesIn(path) : E.right(new Map([[path, path]]))
     if (E.isLeft(found)) return found
     if (found.right.size === 0) return E.left(`${path}: no traces found`)
-    files.push(...found.right.values())
+    append(files, found.right.values())
   }
   return E.right(files)
 }

@@ -6,6 +6,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
+import { append } from '../base/append.ts'
 import { confValues, type ConfFile } from '../config/conf-file.ts'
 import { Options, type OptionError } from '../config/options.ts'
 import {
@@ -80,8 +81,9 @@ export const loadOptions = (
     for (const [level, entries] of steps) {
       const next = options.withAll(level, entries)
       options = next.options
-      warnings.push(
-        ...next.errors.filter((error) => level !== 'file' || isBadValue(error)).map(settingProblem),
+      append(
+        warnings,
+        next.errors.filter((error) => level !== 'file' || isBadValue(error)).map(settingProblem),
       )
     }
     const host = options.string('host')

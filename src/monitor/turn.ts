@@ -5,6 +5,7 @@
  * Its type says which owners' parts of the state may change: `Turn<'session'>` only that of session/, `Turn` none. Code that
  * needs a change in another owner's part leaves a task; see task.ts and order.ts.
  */
+import { append } from '../base/append.ts'
 import { transactionOf, type Op, type Transaction } from '../store/transaction.ts'
 import type { Message } from '../message/message.ts'
 import type { LogLevel } from '../service/contract.ts'
@@ -183,7 +184,7 @@ export class Turn<O extends Owner = never> {
     this.state = state
     this.tasks.length = taskCount
     const logged = this.effects.splice(effectCount).filter(({ _tag }) => _tag === 'Log')
-    this.effects.push(...logged)
+    append(this.effects, logged)
   }
 
   /**

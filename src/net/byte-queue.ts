@@ -2,6 +2,7 @@
  * Bytes that have arrived and are not yet read. Nothing is copied unless a read spans chunks, and nothing is
  * allocated ahead of arrival.
  */
+import { append } from '../base/append.ts'
 import { invariant, known } from '../base/assert.ts'
 
 /** Chunks that are read and still held. */
@@ -79,7 +80,7 @@ export class ByteQueue {
       this.first = 0
     }
     if (this.record !== undefined) {
-      this.record.push(...parts)
+      append(this.record, parts)
       this.recordBytes += count
     }
     return parts

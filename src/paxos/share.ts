@@ -1,5 +1,6 @@
 /** Catching up on committed values: what a monitor sends to a peer that is behind, and what the peer stores of it. */
 import * as E from 'fp-ts/lib/Either.js'
+import { append } from '../base/append.ts'
 import { type Rank, type Version, version } from '../base/brand.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import type { Op } from '../store/transaction.ts'
@@ -75,7 +76,8 @@ export const storeState = (
     const transaction = transactionIn(value)
     if (E.isLeft(transaction))
       return E.left(`value ${v.toString()} of mon.${from}: ${describeDecodeError(transaction.left)}`)
-    ops.push(putValue(v, value), ...transaction.right.ops)
+    ops.push(putValue(v, value))
+    append(ops, transaction.right.ops)
   }
   const { collecting } = state
   const overtaken = collecting?.uncommitted !== undefined && collecting.uncommitted.version <= last

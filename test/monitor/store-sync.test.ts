@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom } from '../../src/codec/reader.ts'
 import { sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { type MMonSync, SYNC_OP } from '../../src/message/mon-sync.ts'
-import { decodeTransaction, putU64, transactionOf } from '../../src/store/transaction.ts'
+import { decodeTransaction, erase, putU64, transactionOf } from '../../src/store/transaction.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
 
 /** Few versions are kept and chunks are small, so that a copy is soon needed and takes several steps. */
@@ -137,6 +137,45 @@ describe('a monitor that is behind', () => {
     })
     rejoin(quorum)
     for (const [i, client] of clients.entries()) assert.equal(client.answers(tids[i]!).length, 1)
+  })
+
+  it('ends its copy although the others commit more than a chunk holds for each chunk', () => {
+    const quorum = formed(5, { ...OPTIONS, paxos_min: '500', mon_sync_max_payload_keys: '1' })
+    quorum.crash(2)
+    writeMany(quorum, 30)
+    quorum.start(2)
+    quorum.until(() => quorum.mon(2).state.phase === 'synchronizing')
+    let chunks = 0
+    quorum.onStep = (mon, _before, happening) => {
+      if (mon.index !== 2 || happening._tag !== 'MessageReceived' || happening.message._tag !== 'MMonSync')
+        return
+      chunks++
+      if (mon.state.phase === 'synchronizing') quorum.stop(2)
+    }
+    while (quorum.mon(2).state.phase === 'synchronizing') {
+      assert.ok(chunks < 100, 'the copy does not end')
+      const before = chunks
+      writeMany(quorum, 2)
+      quorum.resume(2)
+      quorum.until(() => chunks > before)
+    }
+    quorum.resume(2)
+    rejoin(quorum)
+    assert.equal(syncsOf(quorum, 'recent'), 1)
+  })
+
+  it('copies a value with more operations than a call can have arguments', function () {
+    this.timeout(60_000)
+    const quorum = formed(5, { ...OPTIONS, paxos_min: '500' })
+    quorum.crash(2)
+    writeMany(quorum, 6)
+    const leader = quorum.mon(0)
+    const extraOps = Array.from({ length: 200_000 }, (_, i) => erase('osd_snap', `${i}`))
+    leader.state = { ...leader.state, extraOps }
+    writeMany(quorum, 2)
+    quorum.start(2)
+    rejoin(quorum)
+    assert.equal(syncsOf(quorum, 'recent'), 1)
   })
 
   it('starts its copy again when it dies at any point during the copy', () => {

@@ -3,6 +3,7 @@ import { AwsClient } from 'aws4fetch'
 import * as E from 'fp-ts/lib/Either.js'
 import { mkdir, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { append } from '../../base/append.ts'
 
 export interface Place {
   readonly list: () => Promise<readonly string[]>
@@ -75,7 +76,7 @@ const bucketAt = (url: URL, env: NodeJS.ProcessEnv): Place => {
       for (let isComplete = false; !isComplete;) {
         const query = new URLSearchParams({ 'list-type': '2', prefix, 'start-after': keys.at(-1) ?? '' })
         const page = (await request('GET', `?${query.toString()}`)).toString()
-        keys.push(...elementsOf(page, 'Key'))
+        append(keys, elementsOf(page, 'Key'))
         isComplete = elementsOf(page, 'IsTruncated')[0] !== 'true'
       }
       return keys.map((key) => key.slice(prefix.length))

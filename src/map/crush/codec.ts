@@ -55,7 +55,7 @@ export const decodeCrushMap = (r: Reader): CrushMap => {
   const msr = r.remaining >= MSR_BYTES ? { msrDescents: r.u32(), msrCollisionTries: r.u32() } : {}
   return {
     // The stored value is ignored: like Ceph, this computes it again from buckets and names.
-    maxDevices: Math.max(maxDevicesOf(buckets), 1 + Math.max(-1, ...itemNames.keys())),
+    maxDevices: [...itemNames.keys()].reduce((max, id) => Math.max(max, id + 1), maxDevicesOf(buckets)),
     buckets,
     rules,
     typeNames,

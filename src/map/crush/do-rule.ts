@@ -1,4 +1,5 @@
 /** A rule applied to an input: the devices that a placement group is mapped to. Source: ceph src/crush/mapper.c crush_do_rule. */
+import { append } from '../../base/append.ts'
 import { type ChooseContext, chooseFirstn, chooseIndep } from './choose.ts'
 import {
   bucketOf,
@@ -84,7 +85,7 @@ export const runRule = (input: Input, ruleId: number, resultMax: number): readon
   for (const step of rule?.steps ?? []) {
     if (step.op === RULE_OP.take) working = isItem(map, step.arg1) ? [step.arg1] : working
     else if (step.op === RULE_OP.emit) {
-      result.push(...working.slice(0, resultMax - result.length))
+      append(result, working.slice(0, resultMax - result.length))
       working = []
     } else if (!CHOOSE_OPS.has(step.op)) settings = applySetting(settings, step)
     else if (working.length > 0) working = chooseStep(input, settings, step, working, resultMax)
@@ -152,7 +153,7 @@ const chooseStep = (
     const room = resultMax - next.length
     const count = firstn ? chooseFirstn(context, call, 0, room) : Math.min(numrep, room)
     if (!firstn) chooseIndep(context, call, 0, count)
-    next.push(...(leaves ?? out).slice(0, count))
+    append(next, (leaves ?? out).slice(0, count))
   }
   return next
 }

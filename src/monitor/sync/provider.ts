@@ -5,7 +5,10 @@
  * up with one consistent state, however much was committed meanwhile. Nothing is locked: a peer that is slower than the
  * trimming is told so and starts again.
  *
- * Limits: mon_sync_max_payload_size bytes and mon_sync_max_payload_keys keys a chunk; PROVIDERS_MAX peers.
+ * Limits: mon_sync_max_payload_size bytes and mon_sync_max_payload_keys keys a chunk, and up to NEWS_BYTES_MAX more; PROVIDERS_MAX
+ *         peers.
+ * Differs (safe): A chunk of a store copy is larger by as many values as were committed since the last one. Ceph's copy does not
+ *         end while its quorum commits a chunk's worth for each chunk.
  * Source: spec/MonSync.tla; ceph src/mon/Monitor.cc handle_sync_get_cookie, handle_sync_get_chunk.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
@@ -17,6 +20,8 @@ import type { Turn } from '../turn.ts'
 import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
 
 const PROVIDERS_MAX = 16
+/** A few epochs of 10,000 OSDs. With the chunk itself and one more value, this is well below FRAME_BYTES_MAX. */
+const NEWS_BYTES_MAX = 16 << 20
 const COOKIE_EPOCH_SHIFT = 24n
 // A provider gives its peer twice the time that the peer gives the provider.
 const PATIENCE = 2
@@ -62,6 +67,7 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
     full,
     // A real ceph-mon also applies the version that it is told here, and exits when that version was trimmed meanwhile.
     lastCommitted: full && last > firstCommitted ? last - 1n : lastCommitted,
+    newest: last,
     lastKey: undefined,
     deadlineMs: deadlineMs(turn),
   }
@@ -125,16 +131,21 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   const keysMax = config.options.int('mon_sync_max_payload_keys')
   const ops: Op[] = []
   let bytes = 0
-  const full = (): boolean => bytes >= bytesMax || ops.length >= keysMax
   const add = (prefix: string, key: string, value: Buffer): void => {
     ops.push(put(prefix, key, value))
     bytes += value.length
   }
   let { lastCommitted, lastKey } = provider
-  while (lastCommitted < paxosLast && !full()) {
+  const addValue = (): void => {
     lastCommitted += 1n
     add(PAXOS_PREFIX, lastCommitted.toString(), store.get(PAXOS_PREFIX, lastCommitted.toString()) ?? NOTHING)
   }
+  // These only keep the peer from falling further behind.
+  const kept = lastCommitted + paxosLast - provider.newest
+  while (lastCommitted < kept && lastCommitted < paxosLast && bytes < NEWS_BYTES_MAX) addValue()
+  const news = { bytes, keys: ops.length }
+  const full = (): boolean => bytes - news.bytes >= bytesMax || ops.length - news.keys >= keysMax
+  while (lastCommitted < paxosLast && !full()) addValue()
   let more = false
   if (provider.full)
     for (const [prefix, key, value] of store.after(lastKey)) {
@@ -146,7 +157,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
       add(prefix, key, value)
       lastKey = [prefix, key]
     }
-  const done = { ...provider, lastCommitted, lastKey }
+  const done = { ...provider, lastCommitted, newest: paxosLast, lastKey }
   return { provider: done, ops, last: !more && lastCommitted >= paxosLast }
 }
 

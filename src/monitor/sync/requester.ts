@@ -8,6 +8,7 @@
  * Source: spec/MonSync.tla; ceph src/mon/Monitor.cc sync_start, handle_sync_cookie, handle_sync_chunk, sync_finish.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { append } from '../../base/append.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
@@ -164,7 +165,7 @@ const valuesApplied = (copied: StoreView, from: bigint, to: bigint): readonly Op
     const value = copied.get(PAXOS_PREFIX, v.toString())
     const decoded = value === undefined ? undefined : decodeFrom(decodeTransaction, value)
     if (decoded === undefined || E.isLeft(decoded)) return undefined
-    ops.push(...decoded.right.ops)
+    append(ops, decoded.right.ops)
   }
   return [...ops, putU64(PAXOS_PREFIX, 'last_committed', to)]
 }

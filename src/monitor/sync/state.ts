@@ -29,6 +29,8 @@ export interface SyncProvider {
   readonly full: boolean
   /** Last Paxos version that the peer has been sent. */
   readonly lastCommitted: bigint
+  /** This monitor's last Paxos version when it last answered the peer. */
+  readonly newest: bigint
   /** The last key of the store that was sent; undefined at the beginning. */
   readonly lastKey: readonly [prefix: string, key: string] | undefined
   readonly deadlineMs: number

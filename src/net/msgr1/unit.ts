@@ -10,6 +10,7 @@
  * Source:  ceph src/msg/async/ProtocolV1.cc, src/include/msgr.h CEPH_MSGR_TAG_*, ceph_msg_footer.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { append } from '../../base/append.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import { Reader } from '../../codec/reader.ts'
 import type { EntityNumber } from '../../codec/type/entity-name.ts'
@@ -153,5 +154,5 @@ const writeMessage = (message: RawMessage, src: EntityNumber, out: Outgoing[]): 
     w.u64(UNSIGNED)
     w.u8(FLAG_COMPLETE)
   })
-  out.push(head, ...parts.filter(({ length }) => length > 0), footer)
+  append(out, [head, ...parts.filter(({ length }) => length > 0), footer])
 }

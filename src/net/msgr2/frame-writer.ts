@@ -1,5 +1,6 @@
 /** Frames of one direction → bytes, with the transcript that AUTH_SIGNATURE covers. */
 import type * as E from 'fp-ts/lib/Either.js'
+import { append } from '../../base/append.ts'
 import type { Outgoing } from '../outgoing.ts'
 import { encodeBanner, type Banner } from './banner.ts'
 import { crcFramer } from './crc-framing.ts'
@@ -24,7 +25,11 @@ export class FrameWriter {
     const from = out.length
     const written = this.framer(encodeFrame(frame), out)
     // Only sealed frames have parts that are not buffers, and the transcript ends before these.
-    this.record?.push(...out.slice(from).filter((part) => Buffer.isBuffer(part)))
+    if (this.record !== undefined)
+      append(
+        this.record,
+        out.slice(from).filter((part) => Buffer.isBuffer(part)),
+      )
     return written
   }
 

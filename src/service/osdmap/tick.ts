@@ -4,6 +4,7 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::tick, handle_osd_timeouts, check_failures.
  */
+import { append } from '../../base/append.ts'
 import { withEntries } from '../../base/ordered.ts'
 import { compareUtime, utimeOfMs } from '../../codec/type/utime.ts'
 import { bucketOf } from '../../map/crush/crush-map.ts'
@@ -109,7 +110,7 @@ const markFailedDown: Step = (context, { pending: before, effects }) => {
     if (failed !== undefined) {
       if (failed.pending !== pending && osdIsUp(map, target)) goingDown++
       pending = failed.pending
-      lines.push(...failed.effects)
+      append(lines, failed.effects)
       continue
     }
     // Remove old reports that their reporters never withdrew.

@@ -4,6 +4,7 @@
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { append } from '../../../base/append.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { fileText } from '../../../base/text.ts'
 import { parseConfFile, type ConfFile } from '../../../config/conf-file.ts'
@@ -46,7 +47,7 @@ const assimilated = (
         left.push(`\t${name} = ${text}\n`)
       else if (known === undefined) changes.set(`${section}/${name}`, value)
     }
-    if (left.length > 0) rest.push(`\n[${section}]\n`, ...left)
+    if (left.length > 0) append(rest, [`\n[${section}]\n`, ...left])
   }
   return { changes, rest: rest.join('') }
 }

@@ -5,6 +5,7 @@
  * Source: ceph src/erasure-code/ErasureCode.cc ErasureCode::to_int, to_string, to_bool, init.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { append } from '../../../base/append.ts'
 import { parseInteger } from '../../../config/parse-number.ts'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
@@ -46,7 +47,7 @@ export class ProfileReader {
 
   /** Records error messages. */
   complain(...texts: readonly string[]): void {
-    this.complaints.push(...texts)
+    append(this.complaints, texts)
   }
 
   get hasComplaints(): boolean {

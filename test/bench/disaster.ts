@@ -4,7 +4,7 @@
  *
  *   npx tsx test/bench/disaster.ts [--only ours|real] [--osds N] [--clients N] [--rows REGEXP] [--limit SECONDS]
  *
- * The OSDs and clients are light ones (test/light), which behave towards monitors like real ones. There are half as many
+ * The OSDs, the clients and the manager are light ones (test/light), which behave towards monitors like real ones. There are half as many
  * clients as OSDs unless N says otherwise. A row that is not over after --limit seconds, 600 by default, is given up and
  * shows how far it came. The next rows are then left out, because they would begin with a broken cluster.
  */
@@ -20,6 +20,7 @@ const USUAL_OSDS = 1000
 const FIRST_PORT = 22_600
 const PORTS = 20
 const METRICS_OFFSET = 10
+const MANAGER_OFFSET = 19
 /** The time until silent OSDs are marked down, in place of 15 minutes; beacons come three times as often. */
 const REPORT_TIMEOUT_S = 30
 const BEACON_S = 10
@@ -55,7 +56,14 @@ const measure = async (implementation: Implementation): Promise<readonly Outcome
   process.stderr.write(`${implementation}: making a cluster of ${osds} OSDs\n`)
   const monitors = [implementation, implementation, implementation]
   const cluster = await startLightCluster(port, monitors, osds, settingsFor(port))
-  const size = { osds, clients, beaconSeconds: BEACON_S, heartbeatSeconds: 6, hasPgs: true }
+  const size = {
+    osds,
+    clients,
+    managerPort: port + MANAGER_OFFSET,
+    beaconSeconds: BEACON_S,
+    heartbeatSeconds: 6,
+    hasPgs: true,
+  }
   const fleet = await Fleet.launch(cluster, size)
   const metricsPort = implementation === 'ours' ? port + METRICS_OFFSET : undefined
   const tell = (line: string): void => void process.stderr.write(`${line}\n`)

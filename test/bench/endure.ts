@@ -257,9 +257,9 @@ const recover = async (scene: Scene, began: number): Promise<Pick<Outcome, 'isWh
     if (fleet.isWhole && (await upOsds(scene)) === fleet.size.osds)
       return { isWhole: true, recovery: { text: `${seconds.toFixed(1)} s`, figure: seconds } }
     if (seconds * 1000 > limitMs) {
-      const { active, served } = fleet.counts
+      const { active, served, managers } = fleet.counts
       const { osds, clients } = fleet.size
-      const text = `not in ${seconds.toFixed(0)} s: ${active} of ${osds} up, ${served} of ${clients} served`
+      const text = `not in ${seconds.toFixed(0)} s: ${active} of ${osds} up, ${served} of ${clients} served${managers === 0 ? ', no manager' : ''}`
       return { isWhole: false, recovery: { text, figure: seconds } }
     }
     await sleep(POLL_MS)

@@ -112,6 +112,7 @@ const withPoolsCreated = (state: MonitorState): MonitorState => {
 export class Cluster {
   readonly quorum: SimulatedQuorum
   steps = new Steps()
+  private nextTid = 1n
 
   constructor() {
     this.quorum = new SimulatedQuorum({
@@ -171,13 +172,27 @@ export class Cluster {
   }
 
   send(first: number, i: number, message: Message): void {
-    const raw = encodeMessage(message, { tid: 1n })
+    if (!this.monOf(i).up) return
+    const raw = encodeMessage(message, { tid: this.nextTid++ })
     this.quorum.happen(this.monOf(i), { _tag: 'MessageReceived', connection: first + i, raw, message })
   }
 
   /** Every OSD sends a message, all within a few milliseconds. */
   osds(messageOf: (osd: number) => Message): void {
     for (let osd = 0; osd < OSDS; osd++) this.send(FIRST_OSD, osd, messageOf(osd))
+  }
+
+  clients(messageOf: (client: number) => Message): void {
+    for (let i = 0; i < CLIENTS; i++) this.send(FIRST_CLIENT, i, messageOf(i))
+  }
+
+  closeClients(): void {
+    for (let i = 0; i < CLIENTS; i++)
+      this.quorum.happen(this.monOf(i), {
+        _tag: 'ConnectionClosed',
+        connection: FIRST_CLIENT + i,
+        reason: 'left',
+      })
   }
 
   private monOf(i: number): SimulatedMon {

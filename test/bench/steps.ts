@@ -6,19 +6,17 @@
  */
 import { known } from '../../src/base/assert.ts'
 import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
-import { type Message } from '../../src/message/message.ts'
 import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
-import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
-import { CLOG } from '../../src/codec/type/log-entry.ts'
-import { utimeOfMs } from '../../src/codec/type/utime.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
 import { pinnedEpochs } from '../../src/service/osdmap/manifest.ts'
 import { aligned } from '../aligned.ts'
 import { FSID } from '../service/context.ts'
-import { bootAt, classCommand, clientAddrsOf, pgsOf, placeCommand } from '../monitor/large-cluster.ts'
+import { clientAddrsOf, placeCommand } from '../monitor/large-cluster.ts'
 import { leaveFigures } from './figures.ts'
+import { allDown, beacon, bootAll, command, logLine, subscribe, told } from './step-messages.ts'
 import { profiled } from './step-profile.ts'
+import { ROUTINES } from './step-routine.ts'
 import {
   CLIENTS,
   Cluster,
@@ -32,53 +30,6 @@ import {
   Steps,
   TIMEOUT_S,
 } from './step-cluster.ts'
-
-const command = (fields: Readonly<Record<string, unknown>>): Message => ({
-  _tag: 'MMonCommand',
-  version: 0n,
-  fsid: FSID,
-  cmd: [JSON.stringify(fields)],
-  data: Buffer.alloc(0),
-})
-
-const told = (fields: Readonly<Record<string, unknown>>): Message => ({
-  _tag: 'MCommand',
-  fsid: FSID,
-  cmd: [JSON.stringify(fields)],
-  data: Buffer.alloc(0),
-})
-
-const subscribe = (what: string, start: bigint): Message => ({
-  _tag: 'MMonSubscribe',
-  what: new Map([[what, { start, onetime: false }]]),
-  hostname: 'h',
-})
-
-const beacon = (cluster: Cluster) => {
-  const { map } = cluster
-  return (osd: number): Message => ({
-    _tag: 'MOSDBeacon',
-    version: BigInt(map.epoch),
-    pgs: pgsOf(map, osd),
-    minLastEpochClean: map.epoch,
-    lastPurgedSnapsScrub: { sec: 0, nsec: 0 },
-    reportIntervalSeconds: TIMEOUT_S / 3,
-  })
-}
-
-const logLine = ({ map, quorum }: Cluster, osd: number): Message => {
-  const entry = {
-    name: { type: ENTITY_TYPE.osd, id: `${osd}` },
-    rank: { type: ENTITY_TYPE.osd, num: BigInt(osd) },
-    addrs: clientAddrsOf(map, osd),
-    stamp: utimeOfMs(quorum.now),
-    seq: 1n,
-    prio: CLOG.warn,
-    msg: '1 slow requests',
-    channel: 'cluster',
-  }
-  return { _tag: 'MLog', version: 0n, fsid: FSID, entries: [entry] }
-}
 
 const MOVED_OSDS = 96
 const LAST = `osd.${OSDS - 1}`
@@ -106,24 +57,6 @@ const CHANGES: readonly Readonly<Record<string, unknown>>[] = [
   { prefix: 'osd lost', id: OSDS - 1, yes_i_really_mean_it: true },
   { prefix: 'config reset', num: 2 },
 ]
-
-const allDown = (cluster: Cluster): void => {
-  cluster.quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
-  cluster.quorum.until(() => countUpOsds(cluster.map) === 0)
-  cluster.quorum.wait(5000)
-}
-
-/** As many fields as an OSD with BlueStore reports. */
-const USUAL_FIELDS = Array.from({ length: 56 }, (_, i) => [`bluestore_field_${i}`, `value ${i}`] as const)
-const metadataOf = (osd: number): ReadonlyMap<string, string> =>
-  new Map([...USUAL_FIELDS, ['hostname', `host${osd >> 3}`]])
-
-const bootAll = (cluster: Cluster): void => {
-  for (const fields of [classCommand, placeCommand]) cluster.osds((osd) => command(fields(osd)))
-  cluster.osds((osd) => ({ ...bootAt(cluster.map.epoch, osd), metadata: metadataOf(osd) }))
-  cluster.quorum.until(() => countUpOsds(cluster.map) === OSDS, 120_000, 'all OSDs are up')
-  cluster.quorum.wait(5000)
-}
 
 const FORMATS = ['plain', 'json-pretty', 'xml-pretty', 'table']
 /** A monitor that misses a few epochs gets them from Paxos; for many it copies a store. */
@@ -334,7 +267,7 @@ const measure = async (name: string, play: () => void): Promise<void> => {
 }
 
 await measure('a new cluster from a prepared map', () => cluster.create())
-for (const [name, play] of Object.entries(DISASTERS)) {
+for (const [name, play] of Object.entries({ ...DISASTERS, ...ROUTINES })) {
   if (options.only?.split(',').includes(name) === false) continue
   if (name !== 'connect') cluster.connectAll()
   await measure(name, () => play(cluster))

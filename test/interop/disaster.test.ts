@@ -1,4 +1,4 @@
-/** Sixty light OSDs and their clients after a power failure of everything. `make bench-disaster` does it with thousands. */
+/** Sixty light OSDs, their manager and their clients after a power failure of everything. `make bench-disaster` does it with thousands. */
 import assert from 'node:assert/strict'
 import { DISASTERS, endure, FIRST_START, type Scene } from '../bench/endure.ts'
 import { Fleet } from '../light/fleet.ts'
@@ -8,7 +8,14 @@ import type { QuorumCluster } from './quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
-const SIZE = { osds: 60, clients: 20, beaconSeconds: 300, heartbeatSeconds: 6, hasPgs: true }
+const SIZE = {
+  osds: 60,
+  clients: 20,
+  managerPort: PORT + 19,
+  beaconSeconds: 300,
+  heartbeatSeconds: 6,
+  hasPgs: true,
+}
 const LIMIT_MS = 120_000
 
 describe('a cluster of sixty OSDs', function () {

@@ -1,11 +1,13 @@
-/** Compares light OSDs, which the tests with thousands of OSDs use, with what a real ceph-osd sends to its monitor. */
+/** Compares the light daemons, which the tests with thousands of OSDs use, with what real ones send to their monitor. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { lightKey, osdUuid, startLightCluster } from '../light/light-cluster.ts'
+import { LIGHT_MANAGER, lightKey, osdUuid, startLightCluster } from '../light/light-cluster.ts'
+import { LightManager } from '../light/light-manager.ts'
 import { LightOsd } from '../light/light-osd.ts'
-import { BEACON_SECONDS, HEARTBEAT_SECONDS, type Life, lifeOf, lifeSettings } from '../light/osd-life.ts'
+import { managerLifeOf } from '../light/manager-life.ts'
+import { BEACON_SECONDS, HEARTBEAT_SECONDS, lifeOf, lifeSettings } from '../light/osd-life.ts'
 import { emptyDisk } from '../light/osd-state.ts'
 import { Recording } from '../light/recording.ts'
 import { SharedMaps } from '../light/shared-maps.ts'
@@ -15,24 +17,28 @@ import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const BIND_OFFSET = 50
+const MANAGER_OFFSET = 19
 
-/** Written by test/capture/osd-life.ts. */
-const realLife = JSON.parse(readFileSync(join(import.meta.dirname, '../light/osd-life.json'), 'utf8')) as Life
+/** Written by the scripts of the same names in test/capture. */
+const recorded = (name: string): unknown =>
+  JSON.parse(readFileSync(join(import.meta.dirname, `../light/${name}.json`), 'utf8'))
 
-describe('a light OSD', function () {
+describe('a light daemon', function () {
   this.timeout(60_000)
   let cluster: QuorumCluster
   let recording: Recording
   let osds: readonly LightOsd[] = []
+  let manager: LightManager
 
   before(async function () {
     if (!haveCeph()) this.skip()
-    const recorded = Recording.start(PORT, PORT + BIND_OFFSET)
+    const starting = Recording.start(PORT, PORT + BIND_OFFSET)
     cluster = await startLightCluster(PORT, ['ours'], 2, lifeSettings(PORT))
-    recording = await recorded
+    recording = await starting
     const maps = new SharedMaps()
     const monitors = [parseAddrvec(`v2:${cluster.addressOf('a')}`) ?? []]
     const settings = { maps, monitors, beaconSeconds: BEACON_SECONDS, heartbeatSeconds: HEARTBEAT_SECONDS }
+    manager = new LightManager({ monitors, port: PORT + MANAGER_OFFSET, osds: 2, isPlain: true })
     osds = [0, 1].map(
       (id) =>
         new LightOsd(
@@ -44,11 +50,12 @@ describe('a light OSD', function () {
 
   after(() => {
     for (const osd of osds) osd.kill()
+    manager.kill()
     recording.stop()
     cluster.stop()
   })
 
-  it('sends what a real one sends, when it starts, is killed, is marked down, and loses its monitor', async () => {
+  it('sends what a real OSD sends, when it starts, is killed, is marked down, and loses its monitor', async () => {
     const [subject, peer] = osds
     assert.ok(subject !== undefined && peer !== undefined)
     peer.start()
@@ -56,6 +63,12 @@ describe('a light OSD', function () {
       start: () => subject.start(),
       kill: () => subject.kill(),
     })
-    assert.deepEqual(life, realLife)
+    assert.deepEqual(life, recorded('osd-life'))
+  })
+
+  it('asks for what a real manager asks for, and has modules of the same size', async () => {
+    manager.start()
+    assert.deepEqual(await managerLifeOf(cluster, recording, LIGHT_MANAGER), recorded('manager-life'))
+    assert.ok(manager.isAvailable)
   })
 })

@@ -185,6 +185,7 @@ export const makeQuorum = (
     const done = spawnSync('ceph', ['-c', at('ceph.conf'), '--connect-timeout', '60', ...args], {
       encoding: 'utf8',
       timeout: CLIENT_TIMEOUT_MS,
+      maxBuffer: Infinity,
       ...(input === undefined ? {} : { input }),
     })
     return { code: done.status, stdout: done.stdout, stderr: done.stderr }

@@ -8,13 +8,15 @@ export interface FleetPlan {
   readonly endOsd: number
   readonly osds: number
   readonly clients: number
+  /** The port that its manager names, on which nobody listens; 0 for no manager. */
+  readonly managerPort: number
   readonly beaconSeconds: number
   readonly heartbeatSeconds: number
   readonly hasPgs: boolean
 }
 
 export type FleetOrder =
-  /** Every OSD, every second, every third, …, or none for 0. */
+  /** Every OSD, every second, every third, …, or none for 0. The manager goes with every OSD. */
   | { readonly _tag: 'Start' | 'Kill'; readonly every: number; readonly clientsToo: boolean }
   /** Each OSD finds that this many others are silent. They answer again after `forMs`. */
   | { readonly _tag: 'LosePeers'; readonly peers: number; readonly forMs: number }
@@ -30,6 +32,8 @@ export interface FleetCounts {
   /** OSDs that have stopped because they were marked down too often. */
   readonly stopped: number
   readonly served: number
+  /** Managers that are available in their mgrmap. */
+  readonly managers: number
   /** The newest osdmap. */
   readonly epoch: number
   /** How often an OSD has become active. */

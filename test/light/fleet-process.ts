@@ -3,6 +3,7 @@ import { parseAddrvec } from '../../src/codec/type/entity-addr.ts'
 import type { FleetOrder, FleetPlan, FleetReport } from './fleet-message.ts'
 import { LIGHT_CLIENT, lightKey, osdUuid } from './light-cluster.ts'
 import { LightClient } from './light-client.ts'
+import { LightManager } from './light-manager.ts'
 import { LightOsd } from './light-osd.ts'
 import { OSDS_PER_HOST } from './osd-boot.ts'
 import { emptyDisk } from './osd-state.ts'
@@ -26,6 +27,9 @@ const osds = Array.from({ length: endOsd - firstOsd }, (_, i) => {
 const key = lightKey(LIGHT_CLIENT)
 const clients = Array.from({ length: plan.clients }, () => new LightClient('light', key, monitors))
 
+const managers =
+  plan.managerPort === 0 ? [] : [new LightManager({ monitors, port: plan.managerPort, osds: plan.osds })]
+
 /** The peers are on other hosts: the monitor wants reporters of two. */
 const losePeers = (peers: number, forMs: number): void => {
   const notice = (each: (osd: LightOsd, peer: number) => void): void => {
@@ -41,7 +45,10 @@ process.on('message', (order: FleetOrder) => {
   if (order._tag === 'Maps') maps.learn(order.message, false)
   else if (order._tag === 'LosePeers') losePeers(order.peers, order.forMs)
   else {
-    const chosen = osds.filter(({ id }) => id % order.every === 0)
+    const chosen = [
+      ...osds.filter(({ id }) => id % order.every === 0),
+      ...(order.every === 1 ? managers : []),
+    ]
     for (const daemon of order.clientsToo ? [...chosen, ...clients] : chosen)
       if (order._tag === 'Start') daemon.start()
       else daemon.kill()
@@ -55,6 +62,7 @@ setInterval(() => {
     active: osds.filter(({ isServing }) => isServing).length,
     stopped: osds.filter(({ phase }) => phase === 'stopped').length,
     served: clients.filter(({ isServed }) => isServed).length,
+    managers: managers.filter(({ isAvailable }) => isAvailable).length,
     epoch: maps.newest?.epoch ?? 0,
     boots: osds.reduce((sum, { boots }) => sum + boots, 0),
   })

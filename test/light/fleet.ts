@@ -1,4 +1,4 @@
-/** Thousands of light OSDs and clients, in several processes. */
+/** Thousands of light OSDs and clients, and a manager, in several processes. */
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -36,7 +36,7 @@ const BUFFER_OPTIONS = process.version.startsWith('v26.')
   : []
 /** glibc keeps the memory of freed maps for the next ones, instead of asking the system for new pages. Source: mallopt(3). */
 const MALLOC = { MALLOC_MMAP_THRESHOLD_: String(32 << 20), MALLOC_TRIM_THRESHOLD_: String(256 << 20) }
-const NONE: FleetCounts = { active: 0, stopped: 0, served: 0, epoch: 0, boots: 0 }
+const NONE: FleetCounts = { active: 0, stopped: 0, served: 0, managers: 0, epoch: 0, boots: 0 }
 
 interface Member {
   readonly process: ChildProcess
@@ -61,14 +61,15 @@ export class Fleet {
   private constructor(cluster: QuorumCluster, size: FleetSize) {
     this.size = size
     const monitors = cluster.names.map((name) => `v2:${cluster.addressOf(name)}`)
-    const plans: FleetPlan[] = []
+    const nobody = { ...size, monitors, firstOsd: 0, endOsd: 0, clients: 0, managerPort: 0 }
+    const plans: FleetPlan[] = [{ ...nobody, managerPort: size.managerPort }]
     for (let firstOsd = 0; firstOsd < size.osds; firstOsd += OSDS_PER_PROCESS) {
       const endOsd = Math.min(firstOsd + OSDS_PER_PROCESS, size.osds)
-      plans.push({ ...size, monitors, firstOsd, endOsd, clients: 0 })
+      plans.push({ ...nobody, firstOsd, endOsd })
     }
     for (let left = size.clients; left > 0; left -= CLIENTS_PER_PROCESS) {
       const clients = Math.min(left, CLIENTS_PER_PROCESS)
-      plans.push({ ...size, monitors, firstOsd: 0, endOsd: 0, clients })
+      plans.push({ ...nobody, clients })
     }
     this.members = plans.map((plan) => this.launch(plan))
   }
@@ -80,14 +81,15 @@ export class Fleet {
       active: sum(({ active }) => active),
       stopped: sum(({ stopped }) => stopped),
       served: sum(({ served }) => served),
+      managers: sum(({ managers }) => managers),
       epoch: Math.max(...all.map(({ epoch }) => epoch)),
       boots: sum(({ boots }) => boots),
     }
   }
 
   get isWhole(): boolean {
-    const { active, served } = this.counts
-    return active === this.size.osds && served === this.size.clients
+    const { active, served, managers } = this.counts
+    return active === this.size.osds && served === this.size.clients && managers === 1
   }
 
   order(order: FleetOrder): void {

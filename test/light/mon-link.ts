@@ -17,6 +17,7 @@ import { ENTITY_TYPE, type EntityName } from '../../src/codec/type/entity-name.t
 import { FEATURES_16 } from '../../src/codec/type/feature.ts'
 import { decodeMonMap } from '../../src/map/mon-map/mon-map.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../src/message/message.ts'
+import { MMgrMap } from '../../src/message/mgr-map.ts'
 import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
 import { fastestGcm } from '../../src/node/os/openssl-gcm.ts'
 import { Messenger } from '../../src/net/messenger.ts'
@@ -74,9 +75,20 @@ const ROTATING_KEYS = Buffer.from([0x00, 0x04])
 const CEPHX = 2
 const ENTROPY_BYTES = 32
 
+let lastMgrMap: { readonly front: Buffer; readonly decoded: ReturnType<typeof decodeMessage> } | undefined
+
+/** All daemons of a process get the same mgrmap. Real ones would each decode it on a machine of their own. */
+const decodeShared: typeof decodeMessage = (raw) => {
+  if (raw.type !== MMgrMap.type) return decodeMessage(raw)
+  if (lastMgrMap?.front.equals(raw.front) !== true)
+    lastMgrMap = { front: raw.front, decoded: decodeMessage(raw) }
+  return lastMgrMap.decoded
+}
+
 export class MonLink {
   readonly subscriptions = new Subscriptions()
   fsid = ''
+  globalId = 0n
   private readonly options: LinkOptions
   private readonly host: LinkHost
   private readonly messenger: Messenger
@@ -86,7 +98,6 @@ export class MonLink {
   private waiting: Message[] = []
   private readonly commands = new Map<bigint, Command>()
   private lastTid = 0n
-  private globalId = 0n
   private ticket: ServiceTicket | undefined
   private needsRotatingKeys: boolean
   private huntMultiple = 1
@@ -269,7 +280,7 @@ export class MonLink {
     } else if (event.connection !== this.active) return
     else if (event._tag === 'ConnectionReady') this.host.opened()
     else if (event._tag === 'MessageReceived') {
-      const message = decodeMessage(event.message)
+      const message = decodeShared(event.message)
       if (E.isLeft(message)) throw new Error(`a message of type ${event.message.type} cannot be decoded`)
       this.receive(message.right, event.message.tid)
     }

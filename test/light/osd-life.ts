@@ -98,7 +98,7 @@ const story = (messages: readonly Message[]): readonly string[] => {
 
 const NEXT_MAP = 'MMonSubscribe osdmap next once'
 
-const textOf = (message: Message): string => {
+export const textOf = (message: Message): string => {
   switch (message._tag) {
     case 'MMonSubscribe':
       return `MMonSubscribe ${[...message.what]

@@ -1,0 +1,120 @@
+/**
+ * A manager without modules that only talks to the monitors. It sends beacons; when the mgrmap names it, it reads what a real one
+ * reads, becomes available, and reports statistics. When it is replaced, it starts again.
+ *
+ * Source: ceph src/mgr/MgrStandby.cc MgrStandby::tick, handle_mgr_map; src/mgr/Mgr.cc Mgr::init, ms_dispatch2.
+ */
+import { entityAddr, type EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
+import { FEATURES_16 } from '../../src/codec/type/feature.ts'
+import type { MgrMap } from '../../src/map/mgr-map/mgr-map.ts'
+import type { Message } from '../../src/message/message.ts'
+import { LIGHT_MANAGER, lightKey } from './light-cluster.ts'
+import { MANAGER_MODULES, MANAGER_SUBSCRIPTIONS, managerReport } from './manager-message.ts'
+import { MonLink } from './mon-link.ts'
+
+export interface LightManagerOptions {
+  readonly monitors: readonly EntityAddrvec[]
+  /** It names this port on loopback as its own, but does not listen. */
+  readonly port: number
+  readonly osds: number
+  readonly isPlain?: boolean
+}
+
+/** Source: ceph mgr_tick_period. */
+const TICK_MS = 2000
+const NAME = LIGHT_MANAGER.slice('mgr.'.length)
+const SERVICES = ENTITY_TYPE.mon | ENTITY_TYPE.osd | ENTITY_TYPE.mds | ENTITY_TYPE.mgr
+
+export class LightManager {
+  private readonly options: LightManagerOptions
+  private link: MonLink | undefined
+  private timer: NodeJS.Timeout | undefined
+  private phase: 'standby' | 'reading' | 'serving' | 'available' = 'standby'
+
+  constructor(options: LightManagerOptions) {
+    this.options = options
+  }
+
+  /** Whether its mgrmap says so, and it has a monitor. */
+  get isAvailable(): boolean {
+    return this.phase === 'available' && this.link?.isConnected === true
+  }
+
+  start(): void {
+    const { monitors, isPlain = false } = this.options
+    const entityName = { type: ENTITY_TYPE.mgr, id: NAME }
+    const credentials = { entityName, key: lightKey(LIGHT_MANAGER), services: SERVICES }
+    const link: MonLink = new MonLink(
+      { monitors, credentials, isPlain },
+      { opened: () => undefined, received: (message) => this.receive(link, message) },
+    )
+    link.subscriptions.want('mgrmap', 0n, false)
+    link.subscriptions.want('osdmap', 0n, true)
+    link.renew()
+    this.link = link
+    this.phase = 'standby'
+  }
+
+  kill(): void {
+    clearInterval(this.timer)
+    this.timer = undefined
+    this.link?.kill()
+    this.link = undefined
+  }
+
+  private receive(link: MonLink, message: Message): void {
+    const { subscriptions } = link
+    if (message._tag === 'MMonMap' && this.timer === undefined) {
+      this.timer = setInterval(() => this.tick(link), TICK_MS)
+      this.tick(link)
+    } else if (message._tag === 'MMgrMap') this.follow(link, message.map)
+    else if (message._tag === 'MKVData') subscriptions.got(`kv:${message.prefix}`, message.version)
+    else if (message._tag === 'MFSMap') subscriptions.got('fsmap', BigInt(message.epoch))
+    else if (message._tag === 'MServiceMap') subscriptions.got('servicemap', BigInt(message.serviceMap.epoch))
+    else if (message._tag === 'MOSDMap') {
+      const last = Math.max(0, ...message.fulls.keys(), ...message.incrementals.keys())
+      if (subscriptions.want('osdmap', BigInt(last + 1), true)) link.renew()
+    }
+  }
+
+  private follow(link: MonLink, { activeGid, available }: MgrMap): void {
+    if (activeGid !== link.globalId) {
+      if (this.phase === 'standby') return
+      this.kill()
+      this.start()
+    } else if (this.phase === 'standby') void this.activate(link)
+    else if (available) this.phase = 'available'
+  }
+
+  private async activate(link: MonLink): Promise<void> {
+    this.phase = 'reading'
+    for (const what of MANAGER_SUBSCRIPTIONS) link.subscriptions.want(what, 0n, false)
+    link.renew()
+    await Promise.all(['mds', 'osd', 'mon'].map((kind) => link.command(`{"prefix": "${kind} metadata"}`)))
+    if (this.link !== link) return
+    this.phase = 'serving'
+    this.tick(link)
+  }
+
+  private tick(link: MonLink): void {
+    const available = this.phase === 'serving' || this.phase === 'available'
+    const { globalId: gid, fsid } = link
+    link.send({
+      _tag: 'MMgrBeacon',
+      version: 0n,
+      serverAddrs: available ? [entityAddr('msgr2', '127.0.0.1', this.options.port, Number(gid))] : [],
+      gid,
+      available,
+      name: NAME,
+      fsid,
+      commandDescs: [],
+      metadata: new Map([['hostname', 'light']]),
+      services: new Map(),
+      modules: MANAGER_MODULES,
+      mgrFeatures: FEATURES_16,
+      clients: [],
+    })
+    if (this.phase === 'available') link.send({ ...managerReport(this.options.osds), gid })
+  }
+}

@@ -84,6 +84,7 @@ export type TimerName =
   | 'strictLease'
   | 'readers'
   | 'wake'
+  | 'expiry'
   | 'ping'
   | 'timecheck'
   | 'scrub'

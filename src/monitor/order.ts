@@ -31,8 +31,7 @@ import { noteMaxGlobalId } from './session/handshake.ts'
 import { sendChangedHealth } from './session/mgr-digest.ts'
 import { shareOsdmap } from './session/osdmap-push.ts'
 import { forgetUsedKeys } from './session/used-key.ts'
-import { expireSessions, sendClientsElsewhere } from './session/session.ts'
-import { sendAwayOsds } from './session/site.ts'
+import { expireSessions, sendAwayOsds } from './session/expiry.ts'
 import { pushSubscriptions } from './session/subscription.ts'
 import type { Owner } from './state.ts'
 import { endNeedlessCopy } from './sync/drop.ts'
@@ -94,7 +93,6 @@ const TICK: readonly Reaction[] = [
   answerAtFormerAddrs,
   sendOwedAck,
   expireSessions,
-  sendClientsElsewhere,
   expireCommands,
   trimProviders,
   scheduleBackups,

@@ -56,6 +56,7 @@ import { runServiceEffects } from './request/service-effect.ts'
 import { isBatchOpen, wakeWaiters } from './request/waiter.ts'
 import { whyNoOsdmap } from './osds-ahead.ts'
 import { scrubTimeout, startScrub } from './scrub/scrub.ts'
+import { expireSessions } from './session/expiry.ts'
 import { closeAttempt, handleAuthRequest, handleAuthRequestMore } from './session/handshake.ts'
 import { handleLoginMessage } from './session/login.ts'
 import { sendMgrDigests } from './session/mgr-digest.ts'
@@ -353,6 +354,9 @@ const handleTimer = (turn: Whole, timer: TimerName): void => {
     case 'output':
       continueLongAnswers(turn)
       pushBehind(turn)
+      return
+    case 'expiry':
+      expireSessions(turn)
       return
     case 'ping':
       pingTimer(turn)

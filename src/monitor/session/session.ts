@@ -1,19 +1,17 @@
 /**
- * Sessions: the connected peers, their rights, and when they expire.
+ * Sessions: the connected peers and their rights.
  *
- * Over msgr v2 a session exists from the moment a connection has authenticated. Limits: SESSIONS_MAX sessions; a session is
- * closed when it is silent for mon_session_timeout, or when its key has changed.
+ * Over msgr v2 a session exists from the moment a connection has authenticated. For those that the monitor ends, see expiry.ts.
+ *
+ * Limits: SESSIONS_MAX sessions.
  */
 import type { AuthIdentity } from '../../auth/contract.ts'
-import { isKeyOf } from '../../auth/entity-auth.ts'
-import { authOf } from '../../auth/key-server.ts'
 import { ALLOW_ALL } from '../../auth/cap/mon-cap.ts'
 import { known } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { countSession, type FeatureMap } from '../../codec/type/feature-map.ts'
 import type { Peer } from '../../net/contract.ts'
-import type { MonitorState } from '../state.ts'
 import type { SessionState } from './state.ts'
 import { dropSubscriptions } from './subscribers.ts'
 import { noteUsedKey } from './used-key.ts'
@@ -108,49 +106,9 @@ export const touchSession = (turn: Turn<'session'>, connection: number): void =>
   turn.update({ sessions: turn.state.sessions.with(connection, { ...session, deadlineMs }) })
 }
 
-/**
- * Closes sessions that have been silent too long, and those whose entity was removed or has another key or capability for
- * monitors: a client that still has access reconnects with the new one. Sessions of monitors are kept.
- *
- * Differs (refuses): Ceph keeps a session open when the key that it was opened with is changed or removed; this monitor closes
- * it.
- * Source:  ceph src/mon/Monitor.cc Monitor::tick.
- */
-export const expireSessions = (turn: Turn<'session'>): void => {
-  for (const [connection, session] of turn.state.sessions) {
-    if (session.peerType === ENTITY_TYPE.mon) continue
-    const isSilent = session.deadlineMs <= turn.now
-    if (!isSilent && isKeyCurrent(turn.state, session)) continue
-    const reason = isSilent ? 'session timeout' : 'its key or capability has changed'
-    trimSession(turn, connection, reason)
-  }
-}
-
 /** Ends a session that the peer has not closed. */
 export const trimSession = (turn: Turn<'session'>, connection: number, reason: string): void => {
   turn.emit({ _tag: 'CloseConnection', connection, reason })
   closeSession(turn, connection)
   turn.count('mon.session_trim')
-}
-
-const isKeyCurrent = ({ phase, services, config }: MonitorState, { identity }: SessionState): boolean => {
-  const { proved } = identity
-  // Outside a quorum, this monitor's keys may be outdated or missing.
-  if (proved === undefined || (phase !== 'leader' && phase !== 'peon')) return true
-  const now = authOf({ data: services.auth.keys, keyring: config.keyring }, identity.entityName)
-  if (now === undefined || now === proved) return now !== undefined
-  const [caps, provedCaps] = [now.caps.get('mon'), proved.caps.get('mon')]
-  return isKeyOf(now, proved.key) && caps !== undefined && provedCaps?.equals(caps) === true
-}
-
-// Twice the lease: by then an existing quorum has had time to readmit this monitor.
-const PATIENCE_LEASES = 2
-
-/** Out of quorum for too long: clients are better served by another monitor. */
-export const sendClientsElsewhere = (turn: Turn<'session'>): void => {
-  const { exitedQuorumMs, config, sessions } = turn.state
-  if (exitedQuorumMs === 0 || turn.now <= exitedQuorumMs + PATIENCE_LEASES * config.options.ms('mon_lease'))
-    return
-  for (const [connection, { peerType }] of sessions)
-    if (peerType !== ENTITY_TYPE.mon) trimSession(turn, connection, 'out of quorum for too long')
 }

@@ -1,0 +1,63 @@
+/**
+ * Ends the sessions that this monitor should no longer serve. There may be thousands at once: what a step has no room for is left
+ * to the timer `expiry`. Sessions of monitors are kept.
+ *
+ * Differs (refuses): Ceph keeps a session open when the key that it was opened with is changed or removed; this monitor closes
+ * it.
+ * Source:  ceph src/mon/Monitor.cc Monitor::tick.
+ */
+import { isKeyOf } from '../../auth/entity-auth.ts'
+import { authOf } from '../../auth/key-server.ts'
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
+import type { ServiceStates } from '../../service/contract.ts'
+import type { MonitorState } from '../state.ts'
+import type { Refreshed } from '../task.ts'
+import type { Turn } from '../turn.ts'
+import { trimSession } from './session.ts'
+import { isAtOtherSite, OTHER_SITE } from './site.ts'
+import type { SessionState } from './state.ts'
+
+/** To forget a session and close its socket. */
+const SESSION_WORK = 2
+// Twice the lease: by then an existing quorum has had time to readmit this monitor.
+const PATIENCE_LEASES = 2
+
+export const expireSessions = (turn: Turn<'session'>): void => {
+  const { exitedQuorumMs, config, sessions } = turn.state
+  const isLeftOut =
+    exitedQuorumMs !== 0 && turn.now > exitedQuorumMs + PATIENCE_LEASES * config.options.ms('mon_lease')
+  for (const [connection, session] of sessions) {
+    if (session.peerType === ENTITY_TYPE.mon) continue
+    const reason = whyExpired(turn, session) ?? (isLeftOut ? 'out of quorum for too long' : undefined)
+    if (reason === undefined) continue
+    if (turn.room <= 0) {
+      turn.emit({ _tag: 'StartTimer', timer: 'expiry', ms: 0 })
+      return
+    }
+    turn.spend(SESSION_WORK)
+    trimSession(turn, connection, reason)
+  }
+}
+
+/** When the cluster enters stretch mode, OSDs move to their own site at once. */
+export const sendAwayOsds = (turn: Turn<'session'>, { before }: Refreshed): void => {
+  const isStretched = ({ osdmap }: ServiceStates): boolean => osdmap.map.stretchMode.enabled
+  if (isStretched(turn.state.services) && !isStretched(before)) expireSessions(turn)
+}
+
+const whyExpired = (turn: Turn, session: SessionState): string | undefined => {
+  if (session.deadlineMs <= turn.now) return 'session timeout'
+  // A client that still has access reconnects with the new one.
+  if (!isKeyCurrent(turn.state, session)) return 'its key or capability has changed'
+  return isAtOtherSite(turn, session) ? OTHER_SITE : undefined
+}
+
+const isKeyCurrent = ({ phase, services, config }: MonitorState, { identity }: SessionState): boolean => {
+  const { proved } = identity
+  // Outside a quorum, this monitor's keys may be outdated or missing.
+  if (proved === undefined || (phase !== 'leader' && phase !== 'peon')) return true
+  const now = authOf({ data: services.auth.keys, keyring: config.keyring }, identity.entityName)
+  if (now === undefined || now === proved) return now !== undefined
+  const [caps, provedCaps] = [now.caps.get('mon'), proved.caps.get('mon')]
+  return isKeyOf(now, proved.key) && caps !== undefined && provedCaps?.equals(caps) === true
+}

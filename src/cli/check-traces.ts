@@ -3,7 +3,6 @@
  * read three times, for the election, for the values that trim, and for Paxos, and are never in memory as a whole.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { append } from '../base/append.ts'
 import { electionAdapter, electionLines } from '../../conformance/election.ts'
 import { longWalk, type LongReport } from '../../conformance/long-walk.ts'
 import { COMMITS, trimsOf, type Trims } from '../../conformance/paxos-trims.ts'
@@ -63,9 +62,9 @@ async function* electionOf(
 }
 
 const trimsIn = async (files: readonly TraceFile[]): Promise<Trims> => {
-  const trims: Trims[number][] = []
-  for (const file of files) for await (const lines of file.lines(COMMITS)) append(trims, trimsOf([lines]))
-  return new Map(trims)
+  const trims: Trims[] = []
+  for (const file of files) for await (const lines of file.lines(COMMITS)) trims.push(trimsOf([lines]))
+  return new Map(trims.flatMap((some) => [...some]))
 }
 
 const VERDICT = {

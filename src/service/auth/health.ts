@@ -6,6 +6,7 @@
 import { capsProblem } from '../../auth/cap/caps-syntax.ts'
 import { type CapsMap, capsText } from '../../auth/entity-auth.ts'
 import { applyKeyServerIncrementals, type KeyServerData } from '../../auth/key-server-data.ts'
+import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { byBytes } from '../../base/ordered.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
@@ -45,10 +46,28 @@ const badCapsHealth = (context: Context, keys: KeyServerData): HealthCheckMap =>
 
 /** What has been found in an entity's capabilities, with and without mon_auth_validate_all_caps. */
 const checked = {
-  all: new WeakMap<CapsMap, readonly string[]>(),
-  known: new WeakMap<CapsMap, readonly string[]>(),
+  all: new ForgetfulMap<CapsMap, readonly string[]>(),
+  known: new ForgetfulMap<CapsMap, readonly string[]>(),
 }
 const NO_PROBLEMS: readonly string[] = []
+
+const ENTITY_WORK = 1 / 4
+
+/** Checks entities ahead of `authHealth`, up to `max` units of work: a new leader has checked none, and an import brings many. */
+export const checkCapsAhead = (context: Context, pending: AuthPending, max: number): number => {
+  const validatesAll = context.options.bool('mon_auth_validate_all_caps')
+  const [byEntity, problemsOf] = [validatesAll ? checked.all : checked.known, capsChecker(validatesAll)]
+  const added = keyChanges(pending).filter((change) => change.op !== 'setRotating')
+  let work = 0
+  for (const entities of [context.committed.auth.keys.secrets.values(), added])
+    for (const { auth } of entities) {
+      if (work >= max) return work
+      if (byEntity.get(auth.caps) !== undefined) continue
+      problemsOf(auth.caps)
+      work += ENTITY_WORK
+    }
+  return work
+}
 
 /** Every commit checks all entities. So each is checked only once, and so is a text that thousands of daemons have. */
 const capsChecker = (validatesAll: boolean): ((caps: CapsMap) => readonly string[]) => {

@@ -37,7 +37,7 @@ import { ignored } from '../effects.ts'
 import { putFull, putHealth, putVersion, shouldStashFull } from '../encode.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { authOptions } from './auth-options.ts'
-import { authHealth } from './health.ts'
+import { authHealth, checkCapsAhead } from './health.ts'
 import { keysOf } from './keys.ts'
 import {
   type AuthPending,
@@ -200,6 +200,7 @@ export const authService: PaxosService<'auth'> = {
   updateFromPaxos,
   createInitial,
   createPending: () => NOTHING_PENDING,
+  workAhead: checkCapsAhead,
   encodePending,
   preprocessQuery: (context, request) => {
     const { message, session } = request

@@ -12,6 +12,7 @@ import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creati
 import type { MonitorState } from '../../src/monitor/state.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
 import type { Peer } from '../../src/net/contract.ts'
+import { MANAGER_SUBSCRIPTIONS } from '../light/manager-message.ts'
 import { largeMap, osdPeer } from '../monitor/large-cluster.ts'
 import { firstStore, type SimulatedMon } from '../monitor/simulated-mon.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
@@ -38,6 +39,9 @@ export const [OSDS, PGS, CLIENTS] = [options.osds, options.pgs, options.clients]
 export const TIMEOUT_S = 120
 export const FIRST_OSD = 1_000_000
 export const FIRST_CLIENT = 2_000_000
+
+/** What all daemons and clients subscribe to. */
+const EVERYBODYS = ['config', 'mgrmap', 'monmap']
 
 interface Step {
   readonly mon: string
@@ -156,18 +160,30 @@ export class Cluster {
     this.quorum.wait(2000)
   }
 
-  /** Connects all daemons and clients that have no session. */
+  /** Connects all daemons and clients that have no session. The first client subscribes like a manager. */
   connectAll(): void {
-    this.connect(FIRST_OSD, OSDS, osdPeer)
-    this.connect(FIRST_CLIENT, CLIENTS, (i) => adminPeer(20_000 + i))
+    this.connect(FIRST_OSD, OSDS, osdPeer, () => [...EVERYBODYS, 'osd_pg_creates'])
+    this.connect(
+      FIRST_CLIENT,
+      CLIENTS,
+      (i) => adminPeer(20_000 + i),
+      (i) => (i === 0 ? [...EVERYBODYS, ...MANAGER_SUBSCRIPTIONS] : EVERYBODYS),
+    )
   }
 
-  private connect(first: number, count: number, peerOf: (i: number) => Peer): void {
+  private connect(
+    first: number,
+    count: number,
+    peerOf: (i: number) => Peer,
+    namesOf: (i: number) => readonly string[],
+  ): void {
     for (let i = 0; i < count; i++) {
       const connection = first + i
       const mon = this.monOf(i)
-      if (mon.up && !mon.state.sessions.has(connection))
-        this.quorum.happen(mon, { _tag: 'ConnectionReady', connection, peer: peerOf(i) })
+      if (!mon.up || mon.state.sessions.has(connection)) continue
+      this.quorum.happen(mon, { _tag: 'ConnectionReady', connection, peer: peerOf(i) })
+      const what = new Map(namesOf(i).map((name) => [name, { start: 0n, onetime: false }]))
+      this.send(first, i, { _tag: 'MMonSubscribe', what, hostname: 'h' })
     }
   }
 

@@ -8,7 +8,7 @@ import { placementOf } from '../../src/map/osd-map/placement.ts'
 import type { Message } from '../../src/message/message.ts'
 import { POOL_OP } from '../../src/message/pool-op.ts'
 import { MANAGER_SUBSCRIPTIONS, managerReport } from '../light/manager-message.ts'
-import { clientAddrsOf, uuidOf } from '../monitor/large-cluster.ts'
+import { clientAddrsOf, RACK_OSDS, uuidOf } from '../monitor/large-cluster.ts'
 import type { SimulatedClient } from '../monitor/simulated-client.ts'
 import { SimulatedManagers } from '../monitor/simulated-manager.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
@@ -17,8 +17,8 @@ import { CLIENTS, type Cluster, FIRST_CLIENT, FIRST_OSD, OSDS, PGS, primaryGroup
 import { allDown, beacon, bootAll, command, logLine, subscribe } from './step-messages.ts'
 
 const DEVICE = JSON.stringify({ wear_level: '0.01', attachments: 'x'.repeat(200) })
-/** Those that an operator adds or removes together, and the changes of a balancer's round. */
-const [RACK_OSDS, UPMAPS] = [Math.min(200, OSDS >> 2), 1000]
+/** The changes of a balancer's round. */
+const UPMAPS = 1000
 
 /** It takes the place of the active one. */
 const startManager = ({ quorum }: Cluster, id: string): SimulatedClient => {
@@ -67,7 +67,6 @@ export const ROUTINES: Readonly<Record<string, (cluster: Cluster) => void>> = {
       cluster.send(FIRST_CLIENT, 0, command(fields))
     }
     quorum.wait(5000)
-    cluster.osds(() => subscribe('mgrmap', 0n))
     const manager = startManager(cluster, 'x')
     const what = new Map(MANAGER_SUBSCRIPTIONS.map((name) => [name, { start: 0n, onetime: false }]))
     manager.send({ _tag: 'MMonSubscribe', what, hostname: 'h' })
@@ -93,7 +92,6 @@ export const ROUTINES: Readonly<Record<string, (cluster: Cluster) => void>> = {
   'a new pool': (cluster) => {
     const { quorum } = cluster
     const creating = () => [...cluster.leader.state.services.osdmap.creatingPgs.pgs.keys()]
-    cluster.osds(() => subscribe('osd_pg_creates', 0n))
     quorum.ask(0, { prefix: 'osd pool create', pool: 'fresh', pg_num: PGS / 64 })
     for (const prefix of ['osd out', 'osd in']) quorum.ask(0, { prefix, ids: ['0'] })
     for (let round = 0; creating().length > 0; round++) {

@@ -15,6 +15,7 @@ import { FSID } from '../service/context.ts'
 import { clientAddrsOf, placeCommand } from '../monitor/large-cluster.ts'
 import { leaveFigures } from './figures.ts'
 import { allDown, beacon, bootAll, command, logLine, subscribe, told } from './step-messages.ts'
+import { OPERATIONS } from './step-operation.ts'
 import { profiled } from './step-profile.ts'
 import { ROUTINES } from './step-routine.ts'
 import {
@@ -165,10 +166,6 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     cluster.quorum.wait(5000)
   },
   'news for all': (cluster) => {
-    for (const what of ['config', 'mgrmap']) {
-      cluster.osds(() => subscribe(what, 0n))
-      for (let i = 0; i < CLIENTS; i++) cluster.send(FIRST_CLIENT, i, subscribe(what, 0n))
-    }
     cluster.quorum.ask(0, { prefix: 'config set', who: 'global', name: 'osd_max_scrubs', value: '2' })
     cluster.quorum.ask(0, { prefix: 'mgr set', var: 'down', val: 'true' })
     cluster.osds((osd) => logLine(cluster, osd))
@@ -267,7 +264,7 @@ const measure = async (name: string, play: () => void): Promise<void> => {
 }
 
 await measure('a new cluster from a prepared map', () => cluster.create())
-for (const [name, play] of Object.entries({ ...DISASTERS, ...ROUTINES })) {
+for (const [name, play] of Object.entries({ ...DISASTERS, ...ROUTINES, ...OPERATIONS })) {
   if (options.only?.split(',').includes(name) === false) continue
   if (name !== 'connect') cluster.connectAll()
   await measure(name, () => play(cluster))

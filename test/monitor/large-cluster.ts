@@ -22,6 +22,7 @@ import { adminPeer } from './simulated-peer.ts'
 
 const OSDS_PER_HOST = 8
 const HOSTS_PER_RACK = 25
+export const RACK_OSDS = OSDS_PER_HOST * HOSTS_PER_RACK
 /** The largest pool that mon_max_pool_pg_num allows. */
 const POOL_PGS_MAX = 65_536
 const COPIES = 3

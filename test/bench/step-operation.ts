@@ -1,0 +1,132 @@
+/** What operators do to a large cluster as a whole: the last rows of `make bench-steps`. */
+import { printCryptoKey } from '../../src/auth/crypto-key.ts'
+import { crushMapBytes } from '../../src/map/crush/codec.ts'
+import { OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
+import { lightKey } from '../light/light-cluster.ts'
+import { RACK_OSDS } from '../monitor/large-cluster.ts'
+import { CLIENTS, type Cluster, FIRST_CLIENT, OSDS, PGS } from './step-cluster.ts'
+import { command, subscribe } from './step-messages.ts'
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** Runs a command that has to succeed, with the input of `-i`. */
+const carryOut = ({ quorum }: Cluster, fields: Fields, input: Buffer | string = ''): void => {
+  const client = quorum.client(0)
+  const tid = client.commandText(JSON.stringify(fields), Buffer.from(input))
+  quorum.until(() => client.answers(tid).length > 0)
+  const [answer] = client.answers(tid)
+  if (answer?.result !== 0) throw new Error(`${JSON.stringify(fields).slice(0, 200)}: ${answer?.text ?? ''}`)
+  quorum.leave(client)
+  quorum.wait(1000)
+}
+
+const ALL_OSDS = Array.from({ length: OSDS }, (_, osd) => osd)
+
+const keyOf = (osd: number): string =>
+  `[client.n${osd}]\nkey = ${printCryptoKey(lightKey(`${osd}`))}\ncaps mon = "profile rbd"\ncaps osd = "profile rbd pool=p${osd}"\n`
+
+export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = {
+  'large inputs': (cluster) => {
+    carryOut(cluster, { prefix: 'osd setcrushmap' }, crushMapBytes(cluster.map.crush))
+    const weights = JSON.stringify(Object.fromEntries(ALL_OSDS.map((osd) => [osd, `${OSD_WEIGHT_IN - osd}`])))
+    carryOut(cluster, { prefix: 'osd reweightn', weights })
+    carryOut(cluster, { prefix: 'auth import' }, ALL_OSDS.map(keyOf).join(''))
+    const sections = ALL_OSDS.map((osd) => `[osd.${osd}]\nosd_memory_target = 4G\n`)
+    carryOut(cluster, { prefix: 'config assimilate-conf' }, sections.join(''))
+  },
+  'a pool changes': (cluster) => {
+    const pool = 'pool2'
+    for (const [name, val] of Object.entries({
+      pgp_num_actual: PGS / 8,
+      pg_num_actual: PGS / 4 - 1,
+      min_size: 1,
+    }))
+      carryOut(cluster, {
+        prefix: 'osd pool set',
+        pool,
+        var: name,
+        val: `${val}`,
+        yes_i_really_mean_it: true,
+      })
+    for (let i = 0; i < 100; i++)
+      cluster.send(FIRST_CLIENT, i, command({ prefix: 'osd pool mksnap', pool, snap: `s${i}` }))
+    cluster.quorum.wait(5000)
+  },
+  'a file system': (cluster) => {
+    carryOut(cluster, { prefix: 'fs new', fs_name: 'a', metadata: 'pool3', data: 'pool4', force: true })
+    cluster.clients(() => subscribe('mdsmap', 0n))
+    carryOut(cluster, { prefix: 'fs set', fs_name: 'a', var: 'max_mds', val: '2' })
+    cluster.clients((i) =>
+      command({ prefix: 'fs authorize', filesystem: 'a', entity: `client.f${i}`, caps: [`/${i}`, 'rw'] }),
+    )
+    cluster.quorum.wait(10_000)
+    cluster.closeClients()
+  },
+  'the blocklist ends': (cluster) => {
+    const block = (blocklistop: string, third: number, expire: number): void => {
+      cluster.clients((i) =>
+        command({
+          prefix: 'osd blocklist',
+          blocklistop,
+          addr: `10.${third}.${i >> 8}.${i & 255}:0/1`,
+          expire,
+        }),
+      )
+      cluster.quorum.wait(5000)
+    }
+    block('add', 7, 30)
+    block('add', 8, 3600)
+    block('rm', 8, 0)
+    const { size } = cluster.map.blocklist
+    cluster.quorum.until(() => cluster.map.blocklist.size <= size - CLIENTS, 120_000, 'entries expire')
+    carryOut(cluster, { prefix: 'osd blocklist clear' })
+  },
+  'a monitor alone': (cluster) => {
+    const { quorum } = cluster
+    quorum.partition(0)
+    quorum.until(() => quorum.isQuorum(1, 2))
+    cluster.clients(() => command({ prefix: 'status' }))
+    quorum.wait(60_000)
+    quorum.heal()
+    cluster.settle()
+  },
+  'a site fails': (cluster) => {
+    const { quorum } = cluster
+    const sites = ['east', 'west', 'third']
+    for (const name of sites.slice(0, 2))
+      carryOut(cluster, { prefix: 'osd crush add-bucket', name, type: 'datacenter', args: ['root=default'] })
+    for (let i = 0; i < OSDS / RACK_OSDS; i++)
+      cluster.send(
+        FIRST_CLIENT,
+        0,
+        command({ prefix: 'osd crush move', name: `rack${i}`, args: [`datacenter=${sites[i % 2] ?? ''}`] }),
+      )
+    quorum.wait(10_000)
+    const changes: readonly Fields[] = [
+      { prefix: 'mon set election_strategy', strategy: 'connectivity' },
+      ...sites.map((site, i) => ({
+        prefix: 'mon set_location',
+        name: quorum.mon(i).name,
+        args: [`datacenter=${site}`],
+      })),
+      { prefix: 'osd pool set', pool: 'pool1', var: 'size', val: '3' },
+      { prefix: 'osd pool set', pool: 'pool2', var: 'min_size', val: '2' },
+      {
+        prefix: 'mon enable_stretch_mode',
+        tiebreaker_mon: 'c',
+        new_crush_rule: 'replicated_rule',
+        dividing_bucket: 'datacenter',
+      },
+    ]
+    for (const fields of changes) {
+      carryOut(cluster, fields)
+      cluster.settle()
+    }
+    cluster.connectAll()
+    quorum.crash(1)
+    quorum.until(() => quorum.isQuorum(0, 2))
+    const ids = ALL_OSDS.filter((osd) => Math.floor(osd / RACK_OSDS) % 2 === 1).map(String)
+    carryOut(cluster, { prefix: 'osd down', ids })
+    quorum.until(() => cluster.map.stretchMode.degraded > 0, 120_000, 'one site goes on alone')
+  },
+}

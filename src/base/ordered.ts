@@ -33,6 +33,21 @@ export const sortedEntries = <K, V>(
   compare: Compare<K>,
 ): readonly (readonly [K, V])[] => [...map].sort((a, b) => compare(a[0], b[0]))
 
+/** In a list whose items with `isBefore` come first: the index of the first other one, or the length. */
+export const firstNotBefore = <A extends object>(
+  list: readonly A[],
+  isBefore: (item: A) => boolean,
+): number => {
+  let [low, high] = [0, list.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    const item = list[middle]
+    if (item !== undefined && isBefore(item)) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
 /** Whether two lists have the same numbers in the same order. */
 export const sameNumbers = (a: readonly number[], b: readonly number[]): boolean =>
   a.length === b.length && a.every((one, i) => one === b[i])

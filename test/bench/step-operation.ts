@@ -3,9 +3,9 @@ import { printCryptoKey } from '../../src/auth/crypto-key.ts'
 import { crushMapBytes } from '../../src/map/crush/codec.ts'
 import { OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
 import { lightKey } from '../light/light-cluster.ts'
-import { RACK_OSDS } from '../monitor/large-cluster.ts'
+import { OSDS_PER_HOST, RACK_OSDS } from '../monitor/large-cluster.ts'
 import { CLIENTS, type Cluster, FIRST_CLIENT, OSDS, PGS } from './step-cluster.ts'
-import { command, subscribe } from './step-messages.ts'
+import { beacon, command, subscribe } from './step-messages.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -20,6 +20,7 @@ const carryOut = ({ quorum }: Cluster, fields: Fields, input: Buffer | string = 
   quorum.wait(1000)
 }
 
+const POOLS = 1000
 const ALL_OSDS = Array.from({ length: OSDS }, (_, osd) => osd)
 
 const keyOf = (osd: number): string =>
@@ -33,6 +34,70 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = 
     carryOut(cluster, { prefix: 'auth import' }, ALL_OSDS.map(keyOf).join(''))
     const sections = ALL_OSDS.map((osd) => `[osd.${osd}]\nosd_memory_target = 4G\n`)
     carryOut(cluster, { prefix: 'config assimilate-conf' }, sections.join(''))
+  },
+  // As cephadm sets it. Source: ceph src/pybind/mgr/cephadm/serve.py _autotune_host_memory.
+  'an option for each host': (cluster) => {
+    const set = (host: number, value: string): Fields => ({
+      prefix: 'config set',
+      who: `osd/host:host${host}`,
+      name: 'osd_memory_target',
+      value,
+    })
+    for (let host = 0; host < OSDS / OSDS_PER_HOST; host++)
+      cluster.send(FIRST_CLIENT, 0, command(set(host, '3G')))
+    cluster.quorum.wait(5000)
+    carryOut(cluster, set(0, '5G'))
+  },
+  'a thousand pools': (cluster) => {
+    const { size } = cluster.map.pools
+    for (let i = 0; i < POOLS; i++)
+      cluster.send(FIRST_CLIENT, i, command({ prefix: 'osd pool create', pool: `small${i}`, pg_num: 8 }))
+    cluster.quorum.until(() => cluster.map.pools.size === size + POOLS, 300_000, 'all pools exist')
+    cluster.osds(beacon(cluster))
+    for (const prefix of ['status', 'df', 'health', 'osd dump']) carryOut(cluster, { prefix })
+    carryOut(cluster, { prefix: 'config set', who: 'mon', name: 'mon_allow_pool_delete', value: 'true' })
+    for (let i = 0; i < POOLS; i++)
+      cluster.send(
+        FIRST_CLIENT,
+        i,
+        command({
+          prefix: 'osd pool rm',
+          pool: `small${i}`,
+          pool2: `small${i}`,
+          yes_i_really_really_mean_it: true,
+        }),
+      )
+    cluster.quorum.until(() => cluster.map.pools.size === size, 300_000, 'all pools are removed')
+  },
+  'a hundred of each change': (cluster) => {
+    const all = { flags: 'noout', who: ['all'] }
+    const kinds: readonly ((i: number) => Fields)[] = [
+      (i) => ({ prefix: i % 2 === 0 ? 'osd set-group' : 'osd unset-group', ...all }),
+      (i) => ({ prefix: i % 2 === 0 ? 'osd set-group' : 'osd unset-group', ...all, who: [`rack${i >> 2}`] }),
+      (i) => ({ prefix: i % 2 === 0 ? 'osd out' : 'osd in', ids: ['all'] }),
+      (i) => ({ prefix: 'osd reweight', id: i, weight: 0.9 }),
+      (i) => ({ prefix: 'osd primary-affinity', id: i, weight: 0.5 }),
+      (i) => ({ prefix: 'osd pool set', pool: 'pool2', var: 'size', val: `${2 + (i % 2)}` }),
+      (i) => ({ prefix: 'osd pool set', pool: 'pool2', var: 'pg_num', val: `${PGS / 4 - (i % 2)}` }),
+      (i) => ({ prefix: 'pg repeer', pgid: `1.${i.toString(16)}` }),
+      (i) => ({ prefix: 'osd force-create-pg', pgid: `2.${i.toString(16)}`, yes_i_really_mean_it: true }),
+      () => ({ prefix: 'osd set-require-min-compat-client', version: 'luminous' }),
+      () => ({ prefix: 'osd blocklist clear' }),
+      () => ({ prefix: 'health mute', code: 'OSD_DOWN', sticky: true }),
+      (i) => ({ prefix: 'auth caps', entity: `client.n${i}`, caps: ['mon', 'allow r'] }),
+      (i) => ({ prefix: 'auth rm', entity: `client.n${i}` }),
+    ]
+    for (const fieldsOf of kinds) {
+      // Its commit makes them wait, so that all are due at once.
+      cluster.send(
+        FIRST_CLIENT,
+        0,
+        command({ prefix: 'config-key set', key: 'k', val: `${cluster.quorum.now}` }),
+      )
+      for (let i = 0; i < 100; i++) cluster.send(FIRST_CLIENT, 0, command(fieldsOf(i)))
+      cluster.quorum.wait(5000)
+    }
+    carryOut(cluster, { prefix: 'osd in', ids: ['all'] })
   },
   'a pool changes': (cluster) => {
     const pool = 'pool2'

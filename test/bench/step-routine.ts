@@ -13,7 +13,7 @@ import type { SimulatedClient } from '../monitor/simulated-client.ts'
 import { SimulatedManagers } from '../monitor/simulated-manager.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import { FSID } from '../service/context.ts'
-import { CLIENTS, type Cluster, FIRST_CLIENT, FIRST_OSD, OSDS, PGS, primaryGroups } from './step-cluster.ts'
+import { type Cluster, FIRST_CLIENT, FIRST_OSD, OSDS, PGS, primaryGroups } from './step-cluster.ts'
 import { allDown, beacon, bootAll, command, logLine, subscribe } from './step-messages.ts'
 
 const DEVICE = JSON.stringify({ wear_level: '0.01', attachments: 'x'.repeat(200) })

@@ -186,3 +186,33 @@ describe('when every OSD stores an option', () => {
     assert.ok(valuesOf(quorum).includes('osd.3=6'))
   })
 })
+
+describe('an option for each of a thousand hosts', () => {
+  it('is kept in the order in which a monitor that starts reads it, through changes and removals', () => {
+    const quorum = started()
+    const hosts = Array.from({ length: 1000 }, (_, i) => `osd/host:h${(i * 7) % 1000}`)
+    atOnce(
+      quorum,
+      hosts.map((who) => ({ prefix: 'config set', who, name: NAME, value: '1' })),
+    )
+    atOnce(
+      quorum,
+      hosts
+        .slice(0, 200)
+        .map((who, i) =>
+          i % 2 === 0
+            ? { prefix: 'config rm', who, name: NAME }
+            : { prefix: 'config set', who, name: NAME, value: '2' },
+        ),
+    )
+    quorum.crash(2)
+    quorum.start(2)
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    quorum.wait(1000)
+    const [changed, read] = [0, 2].map((index) =>
+      quorum.mon(index).state.services.config.map.byType.get('osd'),
+    )
+    assert.equal(changed?.length, 900)
+    assert.deepEqual(changed, read)
+  })
+})

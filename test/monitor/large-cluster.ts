@@ -20,7 +20,7 @@ import { bootOf } from '../service/osdmap/osds.ts'
 import type { MOSDBoot } from '../../src/message/osd-boot.ts'
 import { adminPeer } from './simulated-peer.ts'
 
-const OSDS_PER_HOST = 8
+export const OSDS_PER_HOST = 8
 const HOSTS_PER_RACK = 25
 export const RACK_OSDS = OSDS_PER_HOST * HOSTS_PER_RACK
 /** The largest pool that mon_max_pool_pg_num allows. */

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
+import { RELEASE } from '../../src/codec/type/release.ts'
 import { encodeMessage, type Message } from '../../src/message/message.ts'
-import { FSID } from '../service/context.ts'
+import { heavyWorkOf, workOf } from '../../src/monitor/request/work.ts'
+import { goodCommand } from '../service/command-of.ts'
+import { FSID, testSession } from '../service/context.ts'
+import { largeMap } from './large-cluster.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
 
 const REQUESTS = 1300
@@ -61,5 +65,41 @@ describe('many requests that wait for a quorum', () => {
     quorum.startAll()
     quorum.until(() => tids.every((tid) => client.answers(tid).length === 1))
     assert.ok(most > 1 && most <= 10, `${most} in one step`)
+  })
+})
+
+describe('a waiting request', () => {
+  const map = largeMap(200, 1)
+  const requestOf = (fields: Readonly<Record<string, unknown>>) => {
+    const { command, known: definition } = goodCommand(fields, RELEASE.pacific)
+    return { session: testSession(), message: setKey(''), tid: 1n, command, definition }
+  }
+  const workFor = (fields: Readonly<Record<string, unknown>>): number => heavyWorkOf(requestOf(fields), map)
+
+  it('that places a group counts for more when most OSDs are out', () => {
+    const waiter = {
+      until: { _tag: 'Writeable' },
+      request: requestOf({ prefix: 'pg repeer', pgid: '1.0' }),
+      sinceMs: 0,
+    } as const
+    const osds = map.osds.map((osd, id) => (id < 2 ? osd : { ...osd, weight: 0 }))
+    assert.deepEqual([workOf(waiter, map), workOf(waiter, { ...map, osds })], [7, 49])
+  })
+
+  it('is heavy when its work grows with the cluster', () => {
+    const heavy = [
+      { prefix: 'osd out', ids: ['all'] },
+      { prefix: 'osd down', ids: Array.from({ length: 100 }, (_, i) => `${i}`) },
+      { prefix: 'osd set-group', flags: 'noout', who: ['*'] },
+      { prefix: 'osd pool rm', pool: 'a' },
+      { prefix: 'osd setcrushmap' },
+      { prefix: 'auth import' },
+    ]
+    for (const fields of heavy) assert.equal(workFor(fields), 100, fields.prefix)
+    for (const fields of [
+      { prefix: 'osd out', ids: ['1'] },
+      { prefix: 'osd pool rmsnap', pool: 'a', snap: 'b' },
+    ])
+      assert.equal(workFor(fields), 0, fields.prefix)
   })
 })

@@ -3,7 +3,7 @@
  *
  * Grammar: map u64 start → u64 length. Source: ceph src/include/interval_set.h.
  */
-import { byBigint } from '../../base/ordered.ts'
+import { byBigint, firstNotBefore } from '../../base/ordered.ts'
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
 
@@ -39,16 +39,8 @@ export const unionSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals =>
 const endOf = (interval: SnapInterval): bigint => interval[0] + interval[1]
 
 /** The index of the first interval that has `snap` or later ones; the length of the set if there is none. */
-const firstFrom = (set: SnapIntervals, snap: bigint): number => {
-  let [low, high] = [0, set.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    const interval = set[middle]
-    if (interval !== undefined && endOf(interval) <= snap) low = middle + 1
-    else high = middle
-  }
-  return low
-}
+const firstFrom = (set: SnapIntervals, snap: bigint): number =>
+  firstNotBefore(set, (interval) => endOf(interval) <= snap)
 
 /** Everything in `a` that is not in `b`. Both may be a peer's, and out of order. */
 export const subtractSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals => {

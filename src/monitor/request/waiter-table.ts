@@ -5,6 +5,7 @@
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { Table } from '../../base/table.ts'
 import { type LimitOption, RequestTable } from './request-table.ts'
+import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Condition, Waiter } from './state.ts'
 import { REQUEST_WORK, workOf } from './work.ts'
 
@@ -83,7 +84,7 @@ export class WaiterTable {
   take(
     holds: (until: Condition) => boolean,
     room: number,
-    osdCount: number,
+    map: OsdMap,
   ): readonly [taken: readonly Waiter[], rest: WaiterTable, work: number] {
     const { requests, groups } = this.parts
     const ready = [...groups.values()].filter(({ until }) => holds(until))
@@ -96,7 +97,7 @@ export class WaiterTable {
       const waiter = requests.get(number)
       if (waiter === undefined || work >= room) break
       waiters.push(waiter)
-      work += workOf(waiter, osdCount)
+      work += workOf(waiter, map)
     }
     const rest =
       waiters.length === requests.size ? WaiterTable.empty : this.without(numbers.slice(0, waiters.length))

@@ -31,7 +31,7 @@ export const wakeWaiters = (turn: Turn<'request'>, holds: (until: Condition) => 
     turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
     return
   }
-  const [woken, waiters, work] = all.take(holds, room, osdCountOf(turn))
+  const [woken, waiters, work] = all.take(holds, room, turn.state.services.osdmap.map)
   const hasMore = work >= room
   turn.serve(work)
   const wakingCount = hasMore ? Math.max(1, before + work / REQUEST_WORK) : 0
@@ -41,11 +41,9 @@ export const wakeWaiters = (turn: Turn<'request'>, holds: (until: Condition) => 
   for (const { request } of woken) turn.defer({ _tag: 'Dispatch', request })
 }
 
-const osdCountOf = ({ state }: Turn): number => state.services.osdmap.map.osds.length
-
 /** Whether this step may do the update of `request`. After heavy ones, another heavy one waits for the next step. */
 export const fitsIntoStep = (turn: Turn<'request'>, request: Request): boolean => {
-  const work = heavyWorkOf(request, osdCountOf(turn))
+  const work = heavyWorkOf(request, turn.state.services.osdmap.map)
   if (work === 0 || turn.mayDoHeavy(work)) return true
   wait(turn, { _tag: 'Writeable' }, request)
   turn.spend(Math.max(0, turn.room))

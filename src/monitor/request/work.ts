@@ -1,11 +1,16 @@
 /** How much work a request is expected to be, in the units of WORK_MAX in turn.ts. */
-import type { Request } from '../../service/contract.ts'
+import { countInOsds, countOsds, type OsdMap } from '../../map/osd-map/osd-map.ts'
+import { POOL_OP } from '../../message/pool-op.ts'
+import type { Command, Request } from '../../service/contract.ts'
+import { isEveryOsd } from '../../service/osdmap/osd/osd-id.ts'
 import type { Waiter } from './state.ts'
 
 /** Work for any request. */
 export const REQUEST_WORK = 4
-/** For each temporary mapping, CRUSH places the group. */
-const PG_TEMP_WORK = 3
+/** For CRUSH to place a group while all OSDs are in. It tries again for each OSD that is out, up to a limit. */
+const PLACE_WORK = 3
+const TRIES_MAX = 15
+const PLACES_GROUP = /^(pg repeer|osd pg-)/
 /** For each group of a beacon. */
 const BEACON_GROUP_WORK = 1 / 16
 
@@ -18,26 +23,48 @@ const PURGED_WORK_MAX = 200
 
 const HEAVY_WORK_MIN = 100
 const OSDS_PER_WORK = 25
-const HEAVY = /^(osd (crush|new|create|destroy|purge|require-osd-release)|config reset)/
+/** Commands that copy the CRUSH map, go through all OSDs or all mappings of groups, or read a file. */
+const HEAVY = [
+  /^osd (crush|setcrushmap)/,
+  /^osd (new|create|destroy|purge|require-osd-release|reweightn|setmaxosd)/,
+  /^osd (pool rm|pool delete|rm-pg-upmap-primary-all)$/,
+  /^(config reset|config assimilate-conf|auth import)/,
+]
 
-const mapWork = (osdCount: number): number => Math.max(HEAVY_WORK_MIN, osdCount / OSDS_PER_WORK)
+const MANY_OSDS = 100
 
-/** The work of a command that copies the CRUSH map, or goes through the metadata or the options of all OSDs; 0 for other requests. */
-export const heavyWorkOf = ({ command }: Request, osdCount: number): number =>
-  command !== undefined && HEAVY.test(command.prefix) ? mapWork(osdCount) : 0
+const namesManyOsds = ({ fields }: Command): boolean => {
+  const names = fields.get('ids') ?? fields.get('who')
+  if (!Array.isArray(names)) return false
+  return names.length >= MANY_OSDS || isEveryOsd(names.filter((name) => typeof name === 'string'))
+}
 
-export const workOf = ({ until, request }: Waiter, osdCount: number): number => {
+const isHeavy = ({ command, message }: Request): boolean =>
+  command === undefined
+    ? message._tag === 'MPoolOp' && message.op === POOL_OP.DELETE
+    : HEAVY.some((words) => words.test(command.prefix)) || namesManyOsds(command)
+
+const mapWork = (map: OsdMap): number => Math.max(HEAVY_WORK_MIN, map.osds.length / OSDS_PER_WORK)
+
+const placeWork = (map: OsdMap): number =>
+  PLACE_WORK * Math.min(TRIES_MAX, (countOsds(map) + 1) / (countInOsds(map) + 1))
+
+/** 0 for a request whose update does not grow with the cluster. */
+export const heavyWorkOf = (request: Request, map: OsdMap): number => (isHeavy(request) ? mapWork(map) : 0)
+
+export const workOf = ({ until, request }: Waiter, map: OsdMap): number => {
   const { message } = request
   // Most of those that wait to read change nothing: each OSD sends two when it starts. For the others, see `fitsIntoStep`.
-  const heavy = until._tag === 'Readable' ? 0 : heavyWorkOf(request, osdCount)
+  const heavy = until._tag === 'Readable' ? 0 : heavyWorkOf(request, map)
   if (heavy > 0) return heavy
   if (message._tag === 'MMonCommand' && request.definition?.update === undefined) return QUERY_WORK
-  if (message._tag === 'MMonGetOSDMap') return mapWork(osdCount)
+  if (message._tag === 'MMonGetOSDMap') return mapWork(map)
   if (message._tag === 'MMonGetPurgedSnaps')
     return (
       REQUEST_WORK + Math.min(PURGED_WORK_MAX, PURGED_EPOCH_WORK * Math.max(0, message.last - message.start))
     )
-  if (message._tag === 'MOSDPGTemp') return REQUEST_WORK + PG_TEMP_WORK * message.pgTemp.length
+  if (message._tag === 'MOSDPGTemp') return REQUEST_WORK + placeWork(map) * message.pgTemp.length
+  if (PLACES_GROUP.test(request.command?.prefix ?? '')) return REQUEST_WORK + placeWork(map)
   if (message._tag === 'MOSDBeacon') return REQUEST_WORK + BEACON_GROUP_WORK * message.pgs.length
   return REQUEST_WORK
 }

@@ -4,7 +4,7 @@
  * A key is `[section/][mask/…]option`: `global/mon_lease`, `osd.3/debug_ms`, `osd/class:ssd/osd_max_backfills`,
  * `mgr/mgr/balancer/active`. Source: ceph src/mon/ConfigMap.h, ConfigMap.cc.
  */
-import { byBytes, withEntry, withoutEntry } from '../../base/ordered.ts'
+import { byBytes, firstNotBefore, withEntry, withoutEntry } from '../../base/ordered.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 
 /** Limits a value to some entities of its section; empty texts mean no limit. */
@@ -120,15 +120,11 @@ export const configMapOf = (entries: Iterable<readonly [section: string, value: 
 export const sectionNamed = (map: ConfigMap, name: string): Section =>
   name === 'global' ? map.global : (map.byType.get(name) ?? map.byId.get(name) ?? [])
 
-/** `map` with another value for `key` in this section, or with none. */
-export const withValue = (
-  map: ConfigMap,
-  section: string,
-  key: string,
-  value: MaskedValue | undefined,
-): ConfigMap => {
-  const others = sectionNamed(map, section).filter((one) => one.key !== key)
-  const values = value === undefined ? others : [...others, value].sort(byNameAndKey)
+/** `map` with `value` in this section, or with nothing for its key. A section may have a value for each host. */
+export const withValue = (map: ConfigMap, section: string, value: MaskedValue, isSet: boolean): ConfigMap => {
+  const before = sectionNamed(map, section)
+  const at = firstNotBefore(before, (one) => byNameAndKey(one, value) < 0)
+  const values = before.toSpliced(at, Number(before[at]?.key === value.key), ...(isSet ? [value] : []))
   if (section === 'global') return { ...map, global: values }
   const part = section.includes('.') ? 'byId' : 'byType'
   return {

@@ -62,7 +62,7 @@ export const loadConfig = (context: Context, before: Loaded, changes: Changes): 
     const text = bytes && textOf(bytes)
     const { entry, cleanup } = meaningOf(context, key, text ?? '')
     if (entry === undefined || cleanup.length > 0) return loadAll(context)
-    map = withValue(map, entry[0], key, text === undefined ? undefined : entry[1])
+    map = withValue(map, ...entry, text !== undefined)
     current = text === undefined ? withoutEntry(current, key) : withEntry(current, key, text)
   }
   return { map, current, cleanup: before.cleanup, release: before.release }

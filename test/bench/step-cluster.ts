@@ -58,14 +58,14 @@ export const STEP_MS_MAX = 100
 export class Steps {
   count = 0
   sumMs = 0
-  overLimit = 0
+  readonly overLimit: Step[] = []
   /** Longest first. */
   longest: readonly Step[] = []
 
   add(ms: number, describeStep: () => Omit<Step, 'ms'>): void {
     this.count++
     this.sumMs += ms
-    if (ms > STEP_MS_MAX) this.overLimit++
+    if (ms > STEP_MS_MAX) this.overLimit.push({ ...describeStep(), ms })
     const top = Number(options.top)
     if (ms <= (this.longest[top - 1]?.ms ?? 0)) return
     this.longest = [...this.longest, { ...describeStep(), ms }].sort((a, b) => b.ms - a.ms).slice(0, top)

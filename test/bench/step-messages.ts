@@ -2,7 +2,7 @@
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { CLOG } from '../../src/codec/type/log-entry.ts'
 import { utimeOfMs } from '../../src/codec/type/utime.ts'
-import { countUpOsds } from '../../src/map/osd-map/osd-map.ts'
+import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
 import type { Message } from '../../src/message/message.ts'
 import { bootAt, classCommand, clientAddrsOf, pgsOf, placeCommand } from '../monitor/large-cluster.ts'
 import { FSID } from '../service/context.ts'
@@ -71,4 +71,28 @@ export const allDown = (cluster: Cluster): void => {
   cluster.quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
   cluster.quorum.until(() => countUpOsds(cluster.map) === 0)
   cluster.quorum.wait(5000)
+}
+
+export type Fields = Readonly<Record<string, unknown>>
+
+/** Runs a command that has to succeed, with the input of `-i`. */
+export const carryOut = ({ quorum }: Cluster, fields: Fields, input: Buffer | string = ''): void => {
+  const client = quorum.client(0)
+  const tid = client.commandText(JSON.stringify(fields), Buffer.from(input))
+  quorum.until(() => client.answers(tid).length > 0)
+  const [answer] = client.answers(tid)
+  if (answer?.result !== 0) throw new Error(`${JSON.stringify(fields).slice(0, 200)}: ${answer?.text ?? ''}`)
+  quorum.leave(client)
+  quorum.wait(1000)
+}
+
+/** OSDs that were silent during earlier rows come back. */
+export const makeHealthy = (cluster: Cluster): void => {
+  if (countUpOsds(cluster.map) < OSDS) {
+    allDown(cluster)
+    bootAll(cluster)
+  }
+  if (countInOsds(cluster.map) < OSDS) carryOut(cluster, { prefix: 'osd in', ids: ['all'] })
+  cluster.osds(beacon(cluster))
+  cluster.quorum.wait(1000)
 }

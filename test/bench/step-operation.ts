@@ -5,20 +5,7 @@ import { OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
 import { lightKey } from '../light/light-cluster.ts'
 import { OSDS_PER_HOST, RACK_OSDS } from '../monitor/large-cluster.ts'
 import { CLIENTS, type Cluster, FIRST_CLIENT, OSDS, PGS } from './step-cluster.ts'
-import { beacon, command, subscribe } from './step-messages.ts'
-
-type Fields = Readonly<Record<string, unknown>>
-
-/** Runs a command that has to succeed, with the input of `-i`. */
-const carryOut = ({ quorum }: Cluster, fields: Fields, input: Buffer | string = ''): void => {
-  const client = quorum.client(0)
-  const tid = client.commandText(JSON.stringify(fields), Buffer.from(input))
-  quorum.until(() => client.answers(tid).length > 0)
-  const [answer] = client.answers(tid)
-  if (answer?.result !== 0) throw new Error(`${JSON.stringify(fields).slice(0, 200)}: ${answer?.text ?? ''}`)
-  quorum.leave(client)
-  quorum.wait(1000)
-}
+import { beacon, carryOut, command, type Fields, subscribe } from './step-messages.ts'
 
 const POOLS = 1000
 const ALL_OSDS = Array.from({ length: OSDS }, (_, osd) => osd)

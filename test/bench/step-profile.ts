@@ -1,6 +1,8 @@
 /** Where single steps spent their time: a profile of a whole run, cut to the steps that are of interest. */
 import type { Profiler } from 'node:inspector'
 import { Session } from 'node:inspector/promises'
+import { PerformanceObserver } from 'node:perf_hooks'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import koffi from 'koffi'
 
 /** Source: clock_gettime(2). */
@@ -18,6 +20,25 @@ export const cpuMs = (): number => {
 
 /** The clock of a profile. */
 export const profileUs = (): number => Number(process.hrtime.bigint() / 1000n)
+
+/** Collects the garbage collections from now on. The result gives their time between two readings of `profileUs`, in ms. */
+export const watchCollections = (): (() => Promise<(fromUs: number, toUs: number) => number>) => {
+  const originUs = profileUs() - 1000 * performance.now()
+  const pauses: (readonly [atUs: number, ms: number])[] = []
+  const observer = new PerformanceObserver((list) => {
+    for (const { startTime, duration } of list.getEntries())
+      pauses.push([originUs + 1000 * startTime, duration])
+  })
+  observer.observe({ type: 'gc' })
+  return async () => {
+    // Node.js reports them in later turns of the event loop.
+    await nextTurn()
+    await nextTurn()
+    observer.disconnect()
+    return (fromUs, toUs) =>
+      pauses.reduce((sum, [atUs, ms]) => sum + (atUs >= fromUs && atUs < toUs ? ms : 0), 0)
+  }
+}
 
 /** Calls with a smaller share of a step are left out. */
 const SHARE_MIN = 0.07

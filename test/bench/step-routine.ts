@@ -14,7 +14,7 @@ import { SimulatedManagers } from '../monitor/simulated-manager.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import { FSID } from '../service/context.ts'
 import { type Cluster, FIRST_CLIENT, FIRST_OSD, OSDS, PGS, primaryGroups } from './step-cluster.ts'
-import { allDown, beacon, bootAll, command, logLine, subscribe } from './step-messages.ts'
+import { allDown, bootAll, carryOut, command, logLine, subscribe } from './step-messages.ts'
 
 const DEVICE = JSON.stringify({ wear_level: '0.01', attachments: 'x'.repeat(200) })
 /** The changes of a balancer's round. */
@@ -58,7 +58,7 @@ const untilCaughtUp = ({ quorum }: Cluster): void => {
   quorum.until(() => quorum.mons.every(({ state }) => state.unsent.behind.size === 0))
 }
 
-/** Each leaves a healthy cluster to the next. */
+/** Each begins with a healthy cluster. */
 export const ROUTINES: Readonly<Record<string, (cluster: Cluster) => void>> = {
   'a manager starts': (cluster) => {
     const { quorum } = cluster
@@ -92,7 +92,7 @@ export const ROUTINES: Readonly<Record<string, (cluster: Cluster) => void>> = {
   'a new pool': (cluster) => {
     const { quorum } = cluster
     const creating = () => [...cluster.leader.state.services.osdmap.creatingPgs.pgs.keys()]
-    quorum.ask(0, { prefix: 'osd pool create', pool: 'fresh', pg_num: PGS / 64 })
+    carryOut(cluster, { prefix: 'osd pool create', pool: 'fresh', pg_num: PGS / 64 })
     for (const prefix of ['osd out', 'osd in']) quorum.ask(0, { prefix, ids: ['0'] })
     for (let round = 0; creating().length > 0; round++) {
       const { map } = cluster
@@ -107,7 +107,6 @@ export const ROUTINES: Readonly<Record<string, (cluster: Cluster) => void>> = {
   'alive and full': (cluster) => {
     const { epoch } = cluster.map
     const version = BigInt(epoch)
-    cluster.osds(beacon(cluster))
     cluster.osds(() => ({ _tag: 'MOSDAlive', version, want: epoch }))
     for (const state of [OSD_STATE.NEARFULL, 0]) {
       cluster.osds(() => ({ _tag: 'MOSDFull', version, mapEpoch: epoch, state }))
@@ -144,8 +143,7 @@ export const ROUTINES: Readonly<Record<string, (cluster: Cluster) => void>> = {
     for (const question of questions) duringElection(cluster, () => cluster.clients(() => question))
   },
   'a balancer': (cluster) => {
-    cluster.osds(beacon(cluster))
-    cluster.quorum.ask(0, { prefix: 'osd set-require-min-compat-client', version: 'luminous' })
+    carryOut(cluster, { prefix: 'osd set-require-min-compat-client', version: 'luminous' })
     for (const [osd, [pg]] of primaryGroups(cluster.map, UPMAPS)) {
       const fields = { prefix: 'osd pg-upmap-items', pgid: `1.${pg?.seed.toString(16) ?? ''}` }
       cluster.send(FIRST_CLIENT, 0, command({ ...fields, id: [osd, osd ^ 2] }))

@@ -14,9 +14,9 @@ import { aligned } from '../aligned.ts'
 import { FSID } from '../service/context.ts'
 import { clientAddrsOf, placeCommand } from '../monitor/large-cluster.ts'
 import { leaveFigures } from './figures.ts'
-import { allDown, beacon, bootAll, command, logLine, subscribe, told } from './step-messages.ts'
+import { allDown, beacon, bootAll, command, logLine, makeHealthy, subscribe, told } from './step-messages.ts'
 import { OPERATIONS } from './step-operation.ts'
-import { profiled } from './step-profile.ts'
+import { profiled, watchCollections } from './step-profile.ts'
 import { ROUTINES } from './step-routine.ts'
 import {
   CLIENTS,
@@ -246,27 +246,33 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
 }
 
 const cluster = new Cluster()
-const rows = [['disaster', 'steps', `over ${STEP_MS_MAX} ms`, 'longest', 'its event']]
+const rows = [['disaster', 'steps', `over ${STEP_MS_MAX} ms`, 'without collections', 'longest', 'its event']]
 
 const measure = async (name: string, play: () => void): Promise<void> => {
   cluster.steps = new Steps()
+  const collected = watchCollections()
   const explain = options.profile ? await profiled(play) : void play()
+  const collectionMs = await collected()
   const { count, sumMs, overLimit, longest } = cluster.steps
+  const ownCount = overLimit.filter(
+    ({ ms, fromUs, toUs }) => ms - collectionMs(fromUs, toUs) > STEP_MS_MAX,
+  ).length
   console.log(
-    `${name}: ${count} steps, ${sumMs.toFixed(0)} ms in all, ${overLimit} longer than ${STEP_MS_MAX} ms`,
+    `${name}: ${count} steps, ${sumMs.toFixed(0)} ms in all, ${overLimit.length} longer than ${STEP_MS_MAX} ms, ${ownCount} without collections`,
   )
   for (const { mon, what, ms, fromUs, toUs } of longest)
     console.log(
       `  ${ms.toFixed(1).padStart(9)} ms  mon.${mon} ${what}${explain === undefined ? '' : `: ${explain(fromUs, toUs)}`}`,
     )
   const { ms, what } = known(longest[0], 'a step')
-  rows.push([name, `${count}`, `${overLimit}`, `${ms.toFixed(0)} ms`, what])
+  rows.push([name, `${count}`, `${overLimit.length}`, `${ownCount}`, `${ms.toFixed(0)} ms`, what])
 }
 
 await measure('a new cluster from a prepared map', () => cluster.create())
 for (const [name, play] of Object.entries({ ...DISASTERS, ...ROUTINES, ...OPERATIONS })) {
   if (options.only?.split(',').includes(name) === false) continue
   if (name !== 'connect') cluster.connectAll()
+  if (!(name in DISASTERS)) makeHealthy(cluster)
   await measure(name, () => play(cluster))
 }
 console.log()

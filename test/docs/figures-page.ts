@@ -35,7 +35,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     title: 'Disasters',
     command: 'make bench-disaster',
     about:
-      'Light OSDs and clients, which talk to monitors as real ones do, share the machine with the three monitors. A step is ' +
+      'Light OSDs and clients and a light manager, which talk to monitors as real ones do, share the machine with the three monitors. A step is ' +
       'measured by the clock, so it includes the time in which other programs had the processors.',
   },
   {
@@ -51,8 +51,9 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench-steps',
     about:
       'A monitor answers nobody during a step, so none should take more than 100 ms. Three simulated monitors in one process have ' +
-      '10,000 OSDs, 262,144 placement groups, 20,000 upmaps and 5,000 clients. A step is measured by the processor time of its ' +
+      '10,000 OSDs, 262,144 placement groups, 20,000 upmaps and 5,000 clients, with the subscriptions of real ones. A step is measured by the processor time of its ' +
       'thread, with the garbage collections that fall into it; a full collection here works on the memory of all three. ' +
+      'The column "without collections" counts the steps that are over the limit without that time. ' +
       'Node.js has the options that `bin/ceph-mon` gives it. The stores are in memory, and no messenger runs. A monitor that starts ' +
       'or ends a store copy loads all maps in one step, but is in no quorum then. Operation 4 of ' +
       'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',

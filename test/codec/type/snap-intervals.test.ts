@@ -41,19 +41,14 @@ describe('snapshot intervals', () => {
     )
   })
 
-  it('are subtracted in any order, and not each from each', () => {
-    const COUNT = 2000
-    let reads = 0
-    const counted = (interval: readonly [bigint, bigint]) =>
-      new Proxy(interval, { get: (target, key): unknown => (reads++, Reflect.get(target, key)) })
+  // Comparing each with each would take minutes.
+  it('are subtracted in any order, also fifty thousand from as many', () => {
     const every = (step: bigint): SnapIntervals =>
-      Array.from({ length: COUNT }, (_, i) => [step * BigInt(i), 1n])
-    const left = subtractSnaps(every(2n).map(counted), every(4n).toReversed().map(counted))
+      Array.from({ length: 50_000 }, (_, i) => [step * BigInt(i), 1n])
     assert.deepEqual(
-      left,
+      subtractSnaps(every(2n), every(4n).toReversed()),
       every(2n).filter((_, i) => i % 2 === 1),
     )
-    assert.ok(reads < 100 * COUNT, `${reads} reads`)
   })
 
   it('have one form: sorted, with gaps between', () => {

@@ -20,6 +20,8 @@ export const printProfile = (profile: Profile): string =>
     .map(([key, value]) => `${key}=${value}`)
     .join(',')}}`
 
+const INT_BITS = 32
+
 export class ProfileReader {
   readonly profile: Map<string, string>
   private readonly complaints: string[] = []
@@ -38,10 +40,10 @@ export class ProfileReader {
   int(name: string, fallback: string): number {
     const text = this.text(name, fallback)
     const number = parseInteger(text)
-    if (E.isRight(number)) return Number(number.right)
-    this.complain(
-      `could not convert ${name}=${text} to int because ${number.left}, set to default ${fallback}`,
-    )
+    if (E.isRight(number) && BigInt.asIntN(INT_BITS, number.right) === number.right)
+      return Number(number.right)
+    const why = E.isLeft(number) ? number.left : `The option value '${text}' seems to be invalid`
+    this.complain(`could not convert ${name}=${text} to int because ${why}, set to default ${fallback}`)
     return Number(fallback)
   }
 

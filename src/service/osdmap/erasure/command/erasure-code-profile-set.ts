@@ -14,7 +14,7 @@ import { mappingComplaints } from '../erasure-jerasure.ts'
 import { DOMAIN_COUNTS } from '../erasure-rule.ts'
 import { DEFAULT_PROFILE_OPTION } from '../default-profile.ts'
 import { profileOfPairs, profileOfText } from '../erasure-profile.ts'
-import { printProfile, type Profile } from '../profile-reader.ts'
+import { printProfile, type Profile, ProfileReader } from '../profile-reader.ts'
 import { withInc } from '../../pending.ts'
 
 const invalid = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
@@ -32,7 +32,9 @@ export const erasureCodeProfileSet = serviceCommand({
     if (E.isLeft(asked)) return answered(request, asked.left)
     const { inc } = pendings.osdmap
     if (inc.newErasureCodeProfiles.has(name)) return { _tag: 'RetryAfterCommit' }
-    const profile = normalised(context, asked.right, force)
+    const profile = E.flatMap(normalised(context, asked.right, force), (read) =>
+      withCountsRead(context, read),
+    )
     if (E.isLeft(profile)) return answered(request, profile.left)
     const existing = context.committed.osdmap.map.erasureCodeProfiles.get(name)
     if (existing !== undefined) {
@@ -112,6 +114,14 @@ const withDomainCounts = ({ release }: Context, profile: Profile): Profile =>
   release < RELEASE.tentacle
     ? profile
     : new Map([...profile, ...DOMAIN_COUNTS.map((name) => [name, profile.get(name) ?? '0'] as const)])
+
+/** Only for a new profile, so that one that was stored with a wrong count can be replaced. */
+const withCountsRead = ({ release }: Context, profile: Profile): E.Either<CommandReply, Profile> => {
+  if (release < RELEASE.squid) return E.right(profile)
+  const reader = new ProfileReader(profile)
+  for (const name of DOMAIN_COUNTS.toReversed()) if (profile.has(name)) reader.int(name, '0')
+  return reader.hasComplaints ? reader.refused() : E.right(reader.profile)
+}
 
 // Ceph makes the plugin read a new profile twice, and jerasure adds up the mapping's length, so no mapping fits.
 const repeatedComplaint = ({ profile, dataChunks, codingChunks }: ErasureCode): string | undefined =>

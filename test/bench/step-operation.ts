@@ -67,7 +67,7 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = 
       (i) => ({ prefix: 'osd pool set', pool: 'pool2', var: 'size', val: `${2 + (i % 2)}` }),
       (i) => ({ prefix: 'osd pool set', pool: 'pool2', var: 'pg_num', val: `${PGS / 4 - (i % 2)}` }),
       (i) => ({ prefix: 'pg repeer', pgid: `1.${i.toString(16)}` }),
-      (i) => ({ prefix: 'osd force-create-pg', pgid: `2.${i.toString(16)}`, yes_i_really_mean_it: true }),
+      (i) => ({ prefix: 'osd force-create-pg', pgid: `1.${i.toString(16)}`, yes_i_really_mean_it: true }),
       () => ({ prefix: 'osd set-require-min-compat-client', version: 'luminous' }),
       () => ({ prefix: 'osd blocklist clear' }),
       () => ({ prefix: 'health mute', code: 'OSD_DOWN', sticky: true }),

@@ -245,7 +245,7 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
   },
 }
 
-const cluster = new Cluster()
+let cluster = new Cluster()
 const rows = [['disaster', 'steps', `over ${STEP_MS_MAX} ms`, 'without collections', 'longest', 'its event']]
 
 const measure = async (name: string, play: () => void): Promise<void> => {
@@ -269,11 +269,18 @@ const measure = async (name: string, play: () => void): Promise<void> => {
 }
 
 await measure('a new cluster from a prepared map', () => cluster.create())
-for (const [name, play] of Object.entries({ ...DISASTERS, ...ROUTINES, ...OPERATIONS })) {
-  if (options.only?.split(',').includes(name) === false) continue
-  if (name !== 'connect') cluster.connectAll()
-  if (!(name in DISASTERS)) makeHealthy(cluster)
-  await measure(name, () => play(cluster))
+for (const group of [DISASTERS, ROUTINES, OPERATIONS]) {
+  const chosen = Object.entries(group).filter(([name]) => options.only?.split(',').includes(name) !== false)
+  if (group !== DISASTERS && chosen.length > 0) {
+    // The stores grow by gigabytes, and near its limit of memory Node.js would do little but collect garbage.
+    cluster = new Cluster()
+    cluster.create()
+  }
+  for (const [name, play] of chosen) {
+    if (name !== 'connect') cluster.connectAll()
+    if (group !== DISASTERS) makeHealthy(cluster)
+    await measure(name, () => play(cluster))
+  }
 }
 console.log()
 for (const line of aligned(rows)) console.log(line)

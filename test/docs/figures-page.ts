@@ -43,7 +43,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     title: 'Disasters of 10,000 OSDs',
     command: 'make bench-disaster OSDS=10000',
     about:
-      'The same with ten times as many. The two processors are the limit here, for the monitors and the light daemons together.',
+      'The same with ten times as many. The two processors are the limit here, for the monitors and the light daemons together. ' +
+      'This run had no manager.',
   },
   {
     name: 'steps',
@@ -51,9 +52,9 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench-steps',
     about:
       'A monitor answers nobody during a step, so none should take more than 100 ms. Three simulated monitors in one process have ' +
-      '10,000 OSDs, 262,144 placement groups, 20,000 upmaps and 5,000 clients, with the subscriptions of real ones. A step is measured by the processor time of its ' +
+      '10,000 OSDs, 262,144 placement groups, 20,000 upmaps and 5,000 clients. A step is measured by the processor time of its ' +
       'thread, with the garbage collections that fall into it; a full collection here works on the memory of all three. ' +
-      'The column "without collections" counts the steps that are over the limit without that time. ' +
+      'The benchmark now has more rows than this run, and subscriptions for all daemons and clients. ' +
       'Node.js has the options that `bin/ceph-mon` gives it. The stores are in memory, and no messenger runs. A monitor that starts ' +
       'or ends a store copy loads all maps in one step, but is in no quorum then. Operation 4 of ' +
       'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',

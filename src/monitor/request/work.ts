@@ -23,10 +23,10 @@ const PURGED_WORK_MAX = 200
 
 const HEAVY_WORK_MIN = 100
 const OSDS_PER_WORK = 25
-/** Commands that copy the CRUSH map, go through all OSDs or all mappings of groups, or read a file. */
+/** Commands that copy the CRUSH map, go through all OSDs, sessions or mappings of groups, or read a file. */
 const HEAVY = [
   /^osd (crush|setcrushmap)/,
-  /^osd (new|create|destroy|purge|require-osd-release|reweightn|setmaxosd)/,
+  /^osd (new|create|destroy|purge|require-osd-release|set-require-min-compat-client|reweightn|setmaxosd)/,
   /^osd (pool rm|pool delete|rm-pg-upmap-primary-all)$/,
   /^(config reset|config assimilate-conf|auth import)/,
 ]

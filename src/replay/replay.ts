@@ -80,7 +80,7 @@ const withDigest = (hash: number, digest: Digest): number =>
   PARTS.reduce((all, part) => mixed(all, digest[part]), mixed(hash, 1)) >>> 0
 
 /** A result that was not recorded is computed, from stand-ins. */
-const witnessOf = ({ witnessed }: StepRecord): Witness => {
+const witnessOf = ({ witnessed }: StepRecord, ofMissed: ReadonlyMap<string, unknown>): Witness => {
   const results = new Map<string, unknown[]>()
   for (const [label, result] of witnessed.toReversed()) {
     const same = results.get(label) ?? []
@@ -88,7 +88,8 @@ const witnessOf = ({ witnessed }: StepRecord): Witness => {
     results.set(label, same)
   }
   // The same label stands for the same computation as when it was recorded.
-  return <A>(label: string, compute: () => A): A => (results.get(label)?.pop() as A | undefined) ?? compute()
+  return <A>(label: string, compute: () => A): A =>
+    ((results.get(label)?.pop() ?? ofMissed.get(label)) as A | undefined) ?? compute()
 }
 
 export class MonitorReplay {
@@ -104,6 +105,8 @@ export class MonitorReplay {
   private readonly settings: ReplaySettings
   private disk = new RecordedDisk()
   private state: MonitorState | undefined
+  /** What steps that missed a value have witnessed, by label. A cache may have kept it, though their replay ends sooner. */
+  private readonly ofMissed = new Map<string, unknown>()
   /** What the head of a file says that continues the last one. */
   private next = { startedMs: 0, firstStep: 0 }
 
@@ -130,6 +133,7 @@ export class MonitorReplay {
     const field = this.state && snapshot && firstDifference(this.state, snapshot)
     if (field !== undefined) this.found({ _tag: 'StateDiffers', field })
     forgetAll()
+    this.ofMissed.clear()
     if (this.state !== undefined && field === undefined) return
     this.disk = new RecordedDisk()
     const state = snapshot === undefined ? E.right(undefined) : stateIn(snapshot, this.disk)
@@ -164,7 +168,9 @@ export class MonitorReplay {
   private run(record: StepRecord): E.Either<unknown, Stepped> {
     const { cause } = record
     this.disk.learn(record)
-    setWitness(witnessOf(record))
+    if (record.outcome === 'missed')
+      for (const [label, result] of record.witnessed) this.ofMissed.set(label, result)
+    setWitness(witnessOf(record, this.ofMissed))
     const stepped = E.tryCatch(
       (): Stepped => {
         if (cause._tag !== 'Start') return (this.settings.step ?? step)(known(this.state, 'a state'), cause)

@@ -9,6 +9,7 @@ import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { monCommands } from '../monitor/command/registry.ts'
 import { releaseOf } from '../monitor/context.ts'
+import { NOTHING_UNSENT } from '../monitor/session/subscribers.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { Disk } from '../store/disk.ts'
@@ -81,6 +82,15 @@ const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: 
   )
 }
 
+/** Older recordings do not say which version a provider had at its last answer. */
+const syncOf = ({ sync, paxos }: Shown): MonitorState['sync'] => {
+  const older = { newest: paxos.stored.lastCommitted }
+  return {
+    ...sync,
+    providers: new Map([...sync.providers].map(([cookie, one]) => [cookie, { ...older, ...one }])),
+  }
+}
+
 /** Parts that the recording's release did not have are as in a new monitor. Errors: what cannot be read. */
 export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
   E.flatMap(read(bytes), ([release, snapshot]) => {
@@ -90,6 +100,8 @@ export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorStat
         ...initialMonitor(state.config, StoreView.empty, state.monmap),
         leaderCommands: monCommands(release),
         ...state,
+        unsent: { ...NOTHING_UNSENT, ...state.unsent },
+        sync: syncOf(state),
         ...(packedAnswers && { answers: unpackAnswers(packedAnswers) }),
         ...(packedLog && { logQueue: unpackLog(packedLog) }),
         store: snapshot.unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),

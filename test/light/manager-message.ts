@@ -23,8 +23,9 @@ export const MANAGER_SUBSCRIPTIONS = [
 const [MODULE_COUNT, OPTION_COUNT] = [21, 173]
 const DESCRIPTION_CHARS = 45
 
-const optionOf = (i: number): ModuleOption => ({
-  name: `option_${i}`,
+/** An option of type str without limits, except for `changes`. */
+export const moduleOption = (name: string, changes: Partial<ModuleOption>): ModuleOption => ({
+  name,
   type: 2,
   level: 1,
   flags: 1,
@@ -32,13 +33,16 @@ const optionOf = (i: number): ModuleOption => ({
   min: '',
   max: '',
   enumAllowed: new Set(),
-  desc: 'x'.repeat(DESCRIPTION_CHARS),
+  desc: '',
   longDesc: '',
   tags: new Set(),
   seeAlso: new Set(),
+  ...changes,
 })
 
-const OPTIONS = Array.from({ length: OPTION_COUNT }, (_, i) => optionOf(i))
+const OPTIONS = Array.from({ length: OPTION_COUNT }, (_, i) =>
+  moduleOption(`option_${i}`, { desc: 'x'.repeat(DESCRIPTION_CHARS) }),
+)
 
 export const MANAGER_MODULES: readonly ModuleInfo[] = Array.from({ length: MODULE_COUNT }, (_, module) => ({
   name: `module_${module}`,

@@ -14,7 +14,7 @@ import { decodeFrom, decodeWhole, type Reader } from '../../codec/reader.ts'
 import { decodePackedAddrsArray, NO_ADDRS } from '../../codec/type/packed-addrs.ts'
 import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid } from '../../codec/type/uuid.ts'
-import { encoded, versionedPieces, type Writer } from '../../codec/writer.ts'
+import { encoded, encodedOnce, versionedPieces, type Writer } from '../../codec/writer.ts'
 import { decodeCrushMap, crushMapBytes } from '../crush/codec.ts'
 import type { CrushMap } from '../crush/crush-map.ts'
 import { RELEASE } from '../../codec/type/release.ts'
@@ -171,13 +171,7 @@ const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
 ]
 
 // After a power failure it has an entry for each client of a file system or an image.
-const blocklists = new WeakMap<OsdMap['blocklist'], Buffer>()
-
-const blocklistBytes = (list: OsdMap['blocklist']): Buffer => {
-  const bytes = blocklists.get(list) ?? encoded((w) => field.encodeBlocklist(w, list))
-  blocklists.set(list, bytes)
-  return bytes
-}
+const blocklistBytes = encodedOnce(field.encodeBlocklist)
 
 const encodeRest = (w: Writer, map: OsdMap): void => {
   w.f32(map.nearfullRatio)

@@ -9,7 +9,7 @@ import { encodeOnlyLegacyAddr } from '../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
 import { encodeUtime } from '../../codec/type/utime.ts'
 import { encodeUuid } from '../../codec/type/uuid.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { encodedOnce, type Writer } from '../../codec/writer.ts'
 import { crushPieces } from './codec.ts'
 import * as field from './field-codec.ts'
 import type { OsdMap } from './osd-map.ts'
@@ -18,13 +18,7 @@ import { encodeOldPool } from './pool.ts'
 const CLIENT_V = 6
 
 // Cached, because all such clients need the newest map and never an older one.
-const lastMade = new WeakMap<OsdMap, Buffer>()
-
-export const oldOsdMapBytes = (map: OsdMap): Buffer => {
-  const made = lastMade.get(map) ?? encoded((w) => encodeOldOsdMap(w, map))
-  lastMade.set(map, made)
-  return made
-}
+export const oldOsdMapBytes = encodedOnce((w, map: OsdMap) => encodeOldOsdMap(w, map))
 
 const encodeOldOsdMap = (w: Writer, map: OsdMap): void =>
   w.versioned(8, 7, () =>

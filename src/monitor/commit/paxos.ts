@@ -4,7 +4,7 @@
  */
 import { rank } from '../../base/brand.ts'
 import { printUtime, utimeOfMs } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { encoded, encodedOnce } from '../../codec/writer.ts'
 import type { LoseElection, WinElection } from '../../election/effect.ts'
 import { encodeFeatureMap } from '../../codec/type/feature-map.ts'
 import { encodeMonMetadata } from '../../codec/type/mon-metadata.ts'
@@ -27,7 +27,6 @@ import { allowedSkew } from '../quorum/skew.ts'
 import type { AveragePath } from '../tell/counter-table.ts'
 import { countPaxos, latencyOf } from '../tell/paxos-counter.ts'
 import { tracePaxos, traceStore } from '../log/trace.ts'
-import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { optionsOf } from '../context.ts'
 
@@ -211,10 +210,4 @@ export const handlePaxos = (turn: Turn<'commit' | 'lease'>, connection: number, 
 
 const NOTHING = Buffer.alloc(0)
 
-const featureBytes = new WeakMap<MonitorState['features'], Buffer>()
-
-const featureMapBytes = (features: MonitorState['features']): Buffer => {
-  const bytes = featureBytes.get(features) ?? encoded((w) => encodeFeatureMap(w, features))
-  featureBytes.set(features, bytes)
-  return bytes
-}
+const featureMapBytes = encodedOnce(encodeFeatureMap)

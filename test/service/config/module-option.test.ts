@@ -3,25 +3,12 @@ import type { ModuleOption } from '../../../src/map/mgr-map/module-info.ts'
 import type { Context } from '../../../src/service/contract.ts'
 import { optionJson } from '../../../src/service/config/command/help.ts'
 import { findOption } from '../../../src/service/config/known-option.ts'
+import { moduleOption } from '../../light/manager-message.ts'
 
 const INT = 1
 
 const described = (changes: Partial<ModuleOption>): Readonly<Record<string, unknown>> => {
-  const option: ModuleOption = {
-    name: 'pause',
-    type: INT,
-    level: 1,
-    flags: 1,
-    defaultValue: '',
-    min: '',
-    max: '',
-    enumAllowed: new Set(),
-    desc: 'how long',
-    longDesc: '',
-    tags: new Set(),
-    seeAlso: new Set(),
-    ...changes,
-  }
+  const option = moduleOption('pause', { type: INT, desc: 'how long', ...changes })
   const module = { name: 'm', canRun: true, errorString: '', options: new Map([['pause', option]]) }
   const context = { committed: { mgr: { map: { availableModules: [module] } } } } as unknown as Context
   const found = findOption(context, 'mgr/m/pause')

@@ -121,6 +121,18 @@ export const largeMap = (osds: number, pgs: number): OsdMap => {
   }
 }
 
+const SMALL_POOL_PGS = 8
+
+export const withSmallPools = (map: OsdMap, count: number): OsdMap => {
+  const ids = Array.from({ length: count }, (_, i) => BigInt(map.poolMax + i + 1))
+  return {
+    ...map,
+    pools: new Map([...map.pools, ...ids.map((id) => [id, poolOf(SMALL_POOL_PGS)] as const)]),
+    poolNames: new Map([...map.poolNames, ...ids.map((id) => [id, `pool${id}`] as const)]),
+    poolMax: map.poolMax + count,
+  }
+}
+
 /** An OSD at the address that it has in `largeMap`. */
 export const osdPeer = (osd: number): Peer => {
   const addrs = unpackAddrs(packedAddrsOf(osd, 0))

@@ -3,7 +3,7 @@
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::get_immediate_parent, get_full_location_ordered.
  */
 import { byBytes } from '../../base/ordered.ts'
-import { bucketOf, type CrushBucket, type CrushMap } from './crush-map.ts'
+import { bucketOf, type CrushBucket, type CrushMap, RULE_OP } from './crush-map.ts'
 
 /** Shadow buckets hold one device class of a real bucket; their names are `host~ssd`. */
 export const isShadowItem = (map: CrushMap, id: number): boolean =>
@@ -14,6 +14,8 @@ interface Index {
   readonly ids: ReadonlyMap<string, number>
   /** Bucket → its printed location with itself at the end; filled when needed. */
   readonly paths: Map<number, string>
+  /** The items that a rule takes → the devices below them; filled when needed. */
+  readonly reached: Map<string, ReadonlySet<number>>
 }
 
 // Made once for each map, because a change of the whole cluster asks for the place of every OSD.
@@ -28,7 +30,7 @@ const indexOf = (map: CrushMap): Index => {
       for (const item of bucket.items) if (!parents.has(item)) parents.set(item, bucket)
   const ids = new Map<string, number>()
   for (const [id, name] of map.itemNames) if (!ids.has(name)) ids.set(name, id)
-  const index = { parents, ids, paths: new Map<number, string>() }
+  const index: Index = { parents, ids, paths: new Map(), reached: new Map() }
   keptIndexes.set(map, index)
   return index
 }
@@ -79,6 +81,15 @@ export const itemIdOfName = (map: CrushMap, name: string): number | undefined =>
 /** Devices at or below `id`, lowest first. Source: CrushWrapper::get_leaves. */
 export const devicesUnder = (map: CrushMap, id: number): readonly number[] =>
   [...new Set(collectDevices(map, id))].sort((a, b) => a - b)
+
+/** The devices that a rule may choose. Rules that begin at the same items have the same set. */
+export const devicesOfRule = (map: CrushMap, rule: number): ReadonlySet<number> => {
+  const roots = (map.rules[rule]?.steps ?? []).flatMap(({ op, arg1 }) => (op === RULE_OP.take ? [arg1] : []))
+  const { reached } = indexOf(map)
+  const devices = reached.get(roots.join()) ?? new Set(roots.flatMap((root) => collectDevices(map, root)))
+  reached.set(roots.join(), devices)
+  return devices
+}
 
 const collectDevices = (map: CrushMap, id: number): readonly number[] =>
   id >= 0 ? [id] : (bucketOf(map, id)?.items ?? []).flatMap((item) => collectDevices(map, item))

@@ -1,8 +1,8 @@
 /** Checks for both creating and changing a pool. */
 import type { OptionsView } from '../../../config/view.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
-import { poolTypeOfRule, RULE_OP } from '../../../map/crush/crush-map.ts'
-import { devicesUnder } from '../../../map/crush/location.ts'
+import { poolTypeOfRule } from '../../../map/crush/crush-map.ts'
+import { devicesOfRule } from '../../../map/crush/location.ts'
 import { countInOsds, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
@@ -34,9 +34,7 @@ const checkOfRule = (
 ): CommandReply | undefined => {
   const { map } = committed.osdmap
   const perOsdMax = options.int('mon_max_pg_per_osd')
-  const steps = map.crush.rules[crushRule]?.steps ?? []
-  const roots = steps.flatMap(({ op, arg1 }) => (op === RULE_OP.take ? [arg1] : []))
-  const osds = Math.max(new Set(roots.flatMap((root) => devicesUnder(map.crush, root))).size, OSDS_MIN)
+  const osds = Math.max(devicesOfRule(map.crush, crushRule).size, OSDS_MIN)
   const others = [...map.pools]
     .filter(([other, pool]) => other !== id && pool.crushRule === crushRule)
     .reduce((sum, [, pool]) => sum + pool.pgNumTarget * pool.size, 0)

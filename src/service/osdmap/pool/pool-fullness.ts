@@ -2,8 +2,7 @@
  * A pool is as full as the fullest OSD that its CRUSH rule may choose, so that clients stop writing to it in time.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending; src/osd/OSDMap.cc OSDMap::get_full_pools.
  */
-import { RULE_OP } from '../../../map/crush/crush-map.ts'
-import { devicesUnder } from '../../../map/crush/location.ts'
+import { devicesOfRule } from '../../../map/crush/location.ts'
 import { OSD_STATE, POOL_FLAG } from '../../../map/osd-map/constant.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { osdIds, osdIsIn, osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
@@ -18,19 +17,18 @@ const LEVELS = [
 
 const FULLNESS = POOL_FLAG.FULL | POOL_FLAG.BACKFILLFULL | POOL_FLAG.NEARFULL
 
-const devicesOfRule = (map: OsdMap, rule: number): ReadonlySet<number> => {
-  const takes = (map.crush.rules[rule]?.steps ?? []).filter(({ op }) => op === RULE_OP.take)
-  return new Set(takes.flatMap(({ arg1 }) => devicesUnder(map.crush, arg1)))
-}
-
 /** `inc`, which leads to `next`, with the full flags of pools updated from the OSDs of `next`. */
 export const withFullPools = (next: OsdMap, inc: Incremental): Incremental => {
   const used = osdIds(next).filter((osd) => osdIsUp(next, osd) && osdIsIn(next, osd))
   const fullOsds = LEVELS.map(([state]) => used.filter((osd) => (osdOf(next, osd).state & state) !== 0))
+  const flags = new Map<ReadonlySet<number>, bigint>()
   const flagOf = (pool: Pool): bigint => {
     if (fullOsds.every((osds) => osds.length === 0)) return 0n
-    const devices = devicesOfRule(next, pool.crushRule)
-    return LEVELS.find((_, i) => fullOsds[i]?.some((osd) => devices.has(osd)))?.[1] ?? 0n
+    const devices = devicesOfRule(next.crush, pool.crushRule)
+    const flag =
+      flags.get(devices) ?? LEVELS.find((_, i) => fullOsds[i]?.some((osd) => devices.has(osd)))?.[1] ?? 0n
+    flags.set(devices, flag)
+    return flag
   }
   const newPools = new Map(inc.newPools)
   for (const [id, pool] of next.pools) {

@@ -3,9 +3,11 @@
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::preprocess_command.
  */
+import { append } from '../../../base/append.ts'
 import { afterwards, mapped } from '../../../base/work.ts'
 import { CLOG, type LogEntry, type LogIndex, type LogSummary } from '../../../codec/type/log-entry.ts'
 import { compareUtime } from '../../../codec/type/utime.ts'
+import type { StoreWork } from '../../../store/long-range.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
@@ -33,33 +35,36 @@ export const logLast = serviceCommand({
     const priority = level === undefined ? CLOG.info : levelOfName(level)
     if (priority === undefined) return failed(ERRNO.EINVAL, `Invalid severity '${level ?? ''}'`)
     const { summary } = context.committed.logm
-    const entries =
-      summary.index === undefined || summary.tailByChannel.size > 0
-        ? lastOf(channelOf(summary, channel), num, priority)
-        : storedLines(context.store, summary.index, channel, num).filter((entry) => entry.prio >= priority)
+    const [{ index }, lowest] = [summary, priority]
+    function* printed<A>(print: (entry: LogEntry) => A): StoreWork<A[]> {
+      const entries =
+        index === undefined || summary.tailByChannel.size > 0
+          ? lastOf(channelOf(summary, channel), num, lowest)
+          : (yield* storedLines(context.store, index, channel, num)).filter(({ prio }) => prio >= lowest)
+      return yield* mapped(entries, LINE_WORK, print)
+    }
     return longFormatted(
       command,
-      mapped(entries, LINE_WORK, logEntryJson),
+      printed(logEntryJson),
       afterwards(
-        mapped(entries, LINE_WORK, (entry) => `${printLogEntry(entry)}\n`),
+        printed((entry) => `${printLogEntry(entry)}\n`),
         (all) => all.join(''),
       ),
     )
   },
 })
 
-const storedLines = (
+function* storedLines(
   store: StoreView,
   { bounds }: LogIndex,
   channel: string,
   num: number,
-): readonly LogEntry[] =>
-  channel === CHANNEL_ALL
-    ? [...bounds]
-        .flatMap(([name, its]) => lastLines(store, name, its, num))
-        .sort((a, b) => compareUtime(a.stamp, b.stamp))
-        .slice(-num)
-    : lastLines(store, channel, bounds.get(channel) ?? NO_LINES, num)
+): StoreWork<readonly LogEntry[]> {
+  if (channel !== CHANNEL_ALL) return yield* lastLines(store, channel, bounds.get(channel) ?? NO_LINES, num)
+  const all: LogEntry[] = []
+  for (const [name, its] of bounds) append(all, yield* lastLines(store, name, its, num))
+  return all.sort((a, b) => compareUtime(a.stamp, b.stamp)).slice(-num)
+}
 
 const channelOf = (summary: LogSummary, channel: string): readonly LogEntry[] =>
   channel === CHANNEL_ALL

@@ -6,9 +6,10 @@
  * Source:  ceph src/mon/AuthMonitor.cc encode_pending, encode_full, update_from_paxos.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { mapped, type Work } from '../base/work.ts'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import type { DecodeError } from '../codec/error.ts'
-import { encoded } from '../codec/writer.ts'
+import { Writer } from '../codec/writer.ts'
 import {
   type AuthIncremental,
   decodeAuthIncremental,
@@ -19,9 +20,9 @@ import {
   applyKeyServerIncrementals,
   decodeKeyServerData,
   EMPTY_KEY_SERVER_DATA,
-  encodeKeyServerData,
   type KeyServerData,
   type KeyServerIncremental,
+  writeKeyServerData,
 } from './key-server-data.ts'
 
 const VALUE_VERSION = 1
@@ -34,12 +35,15 @@ export interface AuthVersion {
 
 export const NO_AUTH_VERSION: AuthVersion = { keys: EMPTY_KEY_SERVER_DATA, maxGlobalId: 0n }
 
+const RECORD_WORK = 1 / 128
+
 /** auth/N. */
-export const authIncrementalsBytes = (incrementals: readonly AuthIncremental[]): Buffer =>
-  encoded((w) => {
-    w.u8(VALUE_VERSION)
-    for (const incremental of incrementals) encodeAuthIncremental(w, incremental)
-  })
+export function* authIncrementalsWork(incrementals: readonly AuthIncremental[]): Work<Buffer> {
+  const w = new Writer()
+  w.u8(VALUE_VERSION)
+  yield* mapped(incrementals, RECORD_WORK, (incremental) => encodeAuthIncremental(w, incremental))
+  return w.done()
+}
 
 export const decodeAuthIncrementals = (r: Reader): readonly AuthIncremental[] => {
   r.u8()
@@ -49,38 +53,41 @@ export const decodeAuthIncrementals = (r: Reader): readonly AuthIncremental[] =>
 }
 
 /** auth/full_N. */
-export const authFullBytes = ({ keys, maxGlobalId }: AuthVersion): Buffer =>
-  encoded((w) => {
-    w.u8(VALUE_VERSION)
-    w.u64(maxGlobalId)
-    encodeKeyServerData(w, keys)
-  })
+export function* authFullWork({ keys, maxGlobalId }: AuthVersion): Work<Buffer> {
+  const w = new Writer()
+  w.u8(VALUE_VERSION)
+  w.u64(maxGlobalId)
+  yield* writeKeyServerData(w, keys)
+  return w.done()
+}
 
 export const decodeAuthFull = (r: Reader): AuthVersion => {
   r.u8()
   return { maxGlobalId: r.u64(), keys: decodeKeyServerData(r) }
 }
 
-/** `state` after applying auth/`version`, whose value is `bytes`. Version 1 replaces the whole state. */
-export const applyAuthVersion = (
+/** `state` after applying the `values` of auth/`first` and the following versions. Version 1 replaces the whole state. */
+export const applyAuthVersions = (
   state: AuthVersion,
-  version: bigint,
-  bytes: Buffer,
+  first: bigint,
+  values: readonly Buffer[],
 ): E.Either<DecodeError, AuthVersion> => {
-  const incrementals = decodeFrom(decodeAuthIncrementals, bytes)
-  if (E.isLeft(incrementals)) return incrementals
-  const before = version === 1n ? NO_AUTH_VERSION : state
+  const before = first === 1n ? NO_AUTH_VERSION : state
   const changes: KeyServerIncremental[] = []
   let { maxGlobalId } = before
-  for (const incremental of incrementals.right) {
-    if (incremental._tag === 'GlobalId') {
-      maxGlobalId = incremental.maxGlobalId
-      continue
+  for (const bytes of values) {
+    const incrementals = decodeFrom(decodeAuthIncrementals, bytes)
+    if (E.isLeft(incrementals)) return incrementals
+    for (const incremental of incrementals.right) {
+      if (incremental._tag === 'GlobalId') {
+        maxGlobalId = incremental.maxGlobalId
+        continue
+      }
+      const change = keyServerIncrementalOf(incremental.data)
+      if (E.isLeft(change)) return change
+      changes.push(change.right)
     }
-    const change = keyServerIncrementalOf(incremental.data)
-    if (E.isLeft(change)) return change
-    changes.push(change.right)
   }
-  const keys = { ...applyKeyServerIncrementals(before.keys, changes), version }
-  return E.right({ keys, maxGlobalId })
+  const version = first + BigInt(values.length - 1)
+  return E.right({ keys: { ...applyKeyServerIncrementals(before.keys, changes), version }, maxGlobalId })
 }

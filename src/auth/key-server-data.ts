@@ -7,7 +7,8 @@
  *                          | else: EntityName, EntityAuth
  * Source:  ceph src/auth/cephx/CephxKeyServer.h.
  */
-import { byBytes, byNumber, sortedEntries } from '../base/ordered.ts'
+import { byBytes, byNumber, sortedEntries, withChangedEntries } from '../base/ordered.ts'
+import { mapped, type Work } from '../base/work.ts'
 import { Reader } from '../codec/reader.ts'
 import {
   decodeEntityName,
@@ -70,39 +71,40 @@ export const applyKeyServerIncrementals = (
   data: KeyServerData,
   incrementals: Iterable<KeyServerIncremental>,
 ): KeyServerData => {
-  // Copied once: an import can add thousands of entities in one version.
-  const secrets = new Map(data.secrets)
+  const changes: (readonly [string, KeyEntry | undefined])[] = []
   let { rotatingVersion, rotating } = data
   for (const incremental of incrementals)
     switch (incremental.op) {
       case 'nop':
         break
       case 'add':
-        secrets.set(entityNameKey(incremental.name), { name: incremental.name, auth: incremental.auth })
+        changes.push([entityNameKey(incremental.name), { name: incremental.name, auth: incremental.auth }])
         break
       case 'del':
-        secrets.delete(entityNameKey(incremental.name))
+        changes.push([entityNameKey(incremental.name), undefined])
         break
       case 'setRotating':
         ;({ rotatingVersion, rotating } = incremental)
     }
-  return { ...data, secrets, rotatingVersion, rotating }
+  return { ...data, secrets: withChangedEntries(data.secrets, changes), rotatingVersion, rotating }
 }
 
 /** `change` in the encoding with or without the entity's pending key; see EntityAuth. */
 export const keyChangeIn = (change: KeyServerIncremental, hasPendingKey: boolean): KeyServerIncremental =>
   change.op === 'setRotating' ? change : { ...change, auth: entityAuthIn(change.auth, hasPendingKey) }
 
+/** Units of work to copy, sort or encode an entity. */
+const ENTITY_WORK = 1 / 32
+
 /** The same for the full state. */
-export const keyServerDataIn = (data: KeyServerData, hasPendingKey: boolean): KeyServerData => ({
-  ...data,
-  secrets: new Map(
-    [...data.secrets].map(([key, { name, auth }]) => [
-      key,
-      { name, auth: entityAuthIn(auth, hasPendingKey) },
-    ]),
-  ),
-})
+export function* keyServerDataIn(data: KeyServerData, hasPendingKey: boolean): Work<KeyServerData> {
+  const secrets = new Map<string, KeyEntry>()
+  for (const [key, { name, auth }] of data.secrets) {
+    secrets.set(key, { name, auth: entityAuthIn(auth, hasPendingKey) })
+    yield ENTITY_WORK
+  }
+  return { ...data, secrets }
+}
 
 /** Entities in the order of Ceph's std::map. */
 export const entriesInOrder = (map: KeyMap): readonly KeyEntry[] =>
@@ -119,9 +121,14 @@ const decodeKeyEntry = (r: Reader): KeyEntry => ({
 })
 
 /** map EntityName → EntityAuth. */
-export const encodeKeyMap = (w: Writer, map: KeyMap): void => w.array(entriesInOrder(map), encodeKeyEntry)
+export function* writeKeyMap(w: Writer, map: KeyMap): Work<void> {
+  const entries = entriesInOrder(map)
+  yield entries.length * ENTITY_WORK
+  w.u32(entries.length)
+  yield* mapped(entries, ENTITY_WORK, (entry) => encodeKeyEntry(w, entry))
+}
 
-/** Inverse of `encodeKeyMap`. */
+/** Inverse of `writeKeyMap`. */
 export const decodeKeyMap = (r: Reader): KeyMap => keyMapOf(r.array(decodeKeyEntry))
 
 const encodeRotating = (w: Writer, rotating: RotatingByService): void =>
@@ -129,11 +136,11 @@ const encodeRotating = (w: Writer, rotating: RotatingByService): void =>
 
 const decodeRotating = (r: Reader): RotatingByService => r.map(r.u32, decodeRotatingSecrets)
 
-export const encodeKeyServerData = (w: Writer, data: KeyServerData): void => {
+export function* writeKeyServerData(w: Writer, data: KeyServerData): Work<void> {
   w.u8(1)
   w.u64(data.version)
   w.u64(data.rotatingVersion)
-  encodeKeyMap(w, data.secrets)
+  yield* writeKeyMap(w, data.secrets)
   encodeRotating(w, data.rotating)
 }
 

@@ -19,6 +19,7 @@ import {
 } from '../codec/type/entity-name.ts'
 import { sortedEntries, byBytes } from '../base/ordered.ts'
 import { fileText, indexOfUnescaped } from '../base/text.ts'
+import { finished, type Work } from '../base/work.ts'
 import { type CryptoKey, NO_KEY, parseCryptoKey, printCryptoKey } from './crypto-key.ts'
 import {
   capsBytes,
@@ -26,7 +27,6 @@ import {
   type EntityAuth,
   type KeyEntry,
   type KeyMap,
-  keyMapOf,
   pendingKeyOf,
 } from './entity-auth.ts'
 import { decodeKeyMap, entriesInOrder } from './key-server-data.ts'
@@ -40,10 +40,12 @@ interface KeyringError {
 const bad = (what: string): E.Either<KeyringError, never> => E.left({ _tag: 'BadKeyring', what })
 
 /** The entities of a keyring file: binary when it can be read as such, else text. */
-export const parseKeyring = (bytes: Buffer): E.Either<KeyringError, KeyMap> => {
+export function* keyringWork(bytes: Buffer): Work<E.Either<KeyringError, KeyMap>> {
   const binary = decodeFrom(decodeBinary, bytes)
-  return E.isRight(binary) ? binary : parseText(fileText(bytes))
+  return E.isRight(binary) ? binary : yield* parseText(fileText(bytes))
 }
+
+export const parseKeyring = (bytes: Buffer): E.Either<KeyringError, KeyMap> => finished(keyringWork(bytes))
 
 const decodeBinary = (r: Reader): KeyMap => {
   r.u8()
@@ -92,12 +94,15 @@ const NEW_SECTION = { key: NO_KEY, pendingKey: undefined, isSet: false }
 // Lines before the first heading, and those of [global], belong to no entity.
 type Position = Section | 'nobody'
 
-const parseText = (text: string): E.Either<KeyringError, KeyMap> => {
+const LINE_WORK = 1 / 16
+
+function* parseText(text: string): Work<E.Either<KeyringError, KeyMap>> {
   const lines = text.split(LINE_END)
   const sections = new Map<string, Section>()
   let position: Position = 'nobody'
   let nextNumber = 1
   for (const [index, line] of lines.entries()) {
+    yield LINE_WORK
     const number = nextNumber
     nextNumber += line.split('\n').length
     const whole = line.replace(CONTINUATION, '')
@@ -110,8 +115,12 @@ const parseText = (text: string): E.Either<KeyringError, KeyMap> => {
     position = next.right
     if (position !== 'nobody') sections.set(entityNameKey(position.name), position)
   }
-  const set = [...sections.values()].filter(({ isSet }) => isSet)
-  return E.right(keyMapOf(set.map(entryOfSection)))
+  const keyring = new Map<string, KeyEntry>()
+  for (const [key, section] of sections) {
+    if (section.isSet) keyring.set(key, entryOfSection(section))
+    yield LINE_WORK / 4
+  }
+  return E.right(keyring)
 }
 
 const entryOfSection = ({ name, key, pendingKey, caps }: Section): KeyEntry => ({

@@ -98,3 +98,23 @@ export const withoutEntry = <K extends SharedKey, V>(map: ReadonlyMap<K, V>, key
   copy.delete(key)
   return copy
 }
+
+/** Copying so many entries of a map takes as long as one change that shares the others. */
+const COPIES_PER_CHANGE = 16
+
+/** `map` after `changes`, in which undefined removes a key, in the time that they take. The same map when there are none. */
+export const withChangedEntries = <K extends SharedKey, V>(
+  map: ReadonlyMap<K, V>,
+  changes: readonly (readonly [K, V | undefined])[],
+): ReadonlyMap<K, V> => {
+  if (changes.length * COPIES_PER_CHANGE <= map.size)
+    return changes.reduce(
+      (all, [key, value]) => (value === undefined ? withoutEntry(all, key) : withEntry(all, key, value)),
+      map,
+    )
+  const copy = new Map(map)
+  for (const [key, value] of changes)
+    if (value === undefined) copy.delete(key)
+    else copy.set(key, value)
+  return copy
+}

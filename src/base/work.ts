@@ -67,6 +67,12 @@ export class Job<A, Source = never> {
   }
 }
 
+/** The rest of a job, as a part of other work. */
+export function* awaited<A>(job: Job<A>): Work<A> {
+  while (!job.isDone) yield job.advance(1)
+  return job.result()
+}
+
 /** Work that is done in one piece, and only if its result is needed. */
 export function* atOnce<A>(compute: () => A): Work<A> {
   yield 0

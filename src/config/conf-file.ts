@@ -15,6 +15,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { byBytes } from '../base/ordered.ts'
 import { indexOfUnescaped } from '../base/text.ts'
+import { finished, type Work } from '../base/work.ts'
 import { optionNameOf } from './option.ts'
 
 /** section → key → value, as written; nothing is expanded or checked. */
@@ -30,12 +31,16 @@ interface Line {
 }
 
 /** The sections of `text`; a Left is Ceph's message. */
-export const parseConfFile = (text: string): E.Either<string, ConfFile> => {
+export const parseConfFile = (text: string): E.Either<string, ConfFile> => finished(confFileWork(text))
+
+const LINE_WORK = 1 / 32
+
+export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {
   if (!text.isWellFormed()) return E.left(`parse error: invalid UTF-8 found at line ${malformedLine(text)}`)
   const conf = new Map<string, Map<string, string>>()
-  const lines = linesOf(text)
   let section: string | undefined
-  for (const line of lines) {
+  for (const line of linesOf(text)) {
+    yield LINE_WORK
     if (line.text.trim() === '') continue
     const heading = parseHeading(line)
     if (E.isLeft(heading)) return heading
@@ -79,8 +84,7 @@ const malformedLine = (text: string): number => text.split('\n').findIndex((line
 // A backslash and the character after it, plain characters, or one special character.
 const PART = /\\[^\n]|[^\\\n#;]+|[^]/g
 
-const linesOf = (text: string): readonly Line[] => {
-  const lines: Line[] = []
+function* linesOf(text: string): Generator<Line> {
   let number = 1
   let began = 1
   let current = ''
@@ -94,7 +98,7 @@ const linesOf = (text: string): readonly Line[] => {
         goesOn = false
         continue
       }
-      lines.push({ text: current, number: began })
+      yield { text: current, number: began }
       current = ''
       inComment = false
       began = number
@@ -105,7 +109,7 @@ const linesOf = (text: string): readonly Line[] => {
     }
   }
   if (goesOn) current += '\\'
-  return current === '' ? lines : [...lines, { text: current, number: began }]
+  if (current !== '') yield { text: current, number: began }
 }
 
 const unescaped = (text: string): string => text.replace(/\\(.)/gs, '$1')

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
+import { flow } from 'fp-ts/lib/function.js'
 import { known } from '../../src/base/assert.ts'
+import { finished } from '../../src/base/work.ts'
 import { decodeWhole } from '../../src/codec/reader.ts'
 import { ENTITY_TYPE, printEntityName } from '../../src/codec/type/entity-name.ts'
 import { incrementalOf, keyServerIncrementalOf } from '../../src/auth/auth-incremental.ts'
 import {
-  applyAuthVersion,
-  authFullBytes,
-  authIncrementalsBytes,
+  applyAuthVersions,
+  authFullWork,
+  authIncrementalsWork,
   type AuthVersion,
   decodeAuthFull,
   decodeAuthIncrementals,
@@ -20,6 +22,11 @@ import { parseKeyring } from '../../src/auth/keyring.ts'
 import { DEFAULT_AUTH_OPTIONS } from '../../src/auth/options.ts'
 import { fixture } from '../fixture/fixture.ts'
 import { entropyFor } from './cluster.ts'
+
+const applyAuthVersion = (state: AuthVersion, version: bigint, value: Buffer) =>
+  applyAuthVersions(state, version, [value])
+const authFullBytes = flow(authFullWork, finished)
+const authIncrementalsBytes = flow(authIncrementalsWork, finished)
 
 const right = <L, A>(either: E.Either<L, A>): A => {
   assert(E.isRight(either), E.isLeft(either) ? JSON.stringify(either.left) : '')

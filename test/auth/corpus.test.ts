@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { finished } from '../../src/base/work.ts'
 import { decodeWhole, type Reader } from '../../src/codec/reader.ts'
 import { encoded, type Writer } from '../../src/codec/writer.ts'
 import { decodeEntityName, encodeEntityName } from '../../src/codec/type/entity-name.ts'
@@ -18,8 +19,8 @@ import { decodeEntityAuth, encodeEntityAuth } from '../../src/auth/entity-auth.t
 import {
   decodeKeyServerData,
   decodeKeyServerIncremental,
-  encodeKeyServerData,
   encodeKeyServerIncremental,
+  writeKeyServerData,
 } from '../../src/auth/key-server-data.ts'
 import { decodeMonCap, encodeMonCap } from '../../src/auth/cap/mon-cap.ts'
 import {
@@ -57,8 +58,8 @@ const TYPES: Readonly<Record<string, Reencode>> = {
   EntityAuth: codec(decodeEntityAuth, encodeEntityAuth),
   EntityName: codec(decodeEntityName, encodeEntityName),
   ExpiringCryptoKey: codec(decodeExpiringCryptoKey, encodeExpiringCryptoKey),
-  KeyServer: codec(decodeKeyServerData, encodeKeyServerData),
-  KeyServerData: codec(decodeKeyServerData, encodeKeyServerData),
+  KeyServer: codec(decodeKeyServerData, (w, data) => finished(writeKeyServerData(w, data))),
+  KeyServerData: codec(decodeKeyServerData, (w, data) => finished(writeKeyServerData(w, data))),
   KeyServerData__Incremental: codec(decodeKeyServerIncremental, encodeKeyServerIncremental),
   MonCap: codec(decodeMonCap, encodeMonCap),
   RotatingSecrets: codec(decodeRotatingSecrets, encodeRotatingSecrets),

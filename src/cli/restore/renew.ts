@@ -9,10 +9,11 @@
  *             committed yet may undo all this, and is dropped.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { finished } from '../../base/work.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
-import { authIncrementalsBytes } from '../../auth/auth-version.ts'
+import { authIncrementalsWork } from '../../auth/auth-version.ts'
 import { type FsMap, fsMapBytes } from '../../map/fs-map/fs-map.ts'
 import { decodeMgrMap, type MgrMap, mgrMapBytes } from '../../map/mgr-map/mgr-map.ts'
 import { removeMon } from '../../map/mon-map/edit.ts'
@@ -182,7 +183,7 @@ const globalIdsAhead = (store: StoreView, maxGlobalId: bigint): readonly Op[] =>
   const version = store.u64('auth', 'last_committed') + 1n
   const ahead = { _tag: 'GlobalId', maxGlobalId: maxGlobalId + GLOBAL_IDS_AHEAD } as const
   return [
-    put('auth', version.toString(), authIncrementalsBytes([ahead])),
+    put('auth', version.toString(), finished(authIncrementalsWork([ahead]))),
     putU64('auth', 'last_committed', version),
   ]
 }

@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/AuthMonitor.cc AuthMonitor::check_health (20).
  */
-import { type KeyServerData, entriesInOrder } from '../../auth/key-server-data.ts'
+import type { RotatingByService } from '../../auth/key-server-data.ts'
 import type { RotatingSecrets } from '../../auth/rotating-secrets.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { CRYPTO_TYPE, cryptoTypeName } from '../../codec/type/crypto-type.ts'
-import { ENTITY_TYPE, entityTypeName, printEntityName } from '../../codec/type/entity-name.ts'
+import { cryptoTypeName } from '../../codec/type/crypto-type.ts'
+import { ENTITY_TYPE, entityTypeName } from '../../codec/type/entity-name.ts'
 import {
   HEALTH,
   type HealthCheck,
@@ -16,8 +16,7 @@ import {
 } from '../../codec/type/health.ts'
 import type { OptionsView } from '../../config/view.ts'
 import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
-
-const isWeak = (type: number): boolean => type !== CRYPTO_TYPE.aes256k
+import { isWeak, type KeyFindings } from './key-findings.ts'
 
 type Finding = readonly [code: string, HealthCheck]
 
@@ -40,12 +39,12 @@ const single = (
 export const cipherHealth = (
   policy: CipherPolicy,
   options: OptionsView,
-  keys: KeyServerData,
+  findings: KeyFindings,
+  rotatingKeys: RotatingByService,
 ): HealthCheckMap => {
   const allowed = [...policy.allowed].filter(isWeak).sort(byNumber)
-  const clients = weakEntities(keys, (type) => type === ENTITY_TYPE.client)
-  const services = weakEntities(keys, (type) => type !== ENTITY_TYPE.client)
-  const rotating = weakServices(keys)
+  const [clients, services] = [findings.weakClients.valuesArray(), findings.weakServices.valuesArray()]
+  const rotating = weakRotating(rotatingKeys)
   return new Map([
     ...listed(
       'AUTH_INSECURE_KEYS_ALLOWED',
@@ -92,19 +91,8 @@ export const cipherHealth = (
   ])
 }
 
-const weakEntities = (
-  { secrets }: KeyServerData,
-  isWanted: (entityType: number) => boolean,
-): readonly string[] =>
-  entriesInOrder(secrets)
-    .filter(({ name, auth }) => isWanted(name.type) && isWeak(auth.key.type))
-    .map(
-      ({ name, auth }) =>
-        `entity ${printEntityName(name)} using insecure key type: ${cryptoTypeName(auth.key.type)}`,
-    )
-
 // The auth service's own keys are skipped: rotation soon replaces them, and a broken one is worth little to an attacker.
-const weakServices = ({ rotating }: KeyServerData): readonly string[] =>
+const weakRotating = (rotating: RotatingByService): readonly string[] =>
   sortedEntries(rotating, byNumber).flatMap(([service, secrets]) => {
     const type = service === ENTITY_TYPE.auth ? undefined : weakTypeOf(secrets)
     const name = entityTypeName(service)

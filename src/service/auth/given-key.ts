@@ -5,7 +5,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { type CryptoKey, parseCryptoKey } from '../../auth/crypto-key.ts'
 import type { KeyMap } from '../../auth/entity-auth.ts'
-import { parseKeyring } from '../../auth/keyring.ts'
+import { keyringWork } from '../../auth/keyring.ts'
+import type { Work } from '../../base/work.ts'
 import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { Context } from '../contract.ts'
@@ -26,8 +27,8 @@ export const givenKey = (context: Context, text: string): CryptoKey | undefined 
 }
 
 /** The entities of a keyring that came with a command, or what is wrong with it. */
-export const givenKeyring = (context: Context, input: Buffer): E.Either<string, KeyMap> => {
-  const keyring = parseKeyring(input)
+export function* givenKeyring(context: Context, input: Buffer): Work<E.Either<string, KeyMap>> {
+  const keyring = yield* keyringWork(input)
   if (E.isLeft(keyring)) return E.left(keyring.left.what)
   const unknown = [...keyring.right.values()].find(({ auth }) => !isKnown(context, auth.key))
   return unknown === undefined

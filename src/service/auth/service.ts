@@ -6,11 +6,8 @@
  * Source: ceph src/mon/AuthMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { type AuthChange, incrementalOf } from '../../auth/auth-incremental.ts'
 import {
-  applyAuthVersion,
-  authFullBytes,
-  authIncrementalsBytes,
+  applyAuthVersions,
   type AuthVersion,
   decodeAuthFull,
   NO_AUTH_VERSION,
@@ -19,7 +16,7 @@ import { AUTH_METHOD } from '../../auth/contract.ts'
 import { type KeyMap, NO_ENTRIES } from '../../auth/entity-auth.ts'
 import { shouldIncreaseMax } from '../../auth/global-id.ts'
 import { initialChanges, withoutMonKey } from '../../auth/initial-keys.ts'
-import { applyKeyServerIncrementals, keyChangeIn, keyServerDataIn } from '../../auth/key-server-data.ts'
+import { applyKeyServerIncrementals } from '../../auth/key-server-data.ts'
 import { rotateServices } from '../../auth/key-server.ts'
 import { parseKeyring } from '../../auth/keyring.ts'
 import { handleMAuth } from '../../auth/mauth.ts'
@@ -31,26 +28,23 @@ import { encodeHealthCheckMap } from '../../codec/type/health.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
-import { erase, type Op, putU64 } from '../../store/transaction.ts'
+import { erase } from '../../store/transaction.ts'
 import type { PaxosService, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { ignored } from '../effects.ts'
-import { putFull, putHealth, putVersion, shouldStashFull } from '../encode.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { authOptions } from './auth-options.ts'
-import { authHealth, checkCapsAhead } from './health.ts'
+import { encodePending, trimTo, workAhead } from './encode.ts'
+import { authHealth } from './health.ts'
+import { findingsJob, keepFindings } from './key-findings.ts'
 import { keysOf } from './keys.ts'
 import {
   type AuthPending,
   type AuthState,
   INITIAL_AUTH_STATE,
   keyChanges,
-  NOTHING_PENDING,
   withChanges,
   withKeyChanges,
 } from './state.ts'
-
-/** Luminous and later; older stores are not read. */
-const FORMAT_VERSION = 3n
 
 /** `state` updated from the store; the same object when nothing is new. */
 export const updateFromPaxos = ({ store }: Pick<Context, 'store'>, state: AuthState): AuthState => {
@@ -60,9 +54,11 @@ export const updateFromPaxos = ({ store }: Pick<Context, 'store'>, state: AuthSt
     return firstCommitted === state.firstCommitted ? state : { ...state, firstCommitted }
   // After a full sync the store may have an older version; then everything is read again.
   const known = lastCommitted < state.keys.version ? NO_AUTH_VERSION : state
-  let version = withLatestFull(store, known)
-  while (version.keys.version < lastCommitted) version = nextVersion(store, version)
-  return { ...version, firstCommitted, lastCommitted }
+  return {
+    ...withVersionsUpTo(store, withLatestFull(store, known), lastCommitted),
+    firstCommitted,
+    lastCommitted,
+  }
 }
 
 const withLatestFull = (store: Context['store'], known: AuthVersion): AuthVersion => {
@@ -75,17 +71,19 @@ const withLatestFull = (store: Context['store'], known: AuthVersion): AuthVersio
   return { ...full.right, keys: { ...full.right.keys, version: latest } }
 }
 
-const nextVersion = (store: Context['store'], known: AuthVersion): AuthVersion => {
-  const version = known.keys.version + 1n
-  const bytes = store.get('auth', version.toString())
-  invariant(bytes !== undefined, `auth version ${version} is committed, but missing in the store`)
-  const next = applyAuthVersion(known, version, bytes)
-  invariant(E.isRight(next), `auth version ${version} in the store cannot be decoded`)
+const withVersionsUpTo = (store: Context['store'], known: AuthVersion, last: bigint): AuthVersion => {
+  const first = known.keys.version + 1n
+  if (first > last) return known
+  const values: Buffer[] = []
+  for (let version = first; version <= last; version++) {
+    const bytes = store.get('auth', version.toString())
+    invariant(bytes !== undefined, `auth version ${version} is committed, but missing in the store`)
+    values.push(bytes)
+  }
+  const next = applyAuthVersions(known, first, values)
+  invariant(E.isRight(next), `one of the auth versions ${first} to ${last} in the store cannot be decoded`)
   return next.right
 }
-
-/** Entities have pending keys since release 18. */
-const hasPendingKeys = ({ release }: Context): boolean => release >= RELEASE.reef
 
 const authOptionsOf = (context: Context): AuthOptions => authOptions(context.options, ciphersOf(context))
 
@@ -111,34 +109,11 @@ const mkfsKeyring = ({ store }: Context): KeyMap => {
   return withoutMonKey(keyring.right)
 }
 
-const encodePending = (context: Context, pending: AuthPending): readonly Op[] => {
-  const state = context.committed.auth
-  const stash = state.lastCommitted > 0n && shouldStashFull(context, 'auth', trimTo(context))
-  return [
-    ...(stash ? putFull('auth', state.lastCommitted, fullBytes(context)) : []),
-    ...putVersion(
-      context,
-      'auth',
-      state.lastCommitted + 1n,
-      authIncrementalsBytes(pending.changes.map((change) => incrementalOf(writtenChange(context, change)))),
-    ),
-    putHealth('auth', authHealth(context, pending)),
-    putU64('auth', 'format_version', FORMAT_VERSION),
-  ]
-}
-
-const fullBytes = (context: Context): Buffer => {
-  const { maxGlobalId, keys } = context.committed.auth
-  return authFullBytes({ maxGlobalId, keys: keyServerDataIn(keys, hasPendingKeys(context)) })
-}
-
-const writtenChange = (context: Context, change: AuthChange): AuthChange =>
-  change._tag === 'Keys' ? { ...change, change: keyChangeIn(change.change, hasPendingKeys(context)) } : change
-
-const trimTo = ({ self, committed, options }: Context): bigint => {
-  const kept = 2n * BigInt(options.int('paxos_max_join_drift'))
-  const { lastCommitted } = committed.auth
-  return self.isLeader && lastCommitted > kept ? lastCommitted - kept : 0n
+/** A leader's previous pending value is committed when the keys have changed since it was encoded. */
+const createPending = (context: Context, previous?: AuthPending): AuthPending => {
+  if (previous !== undefined) keepFindings(context, previous)
+  // A new object, because work that is done ahead is kept by the identity of the value.
+  return { changes: [] }
 }
 
 // ── global ids and rotation ──
@@ -179,9 +154,15 @@ const maintain = (context: Context, { auth }: ServicePendings): UpdateResult | u
   return pending === auth && !isHealthStale(context, auth) ? undefined : prepared(pending)
 }
 
-/** Whether a change of the monmap or an option has outdated the stored health checks. Source: AuthMonitor::check_health (20). */
+const TICK_WORK = 400
+
+/**
+ * Whether a change of the monmap or an option has outdated the stored health checks. A new leader of thousands of entities needs
+ * several ticks to find out. Source: AuthMonitor::check_health (20).
+ */
 const isHealthStale = (context: Context, pending: AuthPending): boolean => {
   if (context.release < RELEASE.tentacle && context.monmap.ciphers === undefined) return false
+  if (findingsJob(context, pending).advance(TICK_WORK) >= TICK_WORK) return false
   const health = encoded((w) => encodeHealthCheckMap(w, authHealth(context, pending)))
   return context.store.get('health', 'auth')?.equals(health) !== true
 }
@@ -199,8 +180,8 @@ export const authService: PaxosService<'auth'> = {
   reads: ['auth'],
   updateFromPaxos,
   createInitial,
-  createPending: () => NOTHING_PENDING,
-  workAhead: checkCapsAhead,
+  createPending,
+  workAhead,
   encodePending,
   preprocessQuery: (context, request) => {
     const { message, session } = request

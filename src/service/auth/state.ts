@@ -16,8 +16,6 @@ export interface AuthPending {
 
 export const INITIAL_AUTH_STATE: AuthState = { firstCommitted: 0n, lastCommitted: 0n, ...NO_AUTH_VERSION }
 
-export const NOTHING_PENDING: AuthPending = { changes: [] }
-
 export const withChanges = (pending: AuthPending, changes: readonly AuthChange[]): AuthPending => ({
   changes: [...pending.changes, ...changes],
 })

@@ -65,9 +65,7 @@ export const prepareChanges = (
   if (!mayJoin(pendings.config, changes, description)) return { _tag: 'RetryAfterCommit' }
   const changed = pendingsWith(context, pendings, changes, description)
   if (changed === undefined) return answered(request, reply)
-  const refusal = refuseConfigKeys(
-    request.session,
-    effective(context.committed.config.current, changes).keys(),
-  )
+  const real = [...changes.keys()].filter((key) => changed.config.changes.has(key))
+  const refusal = refuseConfigKeys(request.session, real)
   return refusal === undefined ? prepared(request, changed, reply) : answered(request, refusal)
 }

@@ -26,10 +26,12 @@ const updateFromPaxos = ({ store }: Context, state: KvState): KvState => {
 
 const encodePending = (context: Context, { changes }: KvPending): readonly Op[] => {
   const version = context.committed.kv.lastCommitted + 1n
+  // Sorted once: it takes little time to sort them again.
+  const sorted = sortedEntries(changes, byBytes)
   return [
     ...putLastCommitted(context, 'kv', version),
-    put('kv', version.toString(), deltaBytes(changes)),
-    ...sortedEntries(changes, byBytes).map(([key, value]) =>
+    put('kv', version.toString(), deltaBytes(new Map(sorted))),
+    ...sorted.map(([key, value]) =>
       value === undefined ? erase(KV_PREFIX, key) : put(KV_PREFIX, key, value),
     ),
     ...putNoHealth(context, 'kv'),

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../../src/base/assert.ts'
+import { finished } from '../../../src/base/work.ts'
 import { decodeWhole } from '../../../src/codec/reader.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { authFullBytes } from '../../../src/auth/auth-version.ts'
+import { authFullWork } from '../../../src/auth/auth-version.ts'
 import type { ServicePendings, UpdateResult, Context } from '../../../src/service/contract.ts'
 import { authService } from '../../../src/service/auth/service.ts'
 import type { AuthPending } from '../../../src/service/auth/state.ts'
@@ -101,7 +102,7 @@ describe('the auth service', () => {
   it('reads the same state from the latest full copy and later versions as from all versions', () => {
     const { context, state } = grown(30)
     const anew = authService.updateFromPaxos(context, authService.initial, 'everything')
-    assert.deepEqual(authFullBytes(anew), authFullBytes(state))
+    assert.deepEqual(finished(authFullWork(anew)), finished(authFullWork(state)))
     assert.equal(anew.lastCommitted, 30n)
   })
 

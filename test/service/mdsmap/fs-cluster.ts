@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import type { FsMap } from '../../../src/map/fs-map/fs-map.ts'
 import type { Message } from '../../../src/message/message.ts'
-import { INITIAL_AUTH_STATE, NOTHING_PENDING } from '../../../src/service/auth/state.ts'
+import { INITIAL_AUTH_STATE } from '../../../src/service/auth/state.ts'
 import type {
   CommandReply,
   Request,
@@ -40,7 +40,7 @@ export class FsCluster {
       { options: testOptions({ mon_allow_pool_delete: 'true', ...options }), monmap: monMapOf(FSID) },
     )
     this.pendings = {
-      auth: NOTHING_PENDING,
+      auth: { changes: [] },
       kv: { changes: new Map() },
       mdsmap: mdsmapService.createInitial(this.context),
       osdmap: osdmapService.createInitial(this.context),

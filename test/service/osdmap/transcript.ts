@@ -10,7 +10,7 @@ import { textOf } from '../../../src/base/text.ts'
 import type { Context } from '../../../src/service/contract.ts'
 import { INITIAL_FS_MAP } from '../../../src/map/fs-map/fs-map.ts'
 import { osdmapService } from '../../../src/service/osdmap/service.ts'
-import { INITIAL_AUTH_STATE, NOTHING_PENDING } from '../../../src/service/auth/state.ts'
+import { INITIAL_AUTH_STATE } from '../../../src/service/auth/state.ts'
 import { NO_NOTES, NO_REPORTS } from '../../../src/service/mdsmap/state.ts'
 import { INITIAL_MGRSTAT_STATE } from '../../../src/service/mgrstat/state.ts'
 import { Harness, testOptions } from '../context.ts'
@@ -61,7 +61,7 @@ export const freshOsdmap = (changes: Partial<Context> = {}): Harness<'osdmap'> =
   const others = { mgrstat: INITIAL_MGRSTAT_STATE, auth: INITIAL_AUTH_STATE }
   const harness = Harness.created(osdmapService, { options, ...changes }, others)
   harness.otherPendings = {
-    auth: NOTHING_PENDING,
+    auth: { changes: [] },
     kv: { changes: new Map() },
     mdsmap: { map: INITIAL_FS_MAP, ...NO_REPORTS, notes: NO_NOTES },
   }

@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { type CapsMap, entryOf, type KeyMap } from '../../../auth/entity-auth.ts'
 import { authOf } from '../../../auth/key-server.ts'
+import { finished } from '../../../base/work.ts'
 import { type EntityName, printEntityName } from '../../../codec/type/entity-name.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
@@ -18,7 +19,7 @@ const invalid = (text: string): E.Either<CommandReply, never> => E.left(failed(E
 
 const keyringIn = (context: Context, input: Buffer): E.Either<CommandReply, KeyMap | undefined> => {
   if (input.length === 0) return E.right(undefined)
-  const keyring = givenKeyring(context, input)
+  const keyring = finished(givenKeyring(context, input))
   return E.isLeft(keyring) ? invalid('error decoding keyring') : keyring
 }
 

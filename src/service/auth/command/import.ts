@@ -6,13 +6,17 @@
  * commit.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import type { KeyMap } from '../../../auth/entity-auth.ts'
 import { addEntity, entriesInOrder } from '../../../auth/key-server-data.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
+import { LongInputs } from '../../long-input.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
 import { givenKeyring } from '../given-key.ts'
 import { remark } from '../keys.ts'
 import { withKeyChanges } from '../state.ts'
+
+const keyrings = new LongInputs<E.Either<string, KeyMap>>()
 
 export const authImport = serviceCommand({
   service: 'auth',
@@ -24,13 +28,14 @@ export const authImport = serviceCommand({
     const refuse = (text: string): ReturnType<typeof answered> =>
       answered(request, failed(ERRNO.EINVAL, text))
     if (input.length === 0) return refuse('auth import: no data supplied')
-    const keyring = givenKeyring(context, input)
-    if (E.isLeft(keyring)) return refuse(`error decoding keyring ${keyring.left}: Malformed input`)
-    const entries = entriesInOrder(keyring.right)
-    if (entries.some(({ auth }) => auth.caps.size === 0)) return refuse('auth import: no caps supplied')
-    const imported = done(remark(context, 'imported keyring'))
-    return entries.length === 0
-      ? answered(request, imported)
-      : prepared(request, { auth: withKeyChanges(pending, entries.map(addEntity)) }, imported)
+    return keyrings.read(input, givenKeyring(context, input), (keyring) => {
+      if (E.isLeft(keyring)) return refuse(`error decoding keyring ${keyring.left}: Malformed input`)
+      const entries = entriesInOrder(keyring.right)
+      if (entries.some(({ auth }) => auth.caps.size === 0)) return refuse('auth import: no caps supplied')
+      const imported = done(remark(context, 'imported keyring'))
+      return entries.length === 0
+        ? answered(request, imported)
+        : prepared(request, { auth: withKeyChanges(pending, entries.map(addEntity)) }, imported)
+    })
   },
 })

@@ -7,11 +7,13 @@ import * as E from 'fp-ts/lib/Either.js'
 import { append } from '../../../base/append.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { fileText } from '../../../base/text.ts'
-import { parseConfFile, type ConfFile } from '../../../config/conf-file.ts'
+import { mapped, type Work } from '../../../base/work.ts'
+import { confFileWork } from '../../../config/conf-file.ts'
 import { parseOptionValue, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
+import { LongInputs } from '../../long-input.ts'
 import { answered, failed, output } from '../../reply.ts'
 import { sectionNamed } from '../config-map.ts'
 import { findOption, hasFlag } from '../known-option.ts'
@@ -24,24 +26,52 @@ export const configAssimilateConf = serviceCommand({
   help: 'Assimilate options from a conf, and return a new, minimal conf file',
   module: 'config',
   perms: 'rw',
-  update: (context, pendings, request, command) => {
-    const conf = parseConfFile(fileText(command.input))
-    if (E.isLeft(conf)) return answered(request, failed(ERRNO.EINVAL, conf.left))
-    const { changes, rest } = assimilated(context, conf.right)
-    return prepareChanges(context, pendings, request, changes, output(rest))
-  },
+  update: (context, pendings, request, { input }) =>
+    files.read(input, sectionsOf(context, input), (sections) => {
+      if (E.isLeft(sections)) return answered(request, failed(ERRNO.EINVAL, sections.left))
+      const { changes, rest } = assimilated(context, sections.right)
+      return prepareChanges(context, pendings, request, changes, output(rest))
+    }),
 })
+
+/** `text` is as in the file, and `value` is the result of `acceptable`. */
+interface Setting {
+  readonly name: string
+  readonly text: string
+  readonly value: string | undefined
+}
+
+/** In the order of their names. */
+type Sections = readonly (readonly [name: string, readonly Setting[]])[]
+
+const files = new LongInputs<E.Either<string, Sections>>()
+
+const SETTING_WORK = 1 / 16
+
+function* sectionsOf(context: Context, input: Buffer): Work<E.Either<string, Sections>> {
+  const conf = yield* confFileWork(fileText(input))
+  if (E.isLeft(conf)) return conf
+  const sections: Sections[number][] = []
+  for (const [section, keys] of sortedEntries(conf.right, byBytes)) {
+    const settings = yield* mapped(sortedEntries(keys, byBytes), SETTING_WORK, ([name, text]) => ({
+      name,
+      text,
+      value: acceptable(context, name, text),
+    }))
+    sections.push([section, settings])
+  }
+  return E.right(sections)
+}
 
 const assimilated = (
   context: Context,
-  conf: ConfFile,
+  sections: Sections,
 ): { readonly changes: ConfigChanges; readonly rest: string } => {
   const changes = new Map<string, string>()
   const rest: string[] = []
-  for (const [section, keys] of sortedEntries(conf, byBytes)) {
+  for (const [section, settings] of sections) {
     const left: string[] = []
-    for (const [name, text] of sortedEntries(keys, byBytes)) {
-      const value = acceptable(context, name, text)
+    for (const { name, text, value } of settings) {
       const known = sectionNamed(context.committed.config.map, section).find((have) => have.name === name)
       if (value === undefined || (known !== undefined && known.value !== value))
         left.push(`\t${name} = ${text}\n`)

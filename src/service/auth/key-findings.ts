@@ -1,0 +1,143 @@
+/**
+ * What health checks say about single entities. A commit checks only the entities that it changes. All are checked once by a new
+ * leader, in several steps.
+ *
+ * Source: ceph src/mon/AuthMonitor.cc encode_pending, check_health (20).
+ */
+import { capsProblem } from '../../auth/cap/caps-syntax.ts'
+import { capsText, type KeyEntry, type KeyMap } from '../../auth/entity-auth.ts'
+import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
+import { BTree } from '../../base/btree.ts'
+import { ForgetfulMap } from '../../base/forgetful-map.ts'
+import { sortable } from '../../base/ordered.ts'
+import { awaited, Job, type Work } from '../../base/work.ts'
+import { CRYPTO_TYPE, cryptoTypeName } from '../../codec/type/crypto-type.ts'
+import { ENTITY_TYPE, entityNameKey, printEntityName } from '../../codec/type/entity-name.ts'
+import type { Context } from '../contract.ts'
+import { ciphersOf } from '../monmap/ciphers.ts'
+import { type AuthPending, keyChanges } from './state.ts'
+
+/** In the order of the health check's details. */
+type ByEntity<A> = InstanceType<typeof BTree<string, A>>
+
+export interface KeyFindings {
+  readonly badCaps: ByEntity<readonly string[]>
+  /** Entities with weak keys; none in a cluster without a cipher policy. */
+  readonly weakClients: ByEntity<string>
+  readonly weakServices: ByEntity<string>
+}
+
+export const isWeak = (keyType: number): boolean => keyType !== CRYPTO_TYPE.aes256k
+
+/** All that findings depend on, besides a pending value. */
+interface Basis {
+  readonly secrets: KeyMap
+  readonly validatesAll: boolean
+  readonly hasPolicy: boolean
+}
+
+interface Search {
+  readonly basis: Basis
+  readonly job: Job<KeyFindings>
+}
+
+const basisOf = (context: Context): Basis => ({
+  secrets: context.committed.auth.keys.secrets,
+  validatesAll: context.options.bool('mon_auth_validate_all_caps'),
+  hasPolicy: ciphersOf(context) !== undefined,
+})
+
+const searches = new ForgetfulMap<KeyMap | AuthPending, Search>()
+
+const searchOf = (of: KeyMap | AuthPending, basis: Basis, work: Work<KeyFindings>): Job<KeyFindings> => {
+  const known = searches.get(of)
+  const isCurrent =
+    known?.basis.secrets === basis.secrets &&
+    known.basis.validatesAll === basis.validatesAll &&
+    known.basis.hasPolicy === basis.hasPolicy
+  const job = isCurrent ? known.job : new Job(work)
+  searches.set(of, { basis, job })
+  return job
+}
+
+/** The findings once `pending` is committed. */
+export const findingsJob = (context: Context, pending: AuthPending): Job<KeyFindings> => {
+  const basis = basisOf(context)
+  const committed = searchOf(basis.secrets, basis, findAll(basis))
+  return pending.changes.length === 0
+    ? committed
+    : searchOf(pending, basis, findPending(basis, committed, pending))
+}
+
+/** `pending` has become the committed state of `context`, which therefore has its findings. */
+export const keepFindings = (context: Context, pending: AuthPending): void => {
+  const known = searches.get(pending)
+  const { secrets } = context.committed.auth.keys
+  if (known !== undefined && known.basis.secrets !== secrets)
+    searches.set(secrets, { basis: { ...known.basis, secrets }, job: known.job })
+}
+
+const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
+const nobody = <A>(): ByEntity<A> => new BTree<string, A>(undefined, byText)
+
+function* additionsOf(secrets: KeyMap): Generator<KeyServerIncremental> {
+  for (const entry of secrets.values()) yield addEntity(entry)
+}
+
+const findAll = (basis: Basis): Work<KeyFindings> =>
+  findAfter(
+    basis,
+    { badCaps: nobody(), weakClients: nobody(), weakServices: nobody() },
+    additionsOf(basis.secrets),
+  )
+
+function* findPending(basis: Basis, committed: Job<KeyFindings>, pending: AuthPending): Work<KeyFindings> {
+  return yield* findAfter(basis, yield* awaited(committed), keyChanges(pending))
+}
+
+const ENTITY_WORK = 1 / 16
+const PARSE_WORK = 1 / 4
+
+function* findAfter(
+  { validatesAll, hasPolicy }: Basis,
+  before: KeyFindings,
+  changes: Iterable<KeyServerIncremental>,
+): Work<KeyFindings> {
+  const badCaps = before.badCaps.clone()
+  const [weakClients, weakServices] = [before.weakClients.clone(), before.weakServices.clone()]
+  // Thousands of daemons have the same capabilities.
+  const parsed = new Map<string, string | undefined>()
+  const problemsOf = ({ name, auth }: KeyEntry): readonly string[] =>
+    [...auth.caps].flatMap(([service, bytes]) => {
+      const text = `${service.length} ${service}${bytes.toString('latin1')}`
+      if (!parsed.has(text)) parsed.set(text, problemOf(service, bytes, validatesAll))
+      const problem = parsed.get(text)
+      return problem === undefined ? [] : `${printEntityName(name)} ${problem}`
+    })
+  for (const change of changes) {
+    if (change.op !== 'add' && change.op !== 'del') continue
+    const { op, name } = change
+    const { size } = parsed
+    const problems = op === 'add' ? problemsOf(change) : []
+    note(badCaps, printEntityName(name), problems.length === 0 ? undefined : problems)
+    const weakness = op === 'add' && hasPolicy ? weaknessOf(change) : undefined
+    note(name.type === ENTITY_TYPE.client ? weakClients : weakServices, entityNameKey(name), weakness)
+    yield ENTITY_WORK + PARSE_WORK * (parsed.size - size)
+  }
+  return { badCaps, weakClients, weakServices }
+}
+
+const note = <A>(all: ByEntity<A>, key: string, finding: A | undefined): void => {
+  if (finding === undefined) all.delete(sortable(key))
+  else all.set(sortable(key), finding)
+}
+
+const weaknessOf = ({ name, auth: { key } }: KeyEntry): string | undefined =>
+  isWeak(key.type)
+    ? `entity ${printEntityName(name)} using insecure key type: ${cryptoTypeName(key.type)}`
+    : undefined
+
+const problemOf = (service: string, caps: Buffer, validatesAll: boolean): string | undefined => {
+  const text = capsText(caps)
+  return text === undefined ? 'corrupt capability encoding' : capsProblem(service, text, validatesAll)
+}

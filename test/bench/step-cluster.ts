@@ -1,19 +1,23 @@
 /** The simulated cluster of `make bench-steps`, of the size that the command line asks for, and the times of its steps. */
 import { parseArgs } from 'node:util'
+import { printCryptoKey } from '../../src/auth/crypto-key.ts'
 import { known } from '../../src/base/assert.ts'
 import type { PgId } from '../../src/codec/type/pg.ts'
 import { type PgKey, pgKey } from '../../src/codec/type/pg-key.ts'
+import { releaseOfName } from '../../src/codec/type/release.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { type OsdMap, type UpmapItems } from '../../src/map/osd-map/osd-map.ts'
 import { placementOf } from '../../src/map/osd-map/placement.ts'
+import { factsOfRelease } from '../../src/map/release.ts'
 import { encodeMessage, type Message } from '../../src/message/message.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
 import type { Peer } from '../../src/net/contract.ts'
+import { lightKey } from '../light/light-cluster.ts'
 import { MANAGER_SUBSCRIPTIONS } from '../light/manager-message.ts'
-import { largeMap, osdPeer } from '../monitor/large-cluster.ts'
+import { largeMap, osdPeer, withSmallPools } from '../monitor/large-cluster.ts'
 import { firstStore, type SimulatedMon } from '../monitor/simulated-mon.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
@@ -25,6 +29,8 @@ export const { values: options } = parseArgs({
     pgs: { type: 'string', default: '262144' },
     clients: { type: 'string', default: '5000' },
     upmaps: { type: 'string', default: '20000' },
+    pools: { type: 'string', default: '200' },
+    release: { type: 'string', default: 'pacific' },
     only: { type: 'string' },
     profile: { type: 'boolean', default: false },
     top: { type: 'string', default: '3' },
@@ -35,6 +41,9 @@ export const [OSDS, PGS, CLIENTS] = [options.osds, options.pgs, options.clients]
   number,
   number,
 ]
+export const RELEASE_NUMBER = known(releaseOfName(options.release), `a release '${options.release}'`)
+/** Those of all daemons and clients. */
+export const FEATURES = factsOfRelease(RELEASE_NUMBER).connectionFeatures
 /** Until silent OSDs are marked down, and then out; in place of 15 and 10 minutes. */
 export const TIMEOUT_S = 120
 export const FIRST_OSD = 1_000_000
@@ -113,6 +122,18 @@ const withPoolsCreated = (state: MonitorState): MonitorState => {
   return { ...state, services: { ...state.services, osdmap: { ...osdmap, creatingPgs } } }
 }
 
+/** An entity in a keyring. */
+export const keyOf = (entity: string, mon: string, osd: string): string =>
+  `[${entity}]\nkey = ${printCryptoKey(lightKey(entity))}\ncaps mon = "${mon}"\ncaps osd = "${osd}"\n`
+
+const keyring = (): Buffer =>
+  Buffer.from(
+    [
+      ...Array.from({ length: OSDS }, (_, osd) => keyOf(`osd.${osd}`, 'allow profile osd', 'allow *')),
+      ...Array.from({ length: CLIENTS }, (_, i) => keyOf(`client.c${i}`, 'profile rbd', 'profile rbd')),
+    ].join(''),
+  )
+
 export class Cluster {
   readonly quorum: SimulatedQuorum
   steps = new Steps()
@@ -137,12 +158,26 @@ export class Cluster {
   }
 
   create(): void {
-    const mkfs = put('mkfs', 'osdmap', osdMapBytes(balanced(largeMap(OSDS, PGS), Number(options.upmaps))))
-    const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs]))
+    const map = balanced(withSmallPools(largeMap(OSDS, PGS), Number(options.pools)), Number(options.upmaps))
+    const osds = map.osds.map((osd) => ({ ...osd, xinfo: { ...osd.xinfo, features: FEATURES } }))
+    const mkfs = put('mkfs', 'osdmap', osdMapBytes({ ...map, osds }))
+    const store = firstStore(['a', 'b', 'c']).apply(transactionOf([mkfs, put('mkfs', 'keyring', keyring())]))
     for (const mon of this.quorum.mons) this.quorum.start(mon.index, store)
     this.settle()
     for (const mon of this.quorum.mons) mon.state = withPoolsCreated(mon.state)
     this.quorum.ask(0, { prefix: 'osd unset', key: 'noup' })
+    if (this.leader.state.monmap.minMonRelease < RELEASE_NUMBER) this.upgrade()
+  }
+
+  /** An upgraded cluster has more to do than a new one: from release 20 on, each of its keys has a line in a health check. */
+  private upgrade(): void {
+    const { quorum } = this
+    const to = { release: options.release, yes_i_really_mean_it: true }
+    quorum.ask(0, { prefix: 'mon set-min-release', ...to })
+    quorum.until(() => quorum.mons.every(({ state }) => state.monmap.minMonRelease === RELEASE_NUMBER))
+    this.settle()
+    const { code, text } = quorum.ask(0, { prefix: 'osd require-osd-release', ...to })
+    if (code !== 0) throw new Error(text)
   }
 
   get leader(): SimulatedMon {
@@ -181,7 +216,11 @@ export class Cluster {
       const connection = first + i
       const mon = this.monOf(i)
       if (!mon.up || mon.state.sessions.has(connection)) continue
-      this.quorum.happen(mon, { _tag: 'ConnectionReady', connection, peer: peerOf(i) })
+      this.quorum.happen(mon, {
+        _tag: 'ConnectionReady',
+        connection,
+        peer: { ...peerOf(i), features: FEATURES },
+      })
       const what = new Map(namesOf(i).map((name) => [name, { start: 0n, onetime: false }]))
       this.send(first, i, { _tag: 'MMonSubscribe', what, hostname: 'h' })
     }

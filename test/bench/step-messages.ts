@@ -6,7 +6,7 @@ import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
 import type { Message } from '../../src/message/message.ts'
 import { bootAt, classCommand, clientAddrsOf, pgsOf, placeCommand } from '../monitor/large-cluster.ts'
 import { FSID } from '../service/context.ts'
-import { type Cluster, OSDS, TIMEOUT_S } from './step-cluster.ts'
+import { type Cluster, FEATURES, OSDS, TIMEOUT_S } from './step-cluster.ts'
 
 export const command = (fields: Readonly<Record<string, unknown>>): Message => ({
   _tag: 'MMonCommand',
@@ -62,7 +62,11 @@ const metadataOf = (osd: number): ReadonlyMap<string, string> =>
 
 export const bootAll = (cluster: Cluster): void => {
   for (const fields of [classCommand, placeCommand]) cluster.osds((osd) => command(fields(osd)))
-  cluster.osds((osd) => ({ ...bootAt(cluster.map.epoch, osd), metadata: metadataOf(osd) }))
+  cluster.osds((osd) => ({
+    ...bootAt(cluster.map.epoch, osd),
+    osdFeatures: FEATURES,
+    metadata: metadataOf(osd),
+  }))
   cluster.quorum.until(() => countUpOsds(cluster.map) === OSDS, 120_000, 'all OSDs are up')
   cluster.quorum.wait(5000)
 }

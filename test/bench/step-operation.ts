@@ -1,24 +1,20 @@
 /** What operators do to a large cluster as a whole: the last rows of `make bench-steps`. */
-import { printCryptoKey } from '../../src/auth/crypto-key.ts'
 import { crushMapBytes } from '../../src/map/crush/codec.ts'
 import { OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
-import { lightKey } from '../light/light-cluster.ts'
 import { OSDS_PER_HOST, RACK_OSDS } from '../monitor/large-cluster.ts'
-import { CLIENTS, type Cluster, FIRST_CLIENT, OSDS, PGS } from './step-cluster.ts'
+import { CLIENTS, type Cluster, FIRST_CLIENT, keyOf, OSDS, PGS } from './step-cluster.ts'
 import { beacon, carryOut, command, type Fields, subscribe } from './step-messages.ts'
 
 const POOLS = 1000
 const ALL_OSDS = Array.from({ length: OSDS }, (_, osd) => osd)
-
-const keyOf = (osd: number): string =>
-  `[client.n${osd}]\nkey = ${printCryptoKey(lightKey(`${osd}`))}\ncaps mon = "profile rbd"\ncaps osd = "profile rbd pool=p${osd}"\n`
 
 export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = {
   'large inputs': (cluster) => {
     carryOut(cluster, { prefix: 'osd setcrushmap' }, crushMapBytes(cluster.map.crush))
     const weights = JSON.stringify(Object.fromEntries(ALL_OSDS.map((osd) => [osd, `${OSD_WEIGHT_IN - osd}`])))
     carryOut(cluster, { prefix: 'osd reweightn', weights })
-    carryOut(cluster, { prefix: 'auth import' }, ALL_OSDS.map(keyOf).join(''))
+    const keys = ALL_OSDS.map((i) => keyOf(`client.n${i}`, 'profile rbd', `profile rbd pool=p${i}`))
+    carryOut(cluster, { prefix: 'auth import' }, keys.join(''))
     const sections = ALL_OSDS.map((osd) => `[osd.${osd}]\nosd_memory_target = 4G\n`)
     carryOut(cluster, { prefix: 'config assimilate-conf' }, sections.join(''))
   },

@@ -2,12 +2,12 @@
  * `make bench-steps`: plays disasters of a large cluster to a simulated quorum of three, and prints the longest steps of
  * each. While a monitor is in a step it answers nobody, and after a second of silence the others depose it.
  *
- *   npx tsx test/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--only silent,boots] [--top 3] [--profile]
+ *   npx tsx test/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--pools 200]
+ *     [--release tentacle] [--only silent,boots] [--top 3] [--profile]
  */
 import { known } from '../../src/base/assert.ts'
 import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
-import { RELEASE } from '../../src/codec/type/release.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
 import { pinnedEpochs } from '../../src/service/osdmap/manifest.ts'
 import { aligned } from '../aligned.ts'
@@ -27,6 +27,7 @@ import {
   OSDS,
   PGS,
   primaryGroups,
+  RELEASE_NUMBER,
   STEP_MS_MAX,
   Steps,
   TIMEOUT_S,
@@ -155,7 +156,11 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     const [name, value] = ['osd_max_backfills', '2']
     for (let osd = 0; osd < OSDS; osd++) {
       const who = `osd.${osd}`
-      cluster.send(FIRST_CLIENT, osd % CLIENTS, command({ prefix: 'auth get-or-create', entity: who, caps }))
+      cluster.send(
+        FIRST_CLIENT,
+        osd % CLIENTS,
+        command({ prefix: 'auth get-or-create', entity: `osd.${OSDS + osd}`, caps }),
+      )
       cluster.send(FIRST_CLIENT, osd % CLIENTS, command({ prefix: 'config set', who, name, value }))
     }
     for (let i = 0; i < CLIENTS; i++) {
@@ -181,7 +186,7 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
       cluster.send(FIRST_CLIENT, 0, told({ prefix: 'sessions', format }))
       cluster.quorum.wait(500)
     }
-    for (const { signature, perms } of monCommands(RELEASE.pacific)) {
+    for (const { signature, perms } of monCommands(RELEASE_NUMBER)) {
       const [prefix = '', ...args] = signature.split(' name=')
       if (perms.includes('w') || !args.every((arg) => arg.includes('req=false'))) continue
       for (const format of FORMATS) cluster.send(FIRST_CLIENT, 0, command({ prefix, format }))

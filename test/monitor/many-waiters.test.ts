@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../src/codec/type/release.ts'
+import { POOL_TYPE } from '../../src/map/osd-map/constant.ts'
 import { encodeMessage, type Message } from '../../src/message/message.ts'
 import { heavyWorkOf, workOf } from '../../src/monitor/request/work.ts'
 import { goodCommand } from '../service/command-of.ts'
@@ -76,7 +77,7 @@ describe('a waiting request', () => {
   }
   const workFor = (fields: Readonly<Record<string, unknown>>): number => heavyWorkOf(requestOf(fields), map)
 
-  it('that places a group counts for more when most OSDs are out', () => {
+  it('that places a group counts for more when most OSDs are out, and with erasure codes', () => {
     const waiter = {
       until: { _tag: 'Writeable' },
       request: requestOf({ prefix: 'pg repeer', pgid: '1.0' }),
@@ -84,6 +85,12 @@ describe('a waiting request', () => {
     } as const
     const osds = map.osds.map((osd, id) => (id < 2 ? osd : { ...osd, weight: 0 }))
     assert.deepEqual([workOf(waiter, map), workOf(waiter, { ...map, osds })], [7, 49])
+    const pools = new Map([[1n, { ...map.pools.get(1n)!, type: POOL_TYPE.erasure, size: 11 }]])
+    const allOut = osds.map((osd) => ({ ...osd, weight: 0 }))
+    assert.deepEqual(
+      [workOf(waiter, { ...map, pools }), workOf(waiter, { ...map, pools, osds: allOut })],
+      [15, 444],
+    )
   })
 
   it('is heavy when its work grows with the cluster', () => {

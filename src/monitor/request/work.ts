@@ -1,5 +1,8 @@
 /** How much work a request is expected to be, in the units of WORK_MAX in turn.ts. */
+import { parsePgKey, pgOfKey } from '../../codec/type/pg-key.ts'
+import { POOL_TYPE } from '../../map/osd-map/constant.ts'
 import { countInOsds, countOsds, type OsdMap } from '../../map/osd-map/osd-map.ts'
+import type { Pool } from '../../map/osd-map/pool.ts'
 import { POOL_OP } from '../../message/pool-op.ts'
 import type { Command, Request } from '../../service/contract.ts'
 import { isEveryOsd } from '../../service/osdmap/osd/osd-id.ts'
@@ -7,9 +10,12 @@ import type { Waiter } from './state.ts'
 
 /** Work for any request. */
 export const REQUEST_WORK = 4
-/** For CRUSH to place a group while all OSDs are in. It tries again for each OSD that is out, up to a limit. */
-const PLACE_WORK = 3
-const TRIES_MAX = 15
+/**
+ * For CRUSH to place a copy or a shard while all OSDs are in. It tries again for each OSD that is out, up to a limit, which rules
+ * for erasure codes raise.
+ */
+const PLACE_WORK = 1
+const TRIES_MAX = { replicated: 15, erasure: 40 }
 const PLACES_GROUP = /^(pg repeer|osd pg-)/
 /** For each group of a beacon. */
 const BEACON_GROUP_WORK = 1 / 16
@@ -46,14 +52,23 @@ const isHeavy = ({ command, message }: Request): boolean =>
 
 const mapWork = (map: OsdMap): number => Math.max(HEAVY_WORK_MIN, map.osds.length / OSDS_PER_WORK)
 
-const placeWork = (map: OsdMap): number =>
-  PLACE_WORK * Math.min(TRIES_MAX, (countOsds(map) + 1) / (countInOsds(map) + 1))
+const placeWork = (map: OsdMap, pool: Pool | undefined): number => {
+  if (pool === undefined) return 0
+  const triesMax = pool.type === POOL_TYPE.erasure ? TRIES_MAX.erasure : TRIES_MAX.replicated
+  return PLACE_WORK * pool.size * Math.min(triesMax, (countOsds(map) + 1) / (countInOsds(map) + 1))
+}
+
+const poolOfGroup = (map: OsdMap, { fields }: Command): Pool | undefined => {
+  const pgid = fields.get('pgid')
+  const key = typeof pgid === 'string' ? parsePgKey(pgid.toLowerCase()) : undefined
+  return key === undefined ? undefined : map.pools.get(pgOfKey(key).pool)
+}
 
 /** 0 for a request whose update does not grow with the cluster. */
 export const heavyWorkOf = (request: Request, map: OsdMap): number => (isHeavy(request) ? mapWork(map) : 0)
 
 export const workOf = ({ until, request }: Waiter, map: OsdMap): number => {
-  const { message } = request
+  const { message, command } = request
   // Most of those that wait to read change nothing: each OSD sends two when it starts. For the others, see `fitsIntoStep`.
   const heavy = until._tag === 'Readable' ? 0 : heavyWorkOf(request, map)
   if (heavy > 0) return heavy
@@ -63,8 +78,10 @@ export const workOf = ({ until, request }: Waiter, map: OsdMap): number => {
     return (
       REQUEST_WORK + Math.min(PURGED_WORK_MAX, PURGED_EPOCH_WORK * Math.max(0, message.last - message.start))
     )
-  if (message._tag === 'MOSDPGTemp') return REQUEST_WORK + placeWork(map) * message.pgTemp.length
-  if (PLACES_GROUP.test(request.command?.prefix ?? '')) return REQUEST_WORK + placeWork(map)
+  if (message._tag === 'MOSDPGTemp')
+    return message.pgTemp.reduce((sum, [{ pool }]) => sum + placeWork(map, map.pools.get(pool)), REQUEST_WORK)
+  if (command !== undefined && PLACES_GROUP.test(command.prefix))
+    return REQUEST_WORK + placeWork(map, poolOfGroup(map, command))
   if (message._tag === 'MOSDBeacon') return REQUEST_WORK + BEACON_GROUP_WORK * message.pgs.length
   return REQUEST_WORK
 }

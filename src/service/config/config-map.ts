@@ -102,18 +102,17 @@ const byNameAndKey = (a: MaskedValue, b: MaskedValue): number =>
 
 /** Builds the map from entries that name their section; it does not validate them. */
 export const configMapOf = (entries: Iterable<readonly [section: string, value: MaskedValue]>): ConfigMap => {
-  const sections = new Map<string, MaskedValue[]>()
+  const [byType, byId] = [new Map<string, MaskedValue[]>(), new Map<string, MaskedValue[]>()]
   for (const [section, value] of entries) {
-    const values = sections.get(section) ?? []
-    values.push(value)
-    sections.set(section, values)
+    const sections = section.includes('.') ? byId : byType
+    const values = sections.get(section)
+    if (values === undefined) sections.set(section, [value])
+    else values.push(value)
   }
-  const sorted = [...sections].map(([section, values]) => [section, values.sort(byNameAndKey)] as const)
-  return {
-    global: sections.get('global') ?? [],
-    byType: new Map(sorted.filter(([section]) => section !== 'global' && !section.includes('.'))),
-    byId: new Map(sorted.filter(([section]) => section.includes('.'))),
-  }
+  for (const sections of [byType, byId]) sections.forEach((values) => values.sort(byNameAndKey))
+  const global = byType.get('global') ?? []
+  byType.delete('global')
+  return { global, byType, byId }
 }
 
 /** A section by its name. */

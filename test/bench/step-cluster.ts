@@ -30,7 +30,7 @@ export const { values: options } = parseArgs({
     clients: { type: 'string', default: '5000' },
     upmaps: { type: 'string', default: '20000' },
     pools: { type: 'string', default: '200' },
-    release: { type: 'string', default: 'pacific' },
+    release: { type: 'string', default: 'tentacle' },
     only: { type: 'string' },
     profile: { type: 'boolean', default: false },
     top: { type: 'string', default: '3' },

@@ -3,7 +3,7 @@
  * each. While a monitor is in a step it answers nobody, and after a second of silence the others depose it.
  *
  *   npx tsx test/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--pools 200]
- *     [--release tentacle] [--only silent,boots] [--top 3] [--profile]
+ *     [--release pacific] [--only silent,boots] [--top 3] [--profile]
  */
 import { known } from '../../src/base/assert.ts'
 import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'

@@ -69,6 +69,9 @@ export const printGeneral = (value: number, digits = 6): string => {
 export const formatJson = (value: Json, pretty = false): string =>
   pretty ? `${printValue(value, '\n')}\n` : printValue(value, undefined)
 
+/** `value`, printed now, as a part of many later texts of `formatJson` that are not pretty. */
+export const printedJson = (value: Json): Json => new JsonNumber(formatJson(value))
+
 /** The text of `formatJson` in pieces: one for each item of a list. */
 export function* jsonPieces(value: Json, pretty: boolean): Generator<string> {
   yield* piecesOf(value, pretty ? '\n' : undefined)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { gatherHealth } from '../../src/service/health/gather.ts'
 import type { SimulatedClient } from './simulated-client.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
 
@@ -32,6 +33,20 @@ describe('the digest for managers', () => {
     quorum.wait(100)
     assert.equal(client.all('MMgrDigest').length, 2)
     assert.match(healthOf(client), /OSDMAP_FLAGS/)
+  })
+
+  it('has the text of health detail, and prints the details of a check once', () => {
+    const [quorum, client] = subscribed()
+    quorum.crash(2)
+    quorum.wait(3 * DIGEST_MS)
+    const { data } = quorum.ask(1, { prefix: 'health', detail: 'detail', format: 'json' })
+    assert.match(data, /"detail":\[\{"message":"mon\.c /)
+    const check = gatherHealth(quorum.mon(1).state).get('MON_DOWN')!
+    const { detail } = check
+    let reads = 0
+    Object.defineProperty(check, 'detail', { get: () => (reads++, detail) })
+    quorum.wait(2 * DIGEST_MS)
+    assert.deepEqual([healthOf(client), reads], [data.trim(), 0])
   })
 
   it('is still sent after an election', () => {

@@ -7,7 +7,7 @@
 import { formatJson } from '../../base/json.ts'
 import { wireBytes } from '../../base/text.ts'
 import { SERVICE_ORDER } from '../../service/contract.ts'
-import { healthJson } from '../../service/health/status.ts'
+import { healthDetailText } from '../../service/health/status.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { type Changes, touches } from '../../store/changes.ts'
 import type { SessionState } from './state.ts'
@@ -39,7 +39,7 @@ export const sendMgrDigests = (turn: Turn<'session'>): void => {
   const { phase } = turn.state
   if (phase !== 'leader' && phase !== 'peon') return
   const monStatusJsonBytes = wireBytes(formatJson(monStatusJson(turn.state, turn.now), false))
-  const healthJsonBytes = wireBytes(formatJson(healthJson(healthOf(contextOf(turn)), true), false))
+  const healthJsonBytes = wireBytes(healthDetailText(healthOf(contextOf(turn))))
   for (const [connection, session] of subscribers) {
     turn.send(connection, {
       _tag: 'MMgrDigest',

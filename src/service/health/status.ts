@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/HealthMonitor.cc get_health_status; src/mon/health_check.h.
  */
-import type { Json, JsonRecord } from '../../base/json.ts'
+import { formatJson, type Json, type JsonRecord, printedJson } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printTimespan } from '../../base/timespan.ts'
 import { msOfUtime, printUtime } from '../../codec/type/utime.ts'
@@ -49,19 +49,40 @@ export const overallHealth = (health: Health): number =>
     .filter(([code]) => !isMuted(health, code))
     .reduce<number>((worst, [, check]) => Math.min(worst, check.severity), HEALTH.OK)
 
+const detailJson = ({ detail }: HealthCheck): Json => detail.map((message) => ({ message }))
+
 /** `{status, checks, mutes}` of `health -f json`. */
-export const healthJson = (health: Health, detail: boolean): JsonRecord => ({
+export const healthJson = (health: Health, detail: boolean): JsonRecord =>
+  healthJsonWith(health, detail ? detailJson : undefined)
+
+// A check may have a line for each key or OSD, and stay the same for months.
+const printedDetails = new WeakMap<HealthCheck, Json>()
+
+/** The text of `health detail -f json`. */
+export const healthDetailText = (health: Health): string =>
+  formatJson(
+    healthJsonWith(health, (check) => {
+      const printed = printedDetails.get(check) ?? printedJson(detailJson(check))
+      printedDetails.set(check, printed)
+      return printed
+    }),
+  )
+
+const healthJsonWith = (health: Health, detailOf?: (check: HealthCheck) => Json): JsonRecord => ({
   status: healthStatusName(overallHealth(health)),
   checks: new Map<string, Json>(
-    [...health.checks].map(([code, check]) => [code, checkJson(check, detail, isMuted(health, code))]),
+    [...health.checks].map(([code, check]) => [
+      code,
+      checkJson(check, detailOf?.(check), isMuted(health, code)),
+    ]),
   ),
   mutes: [...sortedEntries(health.mutes, byBytes)].map(([, mute]) => muteJson(mute)),
 })
 
-const checkJson = (check: HealthCheck, detail: boolean, muted: boolean): JsonRecord => ({
+const checkJson = (check: HealthCheck, detail: Json | undefined, muted: boolean): JsonRecord => ({
   severity: healthStatusName(check.severity),
   summary: { message: check.summary, count: check.count },
-  ...(detail ? { detail: check.detail.map((message) => ({ message })) } : {}),
+  ...(detail === undefined ? {} : { detail }),
   muted,
 })
 

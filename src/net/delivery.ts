@@ -5,9 +5,12 @@
  * Clients' events are delivered for CLIENTS_MS in each turn of the event loop. The others wait, so that the next turn can
  * read what peer monitors have sent meanwhile.
  *
- * Limits: WAITING_EVENTS_MAX events and WAITING_BYTES_MAX of messages wait; beyond that, all are delivered at once, which
- * leaves new messages in the sockets.
+ * When many wait, clients' bytes are still taken from their sockets, but their frames are read later. The system reports ready
+ * sockets in rotation (epoll_wait(2), notes), so a peer monitor's is read only after all others: that must take little time.
+ *
+ * Limits: WAITING_EVENTS_MAX events and WAITING_BYTES_MAX of messages wait; beyond that, they are delivered at once.
  */
+import { EMPTY_FIFO, type Fifo, oldest, pushed, shifted } from '../base/fifo.ts'
 import type { NetEvent } from './contract.ts'
 import { CLIENTS_MS, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from './limit.ts'
 import { messageBytes } from './msgr2/session.ts'
@@ -20,6 +23,8 @@ export class Delivery {
   /** How many of `waiting` have been delivered. */
   private done = 0
   private waitingBytes = 0
+  /** Each reads the frames of one client. */
+  private unread: Fifo<() => void> = EMPTY_FIFO
   /** When the first client's event of this turn was delivered. */
   private turnBeganMs: number | undefined
   private isScheduled = false
@@ -41,7 +46,18 @@ export class Delivery {
     queueMicrotask(() => this.run())
   }
 
+  /** Whether a client's frames have to wait. Then `read` is called when the events before them have been delivered. */
+  readonly postpones = (read: () => void): boolean => {
+    const isBehind =
+      this.unread.length > 0 ||
+      2 * (this.waiting.length - this.done) >= WAITING_EVENTS_MAX ||
+      2 * this.waitingBytes >= WAITING_BYTES_MAX
+    if (isBehind) this.unread = pushed(this.unread, read)
+    return isBehind
+  }
+
   clear(): void {
+    this.unread = EMPTY_FIFO
     this.urgent = []
     this.waiting = []
     this.done = 0
@@ -56,6 +72,7 @@ export class Delivery {
   private next(): NetEvent | undefined {
     const urgent = this.urgent.shift()
     if (urgent !== undefined) return urgent
+    while (this.waiting.length === 0 && this.unread.length > 0 && this.hasTime()) this.readOldest()
     const event = this.waiting[this.done]
     if (event === undefined || !this.hasTime()) return undefined
     this.waitingBytes -= bytesOf(event)
@@ -65,6 +82,12 @@ export class Delivery {
       this.done = 0
     }
     return event
+  }
+
+  private readOldest(): void {
+    const read = oldest(this.unread)
+    this.unread = shifted(this.unread)
+    read?.()
   }
 
   private hasTime(): boolean {

@@ -85,6 +85,8 @@ export const ARRIVALS_MAX = 4096
 
 /** How long the events of clients are handled before peer monitors are read again. */
 export const CLIENTS_MS = 20
-/** Events of clients that wait meanwhile, and the bytes of their messages. Beyond that, peer monitors wait. */
+/** Events of clients that wait meanwhile, and the bytes of their messages. From half as many on, further frames stay unread. */
 export const WAITING_EVENTS_MAX = 1024
 export const WAITING_BYTES_MAX = 32 * 1024 * 1024
+/** Bytes of one client that wait unread then. Beyond that, its socket is paused. */
+export const UNREAD_BYTES_MAX = 64 * 1024

@@ -97,6 +97,7 @@ export class LossyConnection implements Connection, LinkHandler {
     this.outSeq = numbering?.outSeq ?? 0n
     this.incoming = peer.incoming
     link.handOver(this)
+    link.readInTurn(this.net.postpones)
     this.net.log.debug('connection established', {
       connection: this.id,
       peer: printAddrvec(peer.addrs),

@@ -82,6 +82,7 @@ export interface NetContext {
   readonly own: (peerType: number) => Own
   /** `isUrgent`: of a peer monitor; see delivery.ts. */
   readonly emit: (event: NetEvent, isUrgent?: boolean) => void
+  readonly postpones: (read: () => void) => boolean
   /** Greater than every earlier one and than `above`. */
   readonly nextGlobalSeq: (above?: bigint) => bigint
   /** Random, not 0. */

@@ -8,7 +8,7 @@ import type { Socket } from 'node:net'
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkTurns, PIECE_BYTES } from './bulk-turns.ts'
 import type { HeldBytes } from './held-bytes.ts'
-import { LATE_MS, UNSENT_BYTES_MAX } from './limit.ts'
+import { LATE_MS, UNREAD_BYTES_MAX, UNSENT_BYTES_MAX } from './limit.ts'
 import { Outbox } from './outbox.ts'
 import type { Outgoing } from './outgoing.ts'
 
@@ -44,6 +44,9 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private readonly outbox: Outbox
   private closed = false
   private isTrusted = false
+  /** See `readInTurn`. */
+  private postpones: ((read: () => void) => boolean) | undefined
+  private isPostponed = false
   private flushScheduled = false
   private lateFlush: NodeJS.Timeout | undefined
   private readonly unsentBytesMax: number
@@ -63,12 +66,14 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     socket.on('data', (chunk) => {
       this.heardMs = options.now()
       this.push(chunk)
-      while (!this.closed && this.readOne());
-      if (!this.closed) this.handler.chunkDone()
+      this.isPostponed ||= this.postpones?.(this.readPostponed) === true
+      if (!this.isPostponed) this.readAll()
+      else if (this.pendingBytes > UNREAD_BYTES_MAX) socket.pause()
       this.held?.moved(this, chunk.length)
     })
     socket.on('error', (error) => (cause = error.message))
     socket.on('close', () => {
+      if (this.isPostponed) this.readAll()
       this.uncount()
       this.outbox.drop()
       this.lose(cause)
@@ -100,6 +105,11 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.uncount()
     this.isTrusted = true
     this.outbox.isUrgent = true
+  }
+
+  /** The peer is a client, whose frames may have to wait; see `postpones` in delivery.ts. */
+  readInTurn(postpones: (read: () => void) => boolean): void {
+    this.postpones = postpones
   }
 
   /** Sends what was written, then closes. The handler is not called again. */
@@ -139,6 +149,17 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   /** For data that can wait to be sent together with the next write. */
   protected scheduleLateFlush(): void {
     this.lateFlush ??= setTimeout(() => this.flush(), LATE_MS)
+  }
+
+  private readAll(): void {
+    while (!this.closed && this.readOne());
+    if (!this.closed) this.handler.chunkDone()
+  }
+
+  private readonly readPostponed = (): void => {
+    this.isPostponed = false
+    this.readAll()
+    this.socket.resume()
   }
 
   private uncount(): void {

@@ -90,6 +90,18 @@ const untilLoss = async (scene: Scene, isEnough: (up: number) => boolean): Promi
   return true
 }
 
+/** Until the fleet's processes have said so, their counts are those from before, and would pass for a recovery. */
+const killInFleet = async (
+  { fleet }: Scene,
+  whom: typeof ALL | typeof THIRD | typeof CLIENTS,
+): Promise<void> => {
+  const { osds } = fleet.size
+  const left = whom.every === 0 ? osds : osds - Math.ceil(osds / whom.every)
+  fleet.order({ _tag: 'Kill', ...whom })
+  await sleep(DARK_MS)
+  while (fleet.counts.active > left || (whom.clientsToo && fleet.counts.served > 0)) await sleep(POLL_MS)
+}
+
 /** Not a disaster: OSDs that have never run, with no osdmap. */
 export const FIRST_START: Disaster = {
   title: 'first start of all OSDs and clients',
@@ -106,8 +118,7 @@ export const DISASTERS: readonly Disaster[] = [
     restartsMonitors: true,
     strike: async (scene) => {
       killMonitors(scene)
-      scene.fleet.order({ _tag: 'Kill', ...ALL })
-      await sleep(DARK_MS)
+      await killInFleet(scene, ALL)
       scene.fleet.order({ _tag: 'Start', ...ALL })
       void startMonitors(scene)
     },
@@ -115,10 +126,9 @@ export const DISASTERS: readonly Disaster[] = [
   {
     title: 'power failure of a third of the OSDs',
     restartsMonitors: false,
-    strike: async ({ fleet }) => {
-      fleet.order({ _tag: 'Kill', ...THIRD })
-      await sleep(DARK_MS)
-      fleet.order({ _tag: 'Start', ...THIRD })
+    strike: async (scene) => {
+      await killInFleet(scene, THIRD)
+      scene.fleet.order({ _tag: 'Start', ...THIRD })
     },
   },
   {
@@ -157,10 +167,9 @@ export const DISASTERS: readonly Disaster[] = [
   {
     title: 'all clients return at once',
     restartsMonitors: false,
-    strike: async ({ fleet }) => {
-      fleet.order({ _tag: 'Kill', ...CLIENTS })
-      await sleep(DARK_MS)
-      fleet.order({ _tag: 'Start', ...CLIENTS })
+    strike: async (scene) => {
+      await killInFleet(scene, CLIENTS)
+      scene.fleet.order({ _tag: 'Start', ...CLIENTS })
     },
   },
 ]
@@ -212,6 +221,14 @@ const endedMonitor = ({ cluster, tell }: Scene): Outcome | undefined => {
   if (name === undefined) return undefined
   tell(`mon.${name} has ended:\n${cluster.log(name).trimEnd().split('\n').slice(-LOG_LINES).join('\n')}`)
   return { ...NOT_REACHED, recovery: { text: `mon.${name} has ended`, figure: NaN } }
+}
+
+/** The logs are removed with the cluster. */
+const tellElections = ({ cluster, tell }: Scene): void => {
+  for (const name of cluster.names) {
+    const lines = cluster.log(name).match(/^.*(bootstrap|calling monitor election).*$/gm) ?? []
+    tell(`mon.${name}:\n${lines.slice(-LOG_LINES).join('\n')}`)
+  }
 }
 
 const RESET_PEAK = '5'
@@ -286,6 +303,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   const seconds = await longestStep(scene)
   const all = Math.ceil((epoch - before.epoch) / 2)
   const late = Math.ceil((epoch - (disaster.restartsMonitors ? wholeEpoch : before.epoch)) / 2)
+  if (late > 0) tellElections(scene)
   const mib = peakMiB(scene)
   const processor = processorSince(scene, processorBefore)
   return {

@@ -57,7 +57,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'thread, with the garbage collections that fall into it; a full collection here works on the memory of all three. ' +
       'The column "without collections" counts the steps that are over the limit even without them. ' +
       'Node.js has the options that `bin/ceph-mon` gives it. The stores are in memory, and no messenger runs. A monitor that starts ' +
-      'or ends a store copy loads all maps in one step, but is in no quorum then. Operation 4 of ' +
+      'or ends a store copy loads all maps in one step, but is in no quorum then; a new cluster reads its keyring in one. Operation 4 of ' +
       'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',
   },
   {

@@ -27,6 +27,9 @@ const NOT_ASCII = /[\x80-\uffff]/
 export const sortable = (text: string): string =>
   NOT_ASCII.test(text) ? wireBytes(text).toString('latin1') : text
 
+/** The order of `<`, for texts that are `sortable`. */
+export const byCodeUnits: Compare<string> = (a, b) => (a < b ? -1 : a === b ? 0 : 1)
+
 /** The entries of a map, sorted by key. */
 export const sortedEntries = <K, V>(
   map: ReadonlyMap<K, V>,

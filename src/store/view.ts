@@ -9,7 +9,7 @@
  * A view without a disk holds everything and stays readable for ever, so a simulator can keep thousands.
  */
 import { BTree } from '../base/btree.ts'
-import { byBytes, sortable } from '../base/ordered.ts'
+import { byBytes, byCodeUnits, sortable } from '../base/ordered.ts'
 import type { Disk, DiskEntry } from './disk.ts'
 import { combinedKey, splitKey, u64Of } from './key.ts'
 import type { Op, Transaction } from './transaction.ts'
@@ -39,8 +39,6 @@ interface Unflushed {
 const PREFIX_END = '\x01'
 /** A value is copied when the buffer behind it is larger by more than this. */
 const SLACK_BYTES_MAX = 16_384
-
-const byCodeUnits = (a: string, b: string): number => (a < b ? -1 : a === b ? 0 : 1)
 
 export class StoreView {
   private readonly tree: Tree

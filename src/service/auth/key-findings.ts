@@ -9,7 +9,7 @@ import { capsText, type KeyEntry, type KeyMap } from '../../auth/entity-auth.ts'
 import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
 import { BTree } from '../../base/btree.ts'
 import { ForgetfulMap } from '../../base/forgetful-map.ts'
-import { sortable } from '../../base/ordered.ts'
+import { byCodeUnits, sortable } from '../../base/ordered.ts'
 import { awaited, Job, type Work } from '../../base/work.ts'
 import { CRYPTO_TYPE, cryptoTypeName } from '../../codec/type/crypto-type.ts'
 import { ENTITY_TYPE, entityNameKey, printEntityName } from '../../codec/type/entity-name.ts'
@@ -77,8 +77,7 @@ export const keepFindings = (context: Context, pending: AuthPending): void => {
     searches.set(secrets, { basis: { ...known.basis, secrets }, job: known.job })
 }
 
-const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
-const nobody = <A>(): ByEntity<A> => new BTree<string, A>(undefined, byText)
+const nobody = <A>(): ByEntity<A> => new BTree<string, A>(undefined, byCodeUnits)
 
 function* additionsOf(secrets: KeyMap): Generator<KeyServerIncremental> {
   for (const entry of secrets.values()) yield addEntity(entry)

@@ -10,6 +10,7 @@ import { compareUtime } from '../../../codec/type/utime.ts'
 import type { StoreWork } from '../../../store/long-range.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { serviceCommand } from '../../command.ts'
+import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { longFormatted } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
@@ -34,15 +35,8 @@ export const logLast = serviceCommand({
     const { num = NUM_DEFAULT, level, channel = CHANNEL_DEFAULT } = command.args
     const priority = level === undefined ? CLOG.info : levelOfName(level)
     if (priority === undefined) return failed(ERRNO.EINVAL, `Invalid severity '${level ?? ''}'`)
-    const { summary } = context.committed.logm
-    const [{ index }, lowest] = [summary, priority]
-    function* printed<A>(print: (entry: LogEntry) => A): StoreWork<A[]> {
-      const entries =
-        index === undefined || summary.tailByChannel.size > 0
-          ? lastOf(channelOf(summary, channel), num, lowest)
-          : (yield* storedLines(context.store, index, channel, num)).filter(({ prio }) => prio >= lowest)
-      return yield* mapped(entries, LINE_WORK, print)
-    }
+    const printed = <A>(print: (entry: LogEntry) => A): StoreWork<A[]> =>
+      printedLines(context, { channel, num, priority }, print)
     return longFormatted(
       command,
       printed(logEntryJson),
@@ -53,6 +47,19 @@ export const logLast = serviceCommand({
     )
   },
 })
+
+function* printedLines<A>(
+  { committed, store }: Context,
+  { channel, num, priority }: { readonly channel: string; readonly num: number; readonly priority: number },
+  print: (entry: LogEntry) => A,
+): StoreWork<A[]> {
+  const { summary } = committed.logm
+  const entries =
+    summary.index === undefined || summary.tailByChannel.size > 0
+      ? lastOf(channelOf(summary, channel), num, priority)
+      : (yield* storedLines(store, summary.index, channel, num)).filter(({ prio }) => prio >= priority)
+  return yield* mapped(entries, LINE_WORK, print)
+}
 
 function* storedLines(
   store: StoreView,

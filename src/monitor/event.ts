@@ -27,8 +27,8 @@ export interface Stamp {
 
 interface Haste {
   /**
-   * The step leaves the clients that it would serve to the timer `wake`. Set when their data is not in memory: a commit or a
-   * lease must not wait for the disk with them.
+   * The step leaves to timers the clients that it would serve, a forwarded request, or a stretch of a scrub. Set when their
+   * data is not in memory: a commit or a lease must not wait for the disk with them.
    */
   readonly isBrief?: true
 }

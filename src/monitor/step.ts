@@ -87,7 +87,7 @@ export const step = (
     handleEvent(turn, event)
     settle(turn, state.wakingCount === 0 || isWake)
   }
-  markingMiss(handle, () => turn.hasServed && !isWake)
+  markingMiss(handle, () => turn.hasBegunAvoidable && !isWake)
   const { counters, averages } = turn.state
   if (turn.counted.length > 0) turn.update({ counters: withCounted(counters, turn.counted) })
   if (turn.amounts.length > 0) turn.update({ averages: withAmounts(averages, turn.amounts) })

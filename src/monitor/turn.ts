@@ -53,8 +53,10 @@ export class Turn<O extends Owner = never> {
   readonly amounts: (readonly [AveragePath, number])[] = []
   /** How many waiting requests this turn has handled again. */
   wokenCount = 0
-  /** Whether it has begun to serve clients that have waited; see `serve`. */
-  hasServed = false
+  /** See `isBrief` in event.ts. */
+  readonly isBrief: boolean
+  /** Whether it has begun something that a brief turn leaves to a timer. */
+  hasBegunAvoidable = false
   private work: number
   private heavyWork = 0
   private readonly logLevelMax: number
@@ -76,7 +78,8 @@ export class Turn<O extends Owner = never> {
     this.entropy = event.entropy
     this.logLevelMax = event.logLevelMax ?? Infinity
     this.firstConfig = state.config
-    this.work = '_tag' in event && event.isBrief === true ? WORK_MAX : 0
+    this.isBrief = '_tag' in event && event.isBrief === true
+    this.work = this.isBrief ? WORK_MAX : 0
     this.received =
       '_tag' in event && event._tag === 'MessageReceived'
         ? { connection: event.connection, seq: event.raw.seq }
@@ -106,7 +109,16 @@ export class Turn<O extends Owner = never> {
   /** Counts work for waiting clients, which a turn without room leaves to the timer `wake`. Called before that work. */
   serve(units: number): void {
     this.work += units
-    this.hasServed ||= units > 0
+    this.hasBegunAvoidable ||= units > 0
+  }
+
+  /**
+   * Asked before work that may read old data, which the event's connection must not wait for. If the turn then misses a value,
+   * it is repeated as a brief one, and gets false: the caller leaves the work to a timer.
+   */
+  mayReadOld(): boolean {
+    this.hasBegunAvoidable ||= !this.isBrief
+    return !this.isBrief
   }
 
   /** How much more work this turn may do; 0 or less when the rest should wait for later steps. */

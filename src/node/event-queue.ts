@@ -5,17 +5,18 @@
  * neither heartbeats nor elections. Then the event is handled again, as if it had arrived only now. Events of the same lane,
  * such as the messages of one connection, keep their order and wait behind it.
  *
- * An event does not wait for the data of clients whom its step serves at the end, after a commit or an election: it is handled
- * again at once as a brief one, and the timer `wake` waits instead.
+ * An event does not wait for data that it can leave to a timer, such as that of the clients whom it serves after a commit: it is
+ * handled again at once as a brief one, and the timer waits instead.
  *
- * Limits: After MISSES_MAX misses, or when it needs more than RANGE_BYTES_MAX of ranges, which the cache would not keep for
- * it, an event reads from the disk directly, and all other events wait. So does the first event of a lane with more than
- * LANE_EVENTS_MAX.
+ * Limits: An event reads from the disk directly, and all other events wait, when the cache does not keep what it needs: after
+ * MISSES_MAX misses in ranges or of values that were loaded for it before, after RANGE_BYTES_MAX of ranges, or after VALUES_MAX
+ * values. So does the first event of a lane with more than LANE_EVENTS_MAX.
  */
 import type { MonitorEvent, Stamp, TimerName } from '../monitor/event.ts'
 import { missOf, type StoreMiss } from '../store/unread.ts'
 
 export const MISSES_MAX = 64
+export const VALUES_MAX = 4096
 export const LANE_EVENTS_MAX = 256
 export const RANGE_BYTES_MAX = 32 << 20
 /** Initial read-ahead in a range; each miss of the same event doubles it. */
@@ -28,13 +29,15 @@ export type Happening = Unstamped<MonitorEvent>
 /** What an event has had to wait for so far. */
 interface Tried {
   readonly misses: number
+  /** Keys of the values that were loaded; the first miss of each is not among `misses`. */
+  readonly values: readonly string[]
   /** Total size of the ranges read. */
   readonly rangeBytes: number
   /** What the next miss in a range reads ahead. */
   readonly aheadBytes: number
 }
 
-const UNTRIED: Tried = { misses: 0, rangeBytes: 0, aheadBytes: AHEAD_BYTES_MIN }
+const UNTRIED: Tried = { misses: 0, values: [], rangeBytes: 0, aheadBytes: AHEAD_BYTES_MIN }
 const WAITS: Tried = { ...UNTRIED, misses: MISSES_MAX }
 
 export interface EventQueueOptions {
@@ -107,15 +110,14 @@ export class EventQueue {
   /** False when the event lacks data, which is then being loaded. */
   private isHandled(lane: string, happening: Happening, tried: Tried): boolean {
     const { handle, readsWait, load } = this.options
-    const { misses, rangeBytes, aheadBytes } = tried
-    readsWait(misses >= MISSES_MAX || rangeBytes >= RANGE_BYTES_MAX)
+    const { misses, values, rangeBytes, aheadBytes } = tried
+    readsWait(misses >= MISSES_MAX || values.length >= VALUES_MAX || rangeBytes >= RANGE_BYTES_MAX)
     const first = missOf(() => handle(happening))
     const miss = first?.isAvoidable === true ? missOf(() => handle({ ...happening, isBrief: true })) : first
     if (miss === undefined) return true
     load(miss, aheadBytes, (isLoaded) => {
-      const next = miss.of === 'range' ? aheadRead(tried) : tried
       // After a failed load the event reads from the disk directly, and that read reports the error.
-      this.run(() => this.resume(lane, isLoaded ? { ...next, misses: misses + 1 } : WAITS))
+      this.run(() => this.resume(lane, isLoaded ? afterLoad(tried, miss) : WAITS))
     })
     return false
   }
@@ -132,10 +134,13 @@ export class EventQueue {
   }
 }
 
-/** The state after a miss in a range. */
-const aheadRead = ({ misses, rangeBytes, aheadBytes }: Tried): Tried => {
+const afterLoad = (tried: Tried, { of, key }: StoreMiss): Tried => {
+  const { misses, values, rangeBytes, aheadBytes } = tried
+  if (of === 'value' && !values.includes(key)) return { ...tried, values: [...values, key] }
+  if (of !== 'range') return { ...tried, misses: misses + 1 }
   const read = rangeBytes + aheadBytes
-  return { misses, rangeBytes: read, aheadBytes: Math.min(2 * aheadBytes, RANGE_BYTES_MAX - read) }
+  const ahead = Math.min(2 * aheadBytes, RANGE_BYTES_MAX - read)
+  return { misses: misses + 1, values, rangeBytes: read, aheadBytes: ahead }
 }
 
 const timerLane = (timer: TimerName): string => `timer ${timer}`

@@ -99,11 +99,11 @@ describe('mon scrub', () => {
     )
   })
 
-  it('restarts when an answer is missing and the stores have changed since the request', () => {
-    const quorum = formed(3, { mon_scrub_timeout: '2' })
+  it("restarts under Ceph's rule when an answer is missing and the stores have changed since the request", () => {
+    const quorum = formed(3, { mon_scrub_timeout: '2', monclave_strict_lease: 'false' })
     quorum.ask(0, { prefix: 'mon scrub' })
     const { scrub } = quorum.mon(0).state
-    assert.ok(scrub !== undefined)
+    assert.ok(scrub?._tag === 'Comparing')
     quorum.wait(3000)
     const older = { ...scrub, version: scrub.version - 1n }
     quorum.mon(0).state = { ...quorum.mon(0).state, scrub: older }

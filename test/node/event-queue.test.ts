@@ -5,22 +5,24 @@ import {
   LANE_EVENTS_MAX,
   MISSES_MAX,
   RANGE_BYTES_MAX,
+  VALUES_MAX,
   type Happening,
 } from '../../src/node/event-queue.ts'
 import { mustRead, type StoreMiss } from '../../src/store/unread.ts'
 
+const RANGE: StoreMiss = { _tag: 'StoreMiss', key: 'k', of: 'range' }
+
 /** A queue in which the events of the connections in `missing` need the disk, and a disk that loads only when told to. */
-const setUp = (isStarted = true) => {
+const setUp = (isStarted = true, nextMiss = () => RANGE) => {
   const missing = new Set<number>()
   const handled: string[] = []
   const mistakes: unknown[] = []
   const loads: { readonly aheadBytes: number; readonly done: (isLoaded: boolean) => void }[] = []
   let waits = true
-  const miss: StoreMiss = { _tag: 'StoreMiss', key: 'k', of: 'range' }
   const queue = new EventQueue({
     handle: (event) => {
       const name = 'connection' in event ? event.connection : -1
-      if (missing.has(name) && !waits) mustRead(E.left(miss))
+      if (missing.has(name) && !waits) mustRead(E.left(nextMiss()))
       handled.push(`${event._tag} ${name}${waits ? ' waits' : ''}`)
     },
     onInternalError: (error) => mistakes.push(error),
@@ -85,6 +87,21 @@ describe('an event that needs data that is not in memory', () => {
       RANGE_BYTES_MAX,
     )
   })
+
+  for (const [what, different, expected] of [
+    ['loads hundreds of values one by one, up to a limit', Infinity, VALUES_MAX],
+    ['waits for the disk when the cache does not keep the values that were loaded', 500, 500 + MISSES_MAX],
+  ] as const)
+    it(what, () => {
+      let count = 0
+      const next = (): StoreMiss => ({ _tag: 'StoreMiss', key: `${count++ % different}`, of: 'value' })
+      const { queue, missing, handled, loads, loaded } = setUp(true, next)
+      missing.add(1)
+      queue.add(keepalive(1))
+      while (loads.length > 0) loaded()
+      assert.equal(count, expected)
+      assert.deepEqual(handled, ['KeepaliveReceived 1 waits'])
+    })
 
   it('waits for the disk when the load fails, so that it gets the error', () => {
     const { queue, missing, handled, loaded } = setUp()

@@ -34,10 +34,12 @@ const serviceTrimOps = <N extends ServiceName>(
   const count = trimCount(context.options, wanted - firstCommitted)
   if (firstCommitted === 0n || count <= 0n) return []
   const to = firstCommitted + count
+  // To ask whether a version has a full copy would read it: hundreds of old osdmaps. Erasing an absent key is harmless.
+  const hasFulls = context.store.u64(name, 'full_latest') > 0n
   const ops: Op[] = []
   for (let v = firstCommitted; v < to; v++) {
     ops.push(erase(name, v.toString()))
-    if (context.store.has(name, `full_${v}`)) ops.push(erase(name, `full_${v}`))
+    if (hasFulls) ops.push(erase(name, `full_${v}`))
   }
   return [
     ...ops,

@@ -20,6 +20,7 @@ import type { MRoute } from '../../message/route.ts'
 import type { Request, Session } from '../../service/contract.ts'
 import { describeRequest } from '../log/audit.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
+import { answerInPortions } from './answers-due.ts'
 import { noteEnd } from './op-history.ts'
 import { makeRoom } from './request-bytes.ts'
 import { RequestTable } from './request-table.ts'
@@ -164,5 +165,5 @@ export const handleRoute = (turn: Turn<'request'>, m: MRoute): void => {
       turn.log(0, `routed message of type ${m.embedded.message.type}: ${describeDecodeError(message.left)}`)
   }
   if (m.sendOsdmapFirst !== 0)
-    turn.defer({ _tag: 'SendOsdmaps', connection: session.id, since: m.sendOsdmapFirst })
+    answerInPortions(turn, [{ _tag: 'SendOsdmaps', request: routed.request, since: m.sendOsdmapFirst }])
 }

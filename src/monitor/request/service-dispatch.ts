@@ -25,7 +25,7 @@ import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
 import { mayRead } from './may-read.ts'
-import { fitsIntoStep, mustQueue, wait } from './waiter.ts'
+import { fitsIntoStep, mustQueue, putOff, wait } from './waiter.ts'
 import { contextOf } from '../context.ts'
 
 const queryOf = (context: Context, service: ServiceName, request: Request): QueryResult => {
@@ -83,6 +83,11 @@ export const dispatchToService = (
       }
     }
     wait(turn, { _tag: 'Readable', service, version: versionSeen(request) }, request)
+    return
+  }
+  // The peon's next ACCEPT and its signs of life come over the same connection.
+  if (request.session.isRouted && !turn.mayReadOld()) {
+    putOff(turn, request)
     return
   }
   const earlier = earlierOutcome(turn, request)

@@ -45,11 +45,16 @@ export const wakeWaiters = (turn: Turn<'request'>, holds: (until: Condition) => 
 export const fitsIntoStep = (turn: Turn<'request'>, request: Request): boolean => {
   const work = heavyWorkOf(request, turn.state.services.osdmap.map)
   if (work === 0 || turn.mayDoHeavy(work)) return true
+  putOff(turn, request)
+  return false
+}
+
+/** On the leader: leaves a request to the timer `wake`. Later updates wait behind it. */
+export const putOff = (turn: Turn<'request'>, request: Request): void => {
   wait(turn, { _tag: 'Writeable' }, request)
   turn.spend(Math.max(0, turn.room))
   turn.update({ wakingCount: Math.max(1, turn.state.wakingCount) })
   turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
-  return false
 }
 
 /** Whether earlier requests that could be handled now still wait, so that a new one has to wait behind them. */

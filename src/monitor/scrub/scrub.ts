@@ -4,6 +4,11 @@
  * and writes the result to the cluster log. A peon that has another version by then does not answer, and the leader starts
  * again after mon_scrub_timeout.
  *
+ * Most of a store is not in memory. While a stretch is loaded, the timer `scrub` waits for it, not the connection between
+ * leader and peon, which carries their commits and leases.
+ *
+ * Differs (timing): Among Monclave's monitors, commits go on while a peon reads a stretch of a scrub from its disk. If one has
+ *          overtaken it, the leader asks for that stretch again within a second, instead of beginning again.
  * Limits: mon_scrub_max_keys keys in a stretch, which also ends once it has STRETCH_BYTES_MAX bytes.
  * Source: ceph src/mon/Monitor.cc scrub_start, scrub, handle_scrub, scrub_check_results, scrub_event_start.
  */
@@ -12,11 +17,13 @@ import { byNumber, sortedEntries, withEntry } from '../../base/ordered.ts'
 import { EMPTY_SCRUB_RESULT, type MMonScrub, SCRUB_OP } from '../../message/mon-scrub.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
-import type { ScrubPlace, ScrubState } from './state.ts'
+import type { Comparison, ScrubPlace, ScrubState } from './state.ts'
 import { printResult, sameResult, stretchAfter } from './stretch.ts'
 
 /** A stretch is read in one step, and ends once it has this many bytes. */
 const STRETCH_BYTES_MAX = 4 << 20
+
+const ASK_AGAIN_MS = 1000
 
 const BEGINNING: ScrubPlace = ['', '']
 
@@ -48,35 +55,55 @@ export const startScrub = (turn: Turn<'scrub'>): void => {
   else scrubAfter(turn, BEGINNING)
 }
 
-/**
- * The next scrub is due, or a peon has not answered in time. While the Paxos version is still the same, the answer may still
- * arrive: a second request would get two answers that cannot be told apart, and the wrong one would look like a mismatch.
- */
+/** Under the strict rule, no member of the quorum is one of Ceph's. */
+const isAmongOurs = ({ state }: Turn): boolean => state.lease.rule === 'strict'
+
+/** The timer `scrub`: the next scrub is due, a stretch had to be loaded, or a peon has not answered in time. */
 export const scrubTimeout = (turn: Turn<'scrub'>): void => {
-  const { scrub, paxos } = turn.state
-  if (scrub?.version === paxos.stored.lastCommitted) {
-    startTimeout(turn)
-    return
-  }
-  if (scrub !== undefined) turn.log(1, 'scrub_timeout restarting scrub')
-  scrubAfter(turn, BEGINNING)
+  const { scrub } = turn.state
+  if (scrub === undefined) compareAfter(turn, BEGINNING)
+  else if (scrub._tag === 'Loading') compareAfter(turn, scrub.place)
+  else if (scrub._tag === 'Asked') answer(turn, scrub.connection, scrub.asked)
+  else askAgain(turn, scrub)
 }
 
-const startTimeout = (turn: Turn): void =>
-  void turn.emit({
-    _tag: 'StartTimer',
-    timer: 'scrub',
-    ms: turn.state.config.options.ms('mon_scrub_timeout'),
-  })
+/**
+ * While the Paxos version is still the same, the answer may still arrive: a second request would get two answers that cannot be
+ * told apart, and the wrong one would look like a mismatch.
+ */
+const askAgain = (turn: Turn<'scrub'>, { version, place }: Comparison): void => {
+  if (version === turn.state.paxos.stored.lastCommitted) startTimeout(turn)
+  else if (isAmongOurs(turn)) compareAfter(turn, place)
+  else {
+    turn.log(1, 'scrub_timeout restarting scrub')
+    compareAfter(turn, BEGINNING)
+  }
+}
+
+const startTimeout = (turn: Turn): void => {
+  const ms = turn.state.config.options.ms('mon_scrub_timeout')
+  turn.emit({ _tag: 'StartTimer', timer: 'scrub', ms: isAmongOurs(turn) ? Math.min(ms, ASK_AGAIN_MS) : ms })
+}
 
 const scrubAfter = (turn: Turn<'scrub'>, place: ScrubPlace): void => {
+  if (turn.mayReadOld()) compareAfter(turn, place)
+  else leaveToTimer(turn, { _tag: 'Loading', place })
+}
+
+const leaveToTimer = (turn: Turn<'scrub'>, scrub: ScrubState): void => {
+  turn.update({ scrub })
+  turn.emit({ _tag: 'StartTimer', timer: 'scrub', ms: 0 })
+}
+
+const compareAfter = (turn: Turn<'scrub'>, place: ScrubPlace): void => {
   const { store, paxos, quorum, rank, config } = turn.state
   const peons = quorum.ranks.filter((peer) => peer !== rank)
   if (peons.length === 0) return
   const keysMax = config.options.int('mon_scrub_max_keys')
   const { result, keyCount, lastKey, isLast } = stretchAfter(store, place, keysMax, STRETCH_BYTES_MAX)
   const version = paxos.stored.lastCommitted
-  turn.update({ scrub: { version, lastKey, isLast, results: new Map([[rank, result]]) } })
+  const results = new Map([[rank, result]])
+  turn.update({ scrub: { _tag: 'Comparing', place, version, lastKey, isLast, results } })
   // In the last stretch, ask for more keys than this store has: a peon must report any extra ones.
   const asked = scrubMessage(SCRUB_OP.SCRUB, version, isLast ? keysMax : keyCount, place)
   for (const peon of peons) sendToRank(turn, peon, asked)
@@ -95,22 +122,32 @@ const scrubMessage = (
 ): MMonScrub => ({ _tag: 'MMonScrub', op, version, result, keyCount, lastKey })
 
 export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
-  const { phase, store, paxos, quorum, lease } = turn.state
+  const { phase, paxos, quorum } = turn.state
   const from = rankOfConnection(turn, connection)
   if (m.op === SCRUB_OP.RESULT) {
     if (phase === 'leader' && quorum.ranks.includes(from)) handleResult(turn, from, m)
     return
   }
   if (phase !== 'peon' || from !== quorum.leader || m.version !== paxos.stored.lastCommitted) return
-  // A leader of Ceph has then checked the first keys again: see `placeAfter`. Under the strict rule, the leader is none of Ceph's.
-  const place = m.lastKey[1] === '' && lease.rule !== 'strict' ? BEGINNING : m.lastKey
+  // Ceph's leader would begin again after minutes if a commit overtook the stretch, and it waits ten seconds for a peon.
+  if (!isAmongOurs(turn) || turn.mayReadOld()) answer(turn, connection, m)
+  else leaveToTimer(turn, { _tag: 'Asked', connection, asked: m })
+}
+
+/** Reads the stretch even if a commit has overtaken the request: the next request will find it in memory. */
+const answer = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
+  const { store, paxos } = turn.state
+  // A leader of Ceph has then checked the first keys again: see `placeAfter`.
+  const place = m.lastKey[1] === '' && !isAmongOurs(turn) ? BEGINNING : m.lastKey
   const { result, keyCount, lastKey } = stretchAfter(store, place, m.keyCount)
-  turn.send(connection, scrubMessage(SCRUB_OP.RESULT, m.version, keyCount, lastKey, result))
+  if (turn.state.scrub !== undefined) forgetScrub(turn)
+  if (m.version === paxos.stored.lastCommitted)
+    turn.send(connection, scrubMessage(SCRUB_OP.RESULT, m.version, keyCount, lastKey, result))
 }
 
 const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MMonScrub): void => {
   const { scrub, quorum } = turn.state
-  if (scrub === undefined || version !== scrub.version || scrub.results.has(from)) return
+  if (scrub?._tag !== 'Comparing' || version !== scrub.version || scrub.results.has(from)) return
   const compared = { ...scrub, results: withEntry(scrub.results, from, result) }
   turn.update({ scrub: compared })
   if (compared.results.size < quorum.ranks.length) {
@@ -126,7 +163,7 @@ const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MM
   scheduleScrub(turn)
 }
 
-const tellResults = (turn: Turn, { results }: ScrubState): void => {
+const tellResults = (turn: Turn, { results }: Comparison): void => {
   const { rank, quorum } = turn.state
   const own = known(results.get(rank), "the leader's own checksums")
   const differing = sortedEntries(results, byNumber).filter(([, result]) => !sameResult(result, own))

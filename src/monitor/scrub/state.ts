@@ -1,10 +1,20 @@
-/** The leader's state of a scrub: the stretch of the store that is being compared. */
-import type { ScrubResult } from '../../message/mon-scrub.ts'
+/** The state of a scrub: the stretch of the store that is being compared, or read from the disk. */
+import type { MMonScrub, ScrubResult } from '../../message/mon-scrub.ts'
 
 /** A position in the store: the last key that was compared; both empty for the beginning. */
 export type ScrubPlace = readonly [prefix: string, key: string]
 
-export interface ScrubState {
+export type ScrubState =
+  | Comparison
+  /** The leader is loading the stretch after `place`. */
+  | { readonly _tag: 'Loading'; readonly place: ScrubPlace }
+  /** A peon is loading the stretch that its leader has asked for. */
+  | { readonly _tag: 'Asked'; readonly connection: number; readonly asked: MMonScrub }
+
+/** The leader waits for the peons' checksums of the stretch after `place`. */
+export interface Comparison {
+  readonly _tag: 'Comparing'
+  readonly place: ScrubPlace
   /** The Paxos version at which all monitors compare. */
   readonly version: bigint
   /** The last key of the stretch. */

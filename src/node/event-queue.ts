@@ -47,8 +47,13 @@ export interface EventQueueOptions {
   readonly onInternalError: (error: unknown) => void
   /** Sets whether reads of the store wait for the disk from now on. */
   readonly readsWait: (wait: boolean) => void
-  /** Loads the data that a read has missed; in a range, `aheadBytes` of it. */
-  readonly load: (miss: StoreMiss, aheadBytes: number, done: (isLoaded: boolean) => void) => void
+  /** Loads the data that a read has missed; in a range, `aheadBytes` of it. `happening` waits for it. */
+  readonly load: (
+    miss: StoreMiss,
+    aheadBytes: number,
+    done: (isLoaded: boolean) => void,
+    happening: Happening,
+  ) => void
 }
 
 export class EventQueue {
@@ -115,10 +120,11 @@ export class EventQueue {
     const first = missOf(() => handle(happening))
     const miss = first?.isAvoidable === true ? missOf(() => handle({ ...happening, isBrief: true })) : first
     if (miss === undefined) return true
-    load(miss, aheadBytes, (isLoaded) => {
+    const done = (isLoaded: boolean): void => {
       // After a failed load the event reads from the disk directly, and that read reports the error.
       this.run(() => this.resume(lane, isLoaded ? afterLoad(tried, miss) : WAITS))
-    })
+    }
+    load(miss, aheadBytes, done, happening)
     return false
   }
 
@@ -141,6 +147,13 @@ const afterLoad = (tried: Tried, { of, key }: StoreMiss): Tried => {
   const read = rangeBytes + aheadBytes
   const ahead = Math.min(2 * aheadBytes, RANGE_BYTES_MAX - read)
   return { misses: misses + 1, values, rangeBytes: read, aheadBytes: ahead }
+}
+
+/** Whether commits or leases may wait for this event. `peers` has the connections of peer monitors. */
+export const isUrgent = (happening: Happening, peers: ReadonlyMap<number, unknown>): boolean => {
+  if ('connection' in happening) return peers.has(happening.connection)
+  if (happening._tag === 'TimerFired') return happening.timer !== 'output' && happening.timer !== 'scrub'
+  return happening._tag === 'WriteDone'
 }
 
 const timerLane = (timer: TimerName): string => `timer ${timer}`

@@ -36,7 +36,7 @@ import { reportCrash } from './crash-dump.ts'
 import { cutOff } from './cut-off.ts'
 import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
-import { EventQueue, type Happening } from './event-queue.ts'
+import { EventQueue, isUrgent, type Happening } from './event-queue.ts'
 import { listenOn } from './listen.ts'
 import { ClusterLog } from './log/cluster-log.ts'
 import { printFields } from './log/logger.ts'
@@ -116,9 +116,9 @@ class Runtime {
       handle: (happening) => this.handle(happening),
       onInternalError: (error) => this.crash(error),
       readsWait: kv.readsWait,
-      load: (miss, bytes, done) =>
+      load: (miss, bytes, done, happening) =>
         void kv
-          .load(miss, bytes)()
+          .load(miss, bytes, isUrgent(happening, this.state.monConnections))()
           .then((loaded) => done(E.isRight(loaded))),
     })
     this.timers = timers((timer) => this.happen({ _tag: 'TimerFired', timer }))

@@ -28,8 +28,8 @@ export interface Kv {
   /** Live counters: later reads change this object. */
   readonly readCounts: ReadCounts
   readonly measures: StoreMeasures
-  /** Loads into memory what a read has missed; of a range `bytes` or slightly more. */
-  readonly load: (miss: StoreMiss, bytes: number) => TE.TaskEither<StoreError, void>
+  /** Loads into memory what a read has missed; of a range `bytes` or slightly more. An urgent load overtakes others. */
+  readonly load: (miss: StoreMiss, bytes: number, isUrgent?: boolean) => TE.TaskEither<StoreError, void>
   /**
    * Applies a transaction atomically. Transactions take effect in the order in which their tasks are run, and the store
    * never has a later one without the earlier ones. With `sync` the task ends only when this transaction, and so every

@@ -4,7 +4,7 @@
  * once, however many clients wait for one.
  *
  * There are two kinds: a value takes one call, a walk over many entries one for each. While both kinds wait, each has its
- * share of the turns.
+ * share of the turns. Urgent reads of either kind go first: a commit that needs a value must not wait for thousands of clients.
  */
 const READS_MAX = 2
 
@@ -20,12 +20,14 @@ export class ReadTurns {
     value: { running: 0, waiting: [] },
     walk: { running: 0, waiting: [] },
   }
+  private readonly urgent: (() => void)[] = []
 
   /** The result of `read`, which is called when it is its turn and does not reject. */
-  take<A>(kind: Kind, read: () => Promise<A>): Promise<A> {
+  take<A>(kind: Kind, isUrgent: boolean, read: () => Promise<A>): Promise<A> {
     const queue = this.queues[kind]
+    const waiting = isUrgent ? this.urgent : queue.waiting
     return new Promise((resolve) => {
-      queue.waiting.push(() => {
+      waiting.push(() => {
         queue.running += 1
         void read().then((result) => {
           queue.running -= 1
@@ -41,7 +43,7 @@ export class ReadTurns {
     const { value, walk } = this.queues
     while (value.running + walk.running < READS_MAX) {
       const [first, second] = value.running < walk.running ? [value, walk] : [walk, value]
-      const start = first.waiting.shift() ?? second.waiting.shift()
+      const start = this.urgent.shift() ?? first.waiting.shift() ?? second.waiting.shift()
       if (start === undefined) return
       start()
     }

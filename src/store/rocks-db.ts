@@ -131,9 +131,11 @@ export class RocksDb {
   }
 
   /** Reads `key` into the block cache. */
-  load(key: Buffer): TE.TaskEither<Error, void> {
+  load(key: Buffer, isUrgent: boolean): TE.TaskEither<Error, void> {
     return this.operation(() =>
-      this.loads.get(key.toString('latin1'), () => this.turns.take('value', () => this.loadValue(key))),
+      this.loads.get(key.toString('latin1'), isUrgent, () =>
+        this.turns.take('value', isUrgent, () => this.loadValue(key)),
+      ),
     )
   }
 
@@ -148,7 +150,11 @@ export class RocksDb {
   }
 
   /** Reads the entries from `from` on into the block cache, until `visit` returns false. */
-  walk(from: Buffer, visit: (key: Buffer, valueBytes: number) => boolean): TE.TaskEither<Error, void> {
+  walk(
+    from: Buffer,
+    isUrgent: boolean,
+    visit: (key: Buffer, valueBytes: number) => boolean,
+  ): TE.TaskEither<Error, void> {
     return this.operation(async () => {
       const walk = new Walk(this.library, this.db, from, visit)
       let isOn: E.Either<Error, boolean> = E.right(true)
@@ -159,7 +165,7 @@ export class RocksDb {
         }
         return true
       }
-      while (await this.turns.take('walk', walkOn));
+      while (await this.turns.take('walk', isUrgent, walkOn));
       walk.close()
       return E.map(() => undefined)(isOn)
     })

@@ -141,7 +141,7 @@ const kvOf = (db: RocksDb, path: string): Kv => {
     readsWait: disk.readsWait,
     readCounts: disk.readCounts,
     measures: db.measures,
-    load: (miss, bytes) => whenOpen(() => loadMissed(db, loaded, miss, bytes)),
+    load: (miss, bytes, isUrgent = false) => whenOpen(() => loadMissed(db, loaded, miss, bytes, isUrgent)),
     commit,
     compact: whenOpen(async () => {
       await flush()

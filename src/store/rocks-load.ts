@@ -35,6 +35,7 @@ export class LoadedRanges {
   /** Calls `load` from the end of the ranges already loaded from `key` on; concurrent calls for one place share a load. */
   extend(
     key: Buffer,
+    isUrgent: boolean,
     load: (from: Buffer) => Promise<E.Either<Error, void>>,
   ): Promise<E.Either<Error, void>> {
     let from = key
@@ -42,7 +43,7 @@ export class LoadedRanges {
       if (span.last === undefined) return Promise.resolve(E.right(undefined))
       from = span.last
     }
-    return this.loads.get(textOf(from), () => load(from))
+    return this.loads.get(textOf(from), isUrgent, () => load(from))
   }
 
   /** The loaded span that includes the entry after `key`. */
@@ -95,16 +96,17 @@ export const loadMissed = (
   { ranges, names }: Loaded,
   { key, of }: StoreMiss,
   bytes: number,
+  isUrgent: boolean,
 ): Promise<E.Either<Error, void>> => {
   switch (of) {
     case 'value':
-      return db.load(wireBytes(key))()
+      return db.load(wireBytes(key), isUrgent)()
     case 'range':
-      return ranges.extend(wireBytes(key), (from) => loadRange(db, ranges, from, bytes))
+      return ranges.extend(wireBytes(key), isUrgent, (from) => loadRange(db, ranges, from, bytes, isUrgent))
     case 'names':
       return names.load(key, (add) => {
         const start = combinedKey(key, '')
-        return db.walk(wireBytes(start), (found) => {
+        return db.walk(wireBytes(start), isUrgent, (found) => {
           const name = textOf(found)
           return name.startsWith(start) && add(name)
         })()
@@ -117,11 +119,12 @@ const loadRange = async (
   ranges: LoadedRanges,
   from: Buffer,
   bytesMax: number,
+  isUrgent: boolean,
 ): Promise<E.Either<Error, void>> => {
   let bytes = 0
   let last: Buffer | undefined
   const end = ranges.nextAfter(from)
-  const walked = await db.walk(from, (key, valueBytes) => {
+  const walked = await db.walk(from, isUrgent, (key, valueBytes) => {
     // The entry at `from` was read before, so it does not count.
     if (!key.equals(from)) bytes += key.length + valueBytes
     const isEnough = bytes >= bytesMax || (end !== undefined && key.compare(end) >= 0)

@@ -2,8 +2,9 @@
 export class SharedLoads<A> {
   private readonly loads = new Map<string, Promise<A>>()
 
-  /** The result of the load of `name` that is in progress, else that of `load`. */
-  get(name: string, load: () => Promise<A>): Promise<A> {
+  /** The result of the load of `what` that is in progress, else that of `load`. An urgent one shares only with urgent ones. */
+  get(what: string, isUrgent: boolean, load: () => Promise<A>): Promise<A> {
+    const name = `${isUrgent ? '!' : ' '}${what}`
     const standing = this.loads.get(name)
     if (standing !== undefined) return standing
     const loading = load().finally(() => this.loads.delete(name))

@@ -165,22 +165,17 @@ export const eventsOf = (
   disk: SimulatedDisk,
   handle: EventQueueOptions['handle'],
   later: (happening: Happening, run: () => void) => void,
-): EventQueue => {
-  let last: Happening = { _tag: 'Started' }
-  return new EventQueue({
-    handle: (happening) => {
-      last = happening
-      handle(happening)
-    },
+): EventQueue =>
+  new EventQueue({
+    handle,
     onInternalError: (error) => {
       throw error
     },
     readsWait: (wait) => {
       disk.wait = wait
     },
-    load: (_miss, _bytes, done) => later(last, () => done(true)),
+    load: (_miss, _bytes, done, happening) => later(happening, () => done(true)),
   })
-}
 
 /** Whether the monitor is this leader, or follows it and has a lease. */
 const isMember = ({ up, name, state }: SimulatedMon, leader: SimulatedMon, now: number): boolean => {

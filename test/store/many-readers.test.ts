@@ -119,8 +119,8 @@ describe('a store with many readers', () => {
     rmSync(folder, { recursive: true })
   })
 
-  const load = (key: string): Promise<Result> =>
-    kv.load({ _tag: 'StoreMiss', key: combinedKey('p', key), of: 'value' }, 0)()
+  const load = (key: string, isUrgent = false): Promise<Result> =>
+    kv.load({ _tag: 'StoreMiss', key: combinedKey('p', key), of: 'value' }, 0, isUrgent)()
   const write = (): Promise<void> =>
     right(kv.commit(transactionOf([put('p', 'k', Buffer.from('v'))]), { sync: true }))
 
@@ -132,6 +132,22 @@ describe('a store with many readers', () => {
     blocked.release(READERS)
     assert.ok((await Promise.all(loads)).every(E.isRight))
     assert.deepEqual(counts, { running: 0, most: READS_MAX, all: READERS })
+  })
+
+  it('reads for a commit in the next turn, also what a client at the end of the queue waits for', async () => {
+    const loads = Array.from({ length: READERS - 1 }, (_, n) => load(String(n)))
+    let served = 0
+    for (const one of loads) void one.then(() => served++)
+    const range = { _tag: 'StoreMiss', key: combinedKey('p', ''), of: 'range' } as const
+    const urgent = Promise.all([load(String(READERS - 2), true), kv.load(range, 0, true)()]).then(
+      (results) => {
+        assert.ok(results.every(E.isRight))
+        return served
+      },
+    )
+    blocked.release(READERS)
+    assert.ok((await urgent) < READERS / 2)
+    await Promise.all(loads)
   })
 
   it('reads a key once for all that wait for it', async () => {

@@ -7,6 +7,11 @@ import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_pr
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../src/base/assert.ts'
+import { cached, cacheFolders } from '../../src/node/cache-folder.ts'
+import { FILES, keptNameOf, platformName } from '../../src/node/rocksdb-file.ts'
+import { rocksdbLibrary } from '../../src/node/rocksdb.ts'
 import { until } from '../net/loopback.ts'
 
 const PROJECT = resolve('.')
@@ -23,6 +28,15 @@ const commands = (): readonly string[] => {
   return [...section.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text = '']) =>
     text.replace(/^sudo npm install .*\n/m, '').replaceAll('sudo ', ''),
   )
+}
+
+/** The container has no network, so it gets RocksDB's library where `monclave fetch` would put it. */
+const libraryMount = async (): Promise<string> => {
+  const loaded = await rocksdbLibrary()
+  if (E.isLeft(loaded)) throw loaded.left
+  const name = keptNameOf(known(FILES[platformName()], 'a library for this platform'))
+  const path = process.env['MONCLAVE_ROCKSDB'] ?? cached(cacheFolders('rocksdb'), name)
+  return `--bind-ro=${known(path, 'the library')}:/var/cache/monclave/${name}`
 }
 
 describe('a cluster made by the commands of docs/deploying.md, with a real systemd', function () {
@@ -53,7 +67,12 @@ describe('a cluster made by the commands of docs/deploying.md, with a real syste
       })
     // All changes to files are discarded with the container.
     const places = ['--directory', ROOT, '--volatile=overlay', `--bind-ro=${PROJECT}:${INSTALLED}`]
-    const options = [...places, `--bind-ro=${process.execPath}:/usr/local/bin/node`, '--private-network']
+    const options = [
+      ...places,
+      `--bind-ro=${process.execPath}:/usr/local/bin/node`,
+      await libraryMount(),
+      '--private-network',
+    ]
     const env = { ...process.env, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: '1' }
     machine = spawn('systemd-nspawn', [...options, '--register=no', '--keep-unit', '--boot'], {
       env,

@@ -149,13 +149,6 @@ const afterLoad = (tried: Tried, { of, key }: StoreMiss): Tried => {
   return { misses: misses + 1, values, rangeBytes: read, aheadBytes: ahead }
 }
 
-/** Whether commits or leases may wait for this event. `peers` has the connections of peer monitors. */
-export const isUrgent = (happening: Happening, peers: ReadonlyMap<number, unknown>): boolean => {
-  if ('connection' in happening) return peers.has(happening.connection)
-  if (happening._tag === 'TimerFired') return happening.timer !== 'output' && happening.timer !== 'scrub'
-  return happening._tag === 'WriteDone'
-}
-
 const timerLane = (timer: TimerName): string => `timer ${timer}`
 
 const laneOf = (happening: Happening): string => {

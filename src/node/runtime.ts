@@ -36,7 +36,8 @@ import { reportCrash } from './crash-dump.ts'
 import { cutOff } from './cut-off.ts'
 import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
-import { EventQueue, isUrgent, type Happening } from './event-queue.ts'
+import { EventQueue, type Happening } from './event-queue.ts'
+import { storeLoader } from './store-loader.ts'
 import { listenOn } from './listen.ts'
 import { ClusterLog } from './log/cluster-log.ts'
 import { printFields } from './log/logger.ts'
@@ -109,17 +110,14 @@ class Runtime {
       trace: this.trace.isOpen,
     }
     const { kv, logger } = setup
-    if (options.string('monclave_recorder') !== '')
-      this.recorder = new Recorder(config, kv.disk, (text) => logger.log('mon', 0, text))
+    const log = (text: string): void => logger.log('mon', 0, text)
+    if (options.string('monclave_recorder') !== '') this.recorder = new Recorder(config, kv.disk, log)
     this.state = this.recorder?.start(monmap) ?? initialMonitor(config, store, monmap)
     this.events = new EventQueue({
       handle: (happening) => this.handle(happening),
       onInternalError: (error) => this.crash(error),
       readsWait: kv.readsWait,
-      load: (miss, bytes, done, happening) =>
-        void kv
-          .load(miss, bytes, isUrgent(happening, this.state.monConnections))()
-          .then((loaded) => done(E.isRight(loaded))),
+      load: storeLoader({ load: kv.load, peers: () => this.state.monConnections, clockMs: awakeMs, log }),
     })
     this.timers = timers((timer) => this.happen({ _tag: 'TimerFired', timer }))
     this.messenger = this.makeMessenger()

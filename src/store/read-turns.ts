@@ -22,6 +22,11 @@ export class ReadTurns {
   }
   private readonly urgent: (() => void)[] = []
 
+  /** Whether a read of many calls should end its turn early. */
+  get isWanted(): boolean {
+    return this.urgent.length > 0
+  }
+
   /** The result of `read`, which is called when it is its turn and does not reject. */
   take<A>(kind: Kind, isUrgent: boolean, read: () => Promise<A>): Promise<A> {
     const queue = this.queues[kind]

@@ -162,6 +162,7 @@ export class RocksDb {
         for (let calls = 0; calls < TURN_CALLS_MAX; calls++) {
           isOn = this.isClosing ? E.left(CLOSED) : await walk.advance()
           if (E.isLeft(isOn) || !isOn.right) return false
+          if (this.turns.isWanted) break
         }
         return true
       }

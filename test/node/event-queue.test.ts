@@ -2,7 +2,6 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import {
   EventQueue,
-  isUrgent,
   LANE_EVENTS_MAX,
   MISSES_MAX,
   RANGE_BYTES_MAX,
@@ -127,23 +126,6 @@ describe('an event that needs data that is not in memory', () => {
     missing.clear()
     loaded()
     assert.deepEqual(handled, [])
-  })
-})
-
-describe('a load', () => {
-  it("is urgent for a peer's message, a finished write and a proposal, but not for a client, a long output or a scrub", () => {
-    const events: readonly Happening[] = [
-      keepalive(1),
-      { _tag: 'WriteDone', write: 1 },
-      { _tag: 'TimerFired', timer: 'propose' },
-      keepalive(2),
-      { _tag: 'TimerFired', timer: 'output' },
-      { _tag: 'TimerFired', timer: 'scrub' },
-    ]
-    assert.deepEqual(
-      events.filter((event) => isUrgent(event, new Map([[1, 'mon.b']]))),
-      events.slice(0, 3),
-    )
   })
 })
 

@@ -62,6 +62,16 @@ describe('a cold range of small entries', () => {
     assert.equal([...StoreView.over(kv.disk).range('p')].length, KEYS.length)
   })
 
+  it('gives way to an urgent load, when such ranges have all turns', async () => {
+    const ranges = ['', '010000'].map((from) =>
+      right(kv.load({ _tag: 'StoreMiss', key: combinedKey('p', from), of: 'range' }, 8 << 20)),
+    )
+    await right(kv.load({ _tag: 'StoreMiss', key: combinedKey('p', '019999'), of: 'value' }, 0, true))
+    const before = calls
+    await Promise.all(ranges)
+    assert.ok(before < BLOCKS_MIN / 2, `${before} calls before it`)
+  })
+
   it('is listed in the same way, with newer writes among its entries', async () => {
     const changed = KEYS.filter((_, n) => n % 100 === 0)
     const ops = changed.flatMap((key) => [erase('p', key), put('p', `${key}+`, VALUE)])

@@ -76,3 +76,16 @@ describe('a trim', () => {
     assert.deepEqual(missed, new Set())
   })
 })
+
+describe('a new leader', () => {
+  it("reads the metadata of OSDs in its tick, not in the step of a peon's message", () => {
+    const quorum = new SimulatedQuorum(COLD_SETTINGS)
+    start(quorum)
+    // A cluster whose health has never changed is not checked by a new leader.
+    assert.equal(quorum.ask(0, { prefix: 'health mute', code: 'MON_DOWN', sticky: true }).code, 0)
+    const missed = evict(quorum, 1, [combinedKey('osd_metadata', '')])
+    quorum.crash(0)
+    quorum.until(() => missed.size > 0)
+    assert.match([...missed].join(), /^timer (tick|lateTick)$/)
+  })
+})

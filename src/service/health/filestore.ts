@@ -4,7 +4,7 @@
  * Differs (timing): Ceph counts these OSDs with each osdmap; this monitor does it every five minutes.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_for_filestore_osds; 18.2.7 has the check, 20.2.4 does not.
  */
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import type { Context } from '../contract.ts'
 import { storedHealth } from './gather.ts'
@@ -13,6 +13,9 @@ const CODE = 'OSD_FILESTORE'
 
 export const warnsOfFilestore = ({ release, options }: Context): boolean =>
   (release === RELEASE.quincy || release === RELEASE.reef) && options.bool('mon_warn_on_filestore_osds')
+
+/** What the former leader has counted; it holds until a new one has read the metadata of all OSDs. */
+export const filestoresIn = (checks: HealthCheckMap): number => Number(checks.get(CODE)?.count ?? 0n)
 
 export const filestoreHealth = (
   context: Context,

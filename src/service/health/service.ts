@@ -21,12 +21,12 @@ import { clusterLog, ignored } from '../effects.ts'
 import { putHealth, putLastCommitted } from '../encode.ts'
 import { leaderHealth } from './checks.ts'
 import { decodeMutes, decodeQuorumChecks, encodeMutes, encodeQuorumChecks, sameChecks } from './codec.ts'
-import { filestoreHealth } from './filestore.ts'
+import { filestoreHealth, filestoresIn } from './filestore.ts'
 import { gatherHealth } from './gather.ts'
 import { memberHealth, quorumHealth } from './member.ts'
 import { checkMutes } from './mutes.ts'
 import { netsplitHealth, netsplitsNow } from './netsplit.ts'
-import { oldVersionHealth, UNCHECKED_VERSIONS, versionsNow } from './old-version.ts'
+import { oldVersionHealth, UNCHECKED_VERSIONS, type Versions, versionsNow } from './old-version.ts'
 import { movedHealth } from '../monmap/moved.ts'
 import { untrimmedCheck } from '../osdmap/untrimmed.ts'
 import { INITIAL_HEALTH_STATE, type HealthPending, type HealthState } from './state.ts'
@@ -54,7 +54,10 @@ const updateFromPaxos = (context: Context, state: HealthState): HealthState => {
 
 const createPending = (context: Context, previous?: HealthPending): HealthPending => {
   const { lastCommitted, quorumChecks, leaderChecks, mutes } = context.committed.health
-  const { netsplits, versions } = previous ?? { netsplits: new Map(), versions: UNCHECKED_VERSIONS }
+  const { netsplits, versions } = previous ?? {
+    netsplits: new Map(),
+    versions: { ...UNCHECKED_VERSIONS, filestores: filestoresIn(leaderChecks) },
+  }
   return { version: lastCommitted + 1n, quorumChecks, leaderChecks, mutes, netsplits, versions }
 }
 
@@ -101,10 +104,13 @@ const liveMembers = (
 }
 
 /** Runs the checks again; undefined when nothing changed. */
-const refreshed = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+const refreshed = (
+  context: Context,
+  pendings: ServicePendings,
+  versions: Versions,
+): UpdateResult | undefined => {
   const { health: pending, osdmap } = pendings
   const netsplits = netsplitsNow(context, pending.netsplits)
-  const versions = versionsNow(context, pending.versions)
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
     ...filestoreHealth(context, versions.filestores),
@@ -132,7 +138,8 @@ const refreshed = (context: Context, pendings: ServicePendings): UpdateResult | 
 
 /**
  * A new leader runs the checks at once, and logs the overall health after the result is committed. The only monitor of a
- * cluster waits for its tick and does not log. In a new cluster the checks are not run yet.
+ * cluster waits for its tick and does not log. In a new cluster the checks are not run yet. The metadata of OSDs is left
+ * to the tick too: this is the step of a peon's message, and the peon's next ones would wait for the disk with it.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::win_election.
  */
@@ -140,7 +147,7 @@ const onActive = (context: Context, pendings: ServicePendings): UpdateResult | u
   if (context.monmap.ranks.length === 1) return undefined
   const report: readonly ServiceEffect[] = [{ _tag: 'LogOverallHealth' }]
   const isNew = context.committed.health.lastCommitted === 1n
-  const found = isNew ? undefined : refreshed(context, pendings)
+  const found = isNew ? undefined : refreshed(context, pendings, pendings.health.versions)
   return found?._tag === 'Prepared'
     ? { ...found, afterCommit: report }
     : { _tag: 'Answered', effects: report }
@@ -162,6 +169,6 @@ export const healthService: PaxosService<'health'> = {
     const rank = Number(session.num)
     return prepared({ ...health, quorumChecks: withEntry(health.quorumChecks, rank, message.healthChecks) })
   },
-  tick: refreshed,
+  tick: (context, pendings) => refreshed(context, pendings, versionsNow(context, pendings.health.versions)),
   onActive,
 }

@@ -9,6 +9,8 @@ import { NO_OSD, type Osd } from '../../../src/map/osd-map/osd-map.ts'
 import type { Context } from '../../../src/service/contract.ts'
 import { filestoreHealth } from '../../../src/service/health/filestore.ts'
 import { oldVersionHealth, UNCHECKED_VERSIONS, versionsNow } from '../../../src/service/health/old-version.ts'
+import { healthService } from '../../../src/service/health/service.ts'
+import { INITIAL_HEALTH_STATE } from '../../../src/service/health/state.ts'
 import { INITIAL_MDSMAP_STATE } from '../../../src/service/mdsmap/state.ts'
 import { INITIAL_MGR_STATE } from '../../../src/service/mgr/state.ts'
 import { INITIAL_OSDMAP_STATE } from '../../../src/service/osdmap/state.ts'
@@ -118,5 +120,13 @@ describe('OSDs that use Filestore', () => {
     })
     const warning = '2 osd(s) are running Filestore [Deprecated]'
     assert.deepEqual(summaries, [undefined, warning, warning, undefined])
+  })
+
+  it('are still reported by a new leader that has not read the metadata yet', () => {
+    const plain = { ...contextOf([], NOW), release: 17 }
+    const leaderChecks = new Map(filestoreHealth(plain, 2))
+    const health = { ...INITIAL_HEALTH_STATE, leaderChecks }
+    const context = { ...plain, committed: { ...plain.committed, health } }
+    assert.equal(healthService.createPending(context).versions.filestores, 2)
   })
 })

@@ -218,6 +218,18 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
     cluster.send(FIRST_OSD, 0, { _tag: 'MMonGetOSDMap', version: 0n, ...ranges })
     quorum.wait(500)
   },
+  'a scrub and a trim': (cluster) => {
+    const { quorum, leader } = cluster
+    quorum.ask(0, { prefix: 'mon scrub' })
+    quorum.until(() => leader.state.scrub === undefined, 600_000, 'the scrub has ended')
+    const to = BigInt(cluster.map.epoch - 20)
+    const settings = { mon_min_osdmap_epochs: 10, paxos_service_trim_min: 10, mon_osd_force_trim_to: to }
+    for (const [name, value] of Object.entries(settings))
+      quorum.ask(0, { prefix: 'config set', who: 'mon', name, value: String(value) })
+    quorum.until(() => leader.state.services.osdmap.firstCommitted >= to, 60_000, 'maps are trimmed')
+    for (const name of ['paxos_service_trim_min', 'mon_osd_force_trim_to'])
+      quorum.ask(0, { prefix: 'config rm', who: 'mon', name })
+  },
   election: (cluster) => {
     const { leader } = cluster
     for (let i = 0; i < CLIENTS; i++)

@@ -78,7 +78,7 @@ describe('a trim', () => {
 })
 
 describe('a new leader', () => {
-  it("reads the metadata of OSDs in its tick, not in the step of a peon's message", () => {
+  it('reads the metadata of OSDs in its tick, not in the step that ends its recovery', () => {
     const quorum = new SimulatedQuorum(COLD_SETTINGS)
     start(quorum)
     // A cluster whose health has never changed is not checked by a new leader.

@@ -139,7 +139,7 @@ const refreshed = (
 /**
  * A new leader runs the checks at once, and logs the overall health after the result is committed. The only monitor of a
  * cluster waits for its tick and does not log. In a new cluster the checks are not run yet. The metadata of OSDs is left
- * to the tick too: this is the step of a peon's message, and the peon's next ones would wait for the disk with it.
+ * to the tick too: this is the step of a peon's message or of a finished write, and the next ones would wait for the disk with it.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::win_election.
  */

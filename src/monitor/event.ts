@@ -94,3 +94,4 @@ export type TimerName =
   | 'mgrReport'
   | 'log'
   | 'overallHealth'
+  | 'versions'

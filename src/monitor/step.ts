@@ -27,7 +27,7 @@ import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent, TimerName } from './event.ts'
 import { becomeActive } from './leader/active.ts'
 import { proposalCommitted, proposalFailed } from './leader/proposal-ended.ts'
-import { catchUpServices } from './leader/tick-services.ts'
+import { catchUpServices, readVersions } from './leader/tick-services.ts'
 import { leaseRound, leaseWanted } from './lease/lease.ts'
 import { peerHeard, peerLost } from './lease/presence.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
@@ -381,6 +381,9 @@ const handleTimer = (turn: Whole, timer: TimerName): void => {
       return
     case 'overallHealth':
       logOverallHealth(turn)
+      return
+    case 'versions':
+      readVersions(turn)
       return
     case 'log':
       flushClusterLog(turn)

@@ -1,11 +1,14 @@
 /** Loads the data that events have missed: first that for which commits or leases wait. */
 import * as E from 'fp-ts/lib/Either.js'
+import type { TimerName } from '../monitor/event.ts'
 import { splitKey } from '../store/key.ts'
 import type { Kv } from '../store/kv.ts'
 import type { EventQueueOptions, Happening } from './event-queue.ts'
 
 /** Half of the time after which a silent monitor is replaced by default. */
 export const SLOW_MS = 500
+
+const UNHURRIED: ReadonlySet<TimerName> = new Set(['output', 'scrub', 'versions'])
 
 /** The connections of peer monitors. */
 type Peers = ReadonlyMap<number, unknown>
@@ -14,7 +17,7 @@ const isUrgent = (happening: Happening, peers: Peers): boolean => {
   // Who copies the store is in no quorum.
   if (happening._tag === 'MessageReceived' && happening.message._tag === 'MMonSync') return false
   if ('connection' in happening) return peers.has(happening.connection)
-  if (happening._tag === 'TimerFired') return happening.timer !== 'output' && happening.timer !== 'scrub'
+  if (happening._tag === 'TimerFired') return !UNHURRIED.has(happening.timer)
   return happening._tag === 'WriteDone'
 }
 

@@ -78,7 +78,7 @@ describe('a trim', () => {
 })
 
 describe('a new leader', () => {
-  it('reads the metadata of OSDs in its tick, not in the step that ends its recovery', () => {
+  it('reads the metadata of OSDs in an event of its own, neither in the step that ends its recovery nor in a tick', () => {
     const quorum = new SimulatedQuorum(COLD_SETTINGS)
     start(quorum)
     // A cluster whose health has never changed is not checked by a new leader.
@@ -86,6 +86,6 @@ describe('a new leader', () => {
     const missed = evict(quorum, 1, [combinedKey('osd_metadata', '')])
     quorum.crash(0)
     quorum.until(() => missed.size > 0)
-    assert.match([...missed].join(), /^timer (tick|lateTick)$/)
+    assert.deepEqual(missed, new Set(['timer versions']))
   })
 })

@@ -10,7 +10,7 @@ const commandsOf = (n: number): readonly Readonly<Record<string, unknown>>[] => 
   { prefix: 'config-key set', key: `k${n % 3}`, val: `${n}` },
   { prefix: 'config-key set', key: 'config/osd/osd_max_backfills', val: `${n}` },
   { prefix: 'config set', who: 'osd', name: 'osd_max_scrubs', value: `${n}` },
-  { prefix: 'config set', who: `osd.${n % 3}`, name: 'debug_ms', value: `${n}` },
+  { prefix: 'config set', who: `osd.${n % 3}`, name: 'debug_ms', value: `${n % 100}` },
   { prefix: 'config set', who: `osd/host:h${n % 2}`, name: 'osd_max_scrubs', value: `${n}` },
   { prefix: 'config rm', who: `osd.${n % 3}`, name: 'debug_ms' },
   { prefix: 'config-key set', key: 'config/osd_max_backfills', val: `${n}` },

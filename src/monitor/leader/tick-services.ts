@@ -1,5 +1,6 @@
 /** Periodic work of the services, on a leader that can write. Source: ceph src/mon/Monitor.cc Monitor::tick. */
 import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
+import { areVersionsDue, versionsNow } from '../../service/health/old-version.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { contextOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
@@ -21,6 +22,20 @@ export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
   turn.spend(turn.state.services.osdmap.map.osds.length / OSDS_PER_WORK)
   for (const name of SERVICE_ORDER) tickService(turn, name)
   maybeTrim(turn)
+  const versions = turn.state.pendings?.health.versions
+  if (versions !== undefined && areVersionsDue(contextOf(turn), versions))
+    turn.emit({ _tag: 'StartTimer', timer: 'versions', ms: 0 })
+}
+
+/**
+ * Reads the metadata of OSDs for the health checks of the next tick. It is rarely in memory, so this has an event of its own:
+ * while a tick waits for the disk, no OSD is marked down, and a late one holds back all proposals.
+ */
+export const readVersions = (turn: Turn<'commit'>): void => {
+  const { pendings } = turn.state
+  if (pendings === undefined) return
+  const versions = versionsNow(contextOf(turn), pendings.health.versions)
+  turn.update({ pendings: { ...pendings, health: { ...pendings.health, versions } } })
 }
 
 const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void => {

@@ -16,7 +16,7 @@ import { warnsOfFilestore } from './filestore.ts'
 const CHECK_MS = 300_000
 /** So that a short delay is not much longer than it is set. */
 const CHECKS_PER_DELAY = 10
-/** A tick reads the metadata of so many OSDs; the next one goes on. */
+/** After each tick, the metadata of so many OSDs is read. */
 const OSDS_PER_TICK = 500
 
 type DaemonsByVersion = ReadonlyMap<string, readonly string[]>
@@ -44,13 +44,22 @@ export interface Versions {
 export const UNCHECKED_VERSIONS: Versions = { checkedMs: 0, older: new Map(), filestores: 0 }
 const AT_THE_FIRST: Look = { from: '', osds: new Map(), filestores: 0 }
 
+const isWanted = (context: Context): boolean =>
+  context.options.bool('mon_warn_on_older_version') || warnsOfFilestore(context)
+
+/** Whether `versionsNow` has anything to do. */
+export const areVersionsDue = (context: Context, before: Versions): boolean => {
+  if (!isWanted(context)) return before.checkedMs !== 0 || before.look !== undefined
+  const everyMs = Math.min(CHECK_MS, context.options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY)
+  return before.look !== undefined || context.now - before.checkedMs >= everyMs
+}
+
 /** The versions now; `before` itself when it is recent enough. */
 export const versionsNow = (context: Context, before: Versions): Versions => {
-  const { now, options } = context
-  if (!options.bool('mon_warn_on_older_version') && !warnsOfFilestore(context)) return UNCHECKED_VERSIONS
-  const everyMs = Math.min(CHECK_MS, options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY)
+  if (!areVersionsDue(context, before)) return before
+  if (!isWanted(context)) return UNCHECKED_VERSIONS
+  const { now } = context
   const { look, ...known } = before
-  if (look === undefined && now - before.checkedMs < everyMs) return before
   const { from, osds, filestores } = lookOn(context, look ?? AT_THE_FIRST)
   if (from !== undefined) return { ...known, look: { from, osds, filestores } }
   const older = allButNewest([byVersion(monitors(context)), osds, byVersion(others(context))].reduce(merged))

@@ -26,7 +26,7 @@ import { gatherHealth } from './gather.ts'
 import { memberHealth, quorumHealth } from './member.ts'
 import { checkMutes } from './mutes.ts'
 import { netsplitHealth, netsplitsNow } from './netsplit.ts'
-import { oldVersionHealth, UNCHECKED_VERSIONS, type Versions, versionsNow } from './old-version.ts'
+import { oldVersionHealth, UNCHECKED_VERSIONS } from './old-version.ts'
 import { movedHealth } from '../monmap/moved.ts'
 import { untrimmedCheck } from '../osdmap/untrimmed.ts'
 import { INITIAL_HEALTH_STATE, type HealthPending, type HealthState } from './state.ts'
@@ -104,12 +104,9 @@ const liveMembers = (
 }
 
 /** Runs the checks again; undefined when nothing changed. */
-const refreshed = (
-  context: Context,
-  pendings: ServicePendings,
-  versions: Versions,
-): UpdateResult | undefined => {
+const refreshed = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { health: pending, osdmap } = pendings
+  const { versions } = pending
   const netsplits = netsplitsNow(context, pending.netsplits)
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
@@ -125,12 +122,12 @@ const refreshed = (
   const { mutes, lines } = checkMutes(pending.mutes, gatherHealth(context), context.now)
   const same = sameChecks(leaderChecks, pending.leaderChecks) && quorumChecks === pending.quorumChecks
   if (same && mutes === pending.mutes)
-    return netsplits === pending.netsplits && versions === pending.versions
+    return netsplits === pending.netsplits
       ? undefined
-      : { _tag: 'Answered', effects: [], pendings: { health: { ...pending, netsplits, versions } } }
+      : { _tag: 'Answered', effects: [], pendings: { health: { ...pending, netsplits } } }
   return {
     _tag: 'Prepared',
-    pendings: { health: { ...pending, quorumChecks, leaderChecks, mutes, netsplits, versions } },
+    pendings: { health: { ...pending, quorumChecks, leaderChecks, mutes, netsplits } },
     effects: lines.map((text) => clusterLog('info', text)),
     afterCommit: [],
   }
@@ -138,8 +135,7 @@ const refreshed = (
 
 /**
  * A new leader runs the checks at once, and logs the overall health after the result is committed. The only monitor of a
- * cluster waits for its tick and does not log. In a new cluster the checks are not run yet. The metadata of OSDs is left
- * to the tick too: this is the step of a peon's message or of a finished write, and the next ones would wait for the disk with it.
+ * cluster waits for its tick and does not log. In a new cluster the checks are not run yet.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::win_election.
  */
@@ -147,7 +143,7 @@ const onActive = (context: Context, pendings: ServicePendings): UpdateResult | u
   if (context.monmap.ranks.length === 1) return undefined
   const report: readonly ServiceEffect[] = [{ _tag: 'LogOverallHealth' }]
   const isNew = context.committed.health.lastCommitted === 1n
-  const found = isNew ? undefined : refreshed(context, pendings, pendings.health.versions)
+  const found = isNew ? undefined : refreshed(context, pendings)
   return found?._tag === 'Prepared'
     ? { ...found, afterCommit: report }
     : { _tag: 'Answered', effects: report }
@@ -169,6 +165,6 @@ export const healthService: PaxosService<'health'> = {
     const rank = Number(session.num)
     return prepared({ ...health, quorumChecks: withEntry(health.quorumChecks, rank, message.healthChecks) })
   },
-  tick: (context, pendings) => refreshed(context, pendings, versionsNow(context, pendings.health.versions)),
+  tick: refreshed,
   onActive,
 }

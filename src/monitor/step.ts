@@ -210,7 +210,7 @@ const handleEvent = (turn: Whole, event: MonitorEvent): void => {
       start(turn)
       return
     case 'TimerFired':
-      handleTimer(turn, event.timer)
+      TIMERS[event.timer](turn)
       return
     case 'WriteDone':
       handleWriteDone(turn, event.write)
@@ -316,76 +316,42 @@ const release = (turn: Whole): void => {
   if (written !== undefined) turn.defer({ _tag: 'Paxos', event: { ...written, now: turn.now } })
 }
 
-const handleTimer = (turn: Whole, timer: TimerName): void => {
-  switch (timer) {
-    case 'tick':
-      tick(turn)
-      return
-    case 'lateTick':
-      lateTick(turn)
-      return
-    case 'probe':
-      probeTimeout(turn)
-      return
-    case 'election':
-      electionTimeout(turn)
-      return
-    case 'propose':
-      proposeTimeout(turn)
-      return
-    case 'collect':
-    case 'accept':
-    case 'leaseRenew':
-    case 'leaseAck':
-    case 'lease':
-      turn.defer({ _tag: 'Paxos', event: timerEvent(timer, turn.now) })
-      return
-    case 'strictLease':
-      leaseRound(turn)
-      return
-    case 'readers':
-      release(turn)
-      return
-    // The end of the step continues with the waiting requests.
-    case 'wake':
-      sendAnswersDue(turn)
-      pushUnsent(turn)
-      return
-    case 'output':
-      continueLongAnswers(turn)
-      pushBehind(turn)
-      return
-    case 'expiry':
-      expireSessions(turn)
-      return
-    case 'ping':
-      pingTimer(turn)
-      return
-    case 'timecheck':
-      timecheckRound(turn)
-      return
-    case 'scrub':
-      scrubTimeout(turn)
-      return
-    case 'sync':
-      turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not answer' })
-      return
-    case 'mgrDigest':
-      sendMgrDigests(turn)
-      return
-    case 'mgrConnect':
-      connectToMgr(turn)
-      return
-    case 'mgrReport':
-      reportToMgr(turn)
-      return
-    case 'overallHealth':
-      logOverallHealth(turn)
-      return
-    case 'versions':
-      readVersions(turn)
-      return
-    case 'log':
-      flushClusterLog(turn)
-  }
+const ofPaxos =
+  (timer: Parameters<typeof timerEvent>[0]) =>
+  (turn: Whole): void =>
+    turn.defer({ _tag: 'Paxos', event: timerEvent(timer, turn.now) })
+
+const TIMERS: Readonly<Record<TimerName, (turn: Whole) => void>> = {
+  tick,
+  lateTick,
+  probe: probeTimeout,
+  election: electionTimeout,
+  propose: proposeTimeout,
+  collect: ofPaxos('collect'),
+  accept: ofPaxos('accept'),
+  leaseRenew: ofPaxos('leaseRenew'),
+  leaseAck: ofPaxos('leaseAck'),
+  lease: ofPaxos('lease'),
+  strictLease: leaseRound,
+  readers: release,
+  // The end of the step continues with the waiting requests.
+  wake: (turn) => {
+    sendAnswersDue(turn)
+    pushUnsent(turn)
+  },
+  output: (turn) => {
+    continueLongAnswers(turn)
+    pushBehind(turn)
+  },
+  expiry: expireSessions,
+  ping: pingTimer,
+  timecheck: timecheckRound,
+  scrub: scrubTimeout,
+  sync: (turn) => turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not answer' }),
+  mgrDigest: sendMgrDigests,
+  mgrConnect: connectToMgr,
+  mgrReport: reportToMgr,
+  overallHealth: logOverallHealth,
+  versions: readVersions,
+  log: flushClusterLog,
 }

@@ -92,6 +92,8 @@ describe('a cluster made by the commands of docs/deploying.md, with a real syste
   })
 
   after(async () => {
+    // The container would outlive systemd-nspawn; all its processes end with its first one.
+    if (init !== '') process.kill(Number(init), 'SIGKILL')
     machine.kill('SIGKILL')
     if (machine.exitCode === null && machine.signalCode === null) await once(machine, 'exit')
   })

@@ -215,9 +215,13 @@ const longestStep = async ({ cluster, metricsPort }: Scene): Promise<number | un
 
 const LOG_LINES = 20
 
+const nameOfEnded = ({ cluster }: Scene): string | undefined =>
+  cluster.names.find((each) => !existsSync(`/proc/${pidOf(cluster, each)}`))
+
 /** A monitor that has ended makes every figure of its row worthless. */
-const endedMonitor = ({ cluster, tell }: Scene): Outcome | undefined => {
-  const name = cluster.names.find((each) => !existsSync(`/proc/${pidOf(cluster, each)}`))
+const endedMonitor = (scene: Scene): Outcome | undefined => {
+  const { cluster, tell } = scene
+  const name = nameOfEnded(scene)
   if (name === undefined) return undefined
   tell(`mon.${name} has ended:\n${cluster.log(name).trimEnd().split('\n').slice(-LOG_LINES).join('\n')}`)
   return { ...NOT_REACHED, recovery: { text: `mon.${name} has ended`, figure: NaN } }
@@ -265,15 +269,20 @@ const showProgress = ({ implementation, fleet, tell }: Scene, title: string): ((
   return () => clearInterval(timer)
 }
 
-/** Seconds until everything works, or what did not at the limit. */
-const recover = async (scene: Scene, began: number): Promise<Pick<Outcome, 'isWhole' | 'recovery'>> => {
+/** Seconds until everything works, or what did not at the limit or when a monitor ended. */
+const recover = async (
+  scene: Scene,
+  { restartsMonitors }: Disaster,
+  began: number,
+): Promise<Pick<Outcome, 'isWhole' | 'recovery'>> => {
   const { fleet, limitMs } = scene
   for (;;) {
     const seconds = (performance.now() - began) / 1000
     // An OSD may not know yet that it is down, so the monitors have the last word.
     if (fleet.isWhole && (await upOsds(scene)) === fleet.size.osds)
       return { isWhole: true, recovery: { text: `${seconds.toFixed(1)} s`, figure: seconds } }
-    if (seconds * 1000 > limitMs) {
+    // Monitors that are being started have no process yet.
+    if (seconds * 1000 > limitMs || (!restartsMonitors && nameOfEnded(scene) !== undefined)) {
       const { active, served, managers } = fleet.counts
       const { osds, clients } = fleet.size
       const text = `not in ${seconds.toFixed(0)} s: ${active} of ${osds} up, ${served} of ${clients} served${managers === 0 ? ', no manager' : ''}`
@@ -294,7 +303,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   const began = performance.now()
   let isOver = false
   const watched = watchElections(scene, !disaster.restartsMonitors, () => isOver)
-  const { isWhole, recovery } = await recover(scene, began)
+  const { isWhole, recovery } = await recover(scene, disaster, began)
   isOver = true
   const { epoch, wholeEpoch = epoch } = await watched
   stopProgress()

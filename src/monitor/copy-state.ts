@@ -65,6 +65,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   pong: s.pong,
   routed: s.routed,
   nextRoutedTid: s.nextRoutedTid,
+  forwarding: s.forwarding,
   routeBack: s.routeBack,
   heldReports: s.heldReports,
   osdsAhead: s.osdsAhead,

@@ -38,6 +38,7 @@ import { storedAnswers } from './commit/answer-memory.ts'
 import { NO_OP_HISTORY } from './request/op-history.ts'
 import type { RequestState } from './request/state.ts'
 import { RequestTable } from './request/request-table.ts'
+import { NO_FORWARDING } from './request/state.ts'
 import { WaiterTable } from './request/waiter-table.ts'
 import type { MonitorConfig, MonitorState } from './state.ts'
 import { dropStore, isHalfCopied } from './sync/drop.ts'
@@ -91,6 +92,7 @@ const NO_REQUESTS: RequestState = {
   longAnswers: new Map(),
   routed: RequestTable.empty(),
   nextRoutedTid: 1n,
+  forwarding: NO_FORWARDING,
   routeBack: Table.empty(),
   heldReports: Table.empty(),
   osdsAhead: new Map(),

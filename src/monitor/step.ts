@@ -31,7 +31,7 @@ import { catchUpServices, readVersions } from './leader/tick-services.ts'
 import { leaseRound, leaseWanted } from './lease/lease.ts'
 import { peerHeard, peerLost } from './lease/presence.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
-import { noteRush } from './lease/rush.ts'
+import { noteLogin } from './lease/rush.ts'
 import { appendClusterLog, flushClusterLog } from './log/cluster-log.ts'
 import { logOverallHealth, logProposedHealth } from './log/health-log.ts'
 import { logRefusal } from './log/refusal-log.ts'
@@ -204,7 +204,7 @@ const take = (turn: Whole, request: Request): void => contained(turn, request, (
 
 const handleEvent = (turn: Whole, event: MonitorEvent): void => {
   if (turn.state.phase === 'shutdown') return
-  noteRush(turn, event)
+  noteLogin(turn, event)
   switch (event._tag) {
     case 'Started':
       start(turn)

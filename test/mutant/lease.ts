@@ -58,7 +58,7 @@ export const LEASES: MutantKind = {
     ),
     reader('OnlyPeonsWait', '=> hold(turn, ({ accepts })', '=> false && hold(turn, ({ accepts })'),
     reader('WaitsForFirstReader', 'Math.max(0, ...ends)', '(ends[0] ?? 0)'),
-    lease('OwnLeaseForgotten', 'readers: withReaders(turn, length), ', ''),
+    lease('OwnLeaseForgotten', 'ackedBy: new Map(), readers, ', 'ackedBy: new Map(), '),
     lease('AckForgotten', 'sent, readers, nextMs: note.nextMs', 'sent, nextMs: note.nextMs'),
     lease(
       'WaitsOwnLength',
@@ -89,7 +89,7 @@ export const LEASES: MutantKind = {
       "lease.rule === 'ceph' ? turn.awakeMs",
     ),
     presence('MixedIsFast', 'if (areAble && (', 'if ((areAble || true) && ('),
-    presence('IdlePeonsAreSilent', 'isIdle(turn) ? 2 : 1', '1', 'liveness'),
+    presence('IdlePeonsAreSilent', 'areIdle ? 2 : 1', '1', 'liveness'),
     lease('DesertedLeaderReads', 'isDeserted(turn) ? Infinity : turn.now', 'turn.now'),
     lease('UpgradeForgets', 'epoch > noted + 1n', 'false'),
     lease('VoteHidesCaution', 'noteBytes({ ...NOTE, cautionMs: cautionMs(turn) })', 'noteBytes(NOTE)'),

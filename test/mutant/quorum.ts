@@ -150,11 +150,6 @@ export const REQUESTS: MutantKind = {
     once('PendingIgnored', "prepared.has(id) ? 'Pending' : undefined", 'undefined'),
     once('AnswersForgotten', 'answers.byId.get(id)', 'answers.byId.get(-1n)'),
     forward('OldForwardHandled', ' || !quorum.ranks.some((member) => member === from)', ''),
-    forward(
-      'ForwardNotRepeated',
-      '  for (const { tid, request } of state.routed.values()) sendForward(turn, tid, request)\n',
-      '',
-      'liveness',
-    ),
+    forward('ForwardNotRepeated', '  sendUnsent(turn, 0n)\n', '', 'liveness'),
   ],
 }

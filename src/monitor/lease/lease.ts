@@ -22,7 +22,7 @@ import { reachedMap } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { isAble, lengthMs, roundMs } from './option.ts'
-import { awaitLeader, countSilence, isIdle, peerHeard } from './presence.ts'
+import { areRoundsIdle, awaitLeader, countSilence, isIdle, peerHeard, silenceInRounds } from './presence.ts'
 import { grantedUntilMs, LEASE_MS_MAX, provenUntilMs, waitMs, withSent } from './rule.ts'
 import { NO_LEASES, type LeaseState } from './state.ts'
 
@@ -189,10 +189,9 @@ const noteWanted = (turn: Turn<'lease'>): void => {
 export const leaseRound = (turn: Turn<'lease'>): void => {
   countSilence(turn)
   if (turn.state.phase !== 'leader') return
-  const { options } = turn.state.config
-  const arePeonsTold = turn.state.lease.nextMs === roundMs(options, true)
-  startRound(turn, roundMs(options, isIdle(turn) && arePeonsTold))
-  if (!isIdle(turn) || !arePeonsTold) askForLease(turn)
+  const areIdle = areRoundsIdle(turn)
+  startRound(turn, roundMs(turn.state.config.options, areIdle))
+  if (!areIdle) askForLease(turn)
 }
 
 const startRound = (turn: Turn, ms: number): void =>
@@ -209,7 +208,9 @@ export const askForLease = (turn: Turn<'lease'>): void => {
   const number = (last?.number ?? 0) + 1
   const sent = withSent(lease.sent, { number, atMs: turn.bootMs, lengthMs: length })
   const nextMs = roundMs(config.options, isIdle(turn))
-  turn.update({ lease: { ...lease, sent, ackedBy: new Map(), readers: withReaders(turn, length), nextMs } })
+  const readers = withReaders(turn, length)
+  const silentRounds = silenceInRounds(lease, nextMs)
+  turn.update({ lease: { ...lease, sent, ackedBy: new Map(), readers, nextMs, silentRounds } })
   const note = { ...NOTE, number, lengthMs: length, nextMs, cautionMs: cautionMs(turn) }
   for (const member of quorum.ranks) if (member !== rank) send(turn, member, PAXOS_OP.LEASE, note)
   startRound(turn, nextMs)

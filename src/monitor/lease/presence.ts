@@ -23,6 +23,7 @@ import { trackerBytes } from '../quorum/peer-scores.ts'
 import type { Turn } from '../turn.ts'
 import { isAble, roundMs } from './option.ts'
 import { isRush } from './rush.ts'
+import type { LeaseState } from './state.ts'
 
 /** How long a candidate with a majority still waits when all monitors that have not voted are known to be unreachable. */
 const GRACE_MS = 50
@@ -97,6 +98,19 @@ const WANTED_MS = 3000
 /** Whether no client has read lately, so that leases only show that their sender is alive. */
 export const isIdle = (turn: Turn): boolean => turn.awakeMs - turn.state.lease.wantedMs >= WANTED_MS
 
+/** For a leader: whether its rounds are the long ones. They are only after a LEASE that has told its peons so. */
+export const areRoundsIdle = (turn: Turn): boolean =>
+  isIdle(turn) && turn.state.lease.nextMs === roundMs(turn.state.config.options, true)
+
+/** The silence so far, in rounds of `nextMs`: short rounds must not count as long ones when the quorum becomes idle. */
+export const silenceInRounds = (
+  { silentRounds, nextMs: lastMs }: LeaseState,
+  nextMs: number,
+): LeaseState['silentRounds'] =>
+  nextMs <= lastMs
+    ? silentRounds
+    : new Map([...silentRounds].map(([rank, count]) => [rank, (count * lastMs) / nextMs]))
+
 const recentStumbles = ({ state, awakeMs }: Turn): readonly number[] =>
   state.lease.stumbles.filter((atMs) => awakeMs - atMs < STUMBLES_MS)
 
@@ -131,10 +145,11 @@ export const countSilence = (turn: Turn<'lease'>): void => {
   const needed = isLeader ? quorum.ranks.filter((member) => member !== rank) : [quorum.leader]
   const silentRounds = new Map(needed.map((member) => [member, (lease.silentRounds.get(member) ?? 0) + 1]))
   turn.update({ lease: { ...lease, silentRounds } })
-  const round = roundMs(turn.state.config.options, isIdle(turn))
+  const areIdle = areRoundsIdle(turn)
+  const round = roundMs(turn.state.config.options, areIdle)
   // In the first round that is counted, the member may still have answered at the beginning. Idle peons answer only as
   // often as rounds come, but by another timer, so two rounds can fall between two answers.
-  const most = isLeader ? Math.max(isIdle(turn) ? 2 : 1, patienceMs(turn) / round) : 1
+  const most = isLeader ? Math.max(areIdle ? 2 : 1, patienceMs(turn) / round) : 1
   const silent = needed.filter((member) => (silentRounds.get(member) ?? 0) > most)
   if (silent.length === 0) {
     if (!isLeader) awaitLeader(turn, 0)

@@ -14,8 +14,9 @@ import { MESSAGE_RULES, messageRefusal } from '../../service/message-access.ts'
 import { handleProbe } from '../quorum/bootstrap.ts'
 import { handleCommand, resumeCommand } from '../command/command.ts'
 import { handleElection } from '../quorum/election-message.ts'
-import { handleForward, handleRoute } from './forward.ts'
+import { handleForward, handleRoute, noteForwardsRead } from './forward.ts'
 import { handlePaxos } from '../commit/paxos.ts'
+import { noteRequest } from '../lease/rush.ts'
 import { handleMonPing } from '../quorum/ping.ts'
 import { mayRead } from './may-read.ts'
 import { dispatchToService } from './service-dispatch.ts'
@@ -36,6 +37,7 @@ import type { Turn } from '../turn.ts'
 export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   const { session, message } = request
   if (!session.isRouted && session.id >= 0 && !turn.state.sessions.has(session.id)) return
+  noteRequest(turn, request)
   if (sendAwayOsd(turn, session)) return
   const rule = MESSAGE_RULES[message._tag]
   if (rule === undefined) {
@@ -155,6 +157,7 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       return
     case 'MMonPing':
       handleMonPing(turn, session.id, message)
+      noteForwardsRead(turn, session.id, message)
       return
     case 'MTimeCheck2':
       handleTimecheck(turn, session.id, message)

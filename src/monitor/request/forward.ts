@@ -6,28 +6,41 @@
  * even if a monitor crashes, and never after its client has moved to another monitor and written something else. What was
  * committed before is only answered: see once.ts.
  *
- * Limits: ROUTED_MAX forwarded requests; one more ends its client's session.
- * Source: ceph src/mon/Monitor.cc forward_request_leader, handle_forward, handle_route, resend_routed_requests.
+ * The peon's votes and signs of life share the connection with these requests, and must not wait behind thousands of them. So it
+ * sends only UNREAD_MAX more than the leader has read, and keeps the others back. Answers do not show what the leader has read,
+ * because it leaves reports of failures unanswered for minutes. The reply to a ping does, also from Ceph's monitors.
+ *
+ * Limits: ROUTED_MAX forwarded requests, sent or not; one more ends its client's session.
+ * Source: ceph src/mon/Monitor.cc forward_request_leader, handle_forward, handle_route, resend_routed_requests;
+ *         src/mon/Elector.cc Elector::handle_ping.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseMonCap } from '../../auth/cap/mon-cap-grammar.ts'
 import { describeDecodeError } from '../../codec/error.ts'
 import { ENTITY_TYPE, type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../codec/type/feature.ts'
+import { compareUtime, utimeOfMs } from '../../codec/type/utime.ts'
 import type { MForward } from '../../message/forward.ts'
 import { decodeMessage, encodeMessage } from '../../message/message.ts'
+import { type MMonPing, MON_PING_OP } from '../../message/mon-ping.ts'
 import type { MRoute } from '../../message/route.ts'
 import type { Request, Session } from '../../service/contract.ts'
+import { noteRequest } from '../lease/rush.ts'
 import { describeRequest } from '../log/audit.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
+import { ping } from '../quorum/ping.ts'
 import { answerInPortions } from './answers-due.ts'
 import { noteEnd } from './op-history.ts'
 import { makeRoom } from './request-bytes.ts'
-import { RequestTable } from './request-table.ts'
+import { bytesOf, RequestTable } from './request-table.ts'
+import { NO_FORWARDING } from './state.ts'
 import { waitInFront } from './waiter.ts'
 import type { Turn } from '../turn.ts'
 
 const ROUTED_MAX = 50_000
+/** In small requests. A large one counts once more for every WEIGHT_BYTES. */
+export const UNREAD_MAX = 1024
+const WEIGHT_BYTES = 16 * 1024
 
 /** Sends a request to the leader; a request that was forwarded to us, or comes from a peer monitor, is not forwarded. */
 export const forwardToLeader = (turn: Turn<'request'>, request: Request): void => {
@@ -42,7 +55,37 @@ export const forwardToLeader = (turn: Turn<'request'>, request: Request): void =
   const tid = state.nextRoutedTid
   turn.update({ nextRoutedTid: tid + 1n, routed: state.routed.with(tid, { tid, request }) })
   turn.log(10, () => `forward_request ${tid} ${describeRequest(request)} to mon.${state.quorum.leader}`)
-  sendForward(turn, tid, request)
+  sendUnsent(turn, state.forwarding.firstUnsent ?? tid)
+}
+
+/** Sends the requests from number `first` on, as many as there is room for. When half of it is used, asks the leader for more. */
+const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
+  const { routed, forwarding, quorum } = turn.state
+  let { unread, asked } = forwarding
+  let firstUnsent: bigint | undefined
+  for (const { tid, request } of routed.values(first)) {
+    if (unread >= UNREAD_MAX) {
+      firstUnsent = tid
+      break
+    }
+    sendForward(turn, tid, request)
+    unread += 1 + Math.floor(bytesOf(request) / WEIGHT_BYTES)
+  }
+  if (asked === undefined && 2 * unread >= UNREAD_MAX) {
+    ping(turn, quorum.leader)
+    asked = { stamp: utimeOfMs(turn.now), weight: unread }
+  }
+  turn.update({ forwarding: { firstUnsent, unread, asked } })
+}
+
+/** The reply to a later ping is as good as the one that was asked for, so a lost one delays requests only until the next ping. */
+export const noteForwardsRead = (turn: Turn<'request'>, connection: number, m: MMonPing): void => {
+  const { phase, quorum, forwarding, nextRoutedTid } = turn.state
+  const { firstUnsent, unread, asked } = forwarding
+  if (phase !== 'peon' || asked === undefined || m.op !== MON_PING_OP.PING_REPLY) return
+  if (rankOfConnection(turn, connection) !== quorum.leader || compareUtime(m.stamp, asked.stamp) < 0) return
+  turn.update({ forwarding: { firstUnsent, unread: unread - asked.weight, asked: undefined } })
+  sendUnsent(turn, firstUnsent ?? nextRoutedTid)
 }
 
 /**
@@ -72,6 +115,7 @@ const forwardOf = (tid: bigint, request: Request): MForward => {
 /** After an election: sends the kept requests to the new leader, or dispatches them here when this monitor leads. */
 export const resendRouted = (turn: Turn<'request'>): void => {
   const { state } = turn
+  turn.update({ forwarding: NO_FORWARDING })
   if (state.phase === 'leader') {
     turn.update({ routed: RequestTable.empty() })
     waitInFront(
@@ -80,7 +124,7 @@ export const resendRouted = (turn: Turn<'request'>): void => {
     )
     return
   }
-  for (const { tid, request } of state.routed.values()) sendForward(turn, tid, request)
+  sendUnsent(turn, 0n)
 }
 
 /**
@@ -151,13 +195,14 @@ const senderOf = ({ clientType, entityName, embedded }: MForward): EntityName =>
     : { type: clientType, id: clientType === ENTITY_TYPE.osd ? embedded.src.num.toString() : '' }
 
 /** On the peon: returns the leader's answer to the client. */
-export const handleRoute = (turn: Turn<'request'>, m: MRoute): void => {
+export const handleRoute = (turn: Turn<'request' | 'lease'>, m: MRoute): void => {
   const routed = turn.state.routed.get(m.tid)
   if (routed === undefined) return
   turn.log(10, () => `handle_route ${m.tid}`)
   turn.update({ routed: turn.state.routed.without(m.tid) })
   const { session } = routed.request
   noteEnd(turn, routed.request, true)
+  noteRequest(turn, routed.request)
   if (m.embedded !== undefined) {
     const message = decodeMessage(m.embedded.message)
     if (E.isRight(message)) turn.send(session.id, message.right, m.embedded.message.tid)

@@ -70,8 +70,9 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.entries.get(key)
   }
 
-  values(): Iterable<V> {
-    return this.parts.entries.values()
+  /** From `first` on, when it is given. */
+  values(first?: K): Iterable<V> {
+    return this.parts.entries.values(first)
   }
 
   [Symbol.iterator](): Iterator<[K, V]> {

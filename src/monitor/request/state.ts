@@ -1,6 +1,7 @@
 /** Unanswered requests: those that wait here, and those forwarded to another monitor. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
+import type { Utime } from '../../codec/type/utime.ts'
 import type { OutputJob, Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
 import type { OsdsAhead } from '../../service/health/older-osdmap.ts'
 import type { OpHistory } from './op-history.ts'
@@ -31,6 +32,18 @@ interface RoutedRequest {
   readonly request: Request
 }
 
+/** On a peon: how far it is ahead of its leader with the requests that it forwards; see forward.ts. */
+interface Forwarding {
+  /** The requests from this number on have not been sent in this quorum; undefined when all have. */
+  readonly firstUnsent: bigint | undefined
+  /** The weight of sent requests that the leader may not have read. */
+  readonly unread: number
+  /** The ping whose reply will show that the leader has read this much of it. */
+  readonly asked: { readonly stamp: Utime; readonly weight: number } | undefined
+}
+
+export const NO_FORWARDING: Forwarding = { firstUnsent: undefined, unread: 0, asked: undefined }
+
 /** On the leader: which peon a routed session's answers go to. */
 interface RouteBack {
   readonly connection: number
@@ -50,6 +63,7 @@ export interface RequestState {
   readonly longAnswers: ReadonlyMap<OutputJob, Fifo<Request>>
   readonly routed: RequestTable<bigint, RoutedRequest>
   readonly nextRoutedTid: bigint
+  readonly forwarding: Forwarding
   readonly routeBack: Table<number, RouteBack>
   /** On the leader: unanswered reports of failed OSDs, by both OSDs; see held-report.ts. */
   readonly heldReports: Table<number, Request>

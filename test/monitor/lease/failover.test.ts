@@ -102,6 +102,22 @@ describe('with strict leases', () => {
     })
   })
 
+  it('a follower that forwards hundreds of requests of OSDs may be busy for seven seconds, during which no client reads', () => {
+    for (const seed of SEEDS) {
+      const quorum = strictQuorum(seed)
+      const osd = quorum.client(2, osdPeer(2))
+      for (let i = 0; i < 400; i++)
+        osd.send({ _tag: 'MOSDPGCreated', version: 0n, pg: { pool: 1n, seed: 0 } })
+      quorum.wait(200)
+      const { epoch } = quorum.mon(2).state.quorum
+      quorum.stop(2)
+      quorum.wait(7000)
+      quorum.resume(2)
+      writeMs(quorum, 2)
+      assert.equal(quorum.mon(2).state.quorum.epoch, epoch, quorum.log.slice(-5).join('\n'))
+    }
+  })
+
   it('requests that waited at a follower are answered within half a second after a quorum forms', () => {
     for (const seed of SEEDS) {
       const quorum = strictQuorum(seed)

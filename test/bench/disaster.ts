@@ -2,17 +2,27 @@
  * `make bench-disaster`: measures how a large cluster recovers from disasters, with our monitors and with real ceph-mon, in
  * one run on one machine.
  *
- *   npx tsx test/bench/disaster.ts [--only ours|real] [--osds N] [--clients N] [--rows REGEXP] [--limit SECONDS]
+ *   npx tsx test/bench/disaster.ts [--only ours|real] [--osds N] [--clients N] [--pools N] [--rows REGEXP] [--limit SECONDS]
  *
  * The OSDs, the clients and the manager are light ones (test/light), which behave towards monitors like real ones. There are half as many
  * clients as OSDs unless N says otherwise. A row that is not over after --limit seconds, 600 by default, is given up and
  * shows how far it came. The next rows are then left out, because they would begin with a broken cluster.
+ *
+ * With --pools, that many pools of 8,192 placement groups are created after the first start.
  */
 import { parseArgs } from 'node:util'
 import { Fleet } from '../light/fleet.ts'
 import { startLightCluster } from '../light/light-cluster.ts'
 import type { Implementation } from '../interop/quorum-cluster.ts'
-import { DISASTERS, endure, FIRST_START, NOT_REACHED, type Outcome } from './endure.ts'
+import {
+  DISASTERS,
+  endure,
+  FIRST_START,
+  NOT_REACHED,
+  type Outcome,
+  POOL_PGS,
+  poolCreation,
+} from './endure.ts'
 import { leaveFigures, type Table } from './figures.ts'
 import { type Cell, IMPLEMENTATIONS, printComparison } from './report.ts'
 
@@ -30,12 +40,14 @@ const { values: options } = parseArgs({
     only: { type: 'string' },
     osds: { type: 'string', default: String(USUAL_OSDS) },
     clients: { type: 'string' },
+    pools: { type: 'string', default: '0' },
     rows: { type: 'string', default: '' },
     limit: { type: 'string', default: '600' },
   },
 })
 const osds = Number(options.osds)
 const clients = Number(options.clients ?? Math.floor(osds / 2))
+const pools = Number(options.pools)
 const limitMs = Number(options.limit) * 1000
 
 const settingsFor = (port: number): readonly string[] => [
@@ -43,13 +55,21 @@ const settingsFor = (port: number): readonly string[] => [
   `osd beacon report interval = ${BEACON_S}`,
   // Otherwise OSDs that were down for ten minutes are moved out, which is another subject.
   'mon osd down out interval = 0',
+  // Otherwise a manager would have to split the placement groups of a large pool.
+  `mon osd max initial pgs = ${POOL_PGS}`,
+  // Light OSDs do not peer, so they would never ask to remove such mappings.
+  'mon osd prime pg temp = false',
   ...['a', 'b', 'c'].flatMap((name, i) => [
     `[mon.${name}]`,
     `monclave metrics addr = 127.0.0.1:${port + METRICS_OFFSET + i}`,
   ]),
 ]
 
-const rows = DISASTERS.filter(({ title }) => new RegExp(options.rows).test(title))
+const rows = [
+  FIRST_START,
+  ...(pools === 0 ? [] : [poolCreation(pools)]),
+  ...DISASTERS.filter(({ title }) => new RegExp(options.rows).test(title)),
+]
 
 const measure = async (implementation: Implementation): Promise<readonly Outcome[]> => {
   const port = FIRST_PORT + PORTS * IMPLEMENTATIONS.indexOf(implementation)
@@ -70,7 +90,7 @@ const measure = async (implementation: Implementation): Promise<readonly Outcome
   const scene = { cluster, fleet, implementation, metricsPort, limitMs, tell }
   try {
     const outcomes: Outcome[] = []
-    for (const disaster of [FIRST_START, ...rows]) {
+    for (const disaster of rows) {
       const outcome = outcomes.every(({ isWhole }) => isWhole) ? await endure(disaster, scene) : NOT_REACHED
       tell(
         `${implementation}: ${disaster.title}: ${outcome.recovery.text}; elections ${outcome.elections.text}`,
@@ -97,11 +117,11 @@ const figures: readonly (readonly [heading: string, target: string, cell: (outco
 ]
 const tables: Table[] = []
 for (const [heading, target, cell] of figures) {
-  const titles = [FIRST_START, ...rows].map(({ title }) => ({ title, target }))
+  const titles = rows.map(({ title }) => ({ title, target }))
   const cells = new Map([...measured].map(([name, outcomes]) => [name, outcomes.map(cell)]))
   tables.push(printComparison(`${osds} OSDs, ${clients} clients: ${heading}`, titles, cells))
   process.stdout.write('\n')
 }
-if (options.only === undefined && options.rows === '')
+if (options.only === undefined && options.rows === '' && pools === 0)
   leaveFigures(osds === USUAL_OSDS ? 'disaster' : `disaster-${osds}`, tables)
 process.exit()

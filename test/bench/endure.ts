@@ -25,6 +25,8 @@ interface Disaster {
   readonly restartsMonitors: boolean
   /** Resolves when all that was broken works again, and the cluster has to notice it; with a text if it has not. */
   readonly strike: (scene: Scene) => Promise<string | undefined> | Promise<void>
+  /** What else has to hold at the end, besides that all are up and served. */
+  readonly isOver?: (scene: Scene) => Promise<boolean>
 }
 
 export interface Outcome {
@@ -69,16 +71,18 @@ const startMonitors = async ({ cluster }: Scene): Promise<void> => {
   await Promise.all(cluster.names.map((name) => promisify(execFile)(...cluster.program(name))))
 }
 
-/** OSDs that are up, as the monitors say; undefined while there is no quorum. */
-const upOsds = async ({ cluster }: Scene): Promise<number | undefined> => {
-  const args = ['-c', cluster.conf, '--connect-timeout', '5', 'osd', 'stat', '-f', 'json']
+/** What the monitors answer; undefined while there is no quorum. */
+const answerTo = async ({ cluster }: Scene, words: readonly string[]): Promise<unknown> => {
+  const args = ['-c', cluster.conf, '--connect-timeout', '5', ...words, '-f', 'json']
   try {
-    const { stdout } = await promisify(execFile)('ceph', args)
-    return (JSON.parse(stdout) as { readonly num_up_osds: number }).num_up_osds
+    return JSON.parse((await promisify(execFile)('ceph', args)).stdout)
   } catch {
     return undefined
   }
 }
+
+const upOsds = async (scene: Scene): Promise<number | undefined> =>
+  ((await answerTo(scene, ['osd', 'stat'])) as { readonly num_up_osds: number } | undefined)?.num_up_osds
 
 /** Waits until the monitors have marked OSDs down; false when they have not in time. */
 const untilLoss = async (scene: Scene, isEnough: (up: number) => boolean): Promise<boolean> => {
@@ -111,6 +115,31 @@ export const FIRST_START: Disaster = {
     return Promise.resolve()
   },
 }
+
+export const POOL_PGS = 8192
+
+/** Not a disaster either. A pool has the flag `creating` until the primaries of all its placement groups have answered. */
+export const poolCreation = (pools: number): Disaster => ({
+  title: `${pools * POOL_PGS} placement groups are created`,
+  restartsMonitors: false,
+  strike: async ({ cluster }) => {
+    for (let pool = 0; pool < pools; pool++)
+      await promisify(execFile)('ceph', [
+        '-c',
+        cluster.conf,
+        'osd',
+        'pool',
+        'create',
+        `p${pool}`,
+        `${POOL_PGS}`,
+      ])
+  },
+  isOver: async (scene) => {
+    const listed = (await answerTo(scene, ['osd', 'pool', 'ls', 'detail'])) as
+      readonly { readonly flags_names: string }[] | undefined
+    return listed?.length === pools && listed.every(({ flags_names }) => !flags_names.includes('creating'))
+  },
+})
 
 export const DISASTERS: readonly Disaster[] = [
   {
@@ -272,14 +301,14 @@ const showProgress = ({ implementation, fleet, tell }: Scene, title: string): ((
 /** Seconds until everything works, or what did not at the limit or when a monitor ended. */
 const recover = async (
   scene: Scene,
-  { restartsMonitors }: Disaster,
+  { restartsMonitors, isOver }: Disaster,
   began: number,
 ): Promise<Pick<Outcome, 'isWhole' | 'recovery'>> => {
   const { fleet, limitMs } = scene
   for (;;) {
     const seconds = (performance.now() - began) / 1000
     // An OSD may not know yet that it is down, so the monitors have the last word.
-    if (fleet.isWhole && (await upOsds(scene)) === fleet.size.osds)
+    if (fleet.isWhole && (await isOver?.(scene)) !== false && (await upOsds(scene)) === fleet.size.osds)
       return { isWhole: true, recovery: { text: `${seconds.toFixed(1)} s`, figure: seconds } }
     // Monitors that are being started have no process yet.
     if (seconds * 1000 > limitMs || (!restartsMonitors && nameOfEnded(scene) !== undefined)) {

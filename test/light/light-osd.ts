@@ -217,6 +217,8 @@ export class LightOsd {
       this.step({ _tag: 'MonEpochs', oldest, newest })
     } else if (message._tag === 'MMonGetPurgedSnapsReply')
       this.step({ _tag: 'PurgedSnaps', last: message.last })
+    else if (message._tag === 'MOSDPGCreate2')
+      this.step({ _tag: 'PgsToCreate', pgs: message.pgs.map(({ pg: { pool, seed } }) => ({ pool, seed })) })
     else if (message._tag === 'MMgrMap') this.step({ _tag: 'Manager', isActive: message.map.available })
     else if (message._tag === 'MLogAck') this.log = this.log.filter(({ seq }) => seq > message.last)
   }

@@ -1,4 +1,5 @@
 /** What a light OSD knows, what happens to it, and what it does then. See osd-step.ts. */
+import type { PgId } from '../../src/codec/type/pg.ts'
 import type { Message } from '../../src/message/message.ts'
 import type { OsdMap } from '../../src/map/osd-map/osd-map.ts'
 
@@ -12,6 +13,8 @@ export interface OsdDisk {
   readonly purgedSnapsLast: number
   /** Milliseconds since 1970; 0 for never. */
   readonly purgedSnapsScrubMs: number
+  /** The placement groups that it has created. It remains their primary. */
+  readonly pgs: readonly PgId[]
 }
 
 export const emptyDisk = (osdFsid: string): OsdDisk => ({
@@ -22,6 +25,7 @@ export const emptyDisk = (osdFsid: string): OsdDisk => ({
   mounted: 0,
   purgedSnapsLast: 0,
   purgedSnapsScrubMs: 0,
+  pgs: [],
 })
 
 /** Source: ceph src/osd/OSD.h OSD::osd_state_t. */
@@ -82,6 +86,7 @@ export type OsdEvent = { readonly nowMs: number } & (
   | { readonly _tag: 'MonEpochs'; readonly oldest: number; readonly newest: number }
   | ({ readonly _tag: 'MapsReceived' } & Maps)
   | { readonly _tag: 'PurgedSnaps'; readonly last: number }
+  | { readonly _tag: 'PgsToCreate'; readonly pgs: readonly PgId[] }
   | { readonly _tag: 'Manager'; readonly isActive: boolean }
   | { readonly _tag: 'PeerSilent'; readonly osd: number; readonly sinceMs: number }
   | { readonly _tag: 'PeerHeard'; readonly osd: number }

@@ -2,16 +2,17 @@
  * What an OSD does towards the monitors, as a pure function. It boots once for each change of its state and each new session
  * with a monitor, never on a timer.
  *
- * It has no placement groups of its own. With `hasPgs` it asks for an up_thru when it has come up, as the primaries of
- * placement groups do for every interval.
+ * Its placement groups have no data and do not peer: it creates those that it is told to, and calls them clean in its beacons.
+ * With `hasPgs` it asks for an up_thru when it has come up, as the primaries of placement groups do for every interval.
  * Source: ceph src/osd/OSD.cc.
  */
 import { known, unreachable } from '../../src/base/assert.ts'
 import { sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { CLOG } from '../../src/codec/type/log-entry.ts'
 import { unpackAddrs } from '../../src/codec/type/packed-addrs.ts'
+import type { PgId } from '../../src/codec/type/pg.ts'
 import { utimeOfMs } from '../../src/codec/type/utime.ts'
-import { OSD_STATE, OSDMAP_FLAG } from '../../src/map/osd-map/constant.ts'
+import { OSD_STATE, OSDMAP_FLAG, POOL_FLAG } from '../../src/map/osd-map/constant.ts'
 import { type OsdMap, osdExists, osdIsDestroyed, osdIsUp } from '../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
 import { addrsOf, bootMessage } from './osd-boot.ts'
@@ -72,6 +73,8 @@ const handle = (state: OsdState, event: OsdEvent, out: Out): OsdState => {
       const next = { ...state, disk: { ...state.disk, purgedSnapsLast: event.last } }
       return event.last < next.disk.newestMap ? askPurgedSnaps(next, out) : startBoot(next, out)
     }
+    case 'PgsToCreate':
+      return createPgs(state, event.pgs, out)
     case 'Manager':
       return { ...state, hasManager: event.isActive }
     case 'PeerSilent':
@@ -103,6 +106,10 @@ const sessionOpened = (state: OsdState, nowMs: number, out: Out): OsdState => {
   if (state.phase === 'preboot') return startBoot(state, out)
   if (state.phase === 'booting') return sendBoot(state, out)
   sendAlive(state, out)
+  sendCreated(
+    state.disk.pgs.filter((pg) => isCreating(state.map, pg)),
+    out,
+  )
   const queue = new Map([...state.failureQueue, ...state.failurePending])
   const next = sendFailures({ ...state, failureQueue: queue, failurePending: new Map() }, nowMs, out)
   return next.phase === 'active' ? sendBeacon(next, nowMs, out) : next
@@ -245,7 +252,7 @@ const markedDown = (state: OsdState, map: OsdMap, nowMs: number, out: Out): OsdS
   send(out, { _tag: 'MOSDMarkMeDead', version, fsid, targetOsd: id, epoch })
   const recent = [...state.markdownsMs.filter((ms) => nowMs - ms < MARKDOWN_PERIOD_MS), nowMs]
   const phase = recent.length > MARKDOWNS_MAX ? 'stopped' : 'waiting for healthy'
-  subscribe(out, epoch + 1)
+  subscribe(out, epochOf(state) + 1)
   return { ...state, phase, markdownsMs: recent, upEpoch: 0, bindEpoch: epoch, rebinds: state.rebinds + 1 }
 }
 
@@ -262,6 +269,23 @@ const sendAlive = ({ map, settings, upThruWanted }: OsdState, out: Out): void =>
   if (upThruWanted <= (map.osds[settings.id]?.info.upThru ?? 0)) return
   send(out, { _tag: 'MOSDAlive', version: BigInt(map.epoch), want: upThruWanted })
 }
+
+// Source: ceph OSD::handle_fast_pg_create; OSDService::send_pg_created.
+const createPgs = (state: OsdState, pgs: readonly PgId[], out: Out): OsdState => {
+  const { disk } = state
+  const isNew = ({ pool, seed }: PgId): boolean =>
+    !disk.pgs.some((pg) => pg.seed === seed && pg.pool === pool)
+  sendCreated(pgs, out)
+  return { ...state, disk: { ...disk, pgs: [...disk.pgs, ...pgs.filter(isNew)] } }
+}
+
+const sendCreated = (pgs: readonly PgId[], out: Out): void => {
+  for (const pg of pgs) send(out, { _tag: 'MOSDPGCreated', version: 0n, pg })
+}
+
+/** A pool that its map lacks is newer than that. Source: ceph OSDService::prune_pg_created. */
+const isCreating = (map: OsdMap | undefined, { pool }: PgId): boolean =>
+  ((map?.pools.get(pool)?.flags ?? POOL_FLAG.CREATING) & POOL_FLAG.CREATING) !== 0n
 
 // Source: ceph OSD::send_failures, send_still_alive.
 const sendFailure = (state: OsdState, osd: number, failedMs: number | undefined, out: Out): void => {
@@ -313,7 +337,7 @@ const sendBeacon = (state: OsdState, nowMs: number, out: Out): OsdState => {
   send(out, {
     _tag: 'MOSDBeacon',
     version: BigInt(epoch),
-    pgs: [],
+    pgs: state.disk.pgs,
     minLastEpochClean: state.hasManager ? epoch : 0,
     lastPurgedSnapsScrub: utimeOfMs(state.disk.purgedSnapsScrubMs),
     reportIntervalSeconds: state.settings.beaconSeconds,

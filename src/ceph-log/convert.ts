@@ -3,7 +3,8 @@
  *
  * Ceph's handlers run under one lock, so their lines are not mixed, with two exceptions. A message is logged as received
  * before its handler waits for the lock. And a handler of the election lets a commit finish that is under way. So each of the
- * two machines has one step that is open, until its next one begins.
+ * two machines has one step that is open, until its next one begins. If that commit changes the monmap, the monitor bootstraps,
+ * but the handler then continues its election: that bootstrap is no step.
  *
  * A log is written by a thread of its own, so a process that is killed loses its last lines. The steps that are open then
  * are left out, and `LogEnd` says that anything may have followed.
@@ -44,6 +45,8 @@ export class Converter {
   /** The first version that is kept after the next proposal. */
   private trim: string | undefined
   private isWriting = false
+  /** Whether the election's open step is letting a commit finish. */
+  private isWaiting = false
 
   constructor(survey: Survey, quorum: LoggedQuorum) {
     this.survey = survey
@@ -124,7 +127,7 @@ export class Converter {
     this.discard('paxos')
     this.discard('election')
     this.received = this.bump = this.trim = undefined
-    this.isWriting = false
+    this.isWriting = this.isWaiting = false
     return this.add('paxos', 'LogEnd', entry)
   }
 
@@ -239,7 +242,10 @@ export class Converter {
       this.closeElection()
       this.begin('paxos', won === undefined ? 'PeonInit' : 'LeaderInit', entry).say('args', term, place)
     } else if (text === 'win_standalone_election') this.begin('election', 'StandaloneVictory', entry)
+    else if (text.startsWith('wait_for_paxos_write '))
+      this.isWaiting = text.includes(' flushing ') && this.open.get('election')?.entry.thread === entry.thread
     else if (text === 'bootstrap') {
+      if (this.isWaiting && this.open.get('paxos')?.entry.thread === entry.thread) return
       const step = this.undecided(entry)
       if (step?.action === 'ElectionTimeout') step.say('after', { mode: 'probing' }, place)
       else this.begin('election', 'Bootstrap', entry)

@@ -46,6 +46,16 @@ const CHANGES: readonly (readonly [title: string, log: number, upToNumber: RegEx
 describe('check-logs', function () {
   this.timeout(60_000)
 
+  // Recorded with mon_inject_transaction_delay_probability = 1 on mon.a; mon.c was stopped until mon.a wrote its first commit.
+  it('accepts a leader whose commit changes the monmap while it begins an election', async () => {
+    const run = '16.2.15/interrupted'
+    const [lines] = recordedLines(run)
+    const during = lines?.slice(find(lines, / flushing pending/), find(lines, / flushed pending/))
+    find(during, / bootstrap$/)
+    const { code, text } = await checkedFiles(recordedFiles(run))
+    assert.equal(code, EXIT.conforms, text)
+  })
+
   for (const version of recordedVersions())
     it(`accepts the logs of ${version}, and has checked nearly all of their messages`, async () => {
       const { code, text } = await checkedFiles(recordedFiles(version))

@@ -7,7 +7,7 @@ const FOLDER = join(import.meta.dirname, '..', 'fixture', 'ceph-log')
 
 // Only these are kept: other lines may have keys. Of reads that follow each other, one is enough.
 const KEPT =
-  /\.paxos\(paxos |electionLogic|\.elector\(\d+\) handle_\w+ from|(?:--|====) (?:paxos|election|mon_probe)\(|\) e\d+ (?:bootstrap$|refresh_from_paxos$|win_|lose_|sync_start |monmap e)|^\d+: \S+ mon\.\w$/
+  /\.paxos\(paxos |electionLogic|\.elector\(\d+\) handle_\w+ from|(?:--|====) (?:paxos|election|mon_probe)\(|\) e\d+ (?:bootstrap$|refresh_from_paxos$|wait_for_paxos_write |win_|lose_|sync_start |monmap e)|^\d+: \S+ mon\.\w$/
 
 export const recordLog = (version: string, name: string, text: string): void => {
   const lines = text.split('\n').filter((line) => KEPT.test(line))

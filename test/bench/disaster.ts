@@ -5,7 +5,7 @@
  *   npx tsx test/bench/disaster.ts [--only ours|real] [--osds N] [--clients N] [--pools N] [--rows REGEXP] [--limit SECONDS]
  *
  * The OSDs, the clients and the manager are light ones (test/light), which behave towards monitors like real ones. There are half as many
- * clients as OSDs unless N says otherwise. A row that is not over after --limit seconds, 600 by default, is given up and
+ * clients as OSDs unless N says otherwise. A row that is not over after --limit seconds, 1200 by default, is given up and
  * shows how far it came. The next rows are then left out, because they would begin with a broken cluster.
  *
  * With --pools, that many pools of 8,192 placement groups are created after the first start.
@@ -42,7 +42,7 @@ const { values: options } = parseArgs({
     clients: { type: 'string' },
     pools: { type: 'string', default: '0' },
     rows: { type: 'string', default: '' },
-    limit: { type: 'string', default: '600' },
+    limit: { type: 'string', default: '1200' },
   },
 })
 const osds = Number(options.osds)

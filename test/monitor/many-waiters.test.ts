@@ -50,6 +50,21 @@ describe('many requests that wait for a quorum', () => {
     assert.equal(quorum.ask(0, { prefix: 'config-key get', key: 'x' }).data, 'late')
   })
 
+  it('are not gone through again for each round of probes and each step of an election', () => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 3, options: {} })
+    const mon = quorum.mon(0)
+    quorum.start(0)
+    const client = quorum.client(0)
+    const tids = Array.from({ length: 100 }, (_, i) => client.setKey('x', `${i}`))
+    quorum.until(() => mon.state.waiters.size === tids.length)
+    const [first] = mon.state.waiters.values()
+    quorum.wait(10_000)
+    quorum.start(1)
+    quorum.until(() => mon.state.phase === 'electing')
+    assert.ok(first === [...mon.state.waiters.values()][0], 'the first one was made anew')
+    quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
+  })
+
   it('are handled ten a step when they are commands that read, because each may take milliseconds', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 3, options: {} })
     quorum.start(0)

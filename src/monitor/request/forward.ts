@@ -48,6 +48,7 @@ export const forwardToLeader = (turn: Turn<'request'>, request: Request): void =
   const { session } = request
   if (session.isRouted || (session.peerType === ENTITY_TYPE.mon && session.id >= 0)) return
   if (state.routed.size >= ROUTED_MAX) {
+    turn.log(0, `more than ${ROUTED_MAX} requests wait for the leader; closing the session of the newest`)
     turn.emit({ _tag: 'CloseConnection', connection: session.id, reason: 'too many forwarded requests' })
     return
   }

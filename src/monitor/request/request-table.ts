@@ -66,6 +66,12 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.entries.lastKey
   }
 
+  /** Whether a peon forwarded any of them. Such sessions have the lowest ids. */
+  get hasRouted(): boolean {
+    const [key] = this.parts.sessions.values().next().value?.keys() ?? []
+    return key !== undefined && this.get(key)?.request.session.isRouted === true
+  }
+
   get(key: K): V | undefined {
     return this.parts.entries.get(key)
   }

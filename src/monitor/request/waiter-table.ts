@@ -55,6 +55,12 @@ export class WaiterTable {
     })
   }
 
+  /** Whether all wait for a quorum, and none has come from a peon. */
+  get isRestarted(): boolean {
+    const { requests, groups } = this.parts
+    return !requests.hasRouted && [...groups.values()].every(({ until }) => until._tag === 'Quorum')
+  }
+
   values(): Iterable<Waiter> {
     return this.parts.requests.values()
   }

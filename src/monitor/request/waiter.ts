@@ -101,20 +101,24 @@ export const waitInFront = (turn: Turn<'request'>, requests: readonly Request[])
  * peons send them again. Unfinished requests of this monitor's own clients are kept, so that each of them gets an answer.
  */
 export const restartWaiters = (turn: Turn<'request'>): void => {
-  const { waiters: waiting, heldReports } = turn.state
-  const kept = [...waiting.values()].map(({ request }) => request)
-  const requests = [...requestsUnderWay(turn.state), ...kept, ...heldReports.values()].filter(
-    (r) => !r.session.isRouted,
-  )
-  const waiters = WaiterTable.of([...new Set(requests)].map((request) => waiterForQuorum(turn, request)))
   turn.update({
-    waiters,
+    waiters: restarted(turn),
     wakingCount: 0,
     answersDue: EMPTY_FIFO,
     routeBack: Table.empty(),
     heldReports: Table.empty(),
     osdsAhead: new Map(),
   })
+}
+
+/** Outside a quorum this happens for each round of probes and each step of an election, and then changes nothing. */
+const restarted = (turn: Turn): WaiterTable => {
+  const { waiters, heldReports } = turn.state
+  const underWay = requestsUnderWay(turn.state)
+  if (underWay.length === 0 && heldReports.size === 0 && waiters.isRestarted) return waiters
+  const kept = [...waiters.values()].map(({ request }) => request)
+  const requests = [...underWay, ...kept, ...heldReports.values()].filter((r) => !r.session.isRouted)
+  return WaiterTable.of([...new Set(requests)].map((request) => waiterForQuorum(turn, request)))
 }
 
 /** Drops the requests of a closed session. */

@@ -44,8 +44,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench-disaster OSDS=10000',
     about:
       'The same with ten times as many. The two processors are the limit here, for the monitors and the light daemons together. ' +
-      'This run had no manager. With one, on a slower machine of the same kind, the first start did not end within the limit ' +
-      'of 600 s: 8,404 OSDs were up, and no election was held. `ARGS="--limit 1200"` raises the limit.',
+      'These runs have no pools; `ARGS="--pools 32"` adds pools of 8,192 placement groups each.',
   },
   {
     name: 'steps',

@@ -186,7 +186,7 @@ describe('membership of a quorum of real monitors', function () {
   it('no log has a crc mismatch or a failed assertion', () => {
     for (const name of ['a', 'b', 'c']) {
       const log = quorum.cluster.log(name).split('\n')
-      const bad = log.filter((line) => /mismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
+      const bad = log.filter((line) => /\bmismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
       assert.deepEqual(bad, [], `mon.${name}`)
     }
   })

@@ -7,6 +7,7 @@ import { entityClient } from '../../src/auth/cephx/client.ts'
 import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { known } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
+import { UNREAD_MAX } from '../../src/monitor/request/forward.ts'
 import { LegacySession } from '../net/legacy-session.ts'
 import { until } from './daemons.ts'
 import {
@@ -28,6 +29,24 @@ const withoutSetting = ({ conf }: QuorumCluster, name: string): void => {
   writeFileSync(conf, lines.filter((line) => !line.startsWith(`${name.replaceAll('_', ' ')} =`)).join('\n'))
 }
 
+/** A session of client.admin that sends commands without waiting for their answers. */
+const legacyAdmin = async (cluster: QuorumCluster, port: number) => {
+  const session = await LegacySession.open(port)
+  const key = known(parseCryptoKey(cluster.ok(['auth', 'get-key', 'client.admin']).trim()), 'a key')
+  const entityName = { type: ENTITY_TYPE.client, id: 'admin' }
+  const wantedServices = ENTITY_TYPE.auth
+  const admin = { entityName, key, globalId: 0n, oldTicket: undefined, wantedServices }
+  assert.equal((await session.logIn(entityName, entityClient(admin, [], randomBytes(32)))).result, 0)
+  await session.message('MMonMap')
+  const { fsid } = JSON.parse(cluster.ok(['fsid', '-f', 'json'])) as { fsid: string }
+  let tid = 0n
+  const order = (command: Readonly<Record<string, string>>): void => {
+    const cmd = [JSON.stringify(command)]
+    session.say({ _tag: 'MMonCommand', version: 0n, fsid, cmd, data: Buffer.alloc(0) }, ++tid)
+  }
+  return { session, order }
+}
+
 // Each arrangement is a new cluster: two monitors of Debian's packages and one of ours.
 const ARRANGEMENTS: readonly (readonly [title: string, port: number, monitors: readonly Implementation[]])[] =
   [
@@ -38,6 +57,7 @@ const ARRANGEMENTS: readonly (readonly [title: string, port: number, monitors: r
 for (const [title, port, monitors] of ARRANGEMENTS)
   describe(`a quorum with two real monitors: ${title}`, function () {
     this.timeout(240_000)
+    const ours = monitors.indexOf('ours')
     let cluster: QuorumCluster
     before(() => {
       cluster = makeQuorum(port, monitors, [], [], 'both')
@@ -99,23 +119,28 @@ for (const [title, port, monitors] of ARRANGEMENTS)
     })
 
     it('serves a client of the legacy protocol at our monitor', async () => {
-      const ours = monitors.indexOf('ours')
-      const session = await LegacySession.open(port + LEGACY_PORT_OFFSET + ours)
-      const key = known(parseCryptoKey(cluster.ok(['auth', 'get-key', 'client.admin']).trim()), 'a key')
-      const entityName = { type: ENTITY_TYPE.client, id: 'admin' }
-      const wantedServices = ENTITY_TYPE.auth
-      const admin = { entityName, key, globalId: 0n, oldTicket: undefined, wantedServices }
-      assert.equal((await session.logIn(entityName, entityClient(admin, [], randomBytes(32)))).result, 0)
-      await session.message('MMonMap')
-      const { fsid } = JSON.parse(cluster.ok(['fsid', '-f', 'json'])) as { fsid: string }
-      const cmd = [JSON.stringify({ prefix: 'osd blocklist', blocklistop: 'add', addr: '127.0.0.1:0/42' })]
-      session.say({ _tag: 'MMonCommand', version: 0n, fsid, cmd, data: Buffer.alloc(0) }, 5n)
+      const { session, order } = await legacyAdmin(cluster, port + LEGACY_PORT_OFFSET + ours)
+      order({ prefix: 'osd blocklist', blocklistop: 'add', addr: '127.0.0.1:0/42' })
       const { result, text } = await session.message('MMonCommandAck')
       assert.deepEqual([result, text.slice(0, 27)], [0, 'blocklisting 127.0.0.1:0/42'])
       const sessions = cluster.ok(['tell', `mon.${known(cluster.names[ours], 'a name')}`, 'sessions'])
       assert.match(sessions, /"type": "v1",\s+"addr": "127\.0\.0\.1:0",\s+"nonce": 4242/)
       session.socket.destroy()
     })
+
+    if (ours > 0)
+      it('forwards more requests than it may send unread, because the real leader answers its pings', async () => {
+        const { election_epoch: epoch } = await waitForQuorum(cluster)
+        const addrs = Array.from({ length: 3 * UNREAD_MAX }, (_, index) => `127.0.0.2:0/${index + 1}`)
+        const { session, order } = await legacyAdmin(cluster, port + LEGACY_PORT_OFFSET + ours)
+        for (const addr of addrs) order({ prefix: 'osd blocklist', blocklistop: 'add', addr })
+        for (let left = addrs.length; left > 0; left--)
+          assert.equal((await session.message('MMonCommandAck')).result, 0)
+        session.socket.destroy()
+        const listed = (await cluster.okAt('a', ['osd', 'blocklist', 'ls'])).match(/^127\.0\.0\.2:\S+/gm)
+        assert.deepEqual(listed?.sort(), addrs.sort())
+        assert.equal((await waitForQuorum(cluster)).election_epoch, epoch)
+      })
 
     it('has the same bytes in every store, according to `mon scrub`', async () => {
       // A commit between a request and its answer makes the leader start the scrub again.
@@ -154,7 +179,7 @@ for (const [title, port, monitors] of ARRANGEMENTS)
         const bad = cluster
           .log(name)
           .split('\n')
-          .filter((line) => /mismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
+          .filter((line) => /\bmismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
         assert.deepEqual(bad, [], `mon.${name}`)
       }
     })

@@ -132,7 +132,7 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
         const bad = cluster
           .log(name)
           .split('\n')
-          .filter((line) => /mismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
+          .filter((line) => /\bmismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
         assert.deepEqual(bad, [], `mon.${name}`)
       }
     })

@@ -239,6 +239,7 @@ export const makeQuorum = (
 }
 
 interface QuorumStatus {
+  readonly election_epoch: number
   readonly quorum_names: readonly string[]
   readonly quorum_leader_name: string
 }

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MonProcesses } from './mon-process.ts'
 import { firstPort } from './ports.ts'
-import { makeQuorum, type QuorumCluster, waitForQuorum } from './quorum-cluster.ts'
+import { damageInLog, makeQuorum, type QuorumCluster, waitForQuorum } from './quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
@@ -184,10 +184,6 @@ describe('membership of a quorum of real monitors', function () {
   })
 
   it('no log has a crc mismatch or a failed assertion', () => {
-    for (const name of ['a', 'b', 'c']) {
-      const log = quorum.cluster.log(name).split('\n')
-      const bad = log.filter((line) => /\bmismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
-      assert.deepEqual(bad, [], `mon.${name}`)
-    }
+    for (const name of ['a', 'b', 'c']) assert.deepEqual(damageInLog(quorum.cluster, name), [], `mon.${name}`)
   })
 })

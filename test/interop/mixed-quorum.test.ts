@@ -11,6 +11,7 @@ import { UNREAD_MAX } from '../../src/monitor/request/forward.ts'
 import { LegacySession } from '../net/legacy-session.ts'
 import { until } from './daemons.ts'
 import {
+  damageInLog,
   type Implementation,
   LEGACY_PORT_OFFSET,
   makeQuorum,
@@ -175,12 +176,6 @@ for (const [title, port, monitors] of ARRANGEMENTS)
       })
 
     it('causes no crc mismatch and no failed assertion in any log', () => {
-      for (const name of cluster.names) {
-        const bad = cluster
-          .log(name)
-          .split('\n')
-          .filter((line) => /\bmismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
-        assert.deepEqual(bad, [], `mon.${name}`)
-      }
+      for (const name of cluster.names) assert.deepEqual(damageInLog(cluster, name), [], `mon.${name}`)
     })
   })

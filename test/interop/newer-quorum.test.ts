@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { type CephRelease, cephReleases, runProgram } from './ceph-release.ts'
 import { until } from './daemons.ts'
 import {
+  damageInLog,
   makeQuorum,
   monmapMaker,
   type MonitorProgram,
@@ -128,13 +129,7 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
       })
 
     it('causes no crc mismatch and no failed assertion in any log', () => {
-      for (const name of cluster.names) {
-        const bad = cluster
-          .log(name)
-          .split('\n')
-          .filter((line) => /\bmismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line))
-        assert.deepEqual(bad, [], `mon.${name}`)
-      }
+      for (const name of cluster.names) assert.deepEqual(damageInLog(cluster, name), [], `mon.${name}`)
     })
   })
 

@@ -261,3 +261,12 @@ export const waitForQuorum = async (
     await new Promise((wake) => setTimeout(wake, 300))
   }
 }
+
+/** Lines of a monitor's log that tell of damage. RocksDB prints a counter num_single_delete_mismatches at every compaction. */
+export const damageInLog = (cluster: QuorumCluster, name: string): readonly string[] =>
+  cluster
+    .log(name)
+    .split('\n')
+    .filter((line) =>
+      /(?<!num_single_delete_)mismatch|FAILED ceph_assert|bad crc|failed to decode/i.test(line),
+    )

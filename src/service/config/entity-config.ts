@@ -60,16 +60,24 @@ const sectionsOf = (
     ['global', global],
     [type, byType.get(type) ?? []],
   ]
-  // client.a.b gets the sections client.a and client.a.b. A name may have very many parts: only existing sections are kept.
-  const text = printEntityName(name)
-  for (let end = 0; end < text.length;) {
-    const dot = text.indexOf('.', end + 1)
-    end = dot < 0 ? text.length : dot
-    const section = text.slice(0, end)
+  for (const section of idSectionsOf(byId, printEntityName(name))) {
     const values = byId.get(section)
     if (values !== undefined) sections.push([section, values])
   }
   return sections
+}
+
+/** A lookup hashes its whole key, so looking up every beginning of a name costs the square of its length. */
+const LOOKED_UP_LENGTH_MAX = 1024
+
+/** The sections that may apply, shortest first: client.a and client.a.b for client.a.b. */
+const idSectionsOf = (byId: ConfigMap['byId'], name: string): readonly string[] => {
+  const dotted = `${name}.`
+  return name.length <= LOOKED_UP_LENGTH_MAX
+    ? [...dotted.matchAll(/\./g)].map(({ index }) => name.slice(0, index))
+    : [...byId.keys()]
+        .filter((section) => dotted.startsWith(`${section}.`))
+        .sort((a, b) => a.length - b.length)
 }
 
 const matches = (mask: OptionMask, { location, deviceClass }: EntityPlace): boolean =>

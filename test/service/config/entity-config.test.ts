@@ -146,3 +146,46 @@ describe('keys of the configuration database', () => {
     assert.deepEqual(splitConfigKey('a'), ['', 'a'])
   })
 })
+
+describe('an entity whose name has thousands of parts', () => {
+  const PARTS = 5000
+  const middle = `client${'.x'.repeat(PARTS / 2)}`
+  const whole = `client${'.x'.repeat(PARTS)}`
+  const map = configOf({
+    'client.x/short': 'start',
+    'client.x/last': 'start',
+    'client.y/other': 'other',
+    [`${middle}/middle`]: 'middle',
+    [`${middle}/last`]: 'middle',
+    [`${middle}./inside`]: 'ends inside a part',
+    [`${whole}/last`]: 'whole',
+    [`${whole}.x/longer`]: 'longer',
+  })
+  const valuesIn = (config: ConfigMap): readonly (readonly string[])[] => {
+    const name = parseEntityName(whole)
+    assert.ok(name !== undefined)
+    return [...entityConfig(config, CRUSH, name, placeOf(CRUSH, ''))].map(([option, { value }]) => [
+      option,
+      value,
+    ])
+  }
+
+  it('gets the sections that end where one of its parts does, and the longest wins', () => {
+    assert.deepEqual(valuesIn(map), [
+      ['last', 'whole'],
+      ['middle', 'middle'],
+      ['short', 'start'],
+    ])
+  })
+
+  it('is not looked up once for each part', () => {
+    let lookups = 0
+    const byId = new Map(map.byId)
+    byId.get = (section) => {
+      lookups++
+      return map.byId.get(section)
+    }
+    valuesIn({ ...map, byId })
+    assert.ok(lookups <= byId.size, `${lookups} lookups`)
+  })
+})

@@ -55,7 +55,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
       '10,000 OSDs, 262,144 placement groups, 20,000 upmaps, 200 small pools and 5,000 clients. All OSDs and clients have keys and ' +
       'subscriptions, and the cluster was upgraded from release 16 to 20. A step is measured by the processor time of its ' +
       'thread, with the garbage collections that fall into it; a full collection here works on the memory of all three. ' +
-      'The column "without collections" counts the steps that are over the limit even without them. ' +
+      'The column "without collections" counts the steps that are over the limit even without the pauses that Node.js reports. These ' +
+      "are not all of the collector's work; `ARGS=--profile` shows its whole share of a step. " +
       'Node.js has the options that `bin/ceph-mon` gives it. The stores are in memory, and no messenger runs. A monitor that starts ' +
       'or ends a store copy loads all maps in one step, but is in no quorum then; a new cluster reads its keyring in one. Operation 4 of ' +
       'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',

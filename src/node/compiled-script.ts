@@ -2,9 +2,9 @@
  * Loads a CommonJS script together with the code that V8 compiled in earlier runs, so that a start does not compile it
  * again.
  *
- * The compiled code is in a file beside the script, one for each release and set of flags of Node.js:
+ * The compiled code is in a file beside the script, one for each release and set of flags of V8:
  *
- *   crc32c of the code and the script   u32; V8 aborts the process when the file is damaged
+ *   crc32c of code, script and Node.js  u32; V8 aborts the process when the file is damaged
  *   runs                                u32; number of successive processes that have added to the code
  *   code                                as V8 writes it; at a multiple of eight, so that V8 need not copy it
  *
@@ -71,7 +71,14 @@ interface KeptCode {
   readonly runs: number
 }
 
-const checksumOf = (code: Buffer, script: Buffer): number => crc32c(crc32c(CRC_SEED, code), script)
+/**
+ * Code fits only the build of Node.js that compiled it, which V8 does not always check: 20.19.0 and 20.20.2 have the same tag, and
+ * the second crashes on the code of the first.
+ */
+const nodeBuild = (): Buffer => Buffer.from(`${process.version} ${statSync(process.execPath).size}`)
+
+const checksumOf = (code: Buffer, script: Buffer): number =>
+  [code, script, nodeBuild()].reduce((crc, bytes) => crc32c(crc, bytes), CRC_SEED)
 
 const keptCode = (codePath: string, script: Buffer): KeptCode | undefined => {
   try {

@@ -1,13 +1,13 @@
 /**
  * A script's compiled code: stored beside the script with the same permissions, and not used when it is damaged or belongs
- * to another script.
+ * to another script or another Node.js.
  */
 import assert from 'node:assert/strict'
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { keepWhenQuiet, runScript } from '../../src/node/compiled-script.ts'
+import { keepCompiled, keepWhenQuiet, runScript } from '../../src/node/compiled-script.ts'
 
 describe('the compiled code of a script', function () {
   this.timeout(60_000)
@@ -64,4 +64,25 @@ describe('the compiled code of a script', function () {
     write('2')
     assert.equal(answer(), 'script.cjs2')
   })
+
+  for (const [other, property, value] of [
+    ['release', 'version', 'v20.0.0'],
+    ['build', 'execPath', import.meta.filename],
+  ] as const)
+    it(`is not used by another ${other} of Node.js with the same V8`, () => {
+      const runsAfterOneMore = (): number => {
+        runScript(path)
+        keepCompiled()
+        return readFileSync(codePaths()[0]!).readUInt32LE(4)
+      }
+      write(other)
+      assert.deepEqual([runsAfterOneMore(), runsAfterOneMore()], [1, 2])
+      const own = process[property]
+      Object.defineProperty(process, property, { value })
+      try {
+        assert.equal(runsAfterOneMore(), 1)
+      } finally {
+        Object.defineProperty(process, property, { value: own })
+      }
+    })
 })

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { until } from './daemons.ts'
 import { firstPort } from './ports.ts'
-import { makeQuorum, type QuorumCluster, waitForQuorum } from './quorum-cluster.ts'
+import { damageInLog, makeQuorum, type QuorumCluster, waitForQuorum } from './quorum-cluster.ts'
 
 const PORT = firstPort(import.meta.filename)
 
@@ -96,7 +96,6 @@ describe('election strategies of a mixed quorum', function () {
   })
 
   it('cause no failed assertion and no decoding error in any log', () => {
-    for (const name of cluster.names)
-      assert.doesNotMatch(cluster.log(name), /FAILED ceph_assert|failed to decode/, `mon.${name}`)
+    for (const name of cluster.names) assert.deepEqual(damageInLog(cluster, name), [], `mon.${name}`)
   })
 })

@@ -4,7 +4,9 @@ import { forgetAll } from '../../src/base/forgetful-map.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import { ERRNO } from '../../src/service/errno.ts'
 import { storedHealth } from '../../src/service/health/gather.ts'
+import { put, transactionOf } from '../../src/store/transaction.ts'
 import { lightKey } from '../light/light-cluster.ts'
+import { firstStore } from './simulated-mon.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
 
 const KEYS = 5000
@@ -176,6 +178,26 @@ describe('a long input', () => {
     })
     assert.ok(steps >= 2)
     assert.equal(quorum.mon(0).state.services.config.map.byId.size, SECTIONS)
+  })
+
+  it('of mkfs is read in several steps, and a new leader begins again', () => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 3, options: {} })
+    // These lines take work only while they are read.
+    const keyring = Buffer.from(`${entryOf(0)}${'# a remark\n'.repeat(100_000)}${entryOf(1)}`)
+    const store = firstStore(['a', 'b', 'c']).apply(transactionOf([put('mkfs', 'keyring', keyring)]))
+    for (const { index } of quorum.mons) quorum.start(index, store)
+    let portions = 0
+    quorum.onStep = ({ state }, _before, happening) => {
+      const isPortion = happening._tag === 'TimerFired' && happening.timer === 'propose' && state.isEncoding
+      portions += Number(isPortion)
+    }
+    quorum.until(() => portions === 5)
+    assert.equal(secretsOf(quorum).size, 0)
+    quorum.crash(0)
+    quorum.until(() => secretsOf(quorum, 2).size > 0)
+    assert.ok(portions > 15, `${portions} portions`)
+    for (const entity of ['client.n0', 'client.n1', 'client.admin'])
+      assert.equal(quorum.ask(1, { prefix: 'auth get-key', entity }).code, 0)
   })
 
   it('changes nothing when its last line is wrong', () => {

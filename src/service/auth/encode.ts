@@ -12,6 +12,7 @@ import { RELEASE } from '../../codec/type/release.ts'
 import { type Op, putU64 } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { putFull, putHealth, putVersion, shouldStashFull } from '../encode.ts'
+import { withFirstKeys } from './first-keys.ts'
 import { authHealth } from './health.ts'
 import { findingsJob } from './key-findings.ts'
 import type { AuthPending } from './state.ts'
@@ -46,7 +47,8 @@ const CHANGE_WORK = 1 / 16
 const LINE_WORK = 1 / 128
 
 /** Reads nothing from the store, which may only be read in the step of `context`. */
-function* proposalOf(context: Context, pending: AuthPending, stash: boolean): Work<readonly Op[]> {
+function* proposalOf(context: Context, given: AuthPending, stash: boolean): Work<readonly Op[]> {
+  const pending = yield* withFirstKeys(context, given)
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
   const hasPendingKeys = context.release >= RELEASE.reef
   const written = (change: AuthChange): AuthChange =>

@@ -12,13 +12,9 @@ import {
   decodeAuthFull,
   NO_AUTH_VERSION,
 } from '../../auth/auth-version.ts'
-import { AUTH_METHOD } from '../../auth/contract.ts'
-import { type KeyMap, NO_ENTRIES } from '../../auth/entity-auth.ts'
 import { shouldIncreaseMax } from '../../auth/global-id.ts'
-import { initialChanges, withoutMonKey } from '../../auth/initial-keys.ts'
 import { applyKeyServerIncrementals } from '../../auth/key-server-data.ts'
 import { rotateServices } from '../../auth/key-server.ts'
-import { parseKeyring } from '../../auth/keyring.ts'
 import { handleMAuth } from '../../auth/mauth.ts'
 import type { AuthOptions } from '../../auth/options.ts'
 import { promotions, type UsedKeys } from '../../auth/used-key.ts'
@@ -34,6 +30,7 @@ import { ignored } from '../effects.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { authOptions } from './auth-options.ts'
 import { encodePending, trimTo, workAhead } from './encode.ts'
+import { createInitial } from './first-keys.ts'
 import { authHealth } from './health.ts'
 import { findingsJob, keepFindings } from './key-findings.ts'
 import { keysOf } from './keys.ts'
@@ -86,28 +83,6 @@ const withVersionsUpTo = (store: Context['store'], known: AuthVersion, last: big
 }
 
 const authOptionsOf = (context: Context): AuthOptions => authOptions(context.options, ciphersOf(context))
-
-const createInitial = (context: Context): AuthPending => {
-  const options = authOptionsOf(context)
-  const needsKeys = [...options.clusterMethods, ...options.serviceMethods].includes(AUTH_METHOD.cephx)
-  return {
-    changes: initialChanges(
-      needsKeys ? mkfsKeyring(context) : undefined,
-      options,
-      utimeOfMs(context.now),
-      context.entropy,
-      ciphersOf(context)?.preferred,
-    ),
-  }
-}
-
-const mkfsKeyring = ({ store }: Context): KeyMap => {
-  const bytes = store.get('mkfs', 'keyring')
-  if (bytes === undefined) return NO_ENTRIES
-  const keyring = parseKeyring(bytes)
-  invariant(E.isRight(keyring), 'mkfs/keyring in the store is not a keyring')
-  return withoutMonKey(keyring.right)
-}
 
 /** A leader's previous pending value is committed when the keys have changed since it was encoded. */
 const createPending = (context: Context, previous?: AuthPending): AuthPending => {

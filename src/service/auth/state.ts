@@ -12,11 +12,14 @@ export type AuthState = Committed & AuthVersion
 export interface AuthPending {
   /** In the order in which they are committed. */
   readonly changes: readonly AuthChange[]
+  /** Only in a new cluster: its first changes are made from this, and come before `changes`. */
+  readonly mkfsKeyring?: Buffer
 }
 
 export const INITIAL_AUTH_STATE: AuthState = { firstCommitted: 0n, lastCommitted: 0n, ...NO_AUTH_VERSION }
 
 export const withChanges = (pending: AuthPending, changes: readonly AuthChange[]): AuthPending => ({
+  ...pending,
   changes: [...pending.changes, ...changes],
 })
 

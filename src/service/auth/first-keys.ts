@@ -1,0 +1,41 @@
+/**
+ * The first proposal of the auth service. The keyring of mkfs may have a key for each daemon, so it is read while the proposal is
+ * encoded, in several steps.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { AUTH_METHOD } from '../../auth/contract.ts'
+import type { KeyMap } from '../../auth/entity-auth.ts'
+import { initialChanges, withoutMonKey } from '../../auth/initial-keys.ts'
+import { keyringWork } from '../../auth/keyring.ts'
+import { invariant } from '../../base/assert.ts'
+import type { Work } from '../../base/work.ts'
+import { utimeOfMs } from '../../codec/type/utime.ts'
+import type { Context } from '../contract.ts'
+import { ciphersOf } from '../monmap/ciphers.ts'
+import { authOptions } from './auth-options.ts'
+import type { AuthPending } from './state.ts'
+
+export const createInitial = ({ store }: Context): AuthPending => ({
+  changes: [],
+  mkfsKeyring: store.get('mkfs', 'keyring') ?? Buffer.alloc(0),
+})
+
+const SORT_WORK = 1 / 32
+
+/** `pending`, with all of its changes listed. */
+export function* withFirstKeys(context: Context, pending: AuthPending): Work<AuthPending> {
+  if (pending.mkfsKeyring === undefined) return pending
+  const ciphers = ciphersOf(context)
+  const options = authOptions(context.options, ciphers)
+  const needsKeys = [...options.clusterMethods, ...options.serviceMethods].includes(AUTH_METHOD.cephx)
+  const keys = needsKeys ? yield* keysIn(pending.mkfsKeyring) : undefined
+  const first = initialChanges(keys, options, utimeOfMs(context.now), context.entropy, ciphers?.preferred)
+  yield first.length * SORT_WORK
+  return { changes: [...first, ...pending.changes] }
+}
+
+function* keysIn(bytes: Buffer): Work<KeyMap> {
+  const keyring = yield* keyringWork(bytes)
+  invariant(E.isRight(keyring), 'mkfs/keyring in the store is not a keyring')
+  return withoutMonKey(keyring.right)
+}

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { MonitorState } from '../monitor/state.ts'
 import type { Lookout } from '../watch/lookout.ts'
 import type { Watch } from '../watch/watch.ts'
-import { awakeMs, bootMs, now } from './os/clock.ts'
+import { awakeMs, bootMs, now, threadMs } from './os/clock.ts'
 import type { MonitorSetup } from './setup.ts'
 
 /** How much to read ahead when a value that the page needs is not in memory. */
@@ -23,6 +23,7 @@ export const openWatch = async (
     token: options.string('monclave_metrics_token'),
     state,
     clocks: () => ({ now: now(), bootMs: bootMs(), awakeMs: awakeMs() }),
+    stepClocks: { awakeMs, threadMs },
     lookout,
     storeReads: kv.readCounts,
     load: (miss) => void kv.load(miss, AHEAD_BYTES)(),

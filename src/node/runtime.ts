@@ -113,8 +113,10 @@ class Runtime {
     const log = (text: string): void => logger.log('mon', 0, text)
     if (options.string('monclave_recorder') !== '') this.recorder = new Recorder(config, kv.disk, log)
     this.state = this.recorder?.start(monmap) ?? initialMonitor(config, store, monmap)
+    const handle = (happening: Happening): void => this.handle(happening)
     this.events = new EventQueue({
-      handle: (happening) => this.handle(happening),
+      handle: (happening) =>
+        this.watch === undefined ? handle(happening) : this.watch.longSteps.measure(happening, handle),
       onInternalError: (error) => this.crash(error),
       readsWait: kv.readsWait,
       load: storeLoader({ load: kv.load, peers: () => this.state.monConnections, clockMs: awakeMs, log }),

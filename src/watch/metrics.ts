@@ -1,6 +1,6 @@
 /**
  * The metrics, as OpenMetrics for clients that accept it, and in Prometheus's older text format for all others. Nearly all
- * are read from the monitor's state on request; only latencies of proposals are recorded as they occur.
+ * are read from the monitor's state on request; only latencies of proposals and long steps are recorded as they occur.
  *
  * Names follow https://prometheus.io/docs/practices/naming: seconds and bytes, `_total` for what only grows.
  */
@@ -10,6 +10,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { ReadCounts } from '../store/kv.ts'
 import type { Document } from './http.ts'
 import type { History } from './history.ts'
+import { LONG_MS, type LongSteps } from './long-steps.ts'
 import { READINGS, type Reading, type Seen } from './readings.ts'
 import type { TrafficCounts } from './traffic.ts'
 import type { Clocks } from './view.ts'
@@ -21,6 +22,7 @@ interface MetricsOptions {
   readonly history: History
   readonly traffic: TrafficCounts
   readonly storeReads: ReadCounts
+  readonly longSteps: LongSteps
 }
 
 type Registers = (Registry | Registry<OpenMetricsContentType>)[]
@@ -40,7 +42,7 @@ export class Metrics {
   private readonly latencies: readonly Histogram<'stage'>[]
   private readonly loop = monitorEventLoopDelay({ resolution: LOOP_MS })
 
-  constructor({ state, clocks, history, traffic, storeReads }: MetricsOptions) {
+  constructor({ state, clocks, history, traffic, storeReads, longSteps }: MetricsOptions) {
     const seen = (): Seen => ({
       state: state(),
       clocks: clocks(),
@@ -58,6 +60,7 @@ export class Metrics {
           seen,
         )
       this.registerLoop(registers)
+      registerLongSteps(longSteps, registers)
       return new Histogram({
         name: 'monclave_proposal_duration_seconds',
         help: 'Duration of proposals by stage: queue (waiting on the leader), disk and peers (in parallel), commit (from BEGIN to commit), apply (until all services have read the value)',
@@ -97,6 +100,19 @@ export class Metrics {
       },
     })
   }
+}
+
+const registerLongSteps = (longSteps: LongSteps, registers: Registers): void => {
+  new Gauge({
+    name: 'monclave_step_processor_seconds',
+    help: `Processor time of the longest step since the last scrape, by its event; steps under ${LONG_MS} ms are left out`,
+    labelNames: ['event'],
+    registers,
+    collect() {
+      this.reset()
+      for (const [event, ms] of longSteps.take()) this.set({ event }, ms / 1000)
+    },
+  })
 }
 
 const register = (

@@ -17,6 +17,7 @@ import { missOf, type StoreMiss } from '../store/unread.ts'
 import { isLoopback, parseWatchAddress, type WatchAddress } from './access.ts'
 import type { Step } from './history.ts'
 import { listenHttp, type Document, type HttpServer, type StreamEvent } from './http.ts'
+import { LongSteps, type StepClocks } from './long-steps.ts'
 import type { Lookout } from './lookout.ts'
 import { Metrics } from './metrics.ts'
 import { osdTreeOf } from './osd-tree.ts'
@@ -36,6 +37,7 @@ interface WatchOptions {
   readonly token: string
   readonly state: () => MonitorState
   readonly clocks: () => Clocks
+  readonly stepClocks: StepClocks
   readonly lookout: Lookout
   readonly storeReads: ReadCounts
   /** Loads into memory a value that a read of the store did not find there. */
@@ -52,6 +54,7 @@ interface Osds {
 }
 
 export class Watch {
+  readonly longSteps: LongSteps
   private readonly options: WatchOptions
   private readonly traffic = new TrafficCounts()
   private readonly metrics: Metrics
@@ -66,8 +69,9 @@ export class Watch {
   private constructor(options: WatchOptions) {
     this.options = options
     const { state, clocks, lookout, storeReads } = options
-    const { traffic } = this
-    this.metrics = new Metrics({ state, clocks, history: lookout.history, traffic, storeReads })
+    this.longSteps = new LongSteps(options.stepClocks)
+    const { traffic, longSteps } = this
+    this.metrics = new Metrics({ state, clocks, history: lookout.history, traffic, storeReads, longSteps })
     this.regular = setInterval(() => this.look(), VIEW_MS)
   }
 

@@ -110,7 +110,8 @@ for (const name of chosen) measured.set(name, await measure(name))
 
 const figures: readonly (readonly [heading: string, target: string, cell: (outcome: Outcome) => Cell])[] = [
   ['until all are up and served', '<= 1 x', ({ recovery }) => recovery],
-  ['longest step', '', ({ step }) => step],
+  ['longest step, in processor time', '<= 100 ms', ({ step }) => step],
+  ['longest delay of the event loop', '', ({ delay }) => delay],
   ['elections, those after the quorum was whole', '0 after', ({ elections }) => elections],
   ['memory of the busiest monitor', '', ({ memory }) => memory],
   ['processor time of all monitors', '', ({ processor }) => processor],

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { LONG_MS } from '../../src/watch/long-steps.ts'
 import { monStatus } from '../interop/mon-status.ts'
 import type { Implementation, QuorumCluster } from '../interop/quorum-cluster.ts'
 import type { Fleet } from '../light/fleet.ts'
@@ -34,6 +35,7 @@ export interface Outcome {
   readonly isWhole: boolean
   readonly recovery: Cell
   readonly step: Cell
+  readonly delay: Cell
   readonly elections: Cell
   readonly memory: Cell
   readonly processor: Cell
@@ -44,6 +46,7 @@ export const NOT_REACHED: Outcome = {
   isWhole: false,
   recovery: NO_CELL,
   step: NO_CELL,
+  delay: NO_CELL,
   elections: NO_CELL,
   memory: NO_CELL,
   processor: NO_CELL,
@@ -230,16 +233,43 @@ const watchElections = async (
   return { epoch, wholeEpoch }
 }
 
-/** The longest delay of a monitor's event loop since the last call, in seconds; undefined for Ceph's monitors. */
-const longestStep = async ({ cluster, metricsPort }: Scene): Promise<number | undefined> => {
-  if (metricsPort === undefined) return undefined
-  const delays = await Promise.all(
-    cluster.names.map(async (_, i) => {
-      const page = await (await fetch(`http://127.0.0.1:${metricsPort + i}/metrics`)).text()
-      return Number(/^monclave_event_loop_delay_seconds (\S+)$/m.exec(page)?.[1])
-    }),
+/** The page of metrics of each monitor, which begins their maxima anew; none for Ceph's monitors. */
+const scrape = ({ cluster, metricsPort }: Scene): Promise<readonly string[]> =>
+  Promise.all(
+    metricsPort === undefined
+      ? []
+      : cluster.names.map(async (_, i) =>
+          (await fetch(`http://127.0.0.1:${metricsPort + i}/metrics`)).text(),
+        ),
   )
-  return Math.max(...delays)
+
+const NOT_OURS: Cell = { text: 'n/a', figure: NaN }
+const STEPS_TOLD = 5
+
+/** In processor time. */
+const longestStep = ({ cluster, tell }: Scene, pages: readonly string[]): Cell => {
+  if (pages.length === 0) return NOT_OURS
+  const steps = pages
+    .flatMap((page, i) =>
+      [...page.matchAll(/^monclave_step_processor_seconds\{event="(.*)"\} (\S+)$/gm)].map(
+        ([, event = '', seconds]) => ({ mon: cluster.names[i] ?? '', event, ms: 1000 * Number(seconds) }),
+      ),
+    )
+    .sort((a, b) => b.ms - a.ms)
+  for (const { mon, event, ms } of steps.slice(0, STEPS_TOLD))
+    tell(`  ${ms.toFixed(0)} ms mon.${mon} ${event}`)
+  const [longest] = steps
+  if (longest === undefined) return { text: `under ${LONG_MS} ms`, figure: LONG_MS }
+  return { text: `${longest.ms.toFixed(0)} ms, ${longest.event}`, figure: longest.ms }
+}
+
+/** By the clock. */
+const longestDelay = (pages: readonly string[]): Cell => {
+  if (pages.length === 0) return NOT_OURS
+  const seconds = Math.max(
+    ...pages.map((page) => Number(/^monclave_event_loop_delay_seconds (\S+)$/m.exec(page)?.[1])),
+  )
+  return { text: `${seconds.toFixed(2)} s`, figure: seconds }
 }
 
 const LOG_LINES = 20
@@ -325,7 +355,7 @@ const recover = async (
 export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome> => {
   const stopProgress = showProgress(scene, disaster.title)
   const before = await watchElections(scene, true, () => true)
-  await longestStep(scene)
+  await scrape(scene)
   resetPeakMemory(scene)
   const processorBefore = processorMs(scene)
   const unnoticed = await disaster.strike(scene)
@@ -338,7 +368,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   stopProgress()
   const ended = endedMonitor(scene)
   if (ended !== undefined) return ended
-  const seconds = await longestStep(scene)
+  const pages = await scrape(scene)
   const all = Math.ceil((epoch - before.epoch) / 2)
   const late = Math.ceil((epoch - (disaster.restartsMonitors ? wholeEpoch : before.epoch)) / 2)
   if (late > 0) tellElections(scene)
@@ -347,10 +377,8 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   return {
     isWhole,
     recovery: typeof unnoticed === 'string' ? { text: unnoticed, figure: NaN } : recovery,
-    step:
-      seconds === undefined
-        ? { text: 'n/a', figure: NaN }
-        : { text: `${seconds.toFixed(2)} s`, figure: seconds },
+    step: longestStep(scene, pages),
+    delay: longestDelay(pages),
     elections: { text: `${all}, ${late} after`, figure: late },
     memory: { text: `${mib.toFixed(0)} MiB`, figure: mib },
     processor: { text: `${processor.toFixed(1)} s`, figure: processor },

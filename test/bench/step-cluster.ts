@@ -14,6 +14,7 @@ import { put, transactionOf } from '../../src/store/transaction.ts'
 import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
+import { threadMs } from '../../src/node/os/clock.ts'
 import type { Peer } from '../../src/net/contract.ts'
 import { lightKey } from '../light/light-cluster.ts'
 import { MANAGER_SUBSCRIPTIONS } from '../light/manager-message.ts'
@@ -21,7 +22,7 @@ import { largeMap, osdPeer, withSmallPools } from '../monitor/large-cluster.ts'
 import { firstStore, type SimulatedMon } from '../monitor/simulated-mon.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
-import { cpuMs, profileUs } from './step-profile.ts'
+import { profileUs } from './step-profile.ts'
 
 export const { values: options } = parseArgs({
   options: {
@@ -151,7 +152,7 @@ export class Cluster {
     let [fromUs, toUs] = [0, 0]
     this.quorum.meterMs = () => {
       ;[fromUs, toUs] = [toUs, profileUs()]
-      return cpuMs()
+      return threadMs()
     }
     this.quorum.onStep = (mon, _before, happening, ms) =>
       this.steps.add(ms, () => ({ mon: mon.name, what: describe(happening), fromUs, toUs }))

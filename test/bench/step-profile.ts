@@ -3,20 +3,6 @@ import type { Profiler } from 'node:inspector'
 import { Session } from 'node:inspector/promises'
 import { PerformanceObserver } from 'node:perf_hooks'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import koffi from 'koffi'
-
-/** Source: clock_gettime(2). */
-const CLOCK_THREAD_CPUTIME_ID = 3
-const readClock: (clock: number, time: Buffer) => number = koffi
-  .load(null)
-  .func('clock_gettime', 'int', ['int', 'void *'])
-const time = Buffer.alloc(16)
-
-/** The processor time of this thread: other work on the machine does not count, nor do the threads that compile. */
-export const cpuMs = (): number => {
-  readClock(CLOCK_THREAD_CPUTIME_ID, time)
-  return Number(time.readBigInt64LE(0)) * 1e3 + Number(time.readBigInt64LE(8)) / 1e6
-}
 
 /** The clock of a profile. */
 export const profileUs = (): number => Number(process.hrtime.bigint() / 1000n)

@@ -62,12 +62,14 @@ describe('the HTTP server of a monitor', () => {
       token,
       state: () => quorum.mon(0).state,
       clocks: () => quorum.clocks,
+      stepClocks: { awakeMs: () => stepMs, threadMs: () => stepMs },
       lookout: quorum.lookout(0),
       storeReads: { memory: 7, disk: 3 },
       load: () => undefined,
       warn: (text) => warnings.push(text),
     })()
   const warnings: string[] = []
+  let stepMs = 0
   let watch: Watch
   const start = async (address: string, token = ''): Promise<void> => {
     const opened = await open(address, token)
@@ -161,6 +163,17 @@ describe('the HTTP server of a monitor', () => {
     const values = valuesOf((await ask(watch.port, '/metrics')).text)
     assert.equal(values.get('monclave_messages_total{direction="sent",type="MMonPaxos"}'), 3)
     assert.equal(values.get('monclave_message_bytes_total{direction="sent",type="MMonPaxos"}'), 60)
+  })
+
+  it('gives the longest steps since the last scrape', async () => {
+    await start('0')
+    watch.longSteps.measure({ _tag: 'TimerFired', timer: 'tick' }, () => (stepMs += 250))
+    const scraped = async (): Promise<number | undefined> =>
+      valuesOf((await ask(watch.port, '/metrics')).text).get(
+        'monclave_step_processor_seconds{event="timer tick"}',
+      )
+    assert.equal(await scraped(), 0.25)
+    assert.equal(await scraped(), undefined)
   })
 
   it('serves a page that cannot load or run anything from outside', async () => {

@@ -1,0 +1,62 @@
+/**
+ * The processor time of long steps, with their effects. Unlike the time on a clock it does not grow when other programs use the
+ * machine, so it tells a monitor that computes too long from one that lacks a processor.
+ *
+ * Reading it is a system call, so it is read at most once in GRAIN_MS, and after long steps. A figure may be that much too high.
+ */
+import type { MonitorEvent } from '../monitor/event.ts'
+
+export const GRAIN_MS = 2
+/** Shorter steps are not recorded. */
+export const LONG_MS = 10
+
+export interface StepClocks {
+  readonly awakeMs: () => number
+  /** The processor time of this thread. */
+  readonly threadMs: () => number
+}
+
+/** As much of an event as its name needs. */
+type Named =
+  | Pick<Extract<MonitorEvent, { _tag: 'TimerFired' }>, '_tag' | 'timer'>
+  | Pick<Extract<MonitorEvent, { _tag: 'MessageReceived' }>, '_tag' | 'message'>
+  | { readonly _tag: Exclude<MonitorEvent['_tag'], 'TimerFired' | 'MessageReceived'> }
+
+const nameOf = (event: Named): string => {
+  if (event._tag === 'TimerFired') return `timer ${event.timer}`
+  return event._tag === 'MessageReceived' ? event.message._tag : event._tag
+}
+
+export class LongSteps {
+  private readonly clocks: StepClocks
+  private readAtMs = -Infinity
+  private threadMs = 0
+  private longest = new Map<string, number>()
+
+  constructor(clocks: StepClocks) {
+    this.clocks = clocks
+  }
+
+  /** A step that throws, because it has to wait for the disk, has taken its time too. */
+  measure<E extends Named>(event: E, handle: (event: E) => void): void {
+    const { awakeMs, threadMs } = this.clocks
+    const beganMs = awakeMs()
+    if (beganMs - this.readAtMs >= GRAIN_MS) [this.readAtMs, this.threadMs] = [beganMs, threadMs()]
+    try {
+      handle(event)
+    } finally {
+      if (awakeMs() - beganMs >= LONG_MS) this.note(nameOf(event), threadMs() - this.threadMs)
+    }
+  }
+
+  private note(name: string, ms: number): void {
+    if (ms >= LONG_MS && ms > (this.longest.get(name) ?? 0)) this.longest.set(name, ms)
+  }
+
+  /** The longest step of each kind of event since the last call, in ms. */
+  take(): ReadonlyMap<string, number> {
+    const { longest } = this
+    this.longest = new Map()
+    return longest
+  }
+}

@@ -3,12 +3,15 @@
  * one run on one machine.
  *
  *   npx tsx test/bench/disaster.ts [--only ours|real] [--osds N] [--clients N] [--pools N] [--rows REGEXP] [--limit SECONDS]
+ *     [--runs N]
  *
  * The OSDs, the clients and the manager are light ones (test/light), which behave towards monitors like real ones. There are half as many
  * clients as OSDs unless N says otherwise. A row that is not over after --limit seconds, 1200 by default, is given up and
  * shows how far it came. The next rows are then left out, because they would begin with a broken cluster.
  *
  * With --pools, that many pools of 8,192 placement groups are created after the first start.
+ *
+ * With --runs, the two kinds of monitors take that many turns, each with a new cluster; see runs.ts.
  */
 import { parseArgs } from 'node:util'
 import { Fleet } from '../light/fleet.ts'
@@ -25,6 +28,7 @@ import {
 } from './endure.ts'
 import { leaveFigures, type Table } from './figures.ts'
 import { type Cell, IMPLEMENTATIONS, printComparison } from './report.ts'
+import { ofRuns } from './runs.ts'
 
 const USUAL_OSDS = 1000
 const FIRST_PORT = 22_600
@@ -42,12 +46,16 @@ const { values: options } = parseArgs({
     clients: { type: 'string' },
     pools: { type: 'string', default: '0' },
     rows: { type: 'string', default: '' },
+    runs: { type: 'string', default: '1' },
     limit: { type: 'string', default: '1200' },
   },
 })
 const osds = Number(options.osds)
 const clients = Number(options.clients ?? Math.floor(osds / 2))
 const pools = Number(options.pools)
+const runCount = Number(options.runs)
+if (!Number.isInteger(runCount) || runCount < 1)
+  throw new Error(`--runs ${options.runs}: give a whole number from 1`)
 const limitMs = Number(options.limit) * 1000
 
 const settingsFor = (port: number): readonly string[] => [
@@ -105,8 +113,15 @@ const measure = async (implementation: Implementation): Promise<readonly Outcome
 }
 
 const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || options.only === name)
-const measured = new Map<Implementation, readonly Outcome[]>()
-for (const name of chosen) measured.set(name, await measure(name))
+const runs = new Map(chosen.map((name) => [name, new Array<readonly Outcome[]>()]))
+for (let run = 0; run < runCount; run++) for (const [name, all] of runs) all.push(await measure(name))
+const measured = new Map(
+  [...runs].map(([name, all]) => [
+    name,
+    rows.map((_, row) => ofRuns(all.map((one) => one[row] ?? NOT_REACHED))),
+  ]),
+)
+const size = `${osds} OSDs, ${clients} clients${runCount === 1 ? '' : `, ${runCount} runs`}`
 
 const figures: readonly (readonly [heading: string, target: string, cell: (outcome: Outcome) => Cell])[] = [
   ['until all are up and served', '<= 1 x', ({ recovery }) => recovery],
@@ -120,9 +135,9 @@ const tables: Table[] = []
 for (const [heading, target, cell] of figures) {
   const titles = rows.map(({ title }) => ({ title, target }))
   const cells = new Map([...measured].map(([name, outcomes]) => [name, outcomes.map(cell)]))
-  tables.push(printComparison(`${osds} OSDs, ${clients} clients: ${heading}`, titles, cells))
+  tables.push(printComparison(`${size}: ${heading}`, titles, cells))
   process.stdout.write('\n')
 }
-if (options.only === undefined && options.rows === '' && pools === 0)
-  leaveFigures(osds === USUAL_OSDS ? 'disaster' : `disaster-${osds}`, tables)
+const name = `disaster${osds === USUAL_OSDS ? '' : `-${osds}`}${pools === 0 ? '' : '-pools'}`
+if (options.rows === '' && options.only === (pools === 0 ? undefined : 'ours')) leaveFigures(name, tables)
 process.exit()

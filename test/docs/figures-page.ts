@@ -33,18 +33,28 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'disaster',
     title: 'Disasters',
-    command: 'make bench-disaster',
+    command: 'make bench-disaster ARGS="--runs 5"',
     about:
-      'Light OSDs and clients and a light manager, which talk to monitors as real ones do, share the machine with the three monitors. A step is ' +
-      'measured by the clock, so it includes the time in which other programs had the processors.',
+      'Light OSDs and clients and a light manager, which talk to monitors as real ones do, share the machine with the three monitors. ' +
+      'The two kinds of monitors take turns. Times and memory are medians; steps, delays and elections are the worst of all runs. ' +
+      'A step includes its effects and the garbage collections in it. The delay of the event loop is sampled five times a second ' +
+      'by the clock, so it includes the time in which other programs had the processors.',
   },
   {
     name: 'disaster-10000',
     title: 'Disasters of 10,000 OSDs',
     command: 'make bench-disaster OSDS=10000',
     about:
-      'The same with ten times as many. The two processors are the limit here, for the monitors and the light daemons together. ' +
-      'These runs have no pools; `ARGS="--pools 32"` adds pools of 8,192 placement groups each.',
+      'One run with ten times as many. The two processors are the limit here, for the monitors and the light daemons together. ' +
+      'The cluster has no pools.',
+  },
+  {
+    name: 'disaster-10000-pools',
+    title: 'Disasters of 10,000 OSDs with pools',
+    command: 'make bench-disaster OSDS=10000 ARGS="--only ours --pools 32"',
+    about:
+      'The same with 32 pools of 8,192 placement groups each. In the step `Started`, a monitor loads its maps and keys; it is in no ' +
+      'quorum then.',
   },
   {
     name: 'steps',
@@ -58,7 +68,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'The column "without collections" counts the steps that are over the limit even without the pauses that Node.js reports. These ' +
       "are not all of the collector's work; `ARGS=--profile` shows its whole share of a step. " +
       'Node.js has the options that `bin/ceph-mon` gives it. The stores are in memory, and no messenger runs. A monitor that starts ' +
-      'or ends a store copy loads all maps in one step, but is in no quorum then; a new cluster reads its keyring in one. Operation 4 of ' +
+      'or ends a store copy loads all maps in one step, but is in no quorum then. Operation 4 of ' +
       'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',
   },
   {
@@ -81,7 +91,8 @@ const measured = ({ date, machine }: Figures): string => `Measured on ${date}: $
 
 /** Benchmarks compare their results with targets, which are for developers only. */
 const markdownOf = ([head = [], ...rows]: Table): string => {
-  const columns = head.filter((title) => title !== 'target').length
+  // A ratio needs two kinds of monitors before it.
+  const columns = head.filter((title, i) => title !== 'target' && (title !== 'ratio' || i > 2)).length
   return table(
     head.slice(0, columns),
     rows.map((row) => row.slice(0, columns)),

@@ -5,11 +5,9 @@
  */
 import { now } from '../../src/node/os/clock.ts'
 import { startCluster } from '../../src/library/monclave.ts'
+import { median } from '../median.ts'
 
 const ROUNDS = 7
-
-const median = (values: readonly number[]): number =>
-  [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0
 
 for (const [monitors, inProcess] of [1, 3, 5].flatMap((count) => [
   [count, false] as const,

@@ -23,6 +23,7 @@ import { FAILOVER_ROWS, measureFailover } from './failover.ts'
 import { leaveFigures, type Table } from './figures.ts'
 import { load } from './load.ts'
 import { type Cell, cpuMsOf, IMPLEMENTATIONS, memoryRow, printComparison, type Row } from './report.ts'
+import { medianCell } from './runs.ts'
 
 const FIRST_PORT = 22_300
 const POLL_MS = 10
@@ -179,8 +180,8 @@ const measure = async (
   }
 }
 
-const medianOf = (runs: readonly (readonly Cell[])[], row: number): Cell | readonly never[] =>
-  runs.flatMap((cells) => cells[row] ?? []).sort((a, b) => a.figure - b.figure)[runs.length >> 1] ?? []
+const medianOf = (runs: readonly (readonly Cell[])[], row: number): Cell =>
+  medianCell(runs.flatMap((cells) => cells[row] ?? []))
 
 const tables: Table[] = []
 const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || options.only === name)
@@ -193,7 +194,7 @@ for (const part of PARTS) {
       runs[name].push(
         await measure(name, FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name), part.monitors, rows),
       )
-  const measured = new Map(chosen.map((name) => [name, rows.flatMap((_, i) => medianOf(runs[name], i))]))
+  const measured = new Map(chosen.map((name) => [name, rows.map((_, i) => medianOf(runs[name], i))]))
   const from = part.isSlow === true ? 1 : 0
   const cells = new Map([...measured].map(([name, all]) => [name, all.slice(from)]))
   tables.push(printComparison(part.heading, rows.slice(from), cells))

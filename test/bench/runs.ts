@@ -1,16 +1,16 @@
 /** One outcome for several runs of a disaster. On a busy machine, single times differ by a quarter. */
 import { known } from '../../src/base/assert.ts'
+import { medianBy } from '../median.ts'
 import type { Outcome } from './endure.ts'
 import type { Cell } from './report.ts'
 
 const ordered = (cells: readonly Cell[]): readonly Cell[] => [...cells].sort((a, b) => a.figure - b.figure)
 const at = (cells: readonly Cell[], index: number): Cell => known(ordered(cells).at(index), 'a run')
 
-/** The higher one of two in the middle. */
-const median = (cells: readonly Cell[]): Cell => at(cells, cells.length >> 1)
+export const medianCell = (cells: readonly Cell[]): Cell => medianBy(cells, ({ figure }) => figure)
 
 const withRange = (cells: readonly Cell[]): Cell => {
-  const { text, figure } = median(cells)
+  const { text, figure } = medianCell(cells)
   const [least, most] = [0, -1].map((index) => at(cells, index).figure.toFixed(1))
   return { text: cells.length === 1 ? text : `${text} (${least} to ${most})`, figure }
 }
@@ -32,6 +32,6 @@ export const ofRuns = (runs: readonly Outcome[]): Outcome =>
       runs.map(({ elections }) => elections),
       -1,
     ),
-    memory: median(runs.map(({ memory }) => memory)),
-    processor: median(runs.map(({ processor }) => processor)),
+    memory: medianCell(runs.map(({ memory }) => memory)),
+    processor: medianCell(runs.map(({ processor }) => processor)),
   }

@@ -9,6 +9,7 @@
 import { parseArgs } from 'node:util'
 import { startBrowser } from '../interop/browser.ts'
 import { startQuorum, waitForQuorum } from '../interop/quorum-cluster.ts'
+import { median } from '../median.ts'
 
 const PORT = 22_700
 const PAGE_PORT = PORT + 10
@@ -42,11 +43,9 @@ try {
     times.push((await seen) - killedMs)
     cluster.start('a')
   }
-  times.sort((a, b) => a - b)
-  const median = times[Math.floor(times.length / 2)] ?? NaN
-  const longest = times.at(-1) ?? NaN
+  const longest = Math.max(...times)
   console.log(
-    `the page names the new leader after ${median} ms, ${longest} ms at most of ${times.length} times (at most ${TARGET_MS})`,
+    `the page names the new leader after ${median(times)} ms, ${longest} ms at most of ${times.length} times (at most ${TARGET_MS})`,
   )
 } finally {
   await browser.close()

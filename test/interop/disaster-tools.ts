@@ -5,6 +5,7 @@ import { openSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { until } from './daemons.ts'
 import type { QuorumCluster } from './quorum-cluster.ts'
+import { median } from '../median.ts'
 
 const MONCLAVE = resolve(import.meta.dirname, '../../bin/monclave')
 /** With the keys of the gateway's user in data.test.ts. */
@@ -58,10 +59,9 @@ export const ROUNDS = Number(process.env['DISASTER_ROUNDS'] ?? 2)
 
 /** Prints times. A busy machine slows every program, so only `make check-cluster`, which runs one test at a time, judges them. */
 export const judgeTimes = (what: string, times: readonly number[], msMax: number): void => {
-  const sorted = times.toSorted((a, b) => a - b)
-  const [median = NaN, longest = NaN] = [sorted[sorted.length >> 1], sorted.at(-1)]
+  const [usual, longest] = [median(times), Math.max(...times)]
   const spread = times.length > 1 ? `, at most ${longest.toFixed(0)} ms in ${times.length} rounds` : ''
-  console.log(`      ${what}: ${median.toFixed(0)} ms${spread}`)
+  console.log(`      ${what}: ${usual.toFixed(0)} ms${spread}`)
   if (process.env['JUDGE_TIMES'] !== undefined)
     assert.ok(longest <= msMax, `${what} takes more than ${msMax} ms`)
 }

@@ -3,6 +3,8 @@ import { parseAuthMethods, parseConModes, type AuthOptions } from '../../auth/op
 import { CRYPTO_TYPE, cryptoTypesOf } from '../../codec/type/crypto-type.ts'
 import type { OptionsView } from '../../config/view.ts'
 import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
+import type { Context } from '../contract.ts'
+import { ciphersOf } from '../monmap/ciphers.ts'
 
 /** A cluster whose monmap has no policy is older than keys of type aes256k. */
 const ONLY_AES: ReadonlySet<number> = new Set([CRYPTO_TYPE.aes])
@@ -42,3 +44,6 @@ const emergencyCiphers = (options: OptionsView): ReadonlySet<number> | undefined
   )
   return types.length === 0 ? undefined : new Set(types)
 }
+
+export const authOptionsOf = (context: Context): AuthOptions =>
+  authOptions(context.options, ciphersOf(context))

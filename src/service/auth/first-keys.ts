@@ -12,7 +12,7 @@ import type { Work } from '../../base/work.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
-import { authOptions } from './auth-options.ts'
+import { authOptionsOf } from './auth-options.ts'
 import type { AuthPending } from './state.ts'
 
 export const createInitial = ({ store }: Context): AuthPending => ({
@@ -26,7 +26,7 @@ const SORT_WORK = 1 / 32
 export function* withFirstKeys(context: Context, pending: AuthPending): Work<AuthPending> {
   if (pending.mkfsKeyring === undefined) return pending
   const ciphers = ciphersOf(context)
-  const options = authOptions(context.options, ciphers)
+  const options = authOptionsOf(context)
   const needsKeys = [...options.clusterMethods, ...options.serviceMethods].includes(AUTH_METHOD.cephx)
   const keys = needsKeys ? yield* keysIn(pending.mkfsKeyring) : undefined
   const first = initialChanges(keys, options, utimeOfMs(context.now), context.entropy, ciphers?.preferred)

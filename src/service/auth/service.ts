@@ -16,7 +16,6 @@ import { shouldIncreaseMax } from '../../auth/global-id.ts'
 import { applyKeyServerIncrementals } from '../../auth/key-server-data.ts'
 import { rotateServices } from '../../auth/key-server.ts'
 import { handleMAuth } from '../../auth/mauth.ts'
-import type { AuthOptions } from '../../auth/options.ts'
 import { promotions, type UsedKeys } from '../../auth/used-key.ts'
 import { invariant } from '../../base/assert.ts'
 import { decodeFrom } from '../../codec/reader.ts'
@@ -27,8 +26,7 @@ import { encoded } from '../../codec/writer.ts'
 import { erase } from '../../store/transaction.ts'
 import type { PaxosService, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { ignored } from '../effects.ts'
-import { ciphersOf } from '../monmap/ciphers.ts'
-import { authOptions } from './auth-options.ts'
+import { authOptionsOf } from './auth-options.ts'
 import { encodePending, trimTo, workAhead } from './encode.ts'
 import { createInitial } from './first-keys.ts'
 import { authHealth } from './health.ts'
@@ -81,8 +79,6 @@ const withVersionsUpTo = (store: Context['store'], known: AuthVersion, last: big
   invariant(E.isRight(next), `one of the auth versions ${first} to ${last} in the store cannot be decoded`)
   return next.right
 }
-
-const authOptionsOf = (context: Context): AuthOptions => authOptions(context.options, ciphersOf(context))
 
 /** A leader's previous pending value is committed when the keys have changed since it was encoded. */
 const createPending = (context: Context, previous?: AuthPending): AuthPending => {

@@ -108,10 +108,17 @@ describe('a stretched cluster', function () {
         await sleep(300)
       }
     }
+    // An election after a new monmap may end without a slow monitor, and health shows that until the next tick.
+    const lookAtWhole = async (): Promise<void> => {
+      await waitForQuorum(cluster)
+      await until(/^HEALTH(?![^]*MON_DOWN)/, ['health', 'detail'])
+      await run(LOOKS)
+    }
     try {
       for (const name of cluster.names) monitors.start(name)
       await waitForQuorum(cluster)
-      await run([...SITES, ...LOOKS])
+      await run(SITES)
+      await lookAtWhole()
       await monitors.kill(['b'])
       await until(/degraded_stretch_mode 1/)
       // Health is checked at the next tick.
@@ -123,7 +130,7 @@ describe('a stretched cluster', function () {
       await until(/recovering_stretch_mode 1/)
       await run(HEALED)
       await until(/degraded_stretch_mode 0/)
-      await run(LOOKS)
+      await lookAtWhole()
       assert.deepEqual(monitors.deaths, [])
       return lines
     } finally {

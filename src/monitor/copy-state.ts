@@ -37,6 +37,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   stableTracker: s.stableTracker,
   services: s.services,
   unread: s.unread,
+  unfinished: s.unfinished,
   pendings: s.pendings,
   pendingsBase: s.pendingsBase,
   dirty: s.dirty,

@@ -89,6 +89,8 @@ export type MonitorEffect =
   | { readonly _tag: 'ReadAhead'; readonly prefix: string; readonly key: string; readonly bytes: number }
   /** Maintenance, requested by an operator or due; see Chore. */
   | { readonly _tag: 'Maintain'; readonly chore: Chore }
+  /** The step has left work undone; answered by Continued, which should be the next event. */
+  | { readonly _tag: 'Continue' }
   /** Measures how full the disk is; answered by DiskMeasured. */
   | { readonly _tag: 'MeasureDisk' }
   | { readonly _tag: 'Trace'; readonly line: TraceStep }

@@ -37,6 +37,8 @@ export type MonitorEvent = Stamp &
   Haste &
   (
     | { readonly _tag: 'Started' }
+    /** The answer to Continue. */
+    | { readonly _tag: 'Continued' }
     | { readonly _tag: 'TimerFired'; readonly timer: TimerName }
     /** The write with this number, and all before it, has been applied; to the disk itself if it was durable. */
     | { readonly _tag: 'WriteDone'; readonly write: number }

@@ -165,6 +165,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     stableTracker: tracker,
     services: INITIAL_SERVICES,
     unread: 'everything',
+    unfinished: [],
     ...NO_PROPOSALS,
     lastCommitMs: 0,
     areServicesActive: false,

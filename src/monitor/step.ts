@@ -8,7 +8,7 @@
  * The caller, which runs the effects, has four duties:
  *   1. run them in the order given;
  *   2. let a message to a peer monitor that follows a durable Write leave only when that write is on disk;
- *   3. answer every Write by WriteDone, in order;
+ *   3. answer every Write by WriteDone, in order, and Continue by Continued;
  *   4. deliver events one at a time, stamped with the time and with randomness that is used once.
  */
 import { invariant } from '../base/assert.ts'
@@ -84,6 +84,11 @@ export const step = (
   const turn: Whole = new Turn(state, event)
   const isWake = event._tag === 'TimerFired' && event.timer === 'wake'
   const handle = (): void => {
+    // No handler may see half of the services read, so an event that comes before `Continued` does all that is left.
+    while (event._tag !== 'Continued' && isUnfinished(turn)) {
+      resume(turn)
+      settle(turn, false)
+    }
     handleEvent(turn, event)
     settle(turn, state.wakingCount === 0 || isWake)
   }
@@ -94,6 +99,13 @@ export const step = (
   return [turn.state, packed(turn.state, turn.effects)]
 }
 
+const isUnfinished = ({ state }: Whole): boolean => state.unfinished.length > 0
+
+const resume = (turn: Whole): void => {
+  for (const task of turn.state.unfinished) turn.defer(task)
+  turn.update({ unfinished: [] })
+}
+
 // While earlier requests wait for the timer `wake`, only that timer wakes more, and nothing is proposed without them.
 const settle = (turn: Whole, mayWake: boolean): void => {
   let count = 0
@@ -102,6 +114,7 @@ const settle = (turn: Whole, mayWake: boolean): void => {
       invariant(++count <= TASKS_PER_TURN_MAX, `more than ${TASKS_PER_TURN_MAX} tasks in one turn`)
       runTask(turn, task)
     }
+    if (isUnfinished(turn)) return
     catchUpServices(turn)
     if (mayWake) wake(turn)
     if (!turn.hasTasks() && !isBatchOpen(turn)) maybePropose(turn)
@@ -150,7 +163,7 @@ const runTask = (turn: Whole, task: Task): void => {
       runServiceEffects(turn, task.effects)
       return
     case 'Refresh':
-      refresh(turn, task.then)
+      refresh(turn, task)
       return
     case 'Bootstrap':
       resetRequester(turn)
@@ -208,6 +221,9 @@ const handleEvent = (turn: Whole, event: MonitorEvent): void => {
   switch (event._tag) {
     case 'Started':
       start(turn)
+      return
+    case 'Continued':
+      resume(turn)
       return
     case 'TimerFired':
       TIMERS[event.timer](turn)

@@ -7,6 +7,7 @@ import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { EntityName } from '../codec/type/entity-name.ts'
 import type { LoseElection, WinElection } from '../election/effect.ts'
 import type { ElectionEvent } from '../election/event.ts'
+import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { PaxosEvent, Written } from '../paxos/event.ts'
 import type { StoreAction } from '../paxos/trace.ts'
 import type { LogLevel, Request, ServiceEffect, ServiceName, ServiceStates } from '../service/contract.ts'
@@ -26,8 +27,7 @@ export type Task =
       readonly error: unknown
       readonly effects: readonly ServiceEffect[]
     }
-  /** Services re-read the store; Paxos is told when it waits for that. */
-  | { readonly _tag: 'Refresh'; readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined }
+  | Refresh
   /** Leave the quorum, if any, and probe. */
   | { readonly _tag: 'Bootstrap'; readonly reason: string }
   /** Copy the store of a peer that is far ahead. */
@@ -66,6 +66,26 @@ export type Task =
   /** Operations of a proposal that is about to be made: they may change the cluster's health. */
   | { readonly _tag: 'HealthProposed'; readonly ops: readonly Op[] }
   | { readonly _tag: 'LogOverallHealth' }
+
+/** Services re-read the store; Paxos is told when it waits for that. */
+export interface Refresh {
+  readonly _tag: 'Refresh'
+  readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined
+  /** What earlier steps have done of it. */
+  readonly begun?: RefreshProgress
+}
+
+export interface RefreshProgress {
+  readonly changes: Changes
+  /** The services and the monmap before the first step. */
+  readonly before: ServiceStates
+  readonly monmap: MonMap
+  /** How many services have read the store, and those of them that have found something new. */
+  readonly read: number
+  readonly changed: readonly ServiceName[]
+  /** To be run when all have read. */
+  readonly effects: readonly (readonly ServiceEffect[])[]
+}
 
 /** Services have read what is new in the store. */
 export interface Refreshed {

@@ -173,6 +173,11 @@ export class Turn<O extends Owner = never> {
     return lines
   }
 
+  /** Takes all tasks, in the order in which they would run. */
+  takeTasks(): readonly Task[] {
+    return [...this.firstTasks.splice(0), ...this.tasks.splice(this.takenCount)]
+  }
+
   hasTasks(): boolean {
     return this.takenCount < this.tasks.length || this.firstTasks.length > 0
   }

@@ -8,6 +8,8 @@
  * An event does not wait for data that it can leave to a timer, such as that of the clients whom it serves after a commit: it is
  * handled again at once as a brief one, and the timer waits instead.
  *
+ * A step that loads the services may leave a part to the event `Continued`. All other events wait for that one as they do for data.
+ *
  * Limits: An event reads from the disk directly, and all other events wait, when the cache does not keep what it needs: after
  * MISSES_MAX misses in ranges or of values that were loaded for it before, after RANGE_BYTES_MAX of ranges, or after VALUES_MAX
  * values. So does the first event of a lane with more than LANE_EVENTS_MAX.
@@ -63,6 +65,8 @@ export class EventQueue {
   private readonly lanes = new Map<string, Happening[]>()
   /** Events before `Started`, which reads the data that the others need; undefined after `Started`. */
   private early: Happening[] | undefined = []
+  /** The lanes that wait for `Continued`; undefined while it is not expected. */
+  private held: Set<string> | undefined
   private isRunning = false
 
   constructor(options: EventQueueOptions) {
@@ -80,8 +84,24 @@ export class EventQueue {
     } else early.push(happening)
   }
 
+  /** Until `Continued` is added, no other event is handled. */
+  hold(): void {
+    this.held ??= new Set()
+  }
+
+  private continue(): void {
+    const held = this.held ?? []
+    this.held = undefined
+    this.isHandled('Continued', { _tag: 'Continued' }, WAITS)
+    for (const lane of held) this.resume(lane, UNTRIED)
+  }
+
   private handleNext(happening: Happening): void {
     this.run(() => {
+      if (happening._tag === 'Continued') {
+        this.continue()
+        return
+      }
       const lane = laneOf(happening)
       const waiting = this.lanes.get(lane)
       if (waiting === undefined) {
@@ -112,8 +132,12 @@ export class EventQueue {
     }
   }
 
-  /** False when the event lacks data, which is then being loaded. */
+  /** False when the event is held, or lacks data, which is then being loaded. */
   private isHandled(lane: string, happening: Happening, tried: Tried): boolean {
+    if (this.held !== undefined) {
+      this.held.add(lane)
+      return false
+    }
     const { handle, readsWait, load } = this.options
     const { misses, values, rangeBytes, aheadBytes } = tried
     readsWait(misses >= MISSES_MAX || values.length >= VALUES_MAX || rangeBytes >= RANGE_BYTES_MAX)

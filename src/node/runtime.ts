@@ -2,14 +2,12 @@
  * The shell: the only part of the monitor that deals with the clock, the disk, the network and the operator. It stamps
  * events, passes them to `step` one at a time, and runs the effects in order.
  */
-import { randomBytes } from 'node:crypto'
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import { unreachable } from '../base/assert.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
-import { requiredFeaturesOf } from '../codec/type/feature.ts'
 import { printVersion } from '../map/release.ts'
 import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
@@ -18,12 +16,11 @@ import { type MonitorEffect, printLogText } from '../monitor/effect.ts'
 import type { Stamp, TimerName } from '../monitor/event.ts'
 import { ownRelease } from '../monitor/release.ts'
 import { isLoginMessage } from '../monitor/session/login.ts'
-import { ownAuthorizer } from '../monitor/session/own-authorizer.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { step } from '../monitor/step.ts'
 import type { NetEvent } from '../net/contract.ts'
-import { Messenger } from '../net/messenger.ts'
+import type { Messenger } from '../net/messenger.ts'
 import { combinedKey } from '../store/key.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { UnreadError } from '../store/unread.ts'
@@ -40,13 +37,11 @@ import { EventQueue, type Happening } from './event-queue.ts'
 import { storeLoader } from './store-loader.ts'
 import { listenOn } from './listen.ts'
 import { ClusterLog } from './log/cluster-log.ts'
-import { printFields } from './log/logger.ts'
 import { Measurements, showsCounters } from './measurements.ts'
+import { monMessenger } from './mon-messenger.ts'
 import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
 import { limitMemory } from './os/memory-limit.ts'
-import { fastestGcm } from './os/openssl-gcm.ts'
-import { postOf } from './post.ts'
 import { Recorder } from './recorder.ts'
 import { writeRelease } from './release-file.ts'
 import { tellReady, type ServiceManager } from './service-manager.ts'
@@ -122,7 +117,12 @@ class Runtime {
       load: storeLoader({ load: kv.load, peers: () => this.state.monConnections, clockMs: awakeMs, log }),
     })
     this.timers = timers((timer) => this.happen({ _tag: 'TimerFired', timer }))
-    this.messenger = this.makeMessenger()
+    this.messenger = monMessenger(
+      setup,
+      () => this.state,
+      this.entropy,
+      (event) => this.onNetEvent(event),
+    )
     this.measurements = new Measurements(this.messenger, kv.measures)
   }
 
@@ -142,6 +142,8 @@ class Runtime {
       )
       this.watch = await openWatch(this.setup, () => this.state, this.lookout)
       this.happen({ _tag: 'Started' })
+      // A monitor is ready only when it has read its store.
+      while (this.state.unfinished.length > 0 && !this.isEnding) await new Promise(setImmediate)
       const bytesMax = this.setup.options.int('monclave_memory_limit')
       void this.ended.then(limitMemory(bytesMax, (why) => void this.stop(1, why)))
       this.manager = tellReady(process.env, this.state, (why) =>
@@ -155,31 +157,6 @@ class Runtime {
         ended: this.ended,
       })
     }
-  }
-
-  private makeMessenger(): Messenger {
-    const { addrs, logger } = this.setup
-    const log =
-      (level: number) =>
-      (message: string, fields: Readonly<Record<string, unknown>> = {}) => {
-        if (logger.takes('ms', level)) logger.log('ms', level, `${message} ${printFields(fields)}`.trimEnd())
-      }
-    return new Messenger({
-      entityType: ENTITY_TYPE.mon,
-      num: -1n,
-      addrs,
-      featuresSupported: ownRelease(this.state).connectionFeatures,
-      featuresRequired: (peerType) => requiredFeaturesOf(peerType),
-      clock: { now },
-      random: { bytes: randomBytes },
-      log: { debug: log(10), info: log(1), warn: log(0) },
-      authClientFor: ({ type }) =>
-        ownAuthorizer(this.state, type, { now: now(), entropy: this.entropy.next() }),
-      onEvent: (event) => this.onNetEvent(event),
-      gcm: fastestGcm(),
-      post: () => postOf(this.state),
-      limits: { keepaliveMs: this.state.config.options.ms('monclave_keepalive') },
-    })
   }
 
   private onNetEvent(event: NetEvent): void {
@@ -256,12 +233,8 @@ class Runtime {
         this.commit(effect)
         return
       case 'StartTimer':
-        this.events.forgetTimer(effect.timer)
-        this.timers.start(effect.timer, effect.ms)
-        return
       case 'StopTimer':
-        this.events.forgetTimer(effect.timer)
-        this.timers.stop(effect.timer)
+        this.setTimer(effect)
         return
       case 'SetRank':
       case 'SetFormerAddrs':
@@ -284,6 +257,11 @@ class Runtime {
       case 'Maintain':
         void this.chores.run(effect.chore)
         return
+      case 'Continue':
+        this.events.hold()
+        // Sockets are read and written in between.
+        setImmediate(() => this.happen({ _tag: 'Continued' }))
+        return
       case 'MeasureDisk':
         void this.chores.measureDisk()
         return
@@ -296,6 +274,12 @@ class Runtime {
       default:
         unreachable(effect)
     }
+  }
+
+  private setTimer(effect: Extract<MonitorEffect, { _tag: `${string}Timer` }>): void {
+    this.events.forgetTimer(effect.timer)
+    if (effect._tag === 'StartTimer') this.timers.start(effect.timer, effect.ms)
+    else this.timers.stop(effect.timer)
   }
 
   private presentAs(effect: Extract<MonitorEffect, { _tag: `Set${string}` }>): void {

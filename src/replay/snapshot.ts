@@ -39,9 +39,9 @@ interface Snapshot {
   readonly unflushed: readonly Transaction[]
 }
 
-/** Work that several steps continue is a generator, which cannot be recorded. */
-export const isBetweenJobs = ({ longAnswers, isEncoding }: MonitorState): boolean =>
-  longAnswers.size === 0 && !isEncoding
+/** Work that several steps continue is not recorded; most of it is a generator, which cannot be. */
+export const isBetweenJobs = ({ longAnswers, isEncoding, unfinished }: MonitorState): boolean =>
+  longAnswers.size === 0 && !isEncoding && unfinished.length === 0
 
 /** The state is immutable, so the monitor may go on between the pieces. Grammar: u32 release, value of a Snapshot. */
 export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {

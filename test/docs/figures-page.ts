@@ -67,8 +67,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'thread, with the garbage collections that fall into it; a full collection here works on the memory of all three. ' +
       'The column "without collections" counts the steps that are over the limit even without the pauses that Node.js reports. These ' +
       "are not all of the collector's work; `ARGS=--profile` shows its whole share of a step. " +
-      'Node.js has the options that `bin/ceph-mon` gives it. The stores are in memory, and no messenger runs. A monitor that starts ' +
-      'or ends a store copy loads all maps in one step, but is in no quorum then. Operation 4 of ' +
+      'Node.js has the options that `bin/ceph-mon` gives it. The stores are in memory, and no messenger runs. Operation 4 of ' +
       'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',
   },
   {

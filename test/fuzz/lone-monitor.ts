@@ -111,6 +111,9 @@ export class LoneMonitor {
           case 'Maintain':
             if (typeof effect.chore === 'object') queue.push({ _tag: 'BackupEnded', outcome: NO_BACKUP })
             break
+          case 'Continue':
+            queue.unshift({ _tag: 'Continued' })
+            break
           case 'SetRank':
           case 'SetFormerAddrs':
           case 'SetRelease':

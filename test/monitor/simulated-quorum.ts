@@ -280,6 +280,10 @@ export class SimulatedQuorum extends SimulatedNetwork {
         for (const connection of mon.peers.values()) this.close(mon, connection, 'our features have changed')
         this.estrange(mon)
         return
+      case 'Continue':
+        known(mon.events, 'a monitor that was started').hold()
+        this.afterInLife(mon, this.random.next(), () => this.happen(mon, { _tag: 'Continued' }))
+        return
       case 'MeasureDisk':
         this.afterInLife(mon, 1, () => this.happen(mon, { _tag: 'DiskMeasured', disk: ROOMY_DISK }))
         return

@@ -42,6 +42,20 @@ const setUp = (isStarted = true, nextMiss = () => RANGE) => {
 const keepalive = (connection: number): Happening => ({ _tag: 'KeepaliveReceived', connection })
 const closed = (connection: number): Happening => ({ _tag: 'ConnectionClosed', connection, reason: '' })
 
+describe('an event that arrives while a step is to be continued', () => {
+  it('is handled after that, unless it is of a timer that was stopped', () => {
+    const { queue, handled } = setUp()
+    queue.hold()
+    queue.add(keepalive(1))
+    queue.add({ _tag: 'TimerFired', timer: 'probe' })
+    queue.add(closed(1))
+    queue.forgetTimer('probe')
+    assert.deepEqual(handled, [])
+    queue.add({ _tag: 'Continued' })
+    assert.deepEqual(handled, ['Continued -1 waits', 'KeepaliveReceived 1', 'ConnectionClosed 1'])
+  })
+})
+
 describe('an event that arrives before the monitor has started', () => {
   it('is handled after the start', () => {
     const { queue, handled } = setUp(false)

@@ -1,9 +1,12 @@
 /**
  * After a commit, the services that read what it has changed read it from the store. The reactions to them are in order.ts.
  *
+ * At a start and after a store copy they read everything. In a large cluster each of them then gets a step of its own; the other
+ * tasks of the turn wait in `unfinished`.
+ *
  * Source: ceph src/mon/Monitor.cc Monitor::refresh_from_paxos; src/mon/Paxos.cc Paxos::do_refresh.
  */
-import type { Written } from '../../paxos/event.ts'
+import { known } from '../../base/assert.ts'
 import {
   SERVICE_ORDER,
   type Context,
@@ -16,18 +19,46 @@ import { type Changes, NO_CHANGES, touches } from '../../store/changes.ts'
 import { contextOf } from '../context.ts'
 import { isFirstOfSame } from '../quorum/first-monmap.ts'
 import { beginPings } from '../quorum/ping.ts'
+import type { Refresh, RefreshProgress } from '../task.ts'
 import type { Turn } from '../turn.ts'
 
-/** A new monmap ends the quorum: all monitors probe again under it, unless it changes nothing for them. */
-export const refresh = (
-  turn: Turn<'commit' | 'quorum'>,
-  then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined,
-): void => {
-  const { services: before, monmap, unread: changes } = turn.state
+/** With so many OSDs or keys, reading all services takes more than a tenth of the time that a step may take. */
+export const LARGE_COUNT = 2000
+
+const isLarge = ({ osdmap, auth }: ServiceStates): boolean =>
+  osdmap.map.osds.length >= LARGE_COUNT || auth.keys.secrets.size >= LARGE_COUNT
+
+export const refresh = (turn: Turn<'commit' | 'quorum'>, { then, begun }: Refresh): void => {
+  const { services, monmap, unread } = turn.state
+  const progress = begun ?? { changes: unread, before: services, monmap, read: 0, changed: [], effects: [] }
+  const { changes } = progress
+  const [changed, effects] = [[...progress.changed], [...progress.effects]]
+  // Paxos must not wait for further steps, and they would wait for the disk.
+  const mayPause = changes === 'everything' && turn.state.quorum.ranks.length === 0
   turn.update({ unread: NO_CHANGES })
-  const changed = new Set<ServiceName>()
-  for (const name of SERVICE_ORDER) if (refreshService(turn, name, changes)) changed.add(name)
-  turn.defer({ _tag: 'Refreshed', changes, changed, before })
+  for (let read = progress.read; read < SERVICE_ORDER.length;) {
+    const name = known(SERVICE_ORDER[read++], 'a service')
+    const own = refreshService(turn, name, changes)
+    if (own === undefined) continue
+    changed.push(name)
+    if (own.length > 0) effects.push(own)
+    if (!mayPause || !isLarge(turn.state.services)) continue
+    const rest: Refresh = { _tag: 'Refresh', then, begun: { ...progress, read, changed, effects } }
+    turn.update({ unfinished: [rest, ...turn.takeTasks()] })
+    turn.emit({ _tag: 'Continue' })
+    return
+  }
+  endRefresh(turn, then, { ...progress, changed, effects })
+}
+
+/** A new monmap ends the quorum: all monitors probe again under it, unless it changes nothing for them. */
+const endRefresh = (
+  turn: Turn<'commit' | 'quorum'>,
+  then: Refresh['then'],
+  { changes, before, monmap, changed, effects }: RefreshProgress,
+): void => {
+  for (const own of effects) turn.deferFirst({ _tag: 'ServiceEffects', effects: own })
+  turn.defer({ _tag: 'Refreshed', changes, changed: new Set(changed), before })
   if (then !== undefined) turn.defer({ _tag: 'Paxos', event: { ...then, now: turn.now } })
   const { epoch } = turn.state.monmap
   if (epoch <= monmap.epoch) return
@@ -35,13 +66,17 @@ export const refresh = (
   else turn.defer({ _tag: 'Bootstrap', reason: `monmap epoch ${epoch} was committed` })
 }
 
-/** Returns whether the service had anything new. */
-const refreshService = (turn: Turn<'commit' | 'quorum'>, name: ServiceName, changes: Changes): boolean => {
-  if (!SERVICES[name].reads.some((prefix) => touches(changes, prefix))) return false
+/** The effects of what is new to the service; undefined if nothing is. */
+const refreshService = (
+  turn: Turn<'commit' | 'quorum'>,
+  name: ServiceName,
+  changes: Changes,
+): readonly ServiceEffect[] | undefined => {
+  if (!SERVICES[name].reads.some((prefix) => touches(changes, prefix))) return undefined
   const { services } = turn.state
   const before = services[name]
   const after = updated(contextOf(turn), name, changes)
-  if (after === before) return false
+  if (after === before) return undefined
   turn.update({ services: { ...services, [name]: after } })
   turn.log(10, () => `updated ${name} to ${after.lastCommitted}`)
   // The services after it see the new monmap.
@@ -50,9 +85,7 @@ const refreshService = (turn: Turn<'commit' | 'quorum'>, name: ServiceName, chan
   // written again.
   const ops = SERVICES[name].localOps?.(contextOf(turn)) ?? []
   if (ops.length > 0) turn.write(ops, false)
-  const effects = effectsOf(contextOf(turn), name, before)
-  if (effects.length > 0) turn.deferFirst({ _tag: 'ServiceEffects', effects })
-  return true
+  return effectsOf(contextOf(turn), name, before)
 }
 
 const updated = <N extends ServiceName>(context: Context, name: N, changes: Changes): ServiceStates[N] => {

@@ -7,6 +7,7 @@ import type { ServiceEffect, ServiceName, ServicePendings, ServiceStates } from 
 import type { FormerNotes } from '../../service/osdmap/leader-notes.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
+import type { Task } from '../task.ts'
 import type { AnswerMemory } from './answer-memory.ts'
 
 interface Proposal {
@@ -19,6 +20,8 @@ export interface CommitState {
   readonly services: ServiceStates
   /** What has been committed since the services last read the store. */
   readonly unread: Changes
+  /** Tasks that a step has left to the event `Continued`. */
+  readonly unfinished: readonly Task[]
   /** Set on an active leader. */
   readonly pendings: ServicePendings | undefined
   /** The committed state that the pending values are based on. */

@@ -1,0 +1,43 @@
+/** A monitor's messenger, with the system's clock, randomness and ciphers. */
+import { randomBytes } from 'node:crypto'
+import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
+import { requiredFeaturesOf } from '../codec/type/feature.ts'
+import { ownRelease } from '../monitor/release.ts'
+import { ownAuthorizer } from '../monitor/session/own-authorizer.ts'
+import type { MonitorState } from '../monitor/state.ts'
+import type { NetEvent } from '../net/contract.ts'
+import { Messenger } from '../net/messenger.ts'
+import type { EntropyPool } from './entropy-pool.ts'
+import { printFields } from './log/logger.ts'
+import { now } from './os/clock.ts'
+import { fastestGcm } from './os/openssl-gcm.ts'
+import { postOf } from './post.ts'
+import type { MonitorSetup } from './setup.ts'
+
+export const monMessenger = (
+  { addrs, logger }: MonitorSetup,
+  state: () => MonitorState,
+  entropy: EntropyPool,
+  onEvent: (event: NetEvent) => void,
+): Messenger => {
+  const log =
+    (level: number) =>
+    (message: string, fields: Readonly<Record<string, unknown>> = {}) => {
+      if (logger.takes('ms', level)) logger.log('ms', level, `${message} ${printFields(fields)}`.trimEnd())
+    }
+  return new Messenger({
+    entityType: ENTITY_TYPE.mon,
+    num: -1n,
+    addrs,
+    featuresSupported: ownRelease(state()).connectionFeatures,
+    featuresRequired: (peerType) => requiredFeaturesOf(peerType),
+    clock: { now },
+    random: { bytes: randomBytes },
+    log: { debug: log(10), info: log(1), warn: log(0) },
+    authClientFor: ({ type }) => ownAuthorizer(state(), type, { now: now(), entropy: entropy.next() }),
+    onEvent,
+    gcm: fastestGcm(),
+    post: () => postOf(state()),
+    limits: { keepaliveMs: state().config.options.ms('monclave_keepalive') },
+  })
+}

@@ -53,8 +53,9 @@ export const BENCHMARKS: readonly Benchmark[] = [
     title: 'Disasters of 10,000 OSDs with pools',
     command: 'make bench-disaster OSDS=10000 ARGS="--only ours --pools 32"',
     about:
-      'The same with 32 pools of 8,192 placement groups each. In the step `Started`, a monitor loads its maps and keys; it is in no ' +
-      'quorum then.',
+      'The same with 32 pools of 8,192 placement groups each. In the steps `Started` and `Continued`, a monitor loads its maps ' +
+      'and keys. The longest steps come while tens of thousands of reports wait; see ' +
+      '[architecture.md](architecture.md#long-work).',
   },
   {
     name: 'steps',

@@ -80,11 +80,10 @@ export interface RefreshProgress {
   /** The services and the monmap before the first step. */
   readonly before: ServiceStates
   readonly monmap: MonMap
-  /** How many services have read the store, and those of them that have found something new. */
-  readonly read: number
-  readonly changed: readonly ServiceName[]
-  /** To be run when all have read. */
-  readonly effects: readonly (readonly ServiceEffect[])[]
+  /** The services that have yet to read the store. */
+  readonly left: readonly ServiceName[]
+  /** Those that have found something new, with their effects, which are run when all have read. */
+  readonly changed: ReadonlyMap<ServiceName, readonly ServiceEffect[]>
 }
 
 /** Services have read what is new in the store. */

@@ -6,7 +6,6 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::refresh_from_paxos; src/mon/Paxos.cc Paxos::do_refresh.
  */
-import { known } from '../../base/assert.ts'
 import {
   SERVICE_ORDER,
   type Context,
@@ -30,35 +29,40 @@ const isLarge = ({ osdmap, auth }: ServiceStates): boolean =>
 
 export const refresh = (turn: Turn<'commit' | 'quorum'>, { then, begun }: Refresh): void => {
   const { services, monmap, unread } = turn.state
-  const progress = begun ?? { changes: unread, before: services, monmap, read: 0, changed: [], effects: [] }
-  const { changes } = progress
-  const [changed, effects] = [[...progress.changed], [...progress.effects]]
+  const progress: RefreshProgress = begun ?? {
+    changes: unread,
+    before: services,
+    monmap,
+    left: SERVICE_ORDER,
+    changed: new Map(),
+  }
+  const { changes, left } = progress
+  const changed = new Map(progress.changed)
   // Paxos must not wait for further steps, and they would wait for the disk.
   const mayPause = changes === 'everything' && turn.state.quorum.ranks.length === 0
   turn.update({ unread: NO_CHANGES })
-  for (let read = progress.read; read < SERVICE_ORDER.length;) {
-    const name = known(SERVICE_ORDER[read++], 'a service')
-    const own = refreshService(turn, name, changes)
-    if (own === undefined) continue
-    changed.push(name)
-    if (own.length > 0) effects.push(own)
+  for (const name of left) {
+    const effects = refreshService(turn, name, changes)
+    if (effects === undefined) continue
+    changed.set(name, effects)
     if (!mayPause || !isLarge(turn.state.services)) continue
-    const rest: Refresh = { _tag: 'Refresh', then, begun: { ...progress, read, changed, effects } }
-    turn.update({ unfinished: [rest, ...turn.takeTasks()] })
+    const rest = { ...progress, left: left.slice(left.indexOf(name) + 1), changed }
+    turn.update({ unfinished: [{ _tag: 'Refresh', then, begun: rest }, ...turn.takeTasks()] })
     turn.emit({ _tag: 'Continue' })
     return
   }
-  endRefresh(turn, then, { ...progress, changed, effects })
+  endRefresh(turn, then, { ...progress, changed })
 }
 
 /** A new monmap ends the quorum: all monitors probe again under it, unless it changes nothing for them. */
 const endRefresh = (
   turn: Turn<'commit' | 'quorum'>,
   then: Refresh['then'],
-  { changes, before, monmap, changed, effects }: RefreshProgress,
+  { changes, before, monmap, changed }: RefreshProgress,
 ): void => {
-  for (const own of effects) turn.deferFirst({ _tag: 'ServiceEffects', effects: own })
-  turn.defer({ _tag: 'Refreshed', changes, changed: new Set(changed), before })
+  for (const effects of changed.values())
+    if (effects.length > 0) turn.deferFirst({ _tag: 'ServiceEffects', effects })
+  turn.defer({ _tag: 'Refreshed', changes, changed: new Set(changed.keys()), before })
   if (then !== undefined) turn.defer({ _tag: 'Paxos', event: { ...then, now: turn.now } })
   const { epoch } = turn.state.monmap
   if (epoch <= monmap.epoch) return

@@ -119,7 +119,8 @@ module.exports = {
       to: { path: '^src/monitor/(request|command|leader)/' },
     },
     ...[
-      ['node', 'client|launch|cli'],
+      ['node', 'client|launch|cli|backup(?!/make)'],
+      ['backup/make', 'client|launch|cli'],
       ['client', 'launch|cli'],
       ['launch', 'cli'],
       ['library', 'cli'],

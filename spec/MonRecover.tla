@@ -3,7 +3,7 @@
 (* `monclave recover`: a majority is lost, and one monitor goes on without *)
 (* it, under a monmap that no quorum has agreed on. Paxos is safe because  *)
 (* two quorums share a member. Here they do not, so safety rests on what   *)
-(* Recover requires, and src/cli/recover/verdict.ts checks.                *)
+(* Recover requires, and src/backup/recover/verdict.ts checks.                *)
 (***************************************************************************)
 EXTENDS MonPaxos
 

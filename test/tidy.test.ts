@@ -36,15 +36,15 @@ const BANS: readonly Ban[] = [
   {
     pattern: /\bprocess\.(env|argv|exit|hrtime|pid)\b/,
     instead: 'a parameter',
-    allowed: /^src\/(node|cli|client|launch)\//,
+    allowed: /^src\/(node|cli|client|launch|backup)\//,
   },
   {
     pattern: /\bthrow\s/,
     instead: 'a Left, or an assertion of base/assert.ts',
     // A step may read the store anywhere, and has no result when a read fails; users of the library expect exceptions.
-    // A job passes on what its work has thrown. The vault rejects promises, as its libraries do.
+    // A job passes on what its work has thrown. Backups and vaults reject promises, as their libraries do.
     // The recorder passes on the errors of reads that it notes.
-    allowed: /^src\/(base\/(assert|work)|store\/unread|replay\/tape|library\/map|cli\/vault\/\w+)\.ts$/,
+    allowed: /^src\/(base\/(assert|work)|store\/unread|replay\/tape|library\/map|backup\/[\w/-]+)\.ts$/,
   },
   { pattern: /\bas any\b|: any\b|<any>/, instead: '`unknown` and a type guard', allowed: /^$/ },
   { pattern: /@ts-(ignore|nocheck|expect-error)/, instead: 'the correct type', allowed: /^$/ },

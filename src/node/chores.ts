@@ -1,7 +1,7 @@
 /** Work that the core asks for and does not wait for: backups, compactions, the log's files, the disk's usage. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Chore } from '../monitor/effect.ts'
-import { backUp } from './backup/back-up.ts'
+import { backUp } from '../backup/make/back-up.ts'
 import { compactStore } from './compact-store.ts'
 import type { Happening } from './event-queue.ts'
 import { now } from './os/clock.ts'

@@ -1,6 +1,6 @@
 /**
  * Makes backups of this monitor's data folder and removes old ones, by schedule and on command, one at a time. The shell does the
- * work (node/backup/).
+ * work (src/backup/make/).
  *
  * Differs (output): The commands `backup` and `backup_cleanup` are answered when the work is done, with the backup's folder or the
  * reason for a failure. Ceph 21 answers at once.

@@ -1,6 +1,6 @@
 /** The refusals that test/interop/recover.test.ts cannot show with three monitors on one machine. */
 import assert from 'node:assert/strict'
-import { type Consent, type Facts, type Fate, whyNot } from '../../src/cli/recover/verdict.ts'
+import { type Consent, type Facts, type Fate, whyNot } from '../../src/backup/recover/verdict.ts'
 
 const DEAD: readonly Fate[] = ['a', 'b', 'c'].map((name) => ({ name, is: 'dead' }))
 

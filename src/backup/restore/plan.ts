@@ -3,8 +3,8 @@ import { entityNameKey, ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { osdExists, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import type { Contents } from './backup.ts'
-import type { FullOsdmap } from './renew.ts'
-import { printSurvey, type Survey } from './running-osds.ts'
+import type { FullOsdmap } from '../renew.ts'
+import { printSurvey, type Survey } from '../running-osds.ts'
 
 export interface Plan {
   readonly monitor: string

@@ -4,11 +4,11 @@ import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { chownSync, copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MANIFEST, type Manifest } from '../../node/backup/back-up.ts'
+import { MANIFEST, type Manifest } from '../make/back-up.ts'
 import { rocksdbLibrary } from '../../node/rocksdb.ts'
 import { systemError } from '../../node/os/system-error.ts'
 import { extractNewest } from '../../store/backup-engine.ts'
-import { STORE } from '../mkfs.ts'
+import { STORE } from '../../cli/mkfs.ts'
 
 const FOLDER_MODE = 0o700
 

@@ -1,7 +1,7 @@
 /** Whether anybody listens where a monitor of a lost cluster should be. */
 import { connect } from 'node:net'
-import { ipOf, portOf, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { ipOf, portOf, type EntityAddrvec } from '../codec/type/entity-addr.ts'
+import type { MonMap } from '../map/mon-map/mon-map.ts'
 
 /** An overloaded monitor accepts connections within this time, and a machine that is off never does. */
 const ANSWER_MS_MAX = 3000

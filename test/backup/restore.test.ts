@@ -1,6 +1,6 @@
 /** What a monitor finds in the store of a restored backup; test/interop/restore.test.ts has the whole command, with an OSD. */
 import assert from 'node:assert/strict'
-import { renewal } from '../../src/cli/restore/renew.ts'
+import { renewal } from '../../src/backup/renew.ts'
 import { newMonMapOps } from '../../src/cli/monmap-file.ts'
 import { removeMon } from '../../src/map/mon-map/edit.ts'
 import type { MonMap } from '../../src/map/mon-map/mon-map.ts'

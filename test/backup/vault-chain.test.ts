@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
-import { ChainWriter, readChain } from '../../src/cli/vault/chain.ts'
-import type { Place } from '../../src/cli/vault/place.ts'
+import { ChainWriter, readChain } from '../../src/backup/vault/chain.ts'
+import type { Place } from '../../src/backup/vault/place.ts'
 import { put } from '../../src/store/transaction.ts'
 import { FSID } from '../service/context.ts'
 

@@ -16,8 +16,8 @@ import { dirname, join } from 'node:path'
 import { printKeyring } from '../../auth/keyring.ts'
 import type { BackupOrder, BackupOutcome, KeepRules } from '../../monitor/backup/state.ts'
 import { describeStoreError } from '../../store/kv.ts'
-import type { MonitorSetup } from '../setup.ts'
-import { describeSystemError } from '../os/system-error.ts'
+import type { MonitorSetup } from '../../node/setup.ts'
+import { describeSystemError } from '../../node/os/system-error.ts'
 import { backupName, backupsOf, keptOf } from './keep.ts'
 
 const FOLDER_MODE = 0o700

@@ -1,7 +1,7 @@
 /** Whether a monitor may go on without a majority, and what to tell the operator. Source: spec/MonRecover.tla Recover. */
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import { printRows, timeOf } from '../restore/plan.ts'
-import { printSurvey, type Survey } from '../restore/running-osds.ts'
+import { printSurvey, type Survey } from '../running-osds.ts'
 
 /** What became of another monitor. `dead`: its machine refuses the connection. */
 export type Fate = { readonly name: string } & (

@@ -9,7 +9,7 @@ import { Decrypter, Encrypter } from 'age-encryption'
 import * as E from 'fp-ts/lib/Either.js'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { decodeWhole } from '../../codec/reader.ts'
-import { backupName, backupsOf, keptOf } from '../../node/backup/keep.ts'
+import { backupName, backupsOf, keptOf } from '../make/keep.ts'
 import { decodeTransaction, type Op, put, transactionBytes, transactionOf } from '../../store/transaction.ts'
 import type { Place } from './place.ts'
 

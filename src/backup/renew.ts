@@ -9,22 +9,22 @@
  *             committed yet may undo all this, and is dropped.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { finished } from '../../base/work.ts'
-import { decodeFrom } from '../../codec/reader.ts'
-import { utimeOfMs } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
-import { authIncrementalsWork } from '../../auth/auth-version.ts'
-import { type FsMap, fsMapBytes } from '../../map/fs-map/fs-map.ts'
-import { decodeMgrMap, type MgrMap, mgrMapBytes } from '../../map/mgr-map/mgr-map.ts'
-import { removeMon } from '../../map/mon-map/edit.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import { lostMonitorsOp } from '../../monitor/quorum/lost-majority.ts'
-import { PAXOS_PREFIX } from '../../paxos/state.ts'
-import type { ServiceName } from '../../service/contract.ts'
-import { deltaBytes } from '../../service/kv/delta.ts'
-import { readFsMap } from '../../service/mdsmap/read-fs-map.ts'
-import { encodeCreatingPgs, NO_CREATING_PGS } from '../../service/osdmap/pg/creating-pgs/creating-pgs.ts'
+import { finished } from '../base/work.ts'
+import { decodeFrom } from '../codec/reader.ts'
+import { utimeOfMs } from '../codec/type/utime.ts'
+import { encoded } from '../codec/writer.ts'
+import { authIncrementalsWork } from '../auth/auth-version.ts'
+import { type FsMap, fsMapBytes } from '../map/fs-map/fs-map.ts'
+import { decodeMgrMap, type MgrMap, mgrMapBytes } from '../map/mgr-map/mgr-map.ts'
+import { removeMon } from '../map/mon-map/edit.ts'
+import type { MonMap } from '../map/mon-map/mon-map.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { lostMonitorsOp } from '../monitor/quorum/lost-majority.ts'
+import { PAXOS_PREFIX } from '../paxos/state.ts'
+import type { ServiceName } from '../service/contract.ts'
+import { deltaBytes } from '../service/kv/delta.ts'
+import { readFsMap } from '../service/mdsmap/read-fs-map.ts'
+import { encodeCreatingPgs, NO_CREATING_PGS } from '../service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import {
   erase,
   eraseRange,
@@ -33,9 +33,9 @@ import {
   putU64,
   transactionBytes,
   transactionOf,
-} from '../../store/transaction.ts'
-import type { StoreView } from '../../store/view.ts'
-import { newMonMapOps } from '../monmap-file.ts'
+} from '../store/transaction.ts'
+import type { StoreView } from '../store/view.ts'
+import { newMonMapOps } from '../cli/monmap-file.ts'
 
 /** More versions than a cluster makes between two backups. */
 const AHEAD = 10_000n

@@ -4,6 +4,22 @@ import tseslint from 'typescript-eslint'
 
 const banned = (object, property, message) => ({ object, property, message })
 
+const SPREAD = {
+  selector: 'CallExpression[callee.property.name=/^(push|unshift)$/] > SpreadElement',
+  message: 'A long list overflows the stack here; use append of src/base/append.ts.',
+}
+
+// The time of day is called `now` everywhere. It may be compared with a time that was stored or received, or make one.
+const NOW =
+  ':matches(Identifier[name="now"], [property.name="now"], [callee.name="now"], [callee.property.name="now"][callee.object.name!="performance"])'
+const HAS_TIMESTAMP =
+  ':has([callee.name="msOfUtime"], [callee.object.name="Date"], [property.name="leaseExpireMs"])'
+const TIME_OF_DAY = {
+  selector: `BinaryExpression[operator=/^([-+]|[<>]=?)$/]:not(${HAS_TIMESTAMP}, [callee.name="Date"] > *) > ${NOW}`,
+  message:
+    'The time of day may be set at any time. Measure durations with steadyMs in the core, and awakeMs() in the shell.',
+}
+
 export default tseslint.config(
   { ignores: ['dist/', 'node_modules/', '.cache/', 'coverage/'] },
   eslint.configs.recommended,
@@ -46,17 +62,22 @@ export default tseslint.config(
     plugins: { regexp },
     rules: {
       'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
-      'no-restricted-syntax': [
-        'error',
-        {
-          selector: 'CallExpression[callee.property.name=/^(push|unshift)$/] > SpreadElement',
-          message: 'A long list overflows the stack here; use append of src/base/append.ts.',
-        },
-      ],
+      'no-restricted-syntax': ['error', SPREAD, TIME_OF_DAY],
       // src/ matches text from clients, so the time for a match must not grow faster than the length of the text.
       'regexp/no-super-linear-backtracking': ['error', { report: 'potential' }],
       'regexp/no-super-linear-move': ['error', { report: 'potential' }],
     },
+  },
+  {
+    // Ceph's leases end at a time of day, and backups and the trash outlast the process.
+    files: [
+      'src/paxos/lease.ts',
+      'src/{monitor/backup,service/health}/backup.ts',
+      'src/backup/**',
+      'src/service/osdmap/pool/remove-pool.ts',
+      'src/monitor/sync/provider.ts',
+    ],
+    rules: { 'no-restricted-syntax': ['error', SPREAD] },
   },
   { files: ['src/node/os/clock.ts'], rules: { 'no-restricted-properties': 'off' } },
   {

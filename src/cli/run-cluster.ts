@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { portOf } from '../codec/type/entity-addr.ts'
-import { now } from '../node/os/clock.ts'
+import { awakeMs } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { systemError } from '../node/os/system-error.ts'
 import type { DaemonPlan } from '../launch/bring-up.ts'
@@ -59,7 +59,7 @@ const ROOT_FILE = 'ceph-root'
 /** Runs until SIGINT, SIGTERM or SIGHUP, or until every monitor has ended; gives the exit code. */
 export const runCluster = async (options: RunOptions): Promise<number> => {
   const { traceFolder, recorderFolder, screen } = options
-  const began = now()
+  const began = awakeMs()
   const cluster = await readyCluster(options)
   const daemons = E.isLeft(cluster) ? cluster : plannedDaemons(cluster.right, options.daemons)
   if (E.isLeft(cluster) || E.isLeft(daemons)) {

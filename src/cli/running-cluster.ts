@@ -1,6 +1,6 @@
 /** `monclave wait` and `monclave stop`, for a cluster that `monclave run` runs in the background or in another terminal. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { now } from '../node/os/clock.ts'
+import { awakeMs } from '../node/os/clock.ts'
 import { missingIn, runnerOf } from '../client/run-file.ts'
 
 const POLL_MS = 100
@@ -11,7 +11,7 @@ type Say = (text: string) => void
 
 /** Waits until pools can be created in the cluster, which need not exist yet; gives the exit code. */
 export const awaitCluster = async (folder: string, seconds: number, say: Say): Promise<number> => {
-  const end = now() + seconds * 1000
+  const end = awakeMs() + seconds * 1000
   let wasRunning = false
   for (;;) {
     const missing = missingIn(folder)
@@ -26,7 +26,7 @@ export const awaitCluster = async (folder: string, seconds: number, say: Say): P
       return 1
     }
     wasRunning = isRunning
-    if (now() >= end) {
+    if (awakeMs() >= end) {
       say(
         isRunning
           ? `the cluster in ${folder} is not ready after ${seconds} s; see the logs there`
@@ -46,9 +46,9 @@ export const stopCluster = async (folder: string, say: Say): Promise<number> => 
     return 0
   }
   process.kill(runner, 'SIGTERM')
-  const end = now() + STOP_MS
+  const end = awakeMs() + STOP_MS
   while (runnerOf(folder) === runner) {
-    if (now() >= end) {
+    if (awakeMs() >= end) {
       say(`the cluster in ${folder} has not stopped after ${STOP_MS / 1000} s: process ${runner}`)
       return 1
     }

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { isatty } from 'node:tty'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { now } from '../node/os/clock.ts'
+import { awakeMs } from '../node/os/clock.ts'
 import { bringUpDaemons, type DaemonPlan } from '../launch/bring-up.ts'
 import { cephCommand, type Said } from '../client/ceph-command.ts'
 import { isInstalled } from '../launch/ceph-programs.ts'
@@ -194,15 +194,15 @@ const awaitQuorum = async (
   { cluster: { monitors }, screen, began }: Supervision,
   group: ProcessGroup,
 ): Promise<boolean> => {
-  const end = now() + QUORUM_WAIT_MS
+  const end = awakeMs() + QUORUM_WAIT_MS
   let statuses: readonly (MonitorStatus | undefined)[] = []
   const isComplete = (): boolean => statuses.every((status) => status?.quorum.length === monitors.length)
   do {
     await sleep(POLL_MS)
     statuses = await Promise.all(monitors.map(statusOf))
-  } while (!isComplete() && group.running('mon').length === monitors.length && now() < end)
+  } while (!isComplete() && group.running('mon').length === monitors.length && awakeMs() < end)
   if (group.isStopping() || group.running('mon').length === 0) return false
-  const seconds = ((now() - began) / 1000).toFixed(1)
+  const seconds = ((awakeMs() - began) / 1000).toFixed(1)
   for (const [i, monitor] of monitors.entries()) screen.say(monitorLine(monitor, statuses[i]))
   screen.say(
     isComplete()
@@ -214,11 +214,11 @@ const awaitQuorum = async (
 
 // A quorum that was just made takes a moment to agree on the keys of its clients.
 const statusText = async (cluster: LocalCluster): Promise<string> => {
-  const until = now() + STATUS_WAIT_MS
+  const until = awakeMs() + STATUS_WAIT_MS
   const ask = (): Promise<Said> =>
     cephCommand({ folder: cluster.folder, help: false, words: ['status'] }, {}, Buffer.alloc(0))
   let said = await ask()
-  while (said.code !== 0 && now() < until) {
+  while (said.code !== 0 && awakeMs() < until) {
     await sleep(POLL_MS)
     said = await ask()
   }

@@ -9,7 +9,7 @@ import * as t from 'io-ts'
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import { askAdminSocket } from '../admin/client.ts'
-import { now } from '../node/os/clock.ts'
+import { awakeMs } from '../node/os/clock.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
@@ -58,7 +58,7 @@ const sampleOf = async ({ folder, monitors }: LocalCluster): Promise<Sample> => 
     }),
   ])
   return {
-    atMs: now(),
+    atMs: awakeMs(),
     health: E.isRight(health) ? health.right.trim() : 'no quorum answers',
     monitors: found,
   }

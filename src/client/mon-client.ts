@@ -15,7 +15,7 @@ import { decodeMessage, encodeMessage, type Message } from '../message/message.t
 import { Messenger } from '../net/messenger.ts'
 import type { NetEvent } from '../net/contract.ts'
 import type { NetLimits } from '../net/net-context.ts'
-import { now } from '../node/os/clock.ts'
+import { awakeMs, now } from '../node/os/clock.ts'
 
 interface MonAnswer {
   /** 0 or a negative errno. */
@@ -106,7 +106,7 @@ export const clientMessenger = (
     addrs: [withNonce(BLANK_ADDR, randomBytes(4).readUInt32LE())],
     featuresSupported: FEATURES_16,
     featuresRequired: () => 0n,
-    clock: { now },
+    clock: { awakeMs, now },
     random: { bytes: randomBytes },
     log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
     authClientFor: () =>

@@ -11,7 +11,7 @@ import { factsOfRelease, NEWEST_TRIED } from '../map/release.ts'
 import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { Messenger } from '../net/messenger.ts'
-import { now } from '../node/os/clock.ts'
+import { awakeMs, now } from '../node/os/clock.ts'
 
 /** `refused`: the machine is there, and nothing listens. `silent` says nothing about the peer. */
 export type NoAnswer = 'refused' | 'silent' | 'closed'
@@ -50,7 +50,7 @@ export class PeerLink {
       // With fewer, an OSD would leave the newer fields out of its maps.
       featuresSupported: factsOfRelease(NEWEST_TRIED).connectionFeatures,
       featuresRequired: () => 0n,
-      clock: { now },
+      clock: { awakeMs, now },
       random: { bytes: randomBytes },
       log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
       authClientFor: () => caller.authorizer({ now: now(), entropy: randomBytes(ENTROPY_BYTES) }),

@@ -1,7 +1,7 @@
 /** Brings up Ceph's own daemons beside a quorum: creates the new ones, starts all of them, and waits until they are ready. */
 import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { now } from '../node/os/clock.ts'
+import { awakeMs } from '../node/os/clock.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
 import { describeStep, HEALTHY, isDone, stateOf, stepsOf } from './cluster-state.ts'
@@ -91,11 +91,11 @@ const awaitHealth = async (
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
   const counts = { mgr: countOf('mgr'), osd: countOf('osd'), mds: countOf('mds') }
   const said = new Set<string>()
-  const seconds = (): string => `${((now() - began) / 1000).toFixed(1)} s`
-  const end = now() + WAIT_MS
+  const seconds = (): string => `${((awakeMs() - began) / 1000).toFixed(1)} s`
+  const end = awakeMs() + WAIT_MS
   let completeSince: number | undefined
   let missing = 'an answer of the monitors'
-  while (!group.isStopping() && now() < end) {
+  while (!group.isStopping() && awakeMs() < end) {
     const state = await stateOf(cluster.folder, daemons)
     if (state !== undefined) {
       const steps = stepsOf(state, counts)
@@ -111,8 +111,8 @@ const awaitHealth = async (
         return E.right(undefined)
       }
       missing = rest.length === 0 ? state.health : rest.map(describeStep).join(', ')
-      completeSince = rest.length === 0 ? (completeSince ?? now()) : undefined
-      if (now() - (completeSince ?? now()) > WARNING_WAIT_MS) break
+      completeSince = rest.length === 0 ? (completeSince ?? awakeMs()) : undefined
+      if (awakeMs() - (completeSince ?? awakeMs()) > WARNING_WAIT_MS) break
     }
     screen.show(`${seconds()}: ${missing}`)
     await sleep(POLL_MS)

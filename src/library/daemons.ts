@@ -5,7 +5,7 @@ import { findPrograms } from '../launch/ceph-programs.ts'
 import type { LocalCluster } from '../launch/local-cluster.ts'
 import { plannedDaemons } from '../launch/local-daemons.ts'
 import type { ProcessGroup } from '../launch/process-group.ts'
-import { now } from '../node/os/clock.ts'
+import { awakeMs } from '../node/os/clock.ts'
 import type { DaemonWishes } from './cluster.ts'
 
 /** In memory: folders for temporary files are often on file systems without direct I/O. */
@@ -24,6 +24,6 @@ export const bringUpWished = async (
   const kinds = [...new Set(daemons.right.map(({ kind }) => kind))]
   const programs = await findPrograms(cephRoot, kinds)
   if (E.isLeft(programs)) return programs
-  const up = { cluster, group, screen: SILENT, began: now() }
+  const up = { cluster, group, screen: SILENT, began: awakeMs() }
   return bringUpDaemons(up, { programs: programs.right, daemons: daemons.right, store: STORE })()
 }

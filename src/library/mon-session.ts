@@ -13,7 +13,7 @@ import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
 import type { ConnectionId, NetEvent } from '../net/contract.ts'
 import type { Messenger } from '../net/messenger.ts'
-import { now } from '../node/os/clock.ts'
+import { awakeMs } from '../node/os/clock.ts'
 
 interface Request<A> {
   readonly message: (tid: bigint) => Message
@@ -57,7 +57,7 @@ export class MonSession {
   private readonly heartbeat: NodeJS.Timeout
   private redial: NodeJS.Timeout | undefined
   /** When the last monitor was lost. */
-  private lostMs = now()
+  private lostMs = awakeMs()
   private isReady = false
   private connection: ConnectionId = 0
   private dialled = 0
@@ -136,7 +136,7 @@ export class MonSession {
   private beat(): void {
     const heardMs = this.messenger.heardMs(this.connection)
     if (heardMs === undefined) return
-    if (now() - heardMs > SILENCE_MS) this.messenger.close(this.connection, 'the monitor is silent')
+    if (awakeMs() - heardMs > SILENCE_MS) this.messenger.close(this.connection, 'the monitor is silent')
     else this.messenger.keepalive(this.connection)
   }
 
@@ -144,9 +144,9 @@ export class MonSession {
     if (this.isClosed || !('connection' in event) || event.connection !== this.connection) return
     if (event._tag === 'ConnectionClosed') {
       this.lastProblem = event.reason
-      if (this.isReady) this.lostMs = now()
+      if (this.isReady) this.lostMs = awakeMs()
       this.isReady = false
-      const ms = Math.min(Math.max((now() - this.lostMs) * REDIAL_PART, REDIAL_MS), REDIAL_MS_MAX)
+      const ms = Math.min(Math.max((awakeMs() - this.lostMs) * REDIAL_PART, REDIAL_MS), REDIAL_MS_MAX)
       this.redial = setTimeout(() => this.dial(), ms)
     } else if (event._tag === 'ConnectionReady') this.isReady = true
     else if (event._tag === 'MessageReceived') this.receive(event)

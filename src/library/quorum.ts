@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
 import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
-import { now } from '../node/os/clock.ts'
+import { awakeMs } from '../node/os/clock.ts'
 
 export interface Quorum {
   readonly leader: string
@@ -39,8 +39,8 @@ export const comesTrue = async (
   timeoutMs: number,
   isHopeless: () => boolean = () => false,
 ): Promise<boolean> => {
-  const end = now() + timeoutMs
-  while (!isHopeless() && now() < end) {
+  const end = awakeMs() + timeoutMs
+  while (!isHopeless() && awakeMs() < end) {
     if (await isSo()) return true
     await sleep(POLL_MS)
   }

@@ -60,6 +60,7 @@ export const contextOf = (turn: Turn): Context => {
   const release = releaseOf(state)
   return {
     now: turn.now,
+    steadyMs: turn.steadyMs,
     entropy: turn.entropy,
     options: optionsOfRelease(config.options, release),
     store: state.store,

@@ -21,7 +21,7 @@ import { probeLost } from './quorum/lost-majority.ts'
 import { answerAtFormerAddrs } from './quorum/move.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
 import { noteStoreFeatures } from './quorum/store-features.ts'
-import { startTimecheck } from './quorum/timecheck.ts'
+import { checkOwnClock, startTimecheck } from './quorum/timecheck.ts'
 import { answerInPortions } from './request/answers-due.ts'
 import { resendRouted } from './request/forward.ts'
 import { endedReports } from './request/held-report.ts'
@@ -97,6 +97,7 @@ const TICK: readonly Reaction[] = [
   trimProviders,
   scheduleBackups,
   tickRefusals,
+  checkOwnClock,
 ]
 
 export const quorumEnded = (turn: Turn<Owner>): void => {

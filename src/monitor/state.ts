@@ -41,6 +41,8 @@ export interface MonitorConfig {
   readonly metadata: ReadonlyMap<string, string>
   /** Unix time in ms at which the process started. */
   readonly startedMs: number
+  /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the time of day. */
+  readonly awakeOriginMs?: number
   /** Record trace lines. */
   readonly trace: boolean
 }

@@ -294,7 +294,7 @@ const handleMessage = (
   touchSession(turn, connection)
   const session = turn.state.sessions.get(connection)
   if (session !== undefined)
-    take(turn, { session, message, tid: raw.tid, command: undefined, raw, receivedMs: turn.now })
+    take(turn, { session, message, tid: raw.tid, command: undefined, raw, receivedMs: turn.steadyMs })
 }
 
 const handleReady = (turn: Whole, connection: number, peer: Peer): void => {

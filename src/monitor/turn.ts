@@ -5,6 +5,7 @@
  * Its type says which owners' parts of the state may change: `Turn<'session'>` only that of session/, `Turn` none. Code that
  * needs a change in another owner's part leaves a task; see task.ts and order.ts.
  */
+import { instantOf } from './steady-clock.ts'
 import { append } from '../base/append.ts'
 import { transactionOf, type Op, type Transaction } from '../store/transaction.ts'
 import type { Message } from '../message/message.ts'
@@ -63,6 +64,7 @@ export class Turn<O extends Owner = never> {
   /** The options for which `logLevelMax` holds. */
   private readonly firstConfig: MonitorState['config']
   readonly now: number
+  readonly steadyMs: number
   readonly bootMs: number
   readonly awakeMs: number
   readonly entropy: Buffer
@@ -73,6 +75,7 @@ export class Turn<O extends Owner = never> {
     this.state = state
     this.seenByWaiters = state
     this.now = event.now
+    this.steadyMs = instantOf(state.config, event).steadyMs
     this.bootMs = event.bootMs
     this.awakeMs = event.awakeMs
     this.entropy = event.entropy

@@ -21,7 +21,7 @@ export interface BulkSender {
 }
 
 export class BulkTurns {
-  private readonly now: () => number
+  private readonly awakeMs: () => number
   /** Senders that continue, and senders that begin. */
   private readonly continuing = new Set<BulkSender>()
   private readonly beginning = new Set<BulkSender>()
@@ -33,8 +33,8 @@ export class BulkTurns {
   private isScheduled = false
   private retry: NodeJS.Timeout | undefined
 
-  constructor(now: () => number) {
-    this.now = now
+  constructor(awakeMs: () => number) {
+    this.awakeMs = awakeMs
   }
 
   ask(sender: BulkSender, hasBegun: boolean): void {
@@ -45,7 +45,7 @@ export class BulkTurns {
 
   /** The socket is full. */
   block(sender: BulkSender): void {
-    this.blocked.set(sender, this.now())
+    this.blocked.set(sender, this.awakeMs())
   }
 
   /** The sender has nothing more to send, or never will. */
@@ -104,7 +104,7 @@ export class BulkTurns {
 
   private mayBegin(): boolean {
     for (const [sender, sinceMs] of this.blocked) {
-      if (Math.abs(this.now() - sinceMs) < BLOCKED_MS) break
+      if (this.awakeMs() - sinceMs < BLOCKED_MS) break
       this.blocked.delete(sender)
     }
     return this.blocked.size < BLOCKED_MAX

@@ -16,7 +16,7 @@ import { CLIENTS_MS, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from './limit.ts'
 import { messageBytes } from './msgr2/session.ts'
 
 export class Delivery {
-  private readonly now: () => number
+  private readonly awakeMs: () => number
   private readonly deliver: (event: NetEvent) => void
   private urgent: NetEvent[] = []
   private waiting: NetEvent[] = []
@@ -30,8 +30,8 @@ export class Delivery {
   private isScheduled = false
 
   /** `deliver` is called from a microtask or from a turn of its own, never from inside `add`. */
-  constructor(now: () => number, deliver: (event: NetEvent) => void) {
-    this.now = now
+  constructor(awakeMs: () => number, deliver: (event: NetEvent) => void) {
+    this.awakeMs = awakeMs
     this.deliver = deliver
   }
 
@@ -91,16 +91,16 @@ export class Delivery {
   }
 
   private hasTime(): boolean {
-    const now = this.now()
+    const awakeMs = this.awakeMs()
     if (this.turnBeganMs === undefined) {
-      this.turnBeganMs = now
+      this.turnBeganMs = awakeMs
       setImmediate(() => {
         this.turnBeganMs = undefined
         this.run()
       })
     }
     return (
-      now - this.turnBeganMs < CLIENTS_MS ||
+      awakeMs - this.turnBeganMs < CLIENTS_MS ||
       this.waiting.length - this.done > WAITING_EVENTS_MAX ||
       this.waitingBytes > WAITING_BYTES_MAX
     )

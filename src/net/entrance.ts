@@ -25,7 +25,7 @@ const FULL_MS = 20
 
 export class Entrance {
   private readonly options: {
-    readonly now: () => number
+    readonly awakeMs: () => number
     /** After this time, the peer has given up. */
     readonly patienceMs: number
     readonly hasRoom: () => boolean
@@ -46,7 +46,7 @@ export class Entrance {
     if (this.begunInTurn < BEGUN_PER_TURN && this.options.hasRoom()) {
       this.begin(socket, begin)
     } else {
-      this.waiting.push({ socket, begin, unpark: park(socket), sinceMs: this.options.now() })
+      this.waiting.push({ socket, begin, unpark: park(socket), sinceMs: this.options.awakeMs() })
       if (this.waiting.length > ARRIVALS_MAX) this.waiting.shift()?.socket.destroy()
     }
     this.schedule()
@@ -72,7 +72,7 @@ export class Entrance {
     while (this.begunInTurn < BEGUN_PER_TURN) {
       const newest = this.waiting.at(-1)
       if (newest === undefined) break
-      if (this.options.now() - newest.sinceMs > this.options.patienceMs) {
+      if (this.options.awakeMs() - newest.sinceMs > this.options.patienceMs) {
         this.close()
         break
       }

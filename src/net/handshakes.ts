@@ -53,12 +53,12 @@ export class Handshakes {
 
   private silentFor(ms: number, handshakes: ReadonlyMap<Handshake, number>): Handshake | undefined {
     const [first] = handshakes
-    return first !== undefined && this.net.clock.now() - first[1] >= ms ? first[0] : undefined
+    return first !== undefined && this.net.clock.awakeMs() - first[1] >= ms ? first[0] : undefined
   }
 
   add(handshake: Handshake): void {
     this.open.set(handshake.id, handshake)
-    this.unheard.set(handshake, this.net.clock.now())
+    this.unheard.set(handshake, this.net.clock.awakeMs())
   }
 
   /** The peer has sent a valid banner or frame. */
@@ -66,7 +66,7 @@ export class Handshakes {
     if (!this.open.has(handshake.id)) return
     this.unheard.delete(handshake)
     this.heard.delete(handshake)
-    this.heard.set(handshake, this.net.clock.now())
+    this.heard.set(handshake, this.net.clock.awakeMs())
   }
 
   /** The handshake has become a connection. */

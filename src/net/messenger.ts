@@ -88,7 +88,7 @@ export class Messenger {
 
   constructor(options: MessengerOptions) {
     this.options = options
-    this.delivery = new Delivery(options.clock.now, (event) => this.deliver(event))
+    this.delivery = new Delivery(options.clock.awakeMs, (event) => this.deliver(event))
     this.ownNum = options.num
     this.ownAddrs = options.addrs
     this.ownFeatures = options.featuresSupported
@@ -96,9 +96,9 @@ export class Messenger {
     const limits = { ...NET_LIMITS, ...options.limits }
     this.net = this.context(limits)
     this.handshakes = new Handshakes(this.net)
-    this.shifts = new Shifts(options.clock.now, options.post ?? (() => NO_POST))
+    this.shifts = new Shifts(options.clock, options.post ?? (() => NO_POST))
     this.entrance = new Entrance({
-      now: options.clock.now,
+      awakeMs: options.clock.awakeMs,
       patienceMs: limits.readyTimeoutMs,
       hasRoom: () => this.handshakes.hasRoom,
       makeRoom: () => this.handshakes.makeRoom(),
@@ -273,8 +273,8 @@ export class Messenger {
   private context(limits: NetContext['limits']): NetContext {
     const { clock, log, random, authClientFor, entityType, gcm = NODE_GCM } = this.options
     const { unsentBytesMax, heldBytesMax } = limits
-    const [held, turns] = [new HeldBytes(heldBytesMax), new BulkTurns(clock.now)]
-    const socketOptions = { now: clock.now, unsentBytesMax, held, turns, gcm }
+    const [held, turns] = [new HeldBytes(heldBytesMax), new BulkTurns(clock.awakeMs)]
+    const socketOptions = { awakeMs: clock.awakeMs, unsentBytesMax, held, turns, gcm }
     return {
       clock,
       log,
@@ -360,7 +360,7 @@ export class Messenger {
   }
 
   private dropIdle(): void {
-    const since = this.options.clock.now() - this.net.limits.idleTimeoutMs
+    const since = this.options.clock.awakeMs() - this.net.limits.idleTimeoutMs
     for (const connection of [...this.connections.values()]) {
       const { heardMs } = connection
       if (heardMs === undefined || heardMs >= since) continue

@@ -72,7 +72,7 @@ export interface NetContext {
   readonly counts: NetCounts
   /** For every socket. */
   readonly socketOptions: {
-    readonly now: () => number
+    readonly awakeMs: () => number
     readonly unsentBytesMax: number
     readonly held: HeldBytes
     readonly turns: BulkTurns
@@ -129,10 +129,12 @@ export const openingOf = (net: NetContext, peerType: number, target: EntityAddr)
   nextGlobalSeq: net.nextGlobalSeq,
 })
 
-/** The wall clock. Pure code gets the time as a field of the event. */
-interface Clock {
+/** Pure code gets the time as a field of the event. */
+export interface Clock {
   /** Milliseconds since 1970. */
   readonly now: () => number
+  /** Monotonic, for all durations. */
+  readonly awakeMs: () => number
 }
 
 /** The log of the adapters; `fields` are for programs, `message` is for people. */

@@ -17,6 +17,7 @@
  */
 import type { Duplex } from 'node:stream'
 import { ARRIVALS_MAX } from './limit.ts'
+import type { Clock } from './net-context.ts'
 import { park } from './parked-socket.ts'
 
 /** A monitor's place in its quorum. */
@@ -51,7 +52,7 @@ export const isAtWork = ({ index, members, absent }: Post, host: string, nowMs: 
 }
 
 export class Shifts {
-  private readonly now: () => number
+  private readonly clock: Clock
   private readonly post: () => Post
   private readonly waiting = new Map<Duplex, NodeJS.Timeout>()
   /** Arrivals beyond one in ARRIVAL_MS, as of `arrivedMs`. */
@@ -61,21 +62,21 @@ export class Shifts {
   private leftCount = 0
   private restMs = -Infinity
 
-  /** `now` is the time of day. */
-  constructor(now: () => number, post: () => Post) {
-    this.now = now
+  constructor(clock: Clock, post: () => Post) {
+    this.clock = clock
     this.post = post
   }
 
   /** Calls `begin` now or after WAIT_MS, unless the socket is closed before; in the second case the socket is paused. */
   arrive(socket: Duplex & { readonly remoteAddress?: string | undefined }, begin: () => void): void {
-    const now = this.now()
-    const paid = Math.abs(now - this.arrivedMs) / ARRIVAL_MS
+    const awakeMs = this.clock.awakeMs()
+    const paid = (awakeMs - this.arrivedMs) / ARRIVAL_MS
     this.surplus = Math.min(Math.max(0, this.surplus - paid) + 1, 2 * CROWD)
-    this.arrivedMs = now
+    this.arrivedMs = awakeMs
     const mayWait =
-      this.surplus > CROWD && Math.abs(now - this.restMs) >= REST_MS && this.waiting.size < ARRIVALS_MAX
-    if (mayWait && !isAtWork(this.post(), socket.remoteAddress ?? '', now)) this.hold(socket, begin)
+      this.surplus > CROWD && awakeMs - this.restMs >= REST_MS && this.waiting.size < ARRIVALS_MAX
+    if (mayWait && !isAtWork(this.post(), socket.remoteAddress ?? '', this.clock.now()))
+      this.hold(socket, begin)
     else begin()
   }
 
@@ -96,7 +97,7 @@ export class Shifts {
     })
     const timer = setTimeout(() => {
       if (socket.destroyed) return
-      if (this.leftCount === leftCount) this.restMs = this.now()
+      if (this.leftCount === leftCount) this.restMs = this.clock.awakeMs()
       this.waiting.delete(socket)
       unpark()
       begin()

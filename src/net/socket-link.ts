@@ -22,7 +22,7 @@ export interface ChunkHandler {
 
 export interface LinkOptions<Handler extends ChunkHandler> {
   readonly handler: Handler
-  readonly now: () => number
+  readonly awakeMs: () => number
   readonly peerAddr?: EntityAddr
   readonly unsentBytesMax?: number
   readonly held?: HeldBytes
@@ -55,16 +55,16 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   constructor(socket: Socket, addrType: AddrType, options: LinkOptions<Handler>) {
     this.socket = socket
-    this.outbox = new Outbox(socket, options.turns ?? new BulkTurns(options.now))
+    this.outbox = new Outbox(socket, options.turns ?? new BulkTurns(options.awakeMs))
     this.handler = options.handler
     this.unsentBytesMax = options.unsentBytesMax ?? UNSENT_BYTES_MAX
     this.held = options.held
     this.peerAddr = options.peerAddr ?? socketAddr(socket, addrType)
-    this.heardMs = options.now()
+    this.heardMs = options.awakeMs()
     let cause = 'peer closed the socket'
     socket.setNoDelay(true)
     socket.on('data', (chunk) => {
-      this.heardMs = options.now()
+      this.heardMs = options.awakeMs()
       this.push(chunk)
       this.isPostponed ||= this.postpones?.(this.readPostponed) === true
       if (!this.isPostponed) this.readAll()

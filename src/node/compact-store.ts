@@ -1,7 +1,7 @@
 /** Compacts the store of a running monitor, because the operator asked for it. */
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
-import { now } from './os/clock.ts'
+import { awakeMs } from './os/clock.ts'
 import type { DiskMeter } from './os/disk-usage.ts'
 import type { MonitorSetup } from './setup.ts'
 
@@ -9,11 +9,11 @@ export const compactStore = async (
   { kv, logger }: Pick<MonitorSetup, 'kv' | 'logger'>,
   disk: DiskMeter,
 ): Promise<void> => {
-  const startedMs = now()
+  const startedMs = awakeMs()
   const compacted = await kv.compact()
   disk.storeChanged()
   const end = E.isRight(compacted)
-    ? `finished manual compaction in ${(now() - startedMs) / 1000} seconds`
+    ? `finished manual compaction in ${Math.round(awakeMs() - startedMs) / 1000} seconds`
     : `manual compaction failed: ${describeStoreError(compacted.left)}`
   logger.log('mon', 1, end)
 }

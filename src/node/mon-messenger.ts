@@ -9,7 +9,7 @@ import type { NetEvent } from '../net/contract.ts'
 import { Messenger } from '../net/messenger.ts'
 import type { EntropyPool } from './entropy-pool.ts'
 import { printFields } from './log/logger.ts'
-import { now } from './os/clock.ts'
+import { awakeMs, now } from './os/clock.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
 import { postOf } from './post.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -31,7 +31,7 @@ export const monMessenger = (
     addrs,
     featuresSupported: ownRelease(state()).connectionFeatures,
     featuresRequired: (peerType) => requiredFeaturesOf(peerType),
-    clock: { now },
+    clock: { awakeMs, now },
     random: { bytes: randomBytes },
     log: { debug: log(10), info: log(1), warn: log(0) },
     authClientFor: ({ type }) => ownAuthorizer(state(), type, { now: now(), entropy: entropy.next() }),

@@ -28,7 +28,7 @@ import { Lookout } from '../watch/lookout.ts'
 import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
 import { Chores } from './chores.ts'
-import { awakeMs, bootMs, now } from './os/clock.ts'
+import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
 import { reportCrash } from './crash-dump.ts'
 import { cutOff } from './cut-off.ts'
 import { Encoder } from './encoder.ts'
@@ -101,7 +101,7 @@ class Runtime {
       options,
       keyring,
       metadata,
-      startedMs: now(),
+      ...startOfClocks(),
       trace: this.trace.isOpen,
     }
     const { kv, logger } = setup

@@ -112,7 +112,7 @@ export interface QuorumView {
   readonly conFeatures: bigint
   readonly monFeatures: bigint
   readonly minRelease: number
-  /** When this quorum formed, ms since 1970. */
+  /** When this quorum formed, by `steadyMs`. */
   readonly sinceMs: number
   /** Metadata that each member sent with its ACK; the leader knows all, a peon its own. */
   readonly metadata: ReadonlyMap<number, ReadonlyMap<string, string>>
@@ -120,8 +120,10 @@ export interface QuorumView {
 
 /** Everything that a service may read besides its own pending value. It does not change during a call. */
 export interface Context {
-  /** Milliseconds since 1970. */
+  /** The time of day, in milliseconds since 1970: for what is stored, sent or shown. */
   readonly now: number
+  /** A monotonic clock of this process, in milliseconds: for timeouts and ages. */
+  readonly steadyMs: number
   /** 32 random bytes of this event; derive more with entropyBytes. */
   readonly entropy: Buffer
   readonly options: OptionsView
@@ -227,7 +229,7 @@ export interface Request {
   readonly definition?: ServiceCommand
   /** The message as it arrived, for forwarding it. */
   readonly raw?: RawMessage
-  /** When it arrived, ms since 1970. */
+  /** When it arrived, by `steadyMs`. */
   readonly receivedMs?: number
 }
 

@@ -12,7 +12,7 @@ export type KeyRange = readonly [from: Buffer, until: Buffer]
 
 export class Compactions {
   private readonly compact: (range: KeyRange) => Promise<unknown>
-  private readonly now: () => number
+  private readonly awakeMs: () => number
   /** What is to be compacted next, by prefix. */
   private readonly asked = new Map<string, KeyRange>()
   private running: Promise<void> | undefined
@@ -24,11 +24,11 @@ export class Compactions {
   /** `compact` does not reject: a failure costs disk space, not data, and the next write will fail for the same cause. */
   constructor(
     compact: (range: KeyRange) => Promise<unknown>,
-    now: () => number,
+    awakeMs: () => number,
     measures: Pick<StoreMeasures, 'waitingRanges' | 'mergedRanges'>,
   ) {
     this.compact = compact
-    this.now = now
+    this.awakeMs = awakeMs
     this.measures = measures
   }
 
@@ -37,11 +37,11 @@ export class Compactions {
     this.asked.set(prefix, before === undefined ? range : spanning(before, range))
     if (before !== undefined) this.measures.mergedRanges += 1
     this.noteWaiting()
-    if (this.running === undefined && this.now() >= this.restsUntil) this.running = this.run()
+    if (this.running === undefined && this.awakeMs() >= this.restsUntil) this.running = this.run()
   }
 
   private async run(): Promise<void> {
-    const began = this.now()
+    const began = this.awakeMs()
     const ranges = [...this.asked.values()]
     this.asked.clear()
     this.left = ranges.length
@@ -50,7 +50,7 @@ export class Compactions {
       this.noteWaiting()
       await this.compact(range)
     }
-    this.restsUntil = this.now() + REST * (this.now() - began)
+    this.restsUntil = this.awakeMs() + REST * (this.awakeMs() - began)
     this.running = undefined
   }
 

@@ -5,6 +5,7 @@
  * Limits: the newest ELECTIONS_MAX, PROPOSALS_MAX and LINES_MAX are kept.
  * Units:  ms since 1970 for times of day; durations by a monotonic clock.
  */
+import { instantOf } from '../monitor/steady-clock.ts'
 import type { RefusalKind } from '../auth/refusal.ts'
 import { printEntityName } from '../codec/type/entity-name.ts'
 import { CLOG, type LogEntry } from '../codec/type/log-entry.ts'
@@ -115,7 +116,8 @@ export class History {
       const cameMs = proposal.afterCommit.flatMap((effect) =>
         'request' in effect && effect.request.receivedMs !== undefined ? [effect.request.receivedMs] : [],
       )
-      const queueMs = cameMs.length === 0 ? undefined : Math.max(0, event.now - Math.min(...cameMs))
+      const queueMs =
+        cameMs.length === 0 ? undefined : instantOf(after.config, event).steadyMs - Math.min(...cameMs)
       this.underWay = { sinceMs: event.awakeMs, bytes: after.paxos.proposing?.value.length ?? 0, queueMs }
     }
     return ended

@@ -61,15 +61,18 @@ export class Lookout {
   /** Asks every peer that may be reachable. */
   ask(): void {
     const { monmap, config, lease, services } = this.options.state()
-    const now = this.options.awakeMs()
+    const awakeMs = this.options.awakeMs()
     for (const name of this.peers.keys()) if (!monmap.mons.has(name)) this.peers.delete(name)
     for (const [rank, name] of monmap.ranks.entries()) {
       const peer = this.peers.get(name) ?? UNKNOWN
-      const isWaiting = peer.asked !== undefined && now - peer.asked.atMs < SILENT_MS
+      const isWaiting = peer.asked !== undefined && awakeMs - peer.asked.atMs < SILENT_MS
       const isOurs = services.monmap.metadata.get(rank)?.has(NEWEST_RELEASE_FIELD) === true
       if (name === config.name || !isOurs || lease.away.has(name) || isWaiting) continue
       const tid = this.nextTid++
-      this.peers.set(name, { ...peer, asked: { tid, atMs: now, sinceMs: peer.asked?.sinceMs ?? now } })
+      this.peers.set(name, {
+        ...peer,
+        asked: { tid, atMs: awakeMs, sinceMs: peer.asked?.sinceMs ?? awakeMs },
+      })
       const message = { _tag: 'MCommand', fsid: config.fsid, cmd: [QUESTION], data: NOTHING } as const
       this.options.send({
         _tag: 'SendToMon',
@@ -83,11 +86,11 @@ export class Lookout {
 
   /** The peers that have been asked, by name. */
   told(): ReadonlyMap<string, Told> {
-    const now = this.options.awakeMs()
+    const awakeMs = this.options.awakeMs()
     return new Map(
       [...this.peers].map(([name, { word, heardMs, asked }]) => [
         name,
-        { word, heardMs, isSilent: asked !== undefined && now - asked.sinceMs >= SILENT_MS },
+        { word, heardMs, isSilent: asked !== undefined && awakeMs - asked.sinceMs >= SILENT_MS },
       ]),
     )
   }

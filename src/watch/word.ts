@@ -87,7 +87,7 @@ export const wordOf = (state: MonitorState, { elections, proposals }: History): 
     phase,
     quorum: {
       epoch: state.election.epoch,
-      sinceMs: quorum.sinceMs,
+      sinceMs: elections.find(({ epoch }) => epoch === state.election.epoch)?.atMs ?? 0,
       leader: monmap.ranks[quorum.leader] ?? '',
       members: quorumNames(state),
     },

@@ -53,7 +53,7 @@ export const spreadMs = async (cluster: QuorumCluster, count: number): Promise<n
     addrs: [BLANK_ADDR],
     featuresSupported: FEATURES_16,
     featuresRequired: () => 0n,
-    clock: { now: Date.now },
+    clock: { awakeMs: () => performance.now(), now: Date.now },
     random: { bytes: randomBytes },
     log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
     authClientFor: () =>

@@ -117,7 +117,7 @@ export class MonLink {
       addrs: options.self?.addrs ?? [BLANK_ADDR],
       featuresSupported: FEATURES_16,
       featuresRequired: () => 0n,
-      clock: { now: Date.now },
+      clock: { awakeMs: () => performance.now(), now: Date.now },
       random: { bytes: randomBytes },
       log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
       authClientFor: () => this.authClient(),

@@ -16,6 +16,7 @@ const addrsOf = (host: number): EntityAddrvec => [entityAddr('msgr2', `10.0.0.${
 
 /** What the leader reads of its state. */
 const LEADER = {
+  config: {},
   phase: 'leader',
   quorum: { ranks: [0, 1] },
   monmap: addMon(addMon(EMPTY_MON_MAP, monInfo('a', addrsOf(1))), monInfo('b', addrsOf(2))),

@@ -107,14 +107,11 @@ describe('refusals in the log', () => {
     ])
   })
 
-  it('are logged again after a minute without a tick, or when the clock was set back', () => {
+  it('are logged again after a minute without a tick', () => {
     const quiet = (): readonly number[] => refuse().map(({ level }) => level)
     for (let i = 0; i < REFUSAL_LINES_MAX; i++) refuse()
     assert.deepEqual(quiet(), [10])
     monitor.now += REFUSAL_WINDOW_MS
-    assert.deepEqual(quiet(), [0, 0])
-    for (let i = 0; i < REFUSAL_LINES_MAX; i++) refuse()
-    monitor.now -= 1
     assert.deepEqual(quiet(), [0, 0])
   })
 })

@@ -28,6 +28,12 @@ export class SimulatedMachine {
     return ((this.asleepSinceMs ?? now) - this.originMs - this.sleptMs) * this.rate
   }
 
+  /** As if the time of day were set back by a day right after the start of a process, so that its steady clock is far from it. */
+  startOfClocks(now: number): { readonly startedMs: number; readonly awakeOriginMs: number } {
+    const startedMs = now + 86_400_000
+    return { startedMs, awakeOriginMs: startedMs - this.awakeMs(now) }
+  }
+
   sleep(now: number): void {
     this.asleepSinceMs ??= now
   }

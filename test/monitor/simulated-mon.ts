@@ -136,6 +136,7 @@ export const monitorOf = (
   store: StoreView,
   settings: Pick<SimulationOptions, 'options' | 'hosts' | 'haveMoved' | 'followsMonmap'> & {
     readonly startedMs: number
+    readonly awakeOriginMs?: number
   },
 ): MonitorState => {
   const monmap = loadMonmap(store)
@@ -155,6 +156,7 @@ export const monitorOf = (
     keyring: new Map(),
     metadata: new Map([['hostname', 'h']]),
     startedMs: settings.startedMs,
+    awakeOriginMs: settings.awakeOriginMs ?? 0,
     trace: options.string('monclave_trace') !== '',
   }
   return initialMonitor(config, store, monmap.right)

@@ -229,9 +229,13 @@ export class SimulatedQuorum extends SimulatedNetwork {
     return [...this.mons.map(describeMon), ...this.log.slice(-60)].join('\n')
   }
 
-  private process(mon: Pick<SimulatedMon, 'name' | 'index' | 'options'>, store: StoreView): MonitorState {
+  private process(
+    mon: Pick<SimulatedMon, 'name' | 'index' | 'options'> & Partial<SimulatedMon>,
+    store: StoreView,
+  ): MonitorState {
     const options = { ...this.settings.options, ...mon.options }
-    return monitorOf(mon.name, mon.index, store, { ...this.settings, options, startedMs: this.now })
+    const clocks = mon.machine?.startOfClocks(this.now) ?? { startedMs: this.now }
+    return monitorOf(mon.name, mon.index, store, { ...this.settings, options, ...clocks })
   }
 
   private run(mon: SimulatedMon, effect: MonitorEffect): void {

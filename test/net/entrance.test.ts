@@ -13,7 +13,7 @@ describe('The entrance for sockets', () => {
   let begun: number[] = []
   const entrance = (): Entrance =>
     new Entrance({
-      now: () => nowMs,
+      awakeMs: () => nowMs,
       patienceMs: 10_000,
       hasRoom: () => hasRoom,
       makeRoom: () => hasRoom,

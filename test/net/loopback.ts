@@ -66,6 +66,8 @@ export interface TestPeerOptions {
   readonly mode?: Mode
   readonly addrs?: EntityAddrvec
   readonly limits?: Partial<NetLimits>
+  /** The time of day. */
+  readonly now?: () => number
   /** Replaces the test's own authentication. */
   readonly authClientFor?: () => AuthClient
   /** The entity type that authentication finds; by default the one that the peer claims. */
@@ -88,7 +90,7 @@ export const testPeer = (options: TestPeerOptions): TestPeer => {
     addrs: options.addrs ?? [entityAddr('any', '0.0.0.0', 0, 77)],
     featuresSupported: 0x3f01cfbdfffdffffn,
     featuresRequired: () => 0n,
-    clock: { now: () => Date.now() },
+    clock: { awakeMs: () => performance.now(), now: options.now ?? Date.now },
     random: { bytes: randomBytes },
     log: { debug: note, info: note, warn: note },
     authClientFor: options.authClientFor ?? (() => testAuthClient(mode)),

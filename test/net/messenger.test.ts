@@ -186,8 +186,8 @@ describe('Messenger', () => {
     )
   })
 
-  it('drops a connection that has been silent for the idle timeout', async () => {
-    const mon = await listen({ type: 'mon', num: 0n, limits: { idleTimeoutMs: 80 } })
+  it('drops a connection that has been silent for the idle timeout, whatever the time of day', async () => {
+    const mon = await listen({ type: 'mon', num: 0n, limits: { idleTimeoutMs: 80 }, now: () => 1 })
     const cli = client({ type: 'client' })
     cli.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
     await until(() => mon.of('ConnectionClosed').length === 1, 'the end')

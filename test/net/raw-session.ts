@@ -60,7 +60,7 @@ export const openRawSession = (port: number, authClient: AuthClient, timeoutMs =
         request: authClient.request,
       }),
       timeoutMs,
-      makeLink: (handler) => new Link(socket, { handler, now: Date.now, peerAddr: target }),
+      makeLink: (handler) => new Link(socket, { handler, awakeMs: Date.now, peerAddr: target }),
       host: {
         progressed: () => undefined,
         askAuth: () => undefined,

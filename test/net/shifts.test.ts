@@ -61,10 +61,7 @@ describe('In a crowd', () => {
     beforeEach(() => {
       nowMs = middleMs(0)
       begun = []
-      shifts = new Shifts(
-        () => nowMs,
-        () => post,
-      )
+      shifts = new Shifts({ now: () => nowMs, awakeMs: () => nowMs }, () => post)
       assert.deepEqual(upTo(CROWD).map(arrive), begun)
       begun = []
     })

@@ -59,6 +59,7 @@ export const testSession = (changes: Partial<Session> = {}): Session => ({
 /** The leader of a quorum of one; `states` are those of the services that the test is about. */
 export const testContext = (states: Partial<ServiceStates>, changes: Partial<Context> = {}): Context => ({
   now: START_MS,
+  steadyMs: changes.now ?? START_MS,
   entropy: Buffer.alloc(32, 7),
   options: testOptions(),
   store: StoreView.empty,
@@ -127,7 +128,7 @@ export class Harness<N extends ServiceName> {
 
   /** Lets time pass. */
   wait(ms: number): void {
-    this.context = { ...this.context, now: this.context.now + ms }
+    this.context = { ...this.context, now: this.context.now + ms, steadyMs: this.context.steadyMs + ms }
   }
 
   /** Proposes and commits a pending value. */

@@ -83,6 +83,8 @@ export class SmallMonitor {
   get context(): Context {
     return {
       now: this.now,
+      // Apart from the time of day, so that code that confuses the two fails.
+      steadyMs: this.now + 86_400_000,
       entropy: Buffer.alloc(32),
       options: this.options,
       store: this.store,

@@ -174,7 +174,7 @@ const applyReleases = (map: OsdMap, inc: Incremental): Partial<OsdMap> => {
 
 const changedTime = (now: Utime, then: Utime): Utime => (now.sec === 0 && now.nsec === 0 ? then : now)
 // Ratios have single precision on the wire, and are printed like that.
-const changedRatio = (now: number, then: number): number => (now >= 0 ? Math.fround(now) : then)
+const changedRatio = (ratio: number, then: number): number => (ratio >= 0 ? Math.fround(ratio) : then)
 
 const applyRest = (map: OsdMap, inc: Incremental) => ({
   lastUpChange: changedTime(inc.newLastUpChange, map.lastUpChange),

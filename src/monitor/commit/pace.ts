@@ -53,7 +53,7 @@ export const proposeDelayMs = (turn: Turn): number => {
   // A trim is proposed without delay.
   if (young || state.mustPropose || state.dirty.has('monmap')) return 0
   if (options.bool('monclave_propose_when_idle')) return gatheringMs(turn)
-  const sinceMs = turn.now - state.lastCommitMs
+  const sinceMs = turn.steadyMs - state.lastCommitMs
   const intervalMs = options.ms('paxos_propose_interval')
   return sinceMs > intervalMs ? options.ms('paxos_min_wait') : intervalMs - sinceMs
 }

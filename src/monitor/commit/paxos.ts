@@ -155,8 +155,8 @@ const warnOfFuture = (turn: Turn<'commit'>, from: number, aheadMs: number): void
   if (aheadMs <= 1000 * allowedSkew(lease.rule, config.options)) return
   const { count, lastMs } = driftWarnings
   const backoff = optionsOf(turn.state).float('mon_clock_drift_warn_backoff')
-  if (turn.now - lastMs <= 1000 * backoff ** count) return
-  turn.update({ driftWarnings: { count: count + 1, lastMs: turn.now } })
+  if (turn.steadyMs - lastMs <= 1000 * backoff ** count) return
+  turn.update({ driftWarnings: { count: count + 1, lastMs: turn.steadyMs } })
   const ahead = printUtime(utimeOfMs(aheadMs))
   const text = `message from mon.${from} was stamped ${ahead}s in the future, clocks not synchronized`
   turn.clusterLog('cluster', 'warn', text)

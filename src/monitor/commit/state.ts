@@ -53,6 +53,6 @@ export interface CommitState {
   readonly areServicesActive: boolean
   /** Features of each quorum member's sessions, encoded, as received with their lease acknowledgements. */
   readonly peerFeatureMaps: ReadonlyMap<number, Buffer>
-  /** Warnings of messages from the future: how many, and when the last was, ms since 1970. */
+  /** Warnings of messages from the future: how many, and when the last was, by `steadyMs`. */
   readonly driftWarnings: { readonly count: number; readonly lastMs: number }
 }

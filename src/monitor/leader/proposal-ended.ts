@@ -18,7 +18,7 @@ import { contextOf } from '../context.ts'
 export const proposalCommitted = (turn: Turn<'commit' | 'request'>): void => {
   const { proposal } = turn.state
   if (proposal === undefined) return
-  turn.update({ proposal: undefined, prepared: Table.empty(), lastCommitMs: turn.now })
+  turn.update({ proposal: undefined, prepared: Table.empty(), lastCommitMs: turn.steadyMs })
   renewProposed(turn, proposal.services)
   afterCommit(turn, proposal.afterCommit)
   if (!turn.state.areServicesActive) return

@@ -40,7 +40,7 @@ const writeLogged = (turn: Turn<'log'>, { lines, logged }: Logged): void => {
 }
 
 const logTime = (turn: Turn): LogTime => ({
-  now: turn.now,
+  steadyMs: turn.steadyMs,
   periodMs: optionsOf(turn.state).ms('mon_health_log_update_period'),
 })
 

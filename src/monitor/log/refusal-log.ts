@@ -19,7 +19,7 @@ export const REFUSAL_WINDOW_MS = 60_000
 const ENTITY_CHARS_MAX = 80
 
 export interface RefusalLogState {
-  /** Time of the first counted refusal, ms since 1970. */
+  /** Time of the first counted refusal, by `steadyMs`. */
   readonly sinceMs: number
   readonly counts: ReadonlyMap<RefusalKind, number>
 }
@@ -48,7 +48,7 @@ export const logRefusal = (
   tickRefusals(turn)
   const { counts, sinceMs } = turn.state.refusalLog
   const count = (counts.get(kind) ?? 0) + 1
-  const since = counts.size === 0 ? turn.now : sinceMs
+  const since = counts.size === 0 ? turn.steadyMs : sinceMs
   turn.update({ refusalLog: { sinceMs: since, counts: new Map([...counts, [kind, count]]) } })
   const who = entityName === undefined ? 'a peer' : oneLine(printEntityName(entityName), ENTITY_CHARS_MAX)
   const level = count <= REFUSAL_LINES_MAX ? LEVELS[kind] : OVERFLOW_LEVEL
@@ -58,9 +58,8 @@ export const logRefusal = (
 /** At the end of a window, logs how many lines of each kind were omitted, and resets the counts. */
 export const tickRefusals = (turn: Turn<'log'>): void => {
   const { counts, sinceMs } = turn.state.refusalLog
-  const ageMs = turn.now - sinceMs
-  // A clock that was set back would keep the window open.
-  if (counts.size === 0 || (ageMs >= 0 && ageMs < REFUSAL_WINDOW_MS)) return
+  const ageMs = turn.steadyMs - sinceMs
+  if (counts.size === 0 || ageMs < REFUSAL_WINDOW_MS) return
   for (const [kind, count] of counts) {
     const more = count - REFUSAL_LINES_MAX
     if (more > 0)

@@ -45,7 +45,7 @@ export const askMgr = (
   if (!makeRoom(turn, request)) return
   const { mgrClient } = turn.state
   const tid = mgrClient.nextTid
-  const kept = { request, message, json: judgedJson(command), sinceMs: turn.now, sendCount: 0 }
+  const kept = { request, message, json: judgedJson(command), sinceMs: turn.steadyMs, sendCount: 0 }
   turn.update({
     mgrClient: { ...mgrClient, nextTid: tid + 1n, commands: mgrClient.commands.with(tid, kept) },
   })
@@ -98,7 +98,7 @@ export const handleCommandReply = (
 /** Answers commands that have waited for too long. */
 export const expireCommands = (turn: Turn<'mgrClient' | 'request'>): void => {
   for (const [tid, { sinceMs }] of turn.state.mgrClient.commands)
-    if (turn.now - sinceMs > COMMAND_MS_MAX)
+    if (turn.steadyMs - sinceMs > COMMAND_MS_MAX)
       end(turn, tid, failed(ERRNO.ETIMEDOUT, `no answer of the manager within ${COMMAND_MS_MAX / 1000} s`))
 }
 

@@ -63,7 +63,7 @@ export const openingMessage = (state: MonitorState, config: Buffer): MMgrOpen =>
 export const reportOf = (
   state: MonitorState,
   session: MgrSession,
-  now: number,
+  steadyMs: number,
 ): readonly [MMgrReport, MgrSession] => {
   // Declared counters and their values are in the order of their paths.
   const counters = countersOf(state)
@@ -83,7 +83,7 @@ export const reportOf = (
     undeclared: [...session.declared].filter((path) => !declared.has(path)),
     serviceName: '',
     daemonStatus: undefined,
-    healthMetrics: [slowOps(state, now)],
+    healthMetrics: [slowOps(state, steadyMs)],
     config: config.equals(session.config) ? NOTHING : config,
     // Sent once per session: it makes the manager list this monitor among its services, like Ceph's monitors.
     taskStatus: session.declared.size === 0 ? new Map() : undefined,
@@ -92,10 +92,10 @@ export const reportOf = (
 }
 
 /** Requests that have waited for longer than mon_op_complaint_time: for the quorum, for the leader, for the manager. */
-const slowOps = ({ config, waiters, mgrClient }: MonitorState, now: number): DaemonHealthMetric => {
+const slowOps = ({ config, waiters, mgrClient }: MonitorState, steadyMs: number): DaemonHealthMetric => {
   const tooOldMs = config.options.ms('mon_op_complaint_time')
   const agesMs = [...waiters.values(), ...mgrClient.commands.values()]
-    .map(({ sinceMs }) => now - sinceMs)
+    .map(({ sinceMs }) => steadyMs - sinceMs)
     .filter((ms) => ms > tooOldMs)
   const oldestMs = agesMs.reduce((oldest, ms) => Math.max(oldest, ms), 0)
   return { type: HEALTH_METRIC.slowOps, count: agesMs.length, seconds: Math.floor(oldestMs / 1000) }

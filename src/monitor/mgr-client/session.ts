@@ -30,9 +30,8 @@ export const connectToMgr = (turn: Turn<'mgrClient'>): void => {
   const { available, activeAddrs } = services.mgr.map
   if (!available) return
   const retryMs = config.options.ms('mgr_connect_retry_interval')
-  const sinceMs = turn.now - mgrClient.connectedMs
-  // A clock that was set back must not delay the session.
-  if (sinceMs >= 0 && sinceMs < retryMs) {
+  const sinceMs = turn.steadyMs - mgrClient.connectedMs
+  if (sinceMs < retryMs) {
     turn.emit({ _tag: 'StartTimer', timer: 'mgrConnect', ms: retryMs - sinceMs })
     return
   }
@@ -45,7 +44,7 @@ export const connectToMgr = (turn: Turn<'mgrClient'>): void => {
     config: Buffer.alloc(0),
   }
   turn.log(4, `connecting to the active manager at ${printAddrvec(activeAddrs)}`)
-  turn.update({ mgrClient: { ...mgrClient, session, connectedMs: turn.now } })
+  turn.update({ mgrClient: { ...mgrClient, session, connectedMs: turn.steadyMs } })
   turn.emit({ _tag: 'ConnectToMgr', addrs: activeAddrs })
 }
 
@@ -115,7 +114,7 @@ export const reportToMgr = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient } = turn.state
   const { session } = mgrClient
   if (session?.connection === undefined || session.reportMs === 0) return
-  const [report, next] = reportOf(turn.state, session, turn.now)
+  const [report, next] = reportOf(turn.state, session, turn.steadyMs)
   turn.update({ mgrClient: { ...mgrClient, session: next } })
   turn.send(session.connection, report)
   // Without keepalives, a manager that sends nothing would look unreachable.

@@ -36,7 +36,7 @@ export interface MgrCommand {
 
 export interface MgrClientState {
   readonly session: MgrSession | undefined
-  /** When the last session was begun, ms since 1970. */
+  /** When the last session was begun, by `steadyMs`. */
   readonly connectedMs: number
   /** By the tid that the manager answers with. */
   readonly commands: RequestTable<bigint, MgrCommand>

@@ -75,8 +75,8 @@ export const probeLost = (turn: Turn<'quorum'>): void => {
     const addrs = parseAddrvec(line)
     if (addrs === undefined || monOfAddrs(monmap, addrs) !== undefined) continue
     const { lostAskedMs } = turn.state
-    if (turn.now - (lostAskedMs.get(line) ?? 0) < ASK_AGAIN_MS) continue
-    turn.update({ lostAskedMs: withEntry(lostAskedMs, line, turn.now) })
+    if (turn.steadyMs - (lostAskedMs.get(line) ?? 0) < ASK_AGAIN_MS) continue
+    turn.update({ lostAskedMs: withEntry(lostAskedMs, line, turn.steadyMs) })
     sendToAddrs(turn, addrs, probeMessage(turn, PROBE_OP.PROBE))
   }
 }
@@ -88,5 +88,5 @@ export const noteLostAnswer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: Entity
   if (!lostAskedMs.has(where)) return
   turn.update({ lostAskedMs: withoutEntry(lostAskedMs, where) })
   if (m.quorum.size === 0 || monOfAddrs(monmap, addrs) !== undefined) return
-  turn.update({ otherQuorum: withEntry(otherQuorum, where, { name: m.name, heardMs: turn.now }) })
+  turn.update({ otherQuorum: withEntry(otherQuorum, where, { name: m.name, heardMs: turn.steadyMs }) })
 }

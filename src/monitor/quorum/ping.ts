@@ -50,8 +50,8 @@ export const beginPing = (turn: Turn<'quorum'>, rank: number): void => {
     tracker: reportLive(tracker, rank, 0),
     pings: {
       ...pings,
-      lastAckMs: new Map(pings.lastAckMs).set(rank, turn.now),
-      scoredMs: new Map(pings.scoredMs).set(rank, turn.now),
+      lastAckMs: new Map(pings.lastAckMs).set(rank, turn.steadyMs),
+      scoredMs: new Map(pings.scoredMs).set(rank, turn.steadyMs),
     },
   })
   ping(turn, rank)
@@ -85,7 +85,7 @@ export const pingTimer = (turn: Turn<'quorum'>): void => {
   const timeoutMs = Math.max(config.options.ms('mon_elector_ping_timeout'), 2 * ms)
   for (const [rank, lastAckMs] of turn.state.pings.lastAckMs) {
     if (rank >= monmap.ranks.length) continue
-    if (turn.now - lastAckMs > timeoutMs) score(turn, rank, false)
+    if (turn.steadyMs - lastAckMs > timeoutMs) score(turn, rank, false)
     ping(turn, rank)
   }
   turn.emit({ _tag: 'StartTimer', timer: 'ping', ms })
@@ -93,9 +93,12 @@ export const pingTimer = (turn: Turn<'quorum'>): void => {
 
 const score = (turn: Turn<'quorum'>, rank: number, alive: boolean): void => {
   const { pings, tracker, config } = turn.state
-  const seconds = Math.max(0, turn.now - (pings.scoredMs.get(rank) ?? turn.now)) / 1000
+  const seconds = Math.max(0, turn.steadyMs - (pings.scoredMs.get(rank) ?? turn.steadyMs)) / 1000
   const next = alive ? reportLive(tracker, rank, seconds) : reportDead(tracker, rank, seconds)
-  turn.update({ tracker: next, pings: { ...pings, scoredMs: new Map(pings.scoredMs).set(rank, turn.now) } })
+  turn.update({
+    tracker: next,
+    pings: { ...pings, scoredMs: new Map(pings.scoredMs).set(rank, turn.steadyMs) },
+  })
   const interval = BigInt(config.options.int('mon_con_tracker_persist_interval'))
   if (next.version % interval === 0n)
     turn.write([put('monitor', 'connectivity_scores', trackerBytes(turn.state.tracker))], false)
@@ -118,7 +121,7 @@ export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonP
   }
   score(turn, from, true)
   const { pings, election } = turn.state
-  turn.update({ pings: { ...pings, lastAckMs: new Map(pings.lastAckMs).set(from, turn.now) } })
+  turn.update({ pings: { ...pings, lastAckMs: new Map(pings.lastAckMs).set(from, turn.steadyMs) } })
   if (election.mode === 'deferring' && election.leaderAcked === from && peer.epoch > election.epoch)
     turn.defer({ _tag: 'Bootstrap', reason: `the vote for rank ${from} came after the end of its election` })
 }

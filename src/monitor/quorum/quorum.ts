@@ -26,7 +26,7 @@ export const leaveQuorum = (turn: Turn<'quorum'>): void => {
   turn.emit({ _tag: 'StopTimer', timer: 'timecheck' })
   noteLeaving(turn)
   turn.update({
-    exitedQuorumMs: quorum.ranks.length > 0 ? turn.now : exitedQuorumMs,
+    exitedQuorumMs: quorum.ranks.length > 0 ? turn.steadyMs : exitedQuorumMs,
     quorum: { ...NO_QUORUM, leader: quorum.leader, epoch: election.epoch },
     leaderSinceMs: 0,
     outsideQuorum: new Set(),
@@ -38,7 +38,7 @@ export const leaveQuorum = (turn: Turn<'quorum'>): void => {
 export const winElection = (turn: Turn<'quorum'>, outcome: WinElection): void => {
   const { rank, monmap, config } = turn.state
   enterPhase(turn, 'WinElection')
-  turn.update({ leaderSinceMs: turn.now })
+  turn.update({ leaderSinceMs: turn.steadyMs })
   formQuorum(turn, outcome, { leader: rank, metadata: outcome.metadata })
   const names = outcome.quorum.map((r) => monmap.ranks[r]).join(',')
   const text = `mon.${config.name} is new leader, mons ${names} in quorum (ranks ${outcome.quorum.join(',')})`
@@ -66,7 +66,7 @@ const formQuorum = (
       conFeatures: outcome.quorumFeatures,
       monFeatures: outcome.monFeatures,
       minRelease: outcome.release,
-      sinceMs: turn.now,
+      sinceMs: turn.steadyMs,
       ...who,
     },
   })

@@ -65,7 +65,7 @@ export interface QuorumState {
 interface PingState {
   /** Monitor names by rank, from the monmap to which the ranks below belong. */
   readonly ranks: readonly string[]
-  /** Peers that we ping: rank → when the last answer came, ms since 1970. */
+  /** Peers that we ping: rank → when the last answer came, by `steadyMs`. */
   readonly lastAckMs: ReadonlyMap<number, number>
   /** When each score was last updated, by rank. */
   readonly scoredMs: ReadonlyMap<number, number>

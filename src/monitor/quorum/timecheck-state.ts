@@ -10,6 +10,8 @@ export interface TimecheckState {
   /** Rank → round-trip time in seconds, averaged. */
   readonly latencies: ReadonlyMap<number, number>
   readonly roundsSinceClean: number
+  /** The leader's `steppedMs` when the last round began. */
+  readonly steppedAtRoundMs?: number
 }
 
 export const NO_TIMECHECK: TimecheckState = {

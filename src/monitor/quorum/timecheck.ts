@@ -6,6 +6,7 @@
  *
  * Source: ceph src/mon/Monitor.cc timecheck_start … handle_timecheck; doc: mon_timecheck_interval and siblings.
  */
+import { steppedMs } from '../steady-clock.ts'
 import { msOfUtime, utimeOfMs, UTIME_ZERO } from '../../codec/type/utime.ts'
 import { type MTimeCheck2, TIME_CHECK_OP } from '../../message/time-check.ts'
 import { describeSkew } from '../../service/health/checks.ts'
@@ -16,12 +17,19 @@ import type { Turn } from '../turn.ts'
 
 const ROUNDS_PATIENCE = 3
 const LATENCY_WEIGHT_OLD = 0.8
+const STEP_MS_MIN = 1000
 
 /** Starts the first round on a leader, when there are other monitors to compare clocks with. */
 export const startTimecheck = (turn: Turn<'quorum'>): void => {
   if (turn.state.phase !== 'leader') return
   turn.update({ timecheck: NO_TIMECHECK })
-  if (turn.state.monmap.ranks.length > 1 && turn.state.monmap.epoch > 0) timecheckRound(turn)
+  if (turn.state.monmap.ranks.length > 1) timecheckRound(turn)
+}
+
+/** Once a tick: a leader whose time of day was set does not wait for the next round. */
+export const checkOwnClock = (turn: Turn<'quorum'>): void => {
+  const { steppedAtRoundMs = steppedMs(turn) } = turn.state.timecheck
+  if (Math.abs(steppedMs(turn) - steppedAtRoundMs) > STEP_MS_MIN) timecheckRound(turn)
 }
 
 export const timecheckRound = (turn: Turn<'quorum'>): void => {
@@ -30,7 +38,7 @@ export const timecheckRound = (turn: Turn<'quorum'>): void => {
   if (state.phase !== 'leader') return
   const { round } = state.timecheck
   const patienceMs = options.ms('mon_timecheck_interval') * ROUNDS_PATIENCE
-  if (round === undefined || turn.now - round.startedMs >= patienceMs) askEverybody(turn)
+  if (round === undefined || turn.steadyMs - round.startedMs >= patienceMs) askEverybody(turn)
   scheduleRound(turn)
 }
 
@@ -42,7 +50,8 @@ const askEverybody = (turn: Turn<'quorum'>): void => {
     timecheck: {
       ...state.timecheck,
       roundNumber,
-      round: { startedMs: turn.now, waiting: new Map(peers.map((rank) => [rank, turn.now])) },
+      steppedAtRoundMs: steppedMs(turn),
+      round: { startedMs: turn.steadyMs, waiting: new Map(peers.map((rank) => [rank, turn.steadyMs])) },
       skews: new Map(state.timecheck.skews).set(state.rank, 0),
       latencies: new Map(state.timecheck.latencies).set(state.rank, 0),
     },
@@ -97,12 +106,7 @@ const handlePong = (turn: Turn<'quorum'>, from: number, m: MTimeCheck2): void =>
   const { timecheck } = turn.state
   const sentMs = timecheck.round?.waiting.get(from)
   if (timecheck.round === undefined || sentMs === undefined || m.round !== timecheck.roundNumber) return
-  if (turn.now < sentMs) {
-    // Our own clock was set back: the measurements of this round are invalid.
-    turn.update({ timecheck: { ...timecheck, round: undefined, roundNumber: m.round + 1n } })
-    return
-  }
-  const measured = (turn.now - sentMs) / 1000
+  const measured = (turn.steadyMs - sentMs) / 1000
   const before = timecheck.latencies.get(from)
   const latency =
     before === undefined ? measured : before * LATENCY_WEIGHT_OLD + measured * (1 - LATENCY_WEIGHT_OLD)

@@ -181,7 +181,7 @@ export const handleForward = (
     tid: m.embedded.message.tid,
     command: undefined,
     raw: m.embedded.message,
-    receivedMs: turn.now,
+    receivedMs: turn.steadyMs,
   }
 }
 

@@ -14,7 +14,7 @@ import type { Turn } from '../turn.ts'
 /** What is recorded about a request. */
 export interface Op {
   readonly description: string
-  /** ms since 1970. */
+  /** By `steadyMs`. */
   readonly receivedMs: number
   /** The message's sequence number on its connection. */
   readonly seq: bigint
@@ -56,19 +56,19 @@ export const msOf = ({ receivedMs, doneMs }: DoneOp): number => doneMs - receive
 
 /** Records a request that was answered, or that will never get an answer. */
 export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = false): void => {
-  const { now, state } = turn
-  const { receivedMs = now } = request
+  const { steadyMs, state } = turn
+  const { receivedMs = steadyMs } = request
   const { options } = state.config
-  const ms = now - receivedMs
+  const ms = steadyMs - receivedMs
   if (ms <= 0 || !options.bool('mon_enable_op_tracker')) return
   const { longest, slow } = state.opHistory
-  const young = youngOf(longest, now, options.ms('mon_op_history_duration'))
+  const young = youngOf(longest, steadyMs, options.ms('mon_op_history_duration'))
   const size = options.int('mon_op_history_size')
   const isLong = young.length < size || young.some((op) => msOf(op) < ms)
   const isSlow = ms >= options.ms('mon_op_history_slow_op_threshold')
   if (isSlow) turn.count('trackedop.slow_ops_count')
   if (!isLong && !isSlow) return
-  const op = { ...opOf(request, receivedMs, isForwarded), doneMs: now }
+  const op = { ...opOf(request, receivedMs, isForwarded), doneMs: steadyMs }
   turn.update({
     opHistory: {
       longest: isLong
@@ -83,8 +83,8 @@ export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = f
 }
 
 /** The requests that arrived at most `keepMs` ago. */
-export const youngOf = (ops: readonly DoneOp[], now: number, keepMs: number): readonly DoneOp[] =>
-  ops.filter(({ receivedMs }) => now - receivedMs <= keepMs)
+export const youngOf = (ops: readonly DoneOp[], steadyMs: number, keepMs: number): readonly DoneOp[] =>
+  ops.filter(({ receivedMs }) => steadyMs - receivedMs <= keepMs)
 
 const lastOf = <A>(items: readonly A[], count: number): readonly A[] =>
   items.slice(Math.max(0, items.length - count))

@@ -80,13 +80,13 @@ export const wait = (turn: Turn<'request'>, until: Condition, request: Request):
     return
   }
   if (!makeRoom(turn, request)) return
-  turn.update({ waiters: turn.state.waiters.with({ until, request, sinceMs: turn.now }) })
+  turn.update({ waiters: turn.state.waiters.with({ until, request, sinceMs: turn.steadyMs }) })
 }
 
-const waiterForQuorum = ({ now }: Turn, request: Request): Waiter => ({
+const waiterForQuorum = ({ steadyMs }: Turn, request: Request): Waiter => ({
   until: { _tag: 'Quorum' },
   request,
-  sinceMs: now,
+  sinceMs: steadyMs,
 })
 
 /** Has these requests handled before those that already wait, as many in a step as there is room for. */

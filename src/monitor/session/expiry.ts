@@ -25,7 +25,7 @@ const PATIENCE_LEASES = 2
 export const expireSessions = (turn: Turn<'session'>): void => {
   const { exitedQuorumMs, config, sessions } = turn.state
   const isLeftOut =
-    exitedQuorumMs !== 0 && turn.now > exitedQuorumMs + PATIENCE_LEASES * config.options.ms('mon_lease')
+    exitedQuorumMs !== 0 && turn.steadyMs > exitedQuorumMs + PATIENCE_LEASES * config.options.ms('mon_lease')
   for (const [connection, session] of sessions) {
     if (session.peerType === ENTITY_TYPE.mon) continue
     const reason = whyExpired(turn, session) ?? (isLeftOut ? 'out of quorum for too long' : undefined)
@@ -46,7 +46,7 @@ export const sendAwayOsds = (turn: Turn<'session'>, { before }: Refreshed): void
 }
 
 const whyExpired = (turn: Turn, session: SessionState): string | undefined => {
-  if (session.deadlineMs <= turn.now) return 'session timeout'
+  if (session.deadlineMs <= turn.steadyMs) return 'session timeout'
   // A client that still has access reconnects with the new one.
   if (!isKeyCurrent(turn.state, session)) return 'its key or capability has changed'
   return isAtOtherSite(turn, session) ? OTHER_SITE : undefined

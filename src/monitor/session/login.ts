@@ -58,9 +58,9 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
 
 const reportFor = (turn: Turn<'session'>): string => {
   const last = turn.state.pong
-  const ageMs = turn.now - last.sinceMs
-  if (ageMs >= 0 && ageMs < PONG_MS) return last.report
+  const ageMs = turn.steadyMs - last.sinceMs
+  if (ageMs < PONG_MS) return last.report
   const report = pong(turn)
-  turn.update({ pong: { sinceMs: turn.now, report } })
+  turn.update({ pong: { sinceMs: turn.steadyMs, report } })
   return report
 }

@@ -38,7 +38,7 @@ export const sendMgrDigests = (turn: Turn<'session'>): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'mgrDigest', ms: periodMs })
   const { phase } = turn.state
   if (phase !== 'leader' && phase !== 'peon') return
-  const monStatusJsonBytes = wireBytes(formatJson(monStatusJson(turn.state, turn.now), false))
+  const monStatusJsonBytes = wireBytes(formatJson(monStatusJson(turn.state, turn), false))
   const healthJsonBytes = wireBytes(healthDetailText(healthOf(contextOf(turn))))
   for (const [connection, session] of subscribers) {
     turn.send(connection, {

@@ -57,7 +57,7 @@ export const openSession = (turn: Turn<'session'>, connection: number, peer: Pee
     features: peer.features,
     isRouted: false,
     subscriptions: new Map(),
-    deadlineMs: turn.now + state.config.options.ms('mon_session_timeout'),
+    deadlineMs: turn.steadyMs + state.config.options.ms('mon_session_timeout'),
     openedMs: turn.now,
     hostname: '',
     osdmapSent: 0,
@@ -100,7 +100,7 @@ export const closeSession = (turn: Turn<'session'>, connection: number): void =>
 export const touchSession = (turn: Turn<'session'>, connection: number): void => {
   const session = turn.state.sessions.get(connection)
   if (session === undefined) return
-  const deadlineMs = turn.now + turn.state.config.options.ms('mon_session_timeout')
+  const deadlineMs = turn.steadyMs + turn.state.config.options.ms('mon_session_timeout')
   // Once a second is exact enough.
   if (deadlineMs - session.deadlineMs < 1000) return
   turn.update({ sessions: turn.state.sessions.with(connection, { ...session, deadlineMs }) })

@@ -12,7 +12,7 @@ import type { Subscribers, Unsent } from './subscribers.ts'
 /** A client's or daemon's session, or a peer monitor's. */
 export interface SessionState extends Session {
   readonly subscriptions: ReadonlyMap<string, { readonly start: bigint; readonly onetime: boolean }>
-  /** ms since 1970; refreshed by every message and keepalive. */
+  /** By `steadyMs`; refreshed by every message and keepalive. */
   readonly deadlineMs: number
   readonly openedMs: number
   readonly hostname: string

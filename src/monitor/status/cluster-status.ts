@@ -23,7 +23,7 @@ export const clusterStatusJson = (state: MonitorState, context: Context): JsonRe
     election_epoch: state.election.epoch,
     quorum: state.quorum.ranks,
     quorum_names: quorumNames(state),
-    quorum_age: quorumAgeSeconds(state, context.now),
+    quorum_age: quorumAgeSeconds(state, context.steadyMs),
     monmap: monMapSummaryJson(context.monmap),
     osdmap: osdMapSummaryJson(osdmap.map),
     pgmap: pgMapSummaryJson(mgrstat.digest),
@@ -75,12 +75,12 @@ export const printClusterStatus = (state: MonitorState, context: Context): strin
     .replace(/\n\n \n/g, '\n \n')
 }
 
-const printMonSummary = (state: MonitorState, { now, release }: Context): string => {
+const printMonSummary = (state: MonitorState, { steadyMs, release }: Context): string => {
   const { monmap, quorum } = state
   const out = monmap.ranks.filter((_, rank) => !quorum.ranks.includes(rank))
   return (
     `${monmap.ranks.length} daemons, quorum ${quorumNames(state).join(',')} ` +
-    `(age ${printTimespan(Math.max(0, now - quorum.sinceMs))})` +
+    `(age ${printTimespan(Math.max(0, steadyMs - quorum.sinceMs))})` +
     (release >= RELEASE.tentacle ? ` [leader: ${monmap.ranks[quorum.leader] ?? ''}]` : '') +
     (out.length === 0 ? '' : `, out of quorum: ${out.join(', ')}`)
   )

@@ -1,4 +1,5 @@
 /** `mon_status` and `quorum_status`. Source: ceph src/mon/Monitor.cc get_mon_status, _quorum_status. */
+import { type Instant } from '../steady-clock.ts'
 import type { Json, JsonRecord } from '../../base/json.ts'
 import { byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
@@ -15,21 +16,21 @@ import { releaseOf } from '../context.ts'
 import type { MonitorState } from '../state.ts'
 
 /** Whole seconds since the quorum formed. */
-export const quorumAgeSeconds = (state: MonitorState, now: number): number =>
-  Math.max(0, Math.floor((now - state.quorum.sinceMs) / 1000))
+export const quorumAgeSeconds = (state: MonitorState, steadyMs: number): number =>
+  Math.max(0, Math.floor((steadyMs - state.quorum.sinceMs) / 1000))
 
 export const quorumNames = ({ quorum, monmap }: Pick<MonitorState, 'quorum' | 'monmap'>): readonly string[] =>
   quorum.ranks.map((rank) => monmap.ranks[rank] ?? '')
 
-const quorumAge = (state: MonitorState, now: number): JsonRecord =>
-  state.quorum.ranks.length === 0 ? {} : { quorum_age: quorumAgeSeconds(state, now) }
+const quorumAge = (state: MonitorState, steadyMs: number): JsonRecord =>
+  state.quorum.ranks.length === 0 ? {} : { quorum_age: quorumAgeSeconds(state, steadyMs) }
 
-export const quorumStatusJson = (state: MonitorState, now: number): JsonRecord => ({
+export const quorumStatusJson = (state: MonitorState, steadyMs: number): JsonRecord => ({
   election_epoch: state.election.epoch,
   quorum: state.quorum.ranks,
   quorum_names: quorumNames(state),
   quorum_leader_name: state.quorum.ranks.length === 0 ? '' : (state.monmap.ranks[state.quorum.leader] ?? ''),
-  ...quorumAge(state, now),
+  ...quorumAge(state, steadyMs),
   features: {
     quorum_con: state.quorum.conFeatures.toString(),
     quorum_mon: monFeatureNames(state.quorum.monFeatures),
@@ -37,7 +38,7 @@ export const quorumStatusJson = (state: MonitorState, now: number): JsonRecord =
   monmap: monMapJson(state.monmap),
 })
 
-export const monStatusJson = (state: MonitorState, now: number): JsonRecord => ({
+export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => ({
   name: state.config.name,
   rank: state.rank,
   state: state.phase,
@@ -45,9 +46,9 @@ export const monStatusJson = (state: MonitorState, now: number): JsonRecord => (
   // Milliseconds.
   ...(releaseOf(state) < RELEASE.reef
     ? {}
-    : { uptime: Math.max(0, Math.floor(now - state.config.startedMs)) }),
+    : { uptime: Math.max(0, Math.floor(at.steadyMs - state.config.startedMs)) }),
   quorum: state.quorum.ranks,
-  ...quorumAge(state, now),
+  ...quorumAge(state, at.steadyMs),
   features: {
     required_con: MON_REQUIRED_FEATURES.toString(),
     required_mon: monFeatureNames(requiredMonFeatures(state.monmap)),

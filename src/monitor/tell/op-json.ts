@@ -3,6 +3,7 @@
  *
  * Source: ceph src/common/TrackedOp.cc TrackedOp::dump; src/mon/MonOpRequest.h _dump.
  */
+import { type Instant, timeOfDayMs } from '../steady-clock.ts'
 import { type JsonNumber, type JsonRecord, jsonFloat } from '../../base/json.ts'
 import { printUtime, utimeOfMs } from '../../codec/type/utime.ts'
 import type { DoneOp, Op } from '../request/op-history.ts'
@@ -15,18 +16,18 @@ type OpEvent = readonly [name: string, atMs: number]
 export const opJson = (
   op: Op & Partial<Pick<DoneOp, 'doneMs'>>,
   later: readonly OpEvent[],
-  now: number,
+  at: Instant,
 ): JsonRecord => {
   const events: readonly OpEvent[] = [['initiated', op.receivedMs], ...later]
   return {
     description: op.description,
-    initiated_at: printUtime(utimeOfMs(op.receivedMs)),
-    age: seconds(now - op.receivedMs),
-    duration: seconds((op.doneMs ?? now) - op.receivedMs),
+    initiated_at: printUtime(utimeOfMs(timeOfDayMs(at, op.receivedMs))),
+    age: seconds(at.steadyMs - op.receivedMs),
+    duration: seconds((op.doneMs ?? at.steadyMs) - op.receivedMs),
     type_data: {
       events: events.map(([event, atMs], i) => ({
         event,
-        time: printUtime(utimeOfMs(atMs)),
+        time: printUtime(utimeOfMs(timeOfDayMs(at, atMs))),
         // The last event has the total duration.
         duration: seconds(i + 1 < events.length ? (events[i + 1]?.[1] ?? 0) - atMs : atMs - op.receivedMs),
       })),
@@ -40,4 +41,4 @@ export const opJson = (
   }
 }
 
-export const doneOpJson = (op: DoneOp, now: number): JsonRecord => opJson(op, [['done', op.doneMs]], now)
+export const doneOpJson = (op: DoneOp, at: Instant): JsonRecord => opJson(op, [['done', op.doneMs]], at)

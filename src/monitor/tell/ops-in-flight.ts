@@ -1,4 +1,5 @@
 /** Requests that have no answer yet, and what each waits for, in Ceph's words. Source: ceph src/mon/MonOpRequest.h; src/mon/PaxosService.h wait_for_readable and its neighbours. */
+import { type Instant } from '../steady-clock.ts'
 import type { JsonRecord } from '../../base/json.ts'
 import { mapped, type Work } from '../../base/work.ts'
 import type { Request } from '../../service/contract.ts'
@@ -19,7 +20,7 @@ interface Waiting {
 const OP_WORK = 1 / 2
 
 /** In the order in which they came. */
-export const opsInFlight = (state: MonitorState, now: number): Work<JsonRecord[]> => {
+export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]> => {
   const { waiters, routed, mgrClient } = state
   const waiting: readonly Waiting[] = [
     ...[...waiters.values()].map(({ request, until, sinceMs }) => ({
@@ -30,12 +31,12 @@ export const opsInFlight = (state: MonitorState, now: number): Work<JsonRecord[]
     ...requestsUnderWay(state).map((request) => ({
       request,
       event: `${serviceOf(request)}:wait_for_finished_proposal`,
-      sinceMs: request.receivedMs ?? now,
+      sinceMs: request.receivedMs ?? at.steadyMs,
     })),
     ...[...routed.values()].map(({ request }) => ({
       request,
       event: 'forwarded',
-      sinceMs: request.receivedMs ?? now,
+      sinceMs: request.receivedMs ?? at.steadyMs,
       isForwarded: true,
     })),
     ...[...mgrClient.commands.values()].map(({ request, sinceMs }) => ({
@@ -48,7 +49,7 @@ export const opsInFlight = (state: MonitorState, now: number): Work<JsonRecord[]
   return mapped(
     waiting.toSorted((a, b) => receivedMs(a) - receivedMs(b)),
     OP_WORK,
-    (one) => opJson(opOf(one.request, receivedMs(one), one.isForwarded), [[one.event, one.sinceMs]], now),
+    (one) => opJson(opOf(one.request, receivedMs(one), one.isForwarded), [[one.event, one.sinceMs]], at),
   )
 }
 

@@ -82,7 +82,7 @@ const judged = (turn: TellTurn, session: Session, parsed: ParsedCommand): Told =
 /** The status report that answers `ceph ping`. */
 export const pong = (turn: Turn): string => {
   const health = healthJson(healthOf(contextOf(turn)), false)
-  return formatJson({ health, mon_status: monStatusJson(turn.state, turn.now) }, true)
+  return formatJson({ health, mon_status: monStatusJson(turn.state, turn) }, true)
 }
 
 /** A request on the admin socket, whose JSON is already parsed. */

@@ -1,11 +1,17 @@
 /** The one place that reads the clocks. */
 import koffi from 'koffi'
 
-/** Milliseconds since 1970. */
+/** The time of day, in milliseconds since 1970. It may be set at any time: durations are measured by `awakeMs`. */
 export const now = (): number => Date.now()
 
 /** Milliseconds on a monotonic clock that stops while the machine sleeps. */
 export const awakeMs = (): number => performance.now()
+
+/** The time of day now, and when `awakeMs` was 0. */
+export const startOfClocks = (): { readonly startedMs: number; readonly awakeOriginMs: number } => {
+  const startedMs = now()
+  return { startedMs, awakeOriginMs: startedMs - awakeMs() }
+}
 
 /** Linux's numbers. Source: clock_gettime(2). */
 const CLOCK_THREAD_CPUTIME_ID = 3

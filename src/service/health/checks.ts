@@ -48,11 +48,14 @@ const monDown = (context: Context): readonly Check[] => {
 }
 
 // From release 18 on all monitors get time while the quorum is new, and one also after it was added if the monmap says when.
-const mayStillCome = ({ monmap, quorum, now, options, release }: Context, rank: number): boolean => {
+const mayStillCome = (
+  { monmap, quorum, now, steadyMs, options, release }: Context,
+  rank: number,
+): boolean => {
   if (release < RELEASE.reef) return false
   const added = monmap.mons.get(monmap.ranks[rank] ?? '')?.timeAdded
   return (
-    now - quorum.sinceMs < options.ms('mon_down_uptime_grace') ||
+    steadyMs - quorum.sinceMs < options.ms('mon_down_uptime_grace') ||
     (added !== undefined && now - msOfUtime(added) < options.ms('mon_down_added_grace'))
   )
 }

@@ -12,7 +12,7 @@ export interface LogLine {
   readonly text: string
 }
 
-/** What was last logged of a check, and when, in ms since 1970. */
+/** What was last logged of a check, and when, by `steadyMs`. */
 interface LoggedCheck {
   readonly severity: number
   readonly summary: string
@@ -29,7 +29,7 @@ export interface Logged {
 
 /** A check is not logged twice within `periodMs`, unless its severity changes. */
 export interface LogTime {
-  readonly now: number
+  readonly steadyMs: number
   readonly periodMs: number
 }
 
@@ -42,7 +42,7 @@ export const logChange = (
   logged: LoggedChecks,
   before: HealthCheckMap,
   after: HealthCheckMap,
-  { now, periodMs }: LogTime,
+  { steadyMs, periodMs }: LogTime,
 ): Logged => {
   const lines: LogLine[] = []
   const next = new Map(logged)
@@ -50,10 +50,10 @@ export const logChange = (
     const old = before.get(code)
     if (old?.severity === severity && old.summary === summary) continue
     const last = logged.get(code)
-    if (old?.severity === severity && last !== undefined && now - last.atMs < periodMs) continue
+    if (old?.severity === severity && last !== undefined && steadyMs - last.atMs < periodMs) continue
     const event = old === undefined ? 'failed' : 'update'
     lines.push({ level: levelOfSeverity(severity), text: `Health check ${event}: ${summary} (${code})` })
-    next.set(code, { severity, summary, atMs: now })
+    next.set(code, { severity, summary, atMs: steadyMs })
   }
   for (const [code, { summary }] of before) {
     if (after.has(code)) continue
@@ -74,16 +74,16 @@ const clearedText = (code: string, summary: string): string =>
 export const logDelayed = (
   logged: LoggedChecks,
   standing: HealthCheckMap,
-  { now, periodMs }: LogTime,
+  { steadyMs, periodMs }: LogTime,
 ): Logged => {
   const lines: LogLine[] = []
   const next = new Map(logged)
   for (const [code, { severity, summary }] of standing) {
     const last = logged.get(code)
     if (last === undefined || (last.summary === summary && last.severity === severity)) continue
-    if (now - last.atMs <= periodMs) continue
+    if (steadyMs - last.atMs <= periodMs) continue
     lines.push({ level: levelOfSeverity(severity), text: `Health check update: ${summary} (${code})` })
-    next.set(code, { severity, summary, atMs: now })
+    next.set(code, { severity, summary, atMs: steadyMs })
   }
   return { lines, logged: next }
 }

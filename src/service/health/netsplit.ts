@@ -9,7 +9,7 @@ import { RELEASE } from '../../codec/type/release.ts'
 import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 import type { Context } from '../contract.ts'
 
-/** `RANK-RANK`, the lower first → when they were first seen disconnected, ms since 1970. */
+/** `RANK-RANK`, the lower first → when they were first seen disconnected, by `steadyMs`. */
 export type Netsplits = ReadonlyMap<string, number>
 
 type Pair = readonly [lower: number, higher: number]
@@ -19,7 +19,9 @@ const MONITORS_MIN = 3
 
 /** The pairs that are disconnected now; `before` itself when the pairs are the same. */
 export const netsplitsNow = (context: Context, before: Netsplits): Netsplits => {
-  const now = new Map(cutPairs(context).map((pair) => [keyOf(pair), before.get(keyOf(pair)) ?? context.now]))
+  const now = new Map(
+    cutPairs(context).map((pair) => [keyOf(pair), before.get(keyOf(pair)) ?? context.steadyMs]),
+  )
   return now.size === before.size && [...now.keys()].every((key) => before.has(key)) ? before : now
 }
 
@@ -44,7 +46,7 @@ export const netsplitHealth = (
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   const graceMs = context.options.ms('mon_netsplit_grace_period')
   const lasting = cutPairs(context).filter(
-    (pair) => context.now - (netsplits.get(keyOf(pair)) ?? context.now) > graceMs,
+    (pair) => context.steadyMs - (netsplits.get(keyOf(pair)) ?? context.steadyMs) > graceMs,
   )
   if (lasting.length === 0) return []
   const detail = [...new Set(lasting.map((pair) => describePair(context, lasting, pair)))]

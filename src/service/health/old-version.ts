@@ -51,25 +51,25 @@ const isWanted = (context: Context): boolean =>
 export const areVersionsDue = (context: Context, before: Versions): boolean => {
   if (!isWanted(context)) return before.checkedMs !== 0 || before.look !== undefined
   const everyMs = Math.min(CHECK_MS, context.options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY)
-  return before.look !== undefined || context.now - before.checkedMs >= everyMs
+  return before.look !== undefined || context.steadyMs - before.checkedMs >= everyMs
 }
 
 /** The versions now; `before` itself when it is recent enough. */
 export const versionsNow = (context: Context, before: Versions): Versions => {
   if (!areVersionsDue(context, before)) return before
   if (!isWanted(context)) return UNCHECKED_VERSIONS
-  const { now } = context
+  const { steadyMs } = context
   const { look, ...known } = before
   const { from, osds, filestores } = lookOn(context, look ?? AT_THE_FIRST)
   if (from !== undefined) return { ...known, look: { from, osds, filestores } }
   const older = allButNewest([byVersion(monitors(context)), osds, byVersion(others(context))].reduce(merged))
   return {
-    checkedMs: now,
+    checkedMs: steadyMs,
     older,
     filestores,
     ...(older.size === 0
       ? {}
-      : { mixedSinceMs: before.mixedSinceMs ?? (before.checkedMs === 0 ? now : before.checkedMs) }),
+      : { mixedSinceMs: before.mixedSinceMs ?? (before.checkedMs === 0 ? steadyMs : before.checkedMs) }),
   }
 }
 
@@ -132,11 +132,11 @@ const others = (context: Context): readonly Daemon[] => {
 }
 
 export const oldVersionHealth = (
-  { now, options }: Context,
-  { mixedSinceMs = now, older }: Versions,
+  { steadyMs, options }: Context,
+  { mixedSinceMs = steadyMs, older }: Versions,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   if (!options.bool('mon_warn_on_older_version')) return []
-  if (older.size === 0 || now - mixedSinceMs < options.ms('mon_warn_older_version_delay')) return []
+  if (older.size === 0 || steadyMs - mixedSinceMs < options.ms('mon_warn_older_version_delay')) return []
   const count = [...older.values()].flat().length
   const who = count === 1 ? 'is a daemon' : 'are daemons'
   const what = older.size === 1 ? 'an older version' : 'multiple old versions'

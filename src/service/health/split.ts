@@ -10,11 +10,11 @@ const TICKS_MAX = 4
 
 export const splitHealth = ({
   otherQuorum,
-  now,
+  steadyMs,
   options,
 }: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
   const detail = [...otherQuorum]
-    .filter(([, { heardMs }]) => now - heardMs < TICKS_MAX * options.ms('mon_tick_interval'))
+    .filter(([, { heardMs }]) => steadyMs - heardMs < TICKS_MAX * options.ms('mon_tick_interval'))
     .map(
       ([addrs, { name }]) =>
         `mon.${name} at ${addrs} was removed as lost, but is in another quorum: stop it now, and keep its folder`,

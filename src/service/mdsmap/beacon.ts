@@ -97,7 +97,7 @@ const isNews = ({ pendings, m }: Heard, info: MdsInfo): boolean => {
 
 const noted = ({ context, pendings, m }: Heard): ServicePendings => {
   const { mdsmap } = pendings
-  const beacons = withEntry(mdsmap.notes.beacons, m.globalId, context.now)
+  const beacons = withEntry(mdsmap.notes.beacons, m.globalId, context.steadyMs)
   return { ...pendings, mdsmap: { ...mdsmap, notes: { ...mdsmap.notes, beacons } } }
 }
 

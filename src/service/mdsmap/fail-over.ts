@@ -21,25 +21,25 @@ import { mapOf, overFilesystems, said, type Progress, type Step } from './progre
  * How long a daemon may be silent. Its beacons may go to a monitor outside the quorum, so it gets more time while a
  * monitor is missing or the quorum is new.
  */
-const patienceMsOf = ({ now, options, quorum, monmap }: Context): number => {
+const patienceMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => {
   const graceMs = 1000 * options.float('mds_beacon_grace')
   const longerMs = options.ms('mds_beacon_mon_down_grace')
   const isMonMissing = quorum.ranks.length < monmap.ranks.length
-  return isMonMissing || now - quorum.sinceMs < longerMs ? Math.max(graceMs, longerMs) : graceMs
+  return isMonMissing || steadyMs - quorum.sinceMs < longerMs ? Math.max(graceMs, longerMs) : graceMs
 }
 
 /** Marks daemons that are silent for too long as laggy, and replaces those for which there is a substitute. */
 export const replaceSilent: Step = (context, progress) => {
-  const { now, options } = context
+  const { now, steadyMs, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')
   const patienceMs = patienceMsOf(context) + extraForOthersMs(context.load)
   const { beacons } = progress.pendings.mdsmap.notes
   const silent = [...beacons]
-    .filter(([, atMs]) => now - atMs >= patienceMs)
+    .filter(([, atMs]) => steadyMs - atMs >= patienceMs)
     .map(([gid]) => gid)
     .sort(byBigint)
   const latestMs = Math.max(0, ...beacons.values())
-  const mayReplace = now - latestMs < Math.max(1000 * options.float('mds_beacon_interval'), graceMs / 2)
+  const mayReplace = steadyMs - latestMs < Math.max(1000 * options.float('mds_beacon_interval'), graceMs / 2)
   const marked = silent.reduce((next, gid) => {
     const map = mapOf(next)
     const info = daemonOf(map, gid)

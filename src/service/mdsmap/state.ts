@@ -17,7 +17,7 @@ export interface MdsmapState extends Committed, MdsReports {
 
 /** What a leader remembers about daemons without committing it. */
 interface MdsNotes {
-  /** Global id → when its last beacon arrived, ms since 1970. */
+  /** Global id → when its last beacon arrived, by `steadyMs`. */
   readonly beacons: ReadonlyMap<bigint, number>
   /** When this leader last looked for silent daemons; 0 for never. */
   readonly tickMs: number

@@ -40,16 +40,15 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 }
 
 /** After an election, or a pause of this monitor, every daemon gets the full time again. */
-const withTimes = ({ now, options }: Context, pending: MdsmapPending): MdsmapPending => {
+const withTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): MdsmapPending => {
   const { map, notes } = pending
   const pauseMs = 1000 * (options.float('mds_beacon_grace') - options.float('mds_beacon_interval'))
-  const sinceMs = now - notes.tickMs
-  // A clock that was set back counts as a pause.
-  const isPaused = sinceMs < 0 || sinceMs > pauseMs
+  const sinceMs = steadyMs - notes.tickMs
+  const isPaused = sinceMs > pauseMs
   const beacons = [...map.mdsRoles.keys()].map(
-    (gid) => [gid, isPaused ? now : (notes.beacons.get(gid) ?? now)] as const,
+    (gid) => [gid, isPaused ? steadyMs : (notes.beacons.get(gid) ?? steadyMs)] as const,
   )
-  return { ...pending, notes: { tickMs: now, beacons: new Map(beacons) } }
+  return { ...pending, notes: { tickMs: steadyMs, beacons: new Map(beacons) } }
 }
 
 /** Once a file system has had a standby, it always wants one. */
@@ -107,7 +106,7 @@ const grow = (progress: Progress, fs: Filesystem): Progress => {
   if (standby === undefined) return progress
   const text =
     `daemon mds.${standby.name} assigned to filesystem ${mdsMap.fsName} as rank ${rank}` +
-    ` (now has ${mdsMap.in.size + 1} ranks)`
+    ` (steadyMs has ${mdsMap.in.size + 1} ranks)`
   return said(progress, withFsMap(progress.pendings, promote(map, standby.gid, fscid, rank)), text)
 }
 

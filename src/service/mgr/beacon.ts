@@ -35,7 +35,7 @@ export const prepareBeacon = (
   const restarted = dropEarlier(context, pendings, m)
   const { mgr, osdmap } = restarted.now
   const { now, effects } = hear(context, mgr, m)
-  const notes = { ...now.notes, beacons: withEntry(now.notes.beacons, m.gid, context.now) }
+  const notes = { ...now.notes, beacons: withEntry(now.notes.beacons, m.gid, context.steadyMs) }
   const noted = { ...now, notes }
   if (now.map === pendings.mgr.map) return { ...ignored(request), pendings: { mgr: noted } }
   const notKept = whyNotKept(m)

@@ -12,14 +12,14 @@ import type { Context } from '../contract.ts'
 import type { MgrPending } from './state.ts'
 
 export const mgrHealth = (context: Context, pending: MgrPending): HealthCheckMap => {
-  const { committed, options, monmap, now } = context
+  const { committed, options, monmap, now, steadyMs } = context
   if (pending.map.activeGid !== 0n || countOsds(committed.osdmap.map) === 0) return NO_HEALTH_CHECKS
   if (now <= msOfUtime(monmap.created) + options.ms('mon_mgr_mkfs_grace')) return NO_HEALTH_CHECKS
   const { inactiveSinceMs, everHadActive } = committed.mgr
   const isOverdue =
     everHadActive &&
     inactiveSinceMs !== undefined &&
-    now - inactiveSinceMs > options.ms('mon_mgr_inactive_grace')
+    steadyMs - inactiveSinceMs > options.ms('mon_mgr_inactive_grace')
   const severity = isOverdue ? HEALTH.ERR : HEALTH.WARN
   return new Map([['MGR_DOWN', { severity, summary: 'no active mgr', detail: [], count: 0n }]])
 }

@@ -48,7 +48,7 @@ const readMetadata = (store: StoreView): MgrState['metadata'] =>
   )
 
 const updateFromPaxos = (context: Context, state: MgrState): MgrState => {
-  const { store, now } = context
+  const { store, steadyMs } = context
   const lastCommitted = store.u64('mgr', 'last_committed')
   if (lastCommitted === state.lastCommitted) return state
   const bytes = store.get('mgr', lastCommitted.toString())
@@ -61,12 +61,12 @@ const updateFromPaxos = (context: Context, state: MgrState): MgrState => {
     map: map.right,
     commandDescs: readCommandDescs(context),
     everHadActive: store.u64('mgr', EVER_HAD_ACTIVE) !== 0n,
-    inactiveSinceMs: map.right.available ? undefined : now,
+    inactiveSinceMs: map.right.available ? undefined : steadyMs,
     metadata: readMetadata(store),
   }
 }
 
-const newNotes = ({ now }: Context): MgrNotes => ({ beacons: new Map(), tickMs: now })
+const newNotes = ({ steadyMs }: Context): MgrNotes => ({ beacons: new Map(), tickMs: steadyMs })
 
 const createInitial = (context: Context): MgrPending => ({
   map: initialMgrMap(

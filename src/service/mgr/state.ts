@@ -11,7 +11,7 @@ export interface MgrState extends Committed {
   readonly commandDescs: readonly MonCommand[]
   /** Whether this cluster has ever had an active manager. */
   readonly everHadActive: boolean
-  /** When this monitor saw a map without an available manager, ms since 1970; undefined while there is one. */
+  /** When this monitor saw a map without an available manager, by `steadyMs`; undefined while there is one. */
   readonly inactiveSinceMs: number | undefined
   /** Daemon name → the metadata that it reported. */
   readonly metadata: ReadonlyMap<string, StringMap>
@@ -19,7 +19,7 @@ export interface MgrState extends Committed {
 
 /** What a leader remembers about managers without committing it. */
 export interface MgrNotes {
-  /** Global id → when its last beacon arrived, ms since 1970. */
+  /** Global id → when its last beacon arrived, by `steadyMs`. */
   readonly beacons: ReadonlyMap<bigint, number>
   /** When this leader last looked for silent managers. */
   readonly tickMs: number

@@ -14,6 +14,7 @@ export const mgrSummaryJson = (map: MgrMap): JsonRecord => ({
   services: new Map(sortedEntries(map.services, byBytes)),
 })
 
+// eslint-disable-next-line no-restricted-syntax -- The map has the time of day.
 const since = (ms: number, now: number): string => `since ${printTimespan(Math.max(0, now - ms))}`
 
 /** `now` in ms. */

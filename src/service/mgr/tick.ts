@@ -28,23 +28,23 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 }
 
 /** After an election, or a pause of this monitor, every manager gets the full time again. */
-const noteTime = ({ now, options }: Context, mgr: MgrPending): MgrPending => {
+const noteTime = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
   const { map, notes } = mgr
   const graceMs = options.ms('mon_mgr_beacon_grace')
-  const sinceMs = now - notes.tickMs
-  // A clock that was set back counts as a pause.
-  const paused = sinceMs < 0 || sinceMs > graceMs - options.ms('mgr_tick_period')
+  const sinceMs = steadyMs - notes.tickMs
+  const paused = sinceMs > graceMs - options.ms('mgr_tick_period')
   const gids = [...(map.activeGid === 0n ? [] : [map.activeGid]), ...map.standbys.keys()]
-  const heard = (gid: bigint): number => (paused ? now : (notes.beacons.get(gid) ?? now))
-  return { ...mgr, notes: { tickMs: now, beacons: new Map(gids.map((gid) => [gid, heard(gid)])) } }
+  const heard = (gid: bigint): number => (paused ? steadyMs : (notes.beacons.get(gid) ?? steadyMs))
+  return { ...mgr, notes: { tickMs: steadyMs, beacons: new Map(gids.map((gid) => [gid, heard(gid)])) } }
 }
 
 type Dropped = Managers & { readonly effects: readonly ServiceEffect[] }
 
 const dropSilent = (context: Context, managers: Managers): Dropped => {
   const { beacons } = managers.mgr.notes
-  const cutoff = context.now - context.options.ms('mon_mgr_beacon_grace') - extraForOthersMs(context.load)
-  const isSilent = (gid: bigint): boolean => (beacons.get(gid) ?? context.now) < cutoff
+  const cutoff =
+    context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraForOthersMs(context.load)
+  const isSilent = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff
   // Silent standbys are dropped first, so that none of them takes over.
   const silent = [...managers.mgr.map.standbys.keys()].filter(isSilent)
   const mgr = silent.reduce(dropStandby, managers.mgr)

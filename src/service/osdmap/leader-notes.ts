@@ -19,7 +19,7 @@ export interface LeaderNotes {
   readonly sinceMs: number
   /** The map with which these notes agree; undefined before the first. */
   readonly map: OsdMap | undefined
-  /** Failed OSD → reporting OSD → time since which it has not answered, in ms since 1970. */
+  /** Failed OSD → reporting OSD → time since which it has not answered, by `steadyMs`. */
   readonly failures: ReadonlyMap<number, ReadonlyMap<number, number>>
   readonly beacons: ReadonlyMap<number, BeaconNote>
   /** OSD → its map epoch at its last beacon. The entry of a down OSD is kept until the OSD is out. */
@@ -43,8 +43,8 @@ export interface ReleaseNote {
 /** These are lower bounds, so they stay true however old they are. */
 export type FormerNotes = Pick<LeaderNotes, 'osdEpochs' | 'cleanEpochs'>
 
-export const newLeaderNotes = (now: number): LeaderNotes => ({
-  sinceMs: now,
+export const newLeaderNotes = (steadyMs: number): LeaderNotes => ({
+  sinceMs: steadyMs,
   map: undefined,
   failures: new Map(),
   beacons: new Map(),
@@ -69,22 +69,22 @@ const onlyKeys = <V>(map: ReadonlyMap<number, V>, keep: (key: number) => boolean
 }
 
 /** The notes updated for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
-export const notesUnderMap = (notes: LeaderNotes, map: OsdMap, now: number): LeaderNotes => {
+export const notesUnderMap = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
   // Most commits do not change the osdmap, and then they cost nothing here.
   if (notes.map === map) return notes
   return {
-    ...(notes.map?.osds === map.osds ? notes : notesUnderOsds(notes, map, now)),
+    ...(notes.map?.osds === map.osds ? notes : notesUnderOsds(notes, map, steadyMs)),
     map,
     cleanEpochs: new Map([...notes.cleanEpochs].filter(([pool]) => map.pools.has(pool))),
-    recoveringSinceMs: map.stretchMode.recovering === 0 ? undefined : (notes.recoveringSinceMs ?? now),
+    recoveringSinceMs: map.stretchMode.recovering === 0 ? undefined : (notes.recoveringSinceMs ?? steadyMs),
   }
 }
 
-const notesUnderOsds = (notes: LeaderNotes, map: OsdMap, now: number): LeaderNotes => {
+const notesUnderOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
   const downSinceMs = new Map<number, number>()
   map.osds.forEach((_, osd) => {
     if (osdExists(map, osd) && osdIsDown(map, osd) && osdIsIn(map, osd))
-      downSinceMs.set(osd, notes.downSinceMs.get(osd) ?? now)
+      downSinceMs.set(osd, notes.downSinceMs.get(osd) ?? steadyMs)
   })
   return {
     ...notes,

@@ -41,7 +41,7 @@ export const createPending = (context: Context, previous?: OsdmapPending): Osdma
     createdPgs: new Map(),
     forcedPgs: new Map(),
     pseudoPurgedSnaps: new Map(),
-    notes: notesUnderMap(previous?.notes ?? newLeaderNotes(context.now), map, context.now),
+    notes: notesUnderMap(previous?.notes ?? newLeaderNotes(context.steadyMs), map, context.steadyMs),
   }
 }
 

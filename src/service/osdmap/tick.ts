@@ -56,11 +56,11 @@ const MS = 1000
 
 // No OSD is marked down until this monitor has been leader for as long as an OSD may be silent.
 const markSilentDown: Step = (context, { pending, effects }) => {
-  const { options, now } = context
+  const { options, steadyMs } = context
   const { map } = context.committed.osdmap
   const { notes, inc } = pending
   const timeoutSec = options.int('mon_osd_report_timeout')
-  if (now - notes.sinceMs < timeoutSec * MS) return { pending, effects }
+  if (steadyMs - notes.sinceMs < timeoutSec * MS) return { pending, effects }
   const unheard: number[] = []
   const silent: number[] = []
   const lines: ServiceEffect[] = []
@@ -72,7 +72,7 @@ const markSilentDown: Step = (context, { pending, effects }) => {
       unheard.push(osd)
       continue
     }
-    const silentMs = now - beacon.atMs
+    const silentMs = steadyMs - beacon.atMs
     if (silentMs <= Math.max(timeoutSec, 2 * beacon.intervalSec) * MS + extraForOsdsMs(context.load)) continue
     if (!canMarkDown(options, map, goingDown, osd)) continue
     if (((inc.newState.get(osd) ?? 0) & OSD_STATE.UP) === 0) goingDown++
@@ -80,7 +80,7 @@ const markSilentDown: Step = (context, { pending, effects }) => {
     const text = `osd.${osd} marked down after no beacon for ${(silentMs / MS).toFixed(6)} seconds`
     lines.push(clusterLog('info', text))
   }
-  const started = { atMs: now, intervalSec: 0 }
+  const started = { atMs: steadyMs, intervalSec: 0 }
   const beacons = withEntries(
     notes.beacons,
     unheard.map((osd) => [osd, started] as const),
@@ -97,7 +97,7 @@ const markSilentDown: Step = (context, { pending, effects }) => {
 }
 
 const markFailedDown: Step = (context, { pending: before, effects }) => {
-  const { options, now } = context
+  const { options, steadyMs } = context
   const { map } = context.committed.osdmap
   const staleSec = options.int('osd_heartbeat_grace') + options.int('osd_heartbeat_stale')
   const lines: ServiceEffect[] = []
@@ -114,7 +114,7 @@ const markFailedDown: Step = (context, { pending: before, effects }) => {
       continue
     }
     // Remove old reports that their reporters never withdrew.
-    if (now - Math.max(...reports.values()) < staleSec * MS) continue
+    if (steadyMs - Math.max(...reports.values()) < staleSec * MS) continue
     for (const reporter of reports.keys())
       pending = withNotes(pending, withoutFailureReport(pending.notes, target, reporter))
   }
@@ -122,7 +122,7 @@ const markFailedDown: Step = (context, { pending: before, effects }) => {
 }
 
 const markLongDownOut: Step = (context, { pending, effects }) => {
-  const { options, now } = context
+  const { options, steadyMs } = context
   const { map } = context.committed.osdmap
   const { notes, inc } = pending
   const isWholeSubtreeDown = subtreeCheck(context, map)
@@ -136,7 +136,7 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
       waiting.push(osd)
       continue
     }
-    const downSec = (now - sinceMs) / MS
+    const downSec = (steadyMs - sinceMs) / MS
     const limitSec = outAfterSec(context, map, osd, downSec)
     if (limitSec === undefined || downSec < limitSec) continue
     if (osdIsIn(map, osd)) goingOut++
@@ -147,7 +147,7 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
   }
   const downSinceMs = withEntries(
     notes.downSinceMs,
-    waiting.map((osd) => [osd, now] as const),
+    waiting.map((osd) => [osd, steadyMs] as const),
   )
   const noted = waiting.length === 0 ? pending : withNotes(pending, { ...notes, downSinceMs })
   return { pending: out.length === 0 ? noted : markedOut(map, noted, out), effects: [...effects, ...lines] }

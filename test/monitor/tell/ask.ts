@@ -1,6 +1,7 @@
 /** Runs commands to one monitor, with only the part of its state that they read. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
+import { type Stamp } from '../../../src/monitor/event.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { findTell } from '../../../src/monitor/tell/commands.ts'
@@ -9,7 +10,8 @@ import { Turn } from '../../../src/monitor/turn.ts'
 import { parsedCommand } from '../../service/command-of.ts'
 import { stampAt } from '../stamp.ts'
 
-export const turnOf = (state: object, now = 0): TellTurn => new Turn(state as MonitorState, stampAt(now))
+export const turnOf = (state: object, at: number | Stamp = 0): TellTurn =>
+  new Turn({ config: {}, ...state } as MonitorState, typeof at === 'number' ? stampAt(at) : at)
 
 export type Said = readonly [code: number, text: string, data: string]
 

@@ -73,7 +73,7 @@ interface Ops {
 describe('tracked requests', () => {
   const opsOf = (quorum: SimulatedQuorum, index: number, prefix: string): Ops['ops'] => {
     const { state } = quorum.mon(index)
-    const { ops } = JSON.parse(ask(turnOf(state, quorum.now), prefix)[2]) as Ops
+    const { ops } = JSON.parse(ask(turnOf(state, quorum.stampOf(quorum.mon(index))), prefix)[2]) as Ops
     return ops.filter(({ description }) => description.includes('config-key'))
   }
 
@@ -99,7 +99,9 @@ describe('tracked requests', () => {
     const [done] = opsOf(quorum, 2, 'dump_historic_ops')
     assert.ok(done !== undefined && done.duration >= 2)
     assert.ok(done.type_data.info.forwarded_to_leader)
-    const slow = JSON.parse(ask(turnOf(quorum.mon(2).state, quorum.now), 'dump_historic_slow_ops')[2]) as {
+    const slow = JSON.parse(
+      ask(turnOf(quorum.mon(2).state, quorum.stampOf(quorum.mon(2))), 'dump_historic_slow_ops')[2],
+    ) as {
       readonly Ops: Ops['ops']
     }
     assert.ok(slow.Ops.some(({ description }) => description === done.description))

@@ -29,8 +29,8 @@ const check = (
 const checks = (fields: Readonly<Record<string, HealthCheck>>): HealthCheckMap =>
   new Map(Object.entries(fields))
 
-const at = (now: number): { readonly now: number; readonly periodMs: number } => ({
-  now,
+const at = (steadyMs: number): { readonly steadyMs: number; readonly periodMs: number } => ({
+  steadyMs,
   periodMs: PERIOD_MS,
 })
 

@@ -41,7 +41,7 @@ const splitContext = (places: readonly string[] = []): Context => {
 
 const detailAfter = (context: Context, ms: number): readonly string[] => {
   const since = netsplitsNow(context, new Map())
-  const later = { ...context, now: context.now + ms }
+  const later = { ...context, steadyMs: context.steadyMs + ms }
   return netsplitHealth(later, netsplitsNow(later, since)).flatMap(([, check]) => check.detail)
 }
 
@@ -69,7 +69,7 @@ it('in release 20, a monitor missing from a new quorum, or just added, does not 
   const isMissed = (quorumSec: number, nowMs = NOW): boolean => {
     const context = splitContext()
     const quorum = { ...context.quorum, ranks: [0, 1], sinceMs: nowMs - 1000 * quorumSec }
-    return leaderHealth({ ...context, quorum, now: nowMs }).has('MON_DOWN')
+    return leaderHealth({ ...context, quorum, now: nowMs, steadyMs: nowMs }).has('MON_DOWN')
   }
   assert.deepEqual(
     [isMissed(61), isMissed(59, NOW + 200_000), isMissed(61, NOW + 200_000)],

@@ -59,7 +59,7 @@ export class FsCluster {
   }
 
   wait(ms: number): void {
-    this.context = { ...this.context, now: this.context.now + ms }
+    this.context = { ...this.context, now: this.context.now + ms, steadyMs: this.context.steadyMs + ms }
   }
 
   /** Lets mds_beacon_mon_down_grace pass, so that the quorum has existed for long enough. */

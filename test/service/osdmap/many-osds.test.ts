@@ -85,7 +85,8 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
     isLinear((cluster) => {
       const { context } = cluster
       const tickOf = (now: number, osdmap: ServicePendings['osdmap']): ServicePendings['osdmap'] =>
-        osdmapService.tick?.({ ...context, now }, { osdmap } as ServicePendings)?.pendings?.osdmap ?? osdmap
+        osdmapService.tick?.({ ...context, now, steadyMs: now }, { osdmap } as ServicePendings)?.pendings
+          ?.osdmap ?? osdmap
       const first = osdmapService.createPending(context)
       const heard = tickOf(context.now + 1_000_000, first)
       assert.equal(heard.notes.beacons.size, context.committed.osdmap.map.osds.length)

@@ -15,15 +15,15 @@ type Order = (a: DoneOp, b: DoneOp) => number
 
 const answerInOrder =
   (order: Order) =>
-  ({ state, now }: TellTurn, command: Command): CommandReply => {
+  ({ state, now, steadyMs }: TellTurn, command: Command): CommandReply => {
     const { options } = state.config
     if (!options.bool('mon_enable_op_tracker')) return done(NOT_TRACKED)
     const keepMs = options.ms('mon_op_history_duration')
-    const kept = [...youngOf(state.opHistory.longest, now, keepMs)]
+    const kept = [...youngOf(state.opHistory.longest, steadyMs, keepMs)]
     return prettyOutput(command, {
       size: options.int('mon_op_history_size'),
       duration: keepMs / 1000,
-      ops: kept.sort(order).map((op) => doneOpJson(op, now)),
+      ops: kept.sort(order).map((op) => doneOpJson(op, { now, steadyMs })),
     })
   }
 

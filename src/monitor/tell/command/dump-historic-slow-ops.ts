@@ -14,13 +14,13 @@ export const dumpHistoricSlowOps = tellCommand({
   signature: 'dump_historic_slow_ops',
   help: 'show recent slow ops',
   audit: 'info',
-  answer: ({ state, now }, command) => {
+  answer: ({ state, now, steadyMs }, command) => {
     const { options } = state.config
     if (!options.bool('mon_enable_op_tracker')) return done(NOT_TRACKED)
     return prettyOutput(command, {
       'num to keep': options.int('mon_op_history_slow_op_size'),
       'threshold to keep': options.ms('mon_op_history_slow_op_threshold') / 1000,
-      Ops: state.opHistory.slow.map((op) => doneOpJson(op, now)),
+      Ops: state.opHistory.slow.map((op) => doneOpJson(op, { now, steadyMs })),
     })
   },
 })

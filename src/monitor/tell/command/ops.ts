@@ -10,9 +10,12 @@ export const ops = tellCommand({
   signature: 'ops',
   help: 'show the ops currently in flight',
   audit: 'debug',
-  answer: ({ state, now }, command) => {
+  answer: ({ state, now, steadyMs }, command) => {
     if (!state.config.options.bool('mon_enable_op_tracker')) return done()
-    const json = afterwards(opsInFlight(state, now), (found) => ({ ops: found, num_ops: found.length }))
+    const json = afterwards(opsInFlight(state, { now, steadyMs }), (found) => ({
+      ops: found,
+      num_ops: found.length,
+    }))
     return longReply(longStructured(command, json))
   },
 })

@@ -33,7 +33,7 @@ export const checkFailure = (
   if (reports.length === 0 || places.size < context.options.int('mon_osd_min_down_reporters'))
     return undefined
   // The failure counts from the time since which all reporters agree.
-  const failedForSec = (context.now - Math.max(...reports.map(([, sinceMs]) => sinceMs))) / 1000
+  const failedForSec = (context.steadyMs - Math.max(...reports.map(([, sinceMs]) => sinceMs))) / 1000
   const reporters = reports.map(([osd]) => osdOf(map, osd).xinfo)
   const graceSec = graceOf(context, osdOf(map, target).xinfo, reporters, failedForSec)
   if (failedForSec < graceSec) return undefined

@@ -62,10 +62,10 @@ const isBack = ({ committed, options }: Context): boolean => {
   return up / osds.length > options.float('mon_stretch_cluster_recovery_ratio')
 }
 
-const hasRecovered = ({ committed, now, options }: Context, { osdmap }: ServicePendings): boolean => {
+const hasRecovered = ({ committed, steadyMs, options }: Context, { osdmap }: ServicePendings): boolean => {
   const { recoveringSinceMs } = osdmap.notes
   if (recoveringSinceMs === undefined) return false
-  if (now - recoveringSinceMs <= options.ms('mon_stretch_recovery_min_wait')) return false
+  if (steadyMs - recoveringSinceMs <= options.ms('mon_stretch_recovery_min_wait')) return false
   const { numPg, numPgActive, pgSum } = committed.mgrstat.digest
   return numPgActive === numPg && pgSum.stats.numObjectsDegraded === 0n
 }

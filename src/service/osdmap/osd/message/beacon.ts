@@ -19,7 +19,7 @@ export const osdBeacon: MessageHandler = {
     if (!osdIsUp(map, osd)) return answeredWithMaps(request, Number(m.version) + 1)
     if (!isUpAtSender(map, osd, request)) return ignored(request)
     const beacon = {
-      atMs: context.now,
+      atMs: context.steadyMs,
       intervalSec: m.reportIntervalSeconds,
       epoch: Number(m.version),
     }

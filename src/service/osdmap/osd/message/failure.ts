@@ -59,7 +59,7 @@ const update = (
   const isAllowed = (): boolean => canMarkDownToo(context.options, map, pendings.osdmap.inc, target)
   if (mayFail && isSet(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
     return refusedConnection(context, pendings, request, target, reporter)
-  const sinceMs = context.now - m.failedForSeconds * 1000
+  const sinceMs = context.steadyMs - m.failedForSeconds * 1000
   const noted = withNotes(pendings.osdmap, withFailureReport(notes, target, reporter, sinceMs))
   const report = clusterLog('debug', `osd.${target} reported failed by osd.${reporter}`)
   const failed = mayFail ? checkFailure(context, noted, target) : undefined

@@ -2,9 +2,14 @@
 import { reportEnd } from '../node/os/daemonize.ts'
 import { keepWhenQuiet } from '../node/compiled-script.ts'
 import { nameProcess } from '../node/os/process-name.ts'
+import { endAtOnce } from '../node/os/end-at-once.ts'
+import { sizeThreadPool } from '../node/os/thread-pool.ts'
 import { loadProgram } from './load-program.ts'
 import { openLastPorts } from './open-last-ports.ts'
 
+const EXIT_MS = 500
+
+sizeThreadPool()
 process.once('exit', reportEnd)
 
 const main = async (argv: readonly string[]): Promise<number> => {
@@ -18,4 +23,9 @@ const main = async (argv: readonly string[]): Promise<number> => {
 
 void main(process.argv.slice(2)).then((code) => {
   process.exitCode = code
+  // Fires only if something keeps the process alive, such as a write to a blocked log.
+  setTimeout(() => {
+    reportEnd(code)
+    endAtOnce(code)
+  }, EXIT_MS).unref()
 })

@@ -112,7 +112,9 @@ const runMkfs = async (args: MonArguments, { options, conf }: LoadedOptions): Pr
   const made = await mkfs(options, conf, args.osdmap, (text) => {
     logger.error(`${text}\n`)
   })()
-  return E.isRight(made) ? 0 : failed(logger, made.left)
+  if (E.isLeft(made)) return failed(logger, made.left)
+  await logger.close()
+  return 0
 }
 
 const showConfig = (options: Options): number => {

@@ -9,6 +9,8 @@ import { systemError } from '../node/os/system-error.ts'
 export interface StartProblem {
   readonly code: number
   readonly text: string
+  /** The store or its disk has failed, which deserves a crash report. */
+  readonly isCrash?: boolean
 }
 
 /** Exit code 1, unless another is named. */
@@ -46,8 +48,8 @@ const checkSpace = (folder: string, percentCritical: number, enough: number): St
 }
 
 /** Logs the problem and closes the log; gives the exit code. */
-export const failed = (logger: Logger, { text, code }: StartProblem): number => {
+export const failed = async (logger: Logger, { text, code }: StartProblem): Promise<number> => {
   logger.error(`${text}\n`)
-  logger.close()
+  await logger.close()
   return code
 }

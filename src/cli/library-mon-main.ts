@@ -7,6 +7,7 @@
 import { rmSync } from 'node:fs'
 import { endAtOnce } from '../node/os/end-at-once.ts'
 import { redirectStderr } from '../node/os/redirect-stderr.ts'
+import { sizeThreadPool } from '../node/os/thread-pool.ts'
 import { wakeWhenLeft } from '../node/os/wake-when-left.ts'
 import { IS_FREE, LOG_MODE, type MonitorOrder } from '../launch/monitor-order.ts'
 import { runOrder } from './run-order.ts'
@@ -18,6 +19,7 @@ let current: MonitorOrder | undefined
 /** Current log; at first that of the monitor for which this process was started. */
 let [, , log] = process.argv
 
+sizeThreadPool()
 process.on('disconnect', () => {
   if (current?.isTemporary === true)
     rmSync(current.folder, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
@@ -33,7 +35,7 @@ const serve = async (order: MonitorOrder): Promise<void> => {
   // library.
   const code = await runOrder(order, wakeWhenLeft)
   // The cause may also make the next monitor fail.
-  if (code !== 0) process.exit(code)
+  if (code !== 0) endAtOnce(code)
   current = undefined
   process.send?.(IS_FREE)
 }

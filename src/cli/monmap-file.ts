@@ -27,7 +27,7 @@ export const extractMonMap = (store: StoreView, path: string): E.Either<string, 
       E.mapLeft((why: string) => `error writing monmap to ${path}: ${why}`)(
         systemError(() => {
           // The monmap has no secrets, and the user who edits it need not be the monitor's user.
-          const file = openShared(path, 'w', 0o644)
+          const file = openShared(path, 0o644)
           writeFileSync(file, monMapBytes(map))
           closeSync(file)
         }),

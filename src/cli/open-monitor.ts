@@ -27,6 +27,8 @@ import type { MonitorSetup } from '../node/setup.ts'
 import { describeStoreError, type Kv, type StoreError } from '../store/kv.ts'
 import { openKv } from '../node/open-kv.ts'
 import { StoreView } from '../store/view.ts'
+import { walDamage } from '../store/wal-damage.ts'
+import type { Logger } from '../node/log/logger.ts'
 import { problem, type StartProblem } from './check-folder.ts'
 import { buildMonMap, ownAddrs, ownMonAddrs } from '../client/initial-monmap.ts'
 import { knownCluster } from './first-start.ts'
@@ -44,16 +46,18 @@ export interface OpenStore {
 }
 
 /** Opens the store of the data folder; checks that it is a monitor's and that no newer release has written it. */
-export const openStore = (options: Options): TE.TaskEither<StartProblem, OpenStore> => {
+export const openStore = (options: Options, logger: Logger): TE.TaskEither<StartProblem, OpenStore> => {
   const folder = options.string('mon_data')
   return pipe(
     openKv(join(folder, STORE), { create: false }),
-    TE.mapLeft((error) =>
-      problem(
+    TE.mapLeft((error) => ({
+      ...problem(
         `error opening mon data directory at '${folder}': ${describeStoreError(error)}${remedy(error, folder)}`,
       ),
-    ),
+      isCrash: error._tag === 'StoreFailed',
+    })),
     TE.flatMap((kv) => {
+      reportWalDamage(join(folder, STORE), logger)
       const store = StoreView.over(kv.disk)
       const wrong = checkStore(store)
       if (wrong === undefined) return TE.right({ kv, store })
@@ -68,6 +72,17 @@ export const openStore = (options: Options): TE.TaskEither<StartProblem, OpenSto
       )
     }),
   )
+}
+
+const reportWalDamage = (path: string, logger: Logger): void => {
+  const damage = systemError(() => walDamage(path))
+  if (E.isLeft(damage))
+    logger.error(`cannot tell whether the write-ahead log of '${path}' was whole: ${damage.left}`)
+  else if (damage.right !== undefined)
+    logger.error(
+      `the write-ahead log of '${path}' is damaged (${damage.right}): all later writes are lost on this monitor, ` +
+        'which copies them from the others if there are any; check its disk',
+    )
 }
 
 const remedy = ({ _tag }: StoreError, folder: string): string => {

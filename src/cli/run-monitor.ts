@@ -4,12 +4,14 @@ import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { listOf } from '../base/text.ts'
 import { ipOf, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
-import { releaseName } from '../codec/type/release.ts'
+import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { isKnownPlugin, successorOf } from '../service/osdmap/erasure/erasure-code.ts'
 import { IGNORED } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { factsOfRelease, offeredRelease, printVersion } from '../map/release.ts'
+import { SHUTDOWN_REQUESTED } from '../monitor/start.ts'
 import { isBackground, reportReady, writePidFile } from '../node/os/daemonize.ts'
+import { logInternalError, reportCrash } from '../node/crash-dump.ts'
 import { writeLastPorts } from '../node/last-ports.ts'
 import { writeRelease } from '../node/release-file.ts'
 import { loggerOf, type Logger } from '../node/log/logger.ts'
@@ -22,6 +24,7 @@ import { systemError } from '../node/os/system-error.ts'
 import { parseLocation } from '../service/monmap/location.ts'
 import { describeStoreError, type StoreError } from '../store/kv.ts'
 import { erase, putU64, transactionOf } from '../store/transaction.ts'
+import { UnreadError } from '../store/unread.ts'
 import { checkFolder, failed, problem, type StartProblem } from './check-folder.ts'
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
@@ -47,13 +50,40 @@ export const runMonitor = async (
   const wrong = checkFolder(loaded.options)
   if (wrong !== undefined) return failed(logger, wrong)
   closeDataFolder(loaded.options.string('mon_data'), logger)
+  return runUntilEnd(args, loaded, logger, context).catch((error: unknown) => {
+    if (error instanceof UnreadError) return crashed(loaded, logger, error.message, error)
+    logInternalError(logger, error)
+    return crashed(loaded, logger, `internal error: ${String(error)}`, error)
+  })
+}
+
+/** A fatal error before the monitor runs, and so before its release is known. */
+const crashed = async (
+  { options }: LoadedOptions,
+  logger: Logger,
+  text: string,
+  error: unknown = text,
+): Promise<number> => {
+  logger.error(`${text}\n`)
+  await reportCrash({ logger, options }, printVersion(factsOfRelease(RELEASE.pacific)), error)
+  await logger.close()
+  return 1
+}
+
+const runUntilEnd = async (
+  args: MonArguments,
+  loaded: LoadedOptions,
+  logger: Logger,
+  context: ProcessContext,
+): Promise<number> => {
   let [life, around] = [args, context]
   for (;;) {
-    const open = await openStore(loaded.options)()
-    if (E.isLeft(open)) return failed(logger, open.left)
+    const open = await openStore(loaded.options, logger)()
+    if (E.isLeft(open))
+      return open.left.isCrash === true ? crashed(loaded, logger, open.left.text) : failed(logger, open.left)
     const code = await runDaemon(life, loaded, open.right, logger, around)
     if (code !== AGAIN) {
-      logger.close()
+      await logger.close()
       return code
     }
     life = { ...args, forceSync: false, compact: false }
@@ -112,10 +142,12 @@ const runDaemon = async (
     removePidFile()
     return failed(logger, { code: 1, text: `${running.left}${addrsRemedy(setup.right)}` })
   }
+  process.on('uncaughtException', running.right.crash)
   noteLastPorts(setup.right, logger)
   writeRelease({ options, logger }, releaseName(offeredRelease(setup.right.monmap, options)))
   onRunning()
   if (isBackground(process.env)) {
+    await logger.flush()
     reportReady()
     logger.detach()
   }
@@ -129,7 +161,9 @@ const runDaemon = async (
   context.onSignals?.()
   const { code, reason, again } = await running.right.ended
   ignoreSignals()
-  logger.log('mon', 0, `ended: ${reason}`)
+  process.off('uncaughtException', running.right.crash)
+  // A fatal error is on stderr already. So must be any other end that nobody has asked for.
+  logger.log('mon', code === 0 && !again && reason !== SHUTDOWN_REQUESTED ? -1 : 0, `ended: ${reason}`)
   removePidFile()
   return again ? AGAIN : code
 }

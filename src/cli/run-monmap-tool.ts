@@ -12,7 +12,7 @@ export const runMonmapTool = async (args: MonArguments, { options }: LoadedOptio
   const logger = loggerOf(options)
   const wrong = checkFolder(options)
   if (wrong !== undefined) return failed(logger, wrong)
-  const open = await openStore(options)()
+  const open = await openStore(options, logger)()
   return E.isLeft(open) ? failed(logger, open.left) : editMonMap(args, open.right, logger)
 }
 
@@ -24,6 +24,6 @@ const editMonMap = async (args: MonArguments, open: OpenStore, logger: Logger): 
   await open.kv.close()
   if (E.isLeft(result)) return failed(logger, { code: 1, text: result.left })
   if (args.injectMonmap === undefined) logger.error(`wrote monmap to ${args.extractMonmap ?? ''}\n`)
-  logger.close()
+  await logger.close()
   return 0
 }

@@ -215,6 +215,7 @@ mon backup path = ${folder}/backup/mon.$id
 mgr data = ${folder}/mgr.$id
 osd data = ${folder}/osd.$id
 mds data = ${folder}/mds.$id
+crash dir = ${folder}/crash
 pid file = ${folder}/$name.pid
 
 # All of it is on one machine, which has other things to do.

@@ -232,5 +232,7 @@ const dropHalfCopied = (turn: Turn): void => {
 export const shutdown = (turn: Turn<'quorum' | 'request'>): void => {
   enterPhase(turn, 'Shutdown')
   turn.update({ waiters: WaiterTable.empty, routed: RequestTable.empty() })
-  turn.emit({ _tag: 'Exit', code: 0, reason: 'shutdown requested' })
+  turn.emit({ _tag: 'Exit', code: 0, reason: SHUTDOWN_REQUESTED })
 }
+
+export const SHUTDOWN_REQUESTED = 'shutdown requested'

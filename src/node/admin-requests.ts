@@ -43,10 +43,12 @@ export class AdminRequests {
             this.waiting.set(id, resolve)
             happen({ _tag: 'AdminRequest', id, command: adminCommand(prefix, format, args) })
           })
+        // Who asks for `log flush`, `log dump` or `log reopen` reads the file next.
+        const ask = prefix.startsWith('log ') ? () => run().finally(logger.flush) : run
         const wanted = args.get('output-file')
         return typeof wanted === 'string' && wanted !== ''
-          ? answerIntoFile(options, { wanted, format }, run)
-          : run()
+          ? answerIntoFile(options, { wanted, format }, ask)
+          : ask()
       },
     })()
     if (E.isRight(listening)) this.socket = listening.right

@@ -1,23 +1,25 @@
 /**
- * A folder about the end of a monitor whose invariant does not hold, which Ceph's service `ceph-crash` posts to the cluster:
+ * A folder about the fatal error of a monitor, which Ceph's service `ceph-crash` posts to the cluster:
  * `ceph crash ls` shows it.
  *
  * Grammar: crash_dir/CRASH_ID/{meta, log, done}; meta is JSON, and done says that the others are complete.
  * Source: ceph src/global/signal_handler.cc handle_fatal_signal; src/ceph-crash.in; src/pybind/mgr/crash/module.py, which reads
  *         the function's name of each line of the backtrace between brackets, and parts of assert_msg between its words.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import { randomUUID } from 'node:crypto'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdir, writeFile } from 'node:fs/promises'
 import { hostname, machine, release, type, version } from 'node:os'
 import { join } from 'node:path'
 import { now } from './os/clock.ts'
 import { osRelease } from './metadata.ts'
 import type { MonitorSetup } from './setup.ts'
-import { systemError } from './os/system-error.ts'
+import { describeSystemError } from './os/system-error.ts'
+import { isDoneWithin } from './timer.ts'
 
 const FOLDER_MODE = 0o700
 const FILE_MODE = 0o600
+/** The disk that has caused the end may also hang. */
+const WRITE_MS = 5000
 
 interface Crash {
   readonly error: unknown
@@ -70,30 +72,41 @@ const metaOf = ({ error, entityName, cephVersion, timeMs }: Crash, id: string, t
   }
 }
 
-/** Writes the folder, and returns its path. Errors: throws when `crashDir` does not exist or cannot be written. */
-export const writeCrash = (crashDir: string, crash: Crash): string => {
+/** Writes the folder, and returns its path. Errors: rejects when `crashDir` cannot be written. */
+export const writeCrash = async (crashDir: string, crash: Crash): Promise<string> => {
   // With microseconds, as the manager's module expects.
   const timestamp = new Date(crash.timeMs).toISOString().replace('Z', '000Z')
   const id = `${timestamp}_${crash.uuid}`
   const folder = join(crashDir, id)
-  mkdirSync(folder, { mode: FOLDER_MODE })
-  const write = (name: string, text: string): void =>
-    writeFileSync(join(folder, name), text, { mode: FILE_MODE })
-  write('meta', `${JSON.stringify(metaOf(crash, id, timestamp), undefined, 4)}\n`)
-  write('log', crash.log)
-  write('done', '')
+  await mkdir(folder, { recursive: true, mode: FOLDER_MODE })
+  const write = (name: string, text: string): Promise<void> =>
+    writeFile(join(folder, name), text, { mode: FILE_MODE })
+  await write('meta', `${JSON.stringify(metaOf(crash, id, timestamp), undefined, 4)}\n`)
+  await write('log', crash.log)
+  await write('done', '')
   return folder
 }
 
-/** Writes the error, the last lines of the log and the crash dump. */
-export const reportCrash = (
+/** Logs an unexpected error with its stack, and the last lines of the log. */
+export const logInternalError = (logger: MonitorSetup['logger'], error: unknown): void => {
+  logger.error(error instanceof Error ? (error.stack ?? error.message) : String(error))
+  logger.dump()
+}
+
+/** Writes the crash report, and logs where it is or why there is none. */
+export const reportCrash = async (
   { logger, options }: Pick<MonitorSetup, 'logger' | 'options'>,
   cephVersion: string,
   error: unknown,
-): void => {
-  logger.error(error instanceof Error ? (error.stack ?? error.message) : String(error))
+): Promise<void> => {
   const entityName = `mon.${options.identity.id}`
-  const crash = { error, entityName, cephVersion, timeMs: now(), uuid: randomUUID(), log: logger.dump() }
-  const written = systemError(() => writeCrash(options.string('crash_dir'), crash))
-  logger.log('mon', 0, E.isRight(written) ? `crash dump: ${written.right}` : `no crash dump: ${written.left}`)
+  const crash = { error, entityName, cephVersion, timeMs: now(), uuid: randomUUID(), log: logger.recent() }
+  const crashDir = options.string('crash_dir')
+  const fail = (why: string): void => logger.error(`no crash report in crash_dir '${crashDir}': ${why}`)
+  if (crashDir === '') return
+  const written = writeCrash(crashDir, crash).then(
+    (path) => logger.error(`crash report: ${path}`),
+    (cause: unknown) => fail(describeSystemError(cause)),
+  )
+  if (!(await isDoneWithin(written, WRITE_MS))) fail('its disk does not respond')
 }

@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { MonitorState } from '../monitor/state.ts'
 import type { Lookout } from '../watch/lookout.ts'
 import type { Watch } from '../watch/watch.ts'
+import { droppedLines } from './log/line-writer.ts'
 import { awakeMs, bootMs, now, threadMs } from './os/clock.ts'
 import type { MonitorSetup } from './setup.ts'
 
@@ -26,6 +27,7 @@ export const openWatch = async (
     stepClocks: { awakeMs, threadMs },
     lookout,
     storeReads: kv.readCounts,
+    droppedLines,
     load: (miss) => void kv.load(miss, AHEAD_BYTES)(),
     warn: (text) => logger.log('mon', 0, `metrics and page: ${text}`),
   })()

@@ -29,7 +29,7 @@ import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
 import { Chores } from './chores.ts'
 import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
-import { reportCrash } from './crash-dump.ts'
+import { logInternalError, reportCrash } from './crash-dump.ts'
 import { cutOff } from './cut-off.ts'
 import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
@@ -46,8 +46,11 @@ import { Recorder } from './recorder.ts'
 import { writeRelease } from './release-file.ts'
 import { tellReady, type ServiceManager } from './service-manager.ts'
 import type { Ending, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
-import { timers, type Timers } from './timer.ts'
+import { isDoneWithin, timers, type Timers } from './timer.ts'
 import { openTrace, type TraceFile } from './trace-file.ts'
+
+/** How long the end of a monitor waits for a disk that may hang. */
+const CLOSE_MS = 10_000
 
 export const startMonitor: StartMonitor = (setup) => new Runtime(setup).listen()
 
@@ -85,12 +88,9 @@ class Runtime {
     this.ended = new Promise((resolve) => {
       this.end = resolve
     })
-    this.trace = openTrace(options.string('monclave_trace'), options.identity.id)
+    this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
     this.chores = new Chores(setup, (happening) => this.happen(happening))
-    this.clusterLog = new ClusterLog(
-      () => optionsOf(this.state),
-      (text) => setup.logger.log('mon', 0, text),
-    )
+    this.clusterLog = new ClusterLog(() => optionsOf(this.state), setup.logger)
     const config = {
       name: options.identity.id,
       fsid: monmap.fsid,
@@ -154,6 +154,7 @@ class Runtime {
           this.manager?.stopping()
           this.happen({ _tag: 'ShutdownRequested' })
         },
+        crash: (error) => this.crash(error),
         ended: this.ended,
       })
     }
@@ -354,28 +355,27 @@ class Runtime {
   }
 
   private crash(error: unknown): void {
-    if (error instanceof UnreadError) {
-      void this.stop(1, error.message)
-      return
-    }
-    reportCrash(this.setup, printVersion(ownRelease(this.state)), error)
-    process.exitCode = 1
-    void this.stop(1, 'an invariant of this monitor does not hold')
+    const isInternal = !(error instanceof UnreadError)
+    const reason = isInternal ? `internal error: ${String(error)}` : error.message
+    if (isInternal) logInternalError(this.setup.logger, error)
+    if (this.isEnding) this.end({ code: 1, reason, again: false })
+    else void this.stop(1, reason, false, error)
   }
 
   /** Closes everything, the store last. */
-  private async stop(code: number, reason: string, again = false): Promise<void> {
+  private async stop(code: number, reason: string, again = false, error: unknown = reason): Promise<void> {
     if (this.isEnding) return
     this.isEnding = true
+    if (code !== 0) this.setup.logger.error(`fatal: ${reason}`)
     this.timers.stopAll()
     const recorded = this.recorder?.close()
     await this.messenger.shutdown()()
+    // The connections may have used up all file descriptors.
+    if (code !== 0) await reportCrash(this.setup, printVersion(ownRelease(this.state)), error)
     await this.admin.close()
     await this.watch?.close()
-    await this.trace.close()
-    await recorded
-    await this.clusterLog.close()
-    await this.setup.kv.close()
+    await isDoneWithin(Promise.all([this.trace.close(), recorded, this.clusterLog.close()]), CLOSE_MS)
+    await (code === 0 ? this.setup.kv.close() : isDoneWithin(this.setup.kv.close(), CLOSE_MS))
     this.manager?.ended(reason)
     this.end({ code, reason, again })
   }

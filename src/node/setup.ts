@@ -43,6 +43,8 @@ export interface Ending {
 export interface RunningMonitor {
   /** Asks the monitor to end; `ended` resolves when it has, and says whether it must be started again. */
   readonly shutdown: () => void
+  /** Ends the monitor after an exception that nothing has caught. */
+  readonly crash: (error: unknown) => void
   readonly ended: Promise<Ending>
 }
 

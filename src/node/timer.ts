@@ -41,3 +41,10 @@ export const timers = <Name extends string>(onFired: (name: Name) => void): Time
     },
   }
 }
+
+/** Waits for `work`, but no longer than `ms`. */
+export const isDoneWithin = (work: Promise<unknown>, ms: number): Promise<boolean> => {
+  let timer: NodeJS.Timeout | undefined
+  const late = new Promise<boolean>((resolve) => (timer = setTimeout(resolve, ms, false)))
+  return Promise.race([work.then(() => true), late]).finally(() => clearTimeout(timer))
+}

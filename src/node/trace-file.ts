@@ -1,5 +1,11 @@
 /** The trace of a monitor: one line of JSON for each handled event, in the order in which they were handled. */
-import { closeSync, openSync, writeSync } from 'node:fs'
+import * as E from 'fp-ts/lib/Either.js'
+import { close, openSync } from 'node:fs'
+import { Worker } from 'node:worker_threads'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { printErrno } from '../service/errno.ts'
+import { LineWriter, type Written } from './log/line-writer.ts'
+import { awakeMs } from './os/clock.ts'
 import { closeToOthers } from './os/private-folder.ts'
 import { systemError } from './os/system-error.ts'
 import { traceLine, type TraceStep } from '../trace/record.ts'
@@ -13,30 +19,69 @@ export interface TraceFile {
 const NO_TRACE: TraceFile = { isOpen: false, write: () => undefined, close: () => Promise.resolve() }
 
 const MODE = 0o600
+const WAIT_MS = 1000
+const POLL_MS = 10
+
+/** Answers each message with a number of bytes or a negative errno. A call in libuv's pool cannot be awaited within a step. */
+const THREAD = `
+const { parentPort, workerData: { file, result } } = require('node:worker_threads')
+parentPort.on('message', (bytes) => {
+  try {
+    Atomics.store(result, 0, require('node:fs').writeSync(file, bytes, null, 'latin1'))
+  } catch (error) {
+    Atomics.store(result, 0, error.errno)
+  }
+  Atomics.notify(result, 0)
+})`
 
 /**
  * Appends to `path`; an empty path means no trace.
  *
  * Only the monitor's user can read the file, even if it existed before and others could.
  *
- * A line is passed to the system before the messages of its event are sent, so that it survives when the process is killed.
+ * A line is passed to the system before the messages of its event are sent, so that it survives when the process is killed. While
+ * writes take longer than WAIT_MS, the monitor does not wait, and the trace is written like a log.
  */
-export const openTrace = (path: string, node: string): TraceFile => {
+export const openTrace = (path: string, node: string, report: (text: string) => void): TraceFile => {
   if (path === '') return NO_TRACE
   const file = openSync(path, 'a', MODE)
   // Fails when the file belongs to another user and this one may only write to it.
   systemError(() => closeToOthers(file))
-  let n = 0
-  let isClosed = false
+  const result = new Int32Array(new SharedArrayBuffer(4))
+  const thread = new Worker(THREAD, { eval: true, execArgv: [], workerData: { file, result } })
+  thread.unref()
+  const isPending = (): boolean => Atomics.load(result, 0) === 0
+  const written = (): Written => {
+    const count = Atomics.load(result, 0)
+    return count < 0 ? E.left(printErrno(count)) : E.right(count)
+  }
+  const writtenLater = async (): Promise<Written> => {
+    while (isPending() && !isClosed) await sleep(POLL_MS, undefined, { ref: false })
+    return written()
+  }
+  const write = (bytes: Buffer): Written | Promise<Written> => {
+    const began = awakeMs()
+    Atomics.store(result, 0, 0)
+    thread.postMessage(bytes.toString('latin1'))
+    // A notification may be the late one of the last write.
+    while (!isSlow && isPending() && Atomics.wait(result, 0, 0, WAIT_MS) !== 'timed-out');
+    if (!isPending()) return written()
+    if (!isSlow) report(`the trace ${path} is slow: its last lines may be lost if this monitor is killed`)
+    isSlow = true
+    return writtenLater().finally(() => (isSlow = awakeMs() - began >= WAIT_MS))
+  }
+  const writer = new LineWriter({ write }, report)
+  let [n, isSlow, isClosed] = [0, false, false]
   return {
     isOpen: true,
     write: (step) => {
-      if (!isClosed) writeSync(file, traceLine(node, n++, step))
+      if (!isClosed) writer.write(path, traceLine(node, n++, step))
     },
-    close: () => {
-      if (!isClosed) closeSync(file)
+    close: async () => {
+      await writer.end()
       isClosed = true
-      return Promise.resolve()
+      // Not awaited: the thread may be blocked.
+      void thread.terminate().then(() => close(file))
     },
   }
 }

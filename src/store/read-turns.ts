@@ -1,5 +1,5 @@
 /**
- * Turns of the reads that may wait for the disk. Each takes one of the four threads of libuv's pool, which also serves a
+ * Turns of the reads that may wait for the disk. Each takes one of four threads of libuv's pool, which also serve a
  * write, a compaction and the process's other files. So that none of these ever waits behind reads, at most READS_MAX run at
  * once, however many clients wait for one.
  *

@@ -68,7 +68,10 @@ export const passMiss = (error: unknown): void => {
 }
 
 /** For reads outside a step: the result of `run`, or that of `fail` when a read in `run` failed. */
-export const orUnread = async <A>(run: () => Promise<A>, fail: (error: UnreadError) => A): Promise<A> => {
+export const orUnread = async <A>(
+  run: () => Promise<A>,
+  fail: (error: UnreadError) => A | Promise<A>,
+): Promise<A> => {
   try {
     return await run()
   } catch (error) {

@@ -22,6 +22,7 @@ interface MetricsOptions {
   readonly history: History
   readonly traffic: TrafficCounts
   readonly storeReads: ReadCounts
+  readonly droppedLines: () => number
   readonly longSteps: LongSteps
 }
 
@@ -42,13 +43,14 @@ export class Metrics {
   private readonly latencies: readonly Histogram<'stage'>[]
   private readonly loop = monitorEventLoopDelay({ resolution: LOOP_MS })
 
-  constructor({ state, clocks, history, traffic, storeReads, longSteps }: MetricsOptions) {
+  constructor({ state, clocks, history, traffic, storeReads, droppedLines, longSteps }: MetricsOptions) {
     const seen = (): Seen => ({
       state: state(),
       clocks: clocks(),
       history,
       traffic: traffic.all(),
       storeReads,
+      droppedLines,
     })
     this.open.setContentType(Registry.OPENMETRICS_CONTENT_TYPE)
     const formats: readonly Registers[] = [[this.text], [this.open]]

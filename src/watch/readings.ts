@@ -16,6 +16,7 @@ export interface Seen {
   readonly history: History
   readonly traffic: readonly Traffic[]
   readonly storeReads: ReadCounts
+  readonly droppedLines: () => number
 }
 
 type Labels = Readonly<Record<string, string>>
@@ -225,6 +226,12 @@ const PROCESS: readonly Reading[] = [
       [memory, { from: 'memory' }],
       [disk, { from: 'disk' }],
     ],
+  },
+  {
+    name: 'log_dropped_lines_total',
+    help: 'Lines of the logs and the trace that were dropped because their output was blocked or failed',
+    kind: 'counter',
+    read: ({ droppedLines }) => [[droppedLines()]],
   },
   {
     name: 'disk_bytes',

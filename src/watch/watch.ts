@@ -40,6 +40,7 @@ interface WatchOptions {
   readonly stepClocks: StepClocks
   readonly lookout: Lookout
   readonly storeReads: ReadCounts
+  readonly droppedLines: () => number
   /** Loads into memory a value that a read of the store did not find there. */
   readonly load: (miss: StoreMiss) => void
   /** Reports an error of the running server. */
@@ -68,10 +69,18 @@ export class Watch {
 
   private constructor(options: WatchOptions) {
     this.options = options
-    const { state, clocks, lookout, storeReads } = options
+    const { state, clocks, lookout, storeReads, droppedLines } = options
     this.longSteps = new LongSteps(options.stepClocks)
     const { traffic, longSteps } = this
-    this.metrics = new Metrics({ state, clocks, history: lookout.history, traffic, storeReads, longSteps })
+    this.metrics = new Metrics({
+      state,
+      clocks,
+      history: lookout.history,
+      traffic,
+      storeReads,
+      droppedLines,
+      longSteps,
+    })
     this.regular = setInterval(() => this.look(), VIEW_MS)
   }
 

@@ -133,6 +133,7 @@ export const makeQuorum = (
       `admin socket = ${folder}/$cluster-$name.asok`,
       `log file = ${folder}/$name.log`,
       `mon data = ${folder}/mon.$id`,
+      `crash dir = ${folder}/crash`,
       `pid file = ${folder}/$name.pid`,
       `mon cluster log file = ${folder}/$cluster.log`,
       // For the other daemons of the cluster.

@@ -79,7 +79,10 @@ describe('ClusterLogFile', () => {
     )
     file.write({ channel: 'cluster', level: 'info', line: 'x' })
     await file.close()
-    assert.match(complaints.join(), /'\/nowhere\/at\/all\.log' cannot be written: ENOENT/)
+    assert.match(
+      complaints.join(),
+      /1 log lines for \/nowhere\/at\/all\.log were dropped: \(2\) No such file/,
+    )
   })
 
   it('writes nothing when mon_cluster_log_to_file is false', async () => {

@@ -7,7 +7,7 @@ import { writeCrash } from '../../src/node/crash-dump.ts'
 
 const UUID = '59b9cebe-caae-4653-9c65-c861d9e195dd'
 
-it('a crash is written in the form that ceph-crash posts', () => {
+it('a crash is written in the form that ceph-crash posts', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'crash-'))
   let error: unknown
   try {
@@ -17,7 +17,7 @@ it('a crash is written in the form that ceph-crash posts', () => {
   }
   const timeMs = Date.UTC(2026, 0, 2, 3, 4, 5, 6)
   const facts = { entityName: 'mon.a', cephVersion: 'ceph version 16.2.15', timeMs, uuid: UUID }
-  const path = writeCrash(folder, { error, ...facts, log: 'last line\n' })
+  const path = await writeCrash(folder, { error, ...facts, log: 'last line\n' })
   assert.equal(basename(path), `2026-01-02T03:04:05.006000Z_${UUID}`)
   assert.deepEqual(readdirSync(path).sort(), ['done', 'log', 'meta'])
   assert.equal(readFileSync(join(path, 'log'), 'utf8'), 'last line\n')

@@ -26,11 +26,11 @@ describe('the log', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('writes lines as Ceph does: time, thread, level, text', () => {
+  it('writes lines as Ceph does: time, thread, level, text', async () => {
     const logger = loggerOf(optionsWith({}))
     logger.log('mon', 1, 'mon.a@0(leader) e1 hello')
     logger.error('it broke')
-    logger.close()
+    await logger.close()
     const [first = '', second = ''] = lines()
     assert.match(
       first,
@@ -40,7 +40,7 @@ describe('the log', () => {
     assert.equal(logTime(0), '1970-01-01T00:00:00.000+0000')
   })
 
-  it('tells the highest level that it writes or gathers for the core, also after new options', () => {
+  it('tells the highest level that it writes or gathers for the core, also after new options', async () => {
     const logger = loggerOf(optionsWith({ debug_ms: '30' }))
     assert.equal(logger.levelMax(), 5)
     for (const subsystem of ['mon', 'paxos', 'auth'])
@@ -48,47 +48,48 @@ describe('the log', () => {
         logger.configure(optionsWith({ [`debug_${subsystem}`]: levels }))
         assert.equal(logger.levelMax(), 12)
       }
-    logger.close()
+    await logger.close()
   })
 
-  it('has lines up to the first number of a subsystem’s debug level', () => {
+  it('has lines up to the first number of a subsystem’s debug level', async () => {
     const logger = loggerOf(optionsWith({ debug_mon: '2/5', debug_paxos: '0' }))
     logger.log('mon', 2, 'two')
     logger.log('mon', 3, 'three')
     logger.log('paxos', 1, 'one')
     logger.log('paxos', 0, 'zero')
-    logger.close()
+    await logger.close()
     assert.deepEqual(texts(), ['2 two', '0 zero'])
   })
 
-  it('dumps recent lines up to the second number of the debug level', () => {
+  it('dumps recent lines up to the second number of the debug level', async () => {
     const logger = loggerOf(optionsWith({ debug_mon: '0/5', log_max_recent: '3' }))
     for (let i = 1; i <= 9; i++) logger.log('mon', 5, `line ${i}`)
     logger.log('mon', 6, 'too detailed')
     logger.dump()
-    logger.close()
+    await logger.close()
     assert.deepEqual(texts().slice(1, -1), ['5 line 7', '5 line 8', '5 line 9'])
   })
 
-  it('goes on in a new file after reopen', () => {
+  it('goes on in a new file after reopen', async () => {
     const logger = loggerOf(optionsWith({}))
     logger.log('mon', 0, 'before')
+    await logger.flush()
     renameSync(path, `${path}.1`)
     logger.log('mon', 0, 'between')
     logger.reopen()
     logger.log('mon', 0, 'after')
-    logger.close()
+    await logger.close()
     assert.equal(lines(`${path}.1`).length, 2)
     assert.deepEqual(texts(), ['0 after'])
   })
 
-  it('loses lines when the disk is full, but does not throw', () => {
+  it('loses lines when the disk is full, but does not throw', async () => {
     const logger = loggerOf(optionsWith({ log_file: '/dev/full' }))
     assert.doesNotThrow(() => logger.log('mon', 0, 'lost'))
-    logger.close()
+    await logger.close()
   })
 
-  it('follows options that change at run time', () => {
+  it('follows options that change at run time', async () => {
     const first = optionsWith({ debug_mon: '0' })
     const logger = loggerOf(first)
     logger.log('mon', 5, 'unseen')
@@ -96,7 +97,7 @@ describe('the log', () => {
     assert.ok(E.isRight(changed))
     logger.configure(changed.right)
     logger.log('mon', 5, 'seen')
-    logger.close()
+    await logger.close()
     assert.deepEqual(texts(), ['5 seen'])
   })
 })

@@ -65,6 +65,7 @@ describe('the HTTP server of a monitor', () => {
       stepClocks: { awakeMs: () => stepMs, threadMs: () => stepMs },
       lookout: quorum.lookout(0),
       storeReads: { memory: 7, disk: 3 },
+      droppedLines: () => 5,
       load: () => undefined,
       warn: (text) => warnings.push(text),
     })()
@@ -94,6 +95,7 @@ describe('the HTTP server of a monitor', () => {
     assert.ok((values.get('monclave_elections_total{event="won"}') ?? 0) > 0)
     assert.ok((values.get('monclave_memory_bytes{kind="resident"}') ?? 0) > 1e6)
     assert.equal(values.get('monclave_store_reads_total{from="memory"}'), 7)
+    assert.equal(values.get('monclave_log_dropped_lines_total'), 5)
     const names = new Set([...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name = '']) => name))
     for (const name of names) assert.match(text, new RegExp(`^# HELP ${name} \\S`, 'm'))
   })

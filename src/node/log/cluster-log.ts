@@ -5,7 +5,6 @@
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_from_paxos, src/common/LogClient.cc LogChannel::do_log,
  *         src/common/LogEntry.cc LogEntry::log_to_syslog, Graylog.cc, Journald.cc.
  */
-import * as fs from 'node:fs'
 import { oneLine } from '../../base/text.ts'
 import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
 import { printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'
@@ -17,11 +16,8 @@ import { channelSetting, isLevelWritten, SEVERITY } from '../../service/log/chan
 import { LEVEL_NAMES } from '../../service/log/level.ts'
 import { printLogEntry } from '../../service/log/print.ts'
 import { ClusterLogFile } from './cluster-log-file.ts'
-import { LINE_CHARS_MAX } from './logger.ts'
-import { systemError } from '../os/system-error.ts'
+import { LINE_CHARS_MAX, type Logger } from './logger.ts'
 import { Receivers, type PLACES } from './receivers.ts'
-
-const STDERR = 2
 
 // Source: syslog(3). An unknown name stands for `user`.
 const FACILITIES =
@@ -43,13 +39,19 @@ interface Line {
 
 export class ClusterLog {
   private readonly options: () => OptionsView
+  private readonly toStderr: Logger['toStderr']
   private readonly file: ClusterLogFile
   private readonly receivers: Receivers
 
-  constructor(options: () => OptionsView, complain: (text: string) => void, places?: typeof PLACES) {
+  constructor(
+    options: () => OptionsView,
+    { error, toStderr }: Pick<Logger, 'error' | 'toStderr'>,
+    places?: typeof PLACES,
+  ) {
     this.options = options
-    this.file = new ClusterLogFile(options, complain)
-    this.receivers = new Receivers(complain, places)
+    this.toStderr = toStderr
+    this.file = new ClusterLogFile(options, error)
+    this.receivers = new Receivers(error, places)
   }
 
   run({ _tag, entry }: Extract<MonitorEffect, { _tag: 'WriteClusterLog' | 'ClusterLogSent' }>): void {
@@ -63,9 +65,7 @@ export class ClusterLog {
     const { channel, level } = line
     if (!isLevelWritten(level, this.setting('mon_cluster_log_level', line))) return
     const text = oneLine(printLogEntry(entry), LINE_CHARS_MAX)
-    // A daemon in the background has no stderr; if its reader has ended, the lines are lost.
-    if (this.options().bool('mon_cluster_log_to_stderr'))
-      systemError(() => fs.writeSync(STDERR, `${channel} ${text}\n`))
+    if (this.options().bool('mon_cluster_log_to_stderr')) this.toStderr(`${channel} ${text}\n`)
     this.file.write({ channel, level, line: text })
     this.toSyslog('mon_cluster_log', line)
     this.toJournal(line)
@@ -80,8 +80,7 @@ export class ClusterLog {
   }
 
   async close(): Promise<void> {
-    await this.file.close()
-    this.receivers.close()
+    await Promise.all([this.file.close(), this.receivers.close()])
   }
 
   private setting(name: string, { channel }: Line): string {

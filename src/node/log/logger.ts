@@ -9,16 +9,15 @@
  * Limits: Lines are cut after LINE_CHARS_MAX. Control characters are written as `\x0a`.
  * Source: ceph src/log/Log.cc, src/log/SubsystemMap.h.
  */
-import * as E from 'fp-ts/lib/Either.js'
-import { closeSync, writeSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { oneLine } from '../../base/text.ts'
 import type { Options } from '../../config/options.ts'
 import { LOG_SUBSYSTEMS } from '../../monitor/effect.ts'
 import { now } from '../os/clock.ts'
-import { openShared } from '../os/file-mode.ts'
+import { LineWriter } from './line-writer.ts'
+import { FileOutput, STDERR_OUTPUT } from './outputs.ts'
 import { PLACES, Receivers } from './receivers.ts'
-import { describeSystemError, systemError } from '../os/system-error.ts'
+import { describeSystemError } from '../os/system-error.ts'
 
 export interface Logger {
   /** Whether a line of this level is written or gathered; if not, its text need not be built. */
@@ -32,11 +31,18 @@ export interface Logger {
   readonly configure: (options: Options) => void
   /** Reopens the file after logrotate has moved it away. */
   readonly reopen: () => void
-  /** Writes the gathered lines into the log, and returns them. */
-  readonly dump: () => string
+  /** Writes the gathered lines into the log. */
+  readonly dump: () => void
+  /** The gathered lines. */
+  readonly recent: () => string
+  /** Writes a text as it is, in order with the log's own lines there. */
+  readonly toStderr: (text: string) => void
+  /** Waits until the lines so far are in the file and on stderr, or for a few seconds. */
+  readonly flush: () => Promise<void>
   /** Stops writing to stderr, as the daemon is now in the background. */
   readonly detach: () => void
-  readonly close: () => void
+  /** Flushes, and reports the lines that are lost. */
+  readonly close: () => Promise<void>
 }
 
 interface Entry {
@@ -48,10 +54,9 @@ interface Entry {
 
 export const LINE_CHARS_MAX = 4096
 
-const STDERR = 2
 const MODE = 0o644
-// Width of a thread id in Ceph's lines; this monitor has one thread, with the process id as its name.
-const THREAD_DIGITS = 12
+// A thread id as in Ceph's lines; this monitor has one thread, with the process id as its name.
+const THREAD = process.pid.toString(16).padStart(12, '0')
 
 /** `2026-11-23T00:00:00.000+0000` of milliseconds since 1970. */
 export const logTime = (ms: number): string => new Date(ms).toISOString().replace('Z', '+0000')
@@ -65,11 +70,18 @@ export const printFields = (fields: Readonly<Record<string, unknown>>): string =
     )
     .join(' ')
 
+const print = ({ time, level, text }: Entry): string =>
+  `${logTime(time)} ${THREAD} ${String(level).padStart(2)} ${text}`
+
 /** A logger that follows `options`. If the file cannot be opened, stderr says so and the monitor continues. */
 export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
-  const thread = process.pid.toString(16).padStart(THREAD_DIGITS, '0')
-  const sink = sinkOf(initial)
-  const receivers = new Receivers((text) => sink.toStderr(`${text}\n`), places)
+  // The problem of one output goes to all others, and to stderr in any case.
+  const report = (text: string): void => {
+    log('none', -1, text)
+    if (!options.bool('log_to_stderr') && !options.bool('err_to_stderr')) sink.toStderr(`${text}\n`)
+  }
+  const sink = sinkOf(initial, report)
+  const receivers = new Receivers(report, places)
   const recent: Entry[] = []
   let options = initial
   let levels = new Map<string, readonly [written: number, gathered: number]>()
@@ -83,14 +95,13 @@ export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
     return [written, gathered]
   }
 
-  const print = ({ time, level, text }: Entry): string =>
-    `${logTime(time)} ${thread} ${String(level).padStart(2)} ${text}`
-
   const write = (entry: Entry): void => {
     const line = print(entry)
     sink.write(`${line}\n`, entry.level < 0)
     sendElsewhere(receivers, options, entry, line)
   }
+
+  const gathered = (): readonly Entry[] => recent.slice(-options.int('log_max_recent'))
 
   const takes = (subsystem: string, level: number): boolean => level <= Math.max(...levelsOf(subsystem))
 
@@ -112,6 +123,7 @@ export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
   }
 
   return {
+    ...sink,
     takes,
     levelMax: () => (levelMax ??= Math.max(...LOG_SUBSYSTEMS.flatMap(levelsOf))),
     log,
@@ -122,19 +134,14 @@ export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
       levelMax = undefined
       sink.configure(next)
     },
-    reopen: sink.reopen,
     dump: () => {
-      const entries = recent.slice(-options.int('log_max_recent'))
+      const entries = gathered()
       error('--- begin dump of recent events ---')
       for (const entry of entries) write(entry)
       error('--- end dump of recent events ---')
-      return entries.map((entry) => `${print(entry)}\n`).join('')
     },
-    detach: sink.detach,
-    close: () => {
-      receivers.close()
-      sink.close()
-    },
+    recent: () => gathered().map(print).concat('').join('\n'),
+    close: () => receivers.close().then(sink.close),
   }
 }
 
@@ -172,74 +179,68 @@ const sendElsewhere = (receivers: Receivers, options: Options, entry: Entry, lin
 }
 
 /** The log's file and stderr. */
-interface Sink extends Pick<Logger, 'configure' | 'reopen' | 'detach' | 'close'> {
-  readonly toStderr: (text: string) => void
+interface Sink extends Pick<Logger, 'configure' | 'reopen' | 'detach' | 'toStderr' | 'flush' | 'close'> {
   readonly write: (line: string, isError: boolean) => void
 }
 
-const sinkOf = (initial: Options): Sink => {
+const sinkOf = (initial: Options, report: (text: string) => void): Sink => {
+  const stderr = new LineWriter(STDERR_OUTPUT, report)
   let options = initial
   let attached = true
-  let file: { readonly path: string; readonly fd: number } | undefined
-  /** Why the last line is not in the file; empty when it is. */
-  let problem = ''
+  let file: { readonly path: string; readonly output: FileOutput; readonly writer: LineWriter } | undefined
 
-  const toStderr = (line: string): void => {
-    if (!attached) return
-    try {
-      writeSync(STDERR, line)
-    } catch {
-      // The reader of stderr has closed it.
-      attached = false
-    }
+  const toStderr = (text: string): void => {
+    if (attached) stderr.write('stderr', text)
   }
 
-  // A full log disk does not stop the monitor. Source: ceph src/log/Log.cc Log::_flush_logbuf.
-  const toFile = (line: string): void => {
+  const closeFile = async (): Promise<void> => {
     if (file === undefined) return
-    const { path, fd } = file
-    const written = systemError(() => writeSync(fd, line))
-    const why = E.isLeft(written) ? written.left : ''
-    if (why !== '' && why !== problem) toStderr(`problem writing to ${path}: ${why}\n`)
-    problem = why
-  }
-
-  const pathOf = (): string => (options.bool('log_to_file') ? options.string('log_file') : '')
-
-  const close = (): void => {
-    if (file !== undefined) closeSync(file.fd)
+    const { path, output, writer } = file
     file = undefined
+    await writer.end()
+    // Not awaited: the disk may hang.
+    output.close().catch((error: unknown) => report(`problem closing ${path}: ${describeSystemError(error)}`))
   }
 
-  const reopen = (): void => {
-    close()
-    const path = pathOf()
+  // Another path gets its own writer, as the last one may be blocked.
+  const configure = (next: Options): void => {
+    options = next
+    const path = options.bool('log_to_file') ? options.string('log_file') : ''
+    if (path === (file?.path ?? '')) return
+    void closeFile()
     if (path === '') return
-    try {
-      file = { path, fd: openShared(path, 'a', MODE) }
-    } catch (error) {
-      toStderr(`failed to open log file '${path}': ${describeSystemError(error)}\n`)
-    }
+    const output = new FileOutput(MODE)
+    file = { path, output, writer: new LineWriter(output, report) }
+    file.writer.write(path, '')
   }
 
-  reopen()
+  configure(initial)
   return {
     toStderr,
     write: (line, isError) => {
-      toFile(line)
+      file?.writer.write(file.path, line)
       // An empty line ends the entry before it.
       const prefix = line === '\n' ? '' : options.string('log_stderr_prefix')
       if (options.bool('log_to_stderr') || (isError && options.bool('err_to_stderr')))
         toStderr(`${prefix}${line}`)
     },
-    configure: (next) => {
-      options = next
-      if (pathOf() !== (file?.path ?? '')) reopen()
+    configure,
+    reopen: () => {
+      file?.output.reopen()
+      file?.writer.write(file.path, '')
     },
-    reopen,
     detach: () => {
       attached = false
     },
-    close,
+    flush: async () => {
+      await file?.writer.flush()
+      await stderr.flush()
+    },
+    // Each of the two gets the report of the other's losses.
+    close: async () => {
+      await stderr.end()
+      await closeFile()
+      await stderr.flush()
+    },
   }
 }

@@ -7,13 +7,14 @@
  * Source: glibc misc/syslog.c; systemd's "Native Journal Protocol"; Graylog's "GELF via UDP".
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { lookup } from 'node:dns'
-import { isIP } from 'node:net'
+import { lookup } from 'node:dns/promises'
 import { deflateSync } from 'node:zlib'
 import { entityAddr } from '../../codec/type/entity-addr.ts'
-import { unixAddress } from '../os/datagram.ts'
+import { ERRNO, printErrno } from '../../service/errno.ts'
+import { awakeMs } from '../os/clock.ts'
+import { sendTo, unixAddress } from '../os/datagram.ts'
 import { describeSystemError } from '../os/system-error.ts'
-import { LineSender } from './line-sender.ts'
+import { LineWriter, type Output, type Written } from './line-writer.ts'
 
 /** Where Linux has them. Tests use other places. */
 export const PLACES = { syslog: '/dev/log', journal: '/run/systemd/journal/socket' }
@@ -26,7 +27,8 @@ type Fields = Readonly<Record<string, string | number | bigint>>
 export class Receivers {
   private readonly complain: (text: string) => void
   private readonly places: typeof PLACES
-  private readonly senders = new Map<string, LineSender>()
+  private readonly writers = new Map<string, LineWriter>()
+  private isClosed = false
 
   constructor(complain: (text: string) => void, places = PLACES) {
     this.complain = complain
@@ -37,61 +39,64 @@ export class Receivers {
   syslog(priority: number, text: string): void {
     const [, month, day = '', , clock] = new Date().toString().split(' ')
     const time = `${month} ${day.replace(/^0/, ' ')} ${clock}`
-    this.local(this.places.syslog)?.send(Buffer.from(`<${priority}>${time} ${PROGRAM}: ${text}`))
+    this.send(this.places.syslog, local, `<${priority}>${time} ${PROGRAM}: ${text}`)
   }
 
   journal(severity: number, fields: Fields): void {
     const all = Object.entries({ SYSLOG_IDENTIFIER: PROGRAM, PRIORITY: severity, ...fields })
-    this.local(this.places.journal)?.send(
-      Buffer.from(all.map(([name, value]) => `${name}=${value}\n`).join('')),
-    )
+    this.send(this.places.journal, local, all.map(([name, value]) => `${name}=${value}\n`).join(''))
   }
 
   graylog(host: string, port: number, fields: Fields): void {
-    const sender = this.remote(host, port)
+    if (!(port > 0 && port <= PORT_MAX)) return
     const values = Object.entries({ version: '1.1', _app: 'ceph', ...fields })
     const json = JSON.stringify(
       Object.fromEntries(
         values.map(([name, value]) => [name, typeof value === 'bigint' ? Number(value) : value]),
       ),
     )
-    sender?.send(deflateSync(json))
+    this.send(`Graylog at ${host}:${port}`, () => remote(host, port), json)
   }
 
-  close(): void {
-    for (const sender of this.senders.values()) sender.close()
-    this.senders.clear()
+  async close(): Promise<void> {
+    this.isClosed = true
+    await Promise.all([...this.writers.values()].map((writer) => writer.end()))
   }
 
-  private local(path: string): LineSender | undefined {
-    const address = unixAddress(path)
-    return E.isLeft(address) ? undefined : this.sender(path, () => address.right)
+  private send(name: string, open: (name: string) => Output['write'], text: string): void {
+    if (this.isClosed) return
+    const writer =
+      this.writers.get(name) ?? new LineWriter({ write: open(name), isDatagram: true }, this.complain)
+    this.writers.set(name, writer)
+    writer.write(name, text)
   }
+}
 
-  private remote(host: string, port: number): LineSender | undefined {
-    if (!(port > 0 && port <= PORT_MAX)) return undefined
-    const name = `Graylog at ${host}:${port}`
-    const addressOf = (ip: string): Buffer => entityAddr('msgr2', ip, port).sockaddr
-    return this.sender(name, () => {
-      if (isIP(host) !== 0) return addressOf(host)
-      lookup(host, (error, ip) => {
-        const sender = this.senders.get(name)
-        if (error === null) sender?.setAddress(addressOf(ip))
-        else {
-          this.complain(`log lines for ${name} are lost: ${describeSystemError(error)}`)
-          sender?.close()
-          setTimeout(() => this.senders.delete(name), LOOKUP_AGAIN_MS).unref()
-        }
-      })
-      return undefined
-    })
-  }
+const sendLine = (address: E.Either<string, Buffer>, line: Buffer, datagram = line): Written => {
+  if (E.isLeft(address)) return address
+  const sent = sendTo(address.right, datagram)
+  if (E.isRight(sent)) return E.right(line.length)
+  return sent.left === ERRNO.EAGAIN || sent.left === ERRNO.ENOBUFS
+    ? E.right(0)
+    : E.left(printErrno(sent.left))
+}
 
-  private sender(name: string, address: () => Buffer | undefined): LineSender {
-    const known = this.senders.get(name)
-    if (known !== undefined) return known
-    const sender = new LineSender(name, address(), this.complain)
-    this.senders.set(name, sender)
-    return sender
+const local = (path: string): Output['write'] => {
+  const address = unixAddress(path)
+  return (line) => sendLine(address, line)
+}
+
+const remote = (host: string, port: number): Output['write'] => {
+  let address: E.Either<string, Buffer> | undefined
+  let lookedUpMs = 0
+  return async (line) => {
+    if (address === undefined || (E.isLeft(address) && awakeMs() - lookedUpMs >= LOOKUP_AGAIN_MS)) {
+      address = await lookup(host).then(
+        (found) => E.right(entityAddr('msgr2', found.address, port).sockaddr),
+        (error: unknown) => E.left(describeSystemError(error)),
+      )
+      lookedUpMs = awakeMs()
+    }
+    return sendLine(address, line, deflateSync(line))
   }
 }

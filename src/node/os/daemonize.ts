@@ -50,7 +50,7 @@ const tell = (word: string): void => {
  */
 export const writePidFile = (path: string): (() => void) => {
   if (path === '') return () => undefined
-  const file = openShared(path, 'w', 0o644)
+  const file = openShared(path, 0o644)
   const text = `${process.pid}\n`
   writeSync(file, text)
   closeSync(file)

@@ -25,9 +25,9 @@ export const sharedMode = (mode: number): number | undefined =>
   inherited === undefined ? undefined : mode & ~inherited
 
 /** Opens a file that others may read; one that exists keeps its mode. */
-export const openShared = (path: string, flags: 'a' | 'w', mode: number): number => {
+export const openShared = (path: string, mode: number): number => {
   const isNew = !existsSync(path)
-  const file = openSync(path, flags, mode)
+  const file = openSync(path, 'w', mode)
   const shared = sharedMode(mode)
   if (isNew && shared !== undefined) fchmodSync(file, shared)
   return file

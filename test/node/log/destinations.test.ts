@@ -71,28 +71,28 @@ describe('log destinations', () => {
     rmSync(folder, { recursive: true })
   })
 
-  const logs = (settings: Readonly<Record<string, string>>): void => {
+  const logs = async (settings: Readonly<Record<string, string>>): Promise<void> => {
     const logger = loggerOf(optionsWith(settings), places)
     logger.log('paxos', 1, 'news')
     logger.error('it broke')
-    logger.close()
+    await logger.close()
   }
   const clusterLog = (settings: Readonly<Record<string, string>>): ClusterLog => {
     const options = optionsWith(settings)
     return new ClusterLog(
       () => options,
-      (text) => assert.fail(text),
+      { error: (text) => assert.fail(text), toStderr: (text) => assert.fail(text) },
       places,
     )
   }
 
-  it('are none by default', () => {
-    logs({})
+  it('are none by default', async () => {
+    await logs({})
     assert.deepEqual([...syslog.read(), ...journal.read()], [])
   })
 
-  it('have the monitor’s log, or its errors only', () => {
-    logs({ log_to_syslog: 'true', err_to_journald: 'true', debug_paxos: '1' })
+  it('have the monitor’s log, or its errors only', async () => {
+    await logs({ log_to_syslog: 'true', err_to_journald: 'true', debug_paxos: '1' })
     const lines = syslog.read()
     assert.match(lines[0] ?? '', /^<14>[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d ceph-mon: \d{4}-.* {2}1 news$/)
     assert.match(lines[1] ?? '', / -1 it broke$/)
@@ -119,7 +119,7 @@ describe('log destinations', () => {
       )
       logger.log('mon', 0, 'news')
       await until(() => heard.length === 1, 'a message')
-      logger.close()
+      await logger.close()
       const { timestamp, _thread, ...fields } = heard[0] ?? {}
       assert.ok(Math.abs(Number(timestamp) * 1000 - Date.now()) < 60_000)
       assert.deepEqual(fields, {
@@ -201,14 +201,14 @@ describe('log destinations', () => {
       lines.push(...syslog.read())
       return lines.length === count
     }, 'all lines')
-    logger.close()
+    await logger.close()
     assert.ok(lines.every((line, i) => line.endsWith(` line ${i}`)))
   })
 
-  it('may be missing: their lines are lost, and the monitor continues', () => {
+  it('may be missing: their lines are lost, and the monitor continues', async () => {
     const missing = { syslog: join(folder, 'nowhere'), journal: join(folder, 'nowhere') }
     const logger = loggerOf(optionsWith({ log_to_syslog: 'true', log_to_journald: 'true' }), missing)
     logger.log('mon', 0, 'lost')
-    logger.close()
+    await logger.close()
   })
 })

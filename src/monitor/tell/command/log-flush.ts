@@ -1,4 +1,4 @@
-/** `log flush`: does nothing, as every line is written to the file when it is logged. */
+/** `log flush`: the write of a line begins when it is logged, and the admin socket replies when it has ended. */
 import { prettyOutput } from '../../../service/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 

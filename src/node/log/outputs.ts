@@ -1,0 +1,79 @@
+/** Stderr and files as outputs of a LineWriter. Every call is made in libuv's pool, as any may wait for a disk or a reader. */
+import * as E from 'fp-ts/lib/Either.js'
+import { constants, write } from 'node:fs'
+import { type FileHandle, open, stat } from 'node:fs/promises'
+import { sharedMode } from '../os/file-mode.ts'
+import { describeSystemError } from '../os/system-error.ts'
+import type { Output, Written } from './line-writer.ts'
+
+const STDERR = 2
+const APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK
+
+const failure = (error: unknown): Written =>
+  error instanceof Error && 'code' in error && error.code === 'EAGAIN'
+    ? E.right(0)
+    : E.left(describeSystemError(error))
+
+/** Whether it blocks or fails with EAGAIN is up to all processes that share it. */
+export const STDERR_OUTPUT: Output = {
+  write: (bytes) =>
+    new Promise((resolve) => {
+      write(STDERR, bytes, (error, count) => resolve(error === null ? E.right(count) : failure(error)))
+    }),
+}
+
+/** A file that exists keeps its mode. */
+const openLog = async (path: string, mode: number): Promise<FileHandle> => {
+  const isNew = await stat(path).then(
+    () => false,
+    () => true,
+  )
+  const file = await open(path, APPEND, mode)
+  const shared = sharedMode(mode)
+  // On a file system without modes the log is written all the same.
+  if (isNew && shared !== undefined) await file.chmod(shared).catch(() => undefined)
+  return file
+}
+
+/** One file, which stays open. One that cannot be opened is tried again at each write. */
+export class FileOutput implements Output {
+  private readonly mode: number
+  private file: FileHandle | undefined
+  private isStale = false
+
+  constructor(mode: number) {
+    this.mode = mode
+  }
+
+  async write(bytes: Buffer, path: string): Promise<Written> {
+    try {
+      if (this.isStale) await this.close()
+      this.file ??= await openLog(path, this.mode)
+      return E.right((await this.file.write(bytes)).bytesWritten)
+    } catch (error) {
+      return failure(error)
+    }
+  }
+
+  /** The next write opens the path again. */
+  reopen(): void {
+    this.isStale = true
+  }
+
+  async close(): Promise<void> {
+    const { file } = this
+    this.file = undefined
+    this.isStale = false
+    await file?.close()
+  }
+}
+
+/** Opens the file for each write, so that there may be any number of them. */
+export const appendTo = async (path: string, mode: number, bytes: Buffer): Promise<Written> => {
+  try {
+    const file = await open(path, APPEND, mode)
+    return E.right((await file.write(bytes).finally(() => file.close())).bytesWritten)
+  } catch (error) {
+    return failure(error)
+  }
+}

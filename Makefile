@@ -29,7 +29,7 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 TSX := node --import=tsx
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
-.PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-steps bench-store bench-trace bench-watch \
+.PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-soak bench-steps bench-store bench-trace bench-watch \
   spec nightly sim mutants replay bench-recorder conformance interop package clean
 
 help: ## print this list
@@ -86,6 +86,9 @@ recording: build ## record the terminal sessions at the top of README.md
 bench-store: build ## measure monitors with a store of 1 GB: make bench-store [ARGS="--only ours --gigabytes 8"]
 	$(TSX) test/bench/store.ts $(ARGS)
 
+bench-soak: build ## plot memory, descriptors and store size under an hour's load: make bench-soak [ARGS="--minutes 10 --rate 50"]
+	$(TSX) test/bench/soak.ts $(ARGS)
+
 bench-map: build ## measure the cost of an osdmap epoch: make bench-map [ARGS="--osds 1000,10000"]
 	$(TSX) test/bench/map.ts $(ARGS)
 
@@ -94,7 +97,7 @@ bench-disaster: build ## measure how a large cluster recovers: make bench-disast
 
 bench-steps: install ## measure the longest steps of monitors when a large cluster fails: make bench-steps [ARGS="--osds 3000"]
 	esbuild test/bench/steps.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=.cache/steps.mjs
-	node=node; eval "$$(sed -n '/^threads=/,/^esac/p' bin/ceph-mon)"; node $${options?} .cache/steps.mjs $(ARGS)
+	node=node; eval "$$(sed -n '/^threads=/,/^$$/p' bin/ceph-mon)"; node $${options?} .cache/steps.mjs $(ARGS)
 
 bench-library: build ## measure how long a cluster inside a test takes to start
 	$(TSX) test/bench/library.ts

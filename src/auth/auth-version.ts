@@ -6,6 +6,7 @@
  * Source:  ceph src/mon/AuthMonitor.cc encode_pending, encode_full, update_from_paxos.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { unshared } from '../base/unshared.ts'
 import { mapped, type Work } from '../base/work.ts'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import type { DecodeError } from '../codec/error.ts'
@@ -83,7 +84,7 @@ export const applyAuthVersions = (
         maxGlobalId = incremental.maxGlobalId
         continue
       }
-      const change = keyServerIncrementalOf(incremental.data)
+      const change = keyServerIncrementalOf(unshared(incremental.data))
       if (E.isLeft(change)) return change
       changes.push(change.right)
     }

@@ -22,7 +22,8 @@ export const finished = <A>(work: Work<A, AnyRead>): A => {
 
 /** Work that has been begun. Everybody who needs the result may continue it; an error is thrown to each of them. */
 export class Job<A, Source = never> {
-  private readonly work: Work<A, ReadOf<Source>>
+  /** Undefined at the end: a finished generator still holds its arguments, such as an old state or the job before. */
+  private work: Work<A, ReadOf<Source>> | undefined
   private read: ReadOf<Source> | undefined
   private outcome: (() => A) | undefined
 
@@ -37,8 +38,8 @@ export class Job<A, Source = never> {
   /** Works until `max` units are done or nothing is left; returns how many were done. */
   advance(max: number, source?: Source): number {
     let units = 0
-    while (this.outcome === undefined && units < max) {
-      units += this.read === undefined ? this.resume() : 0
+    while (this.work !== undefined && units < max) {
+      units += this.read === undefined ? this.resume(this.work) : 0
       units += this.read?.(source) ?? 0
       this.read = undefined
     }
@@ -46,9 +47,9 @@ export class Job<A, Source = never> {
   }
 
   /** Works until the next yield. */
-  private resume(): number {
+  private resume(work: Work<A, ReadOf<Source>>): number {
     try {
-      const next = this.work.next()
+      const next = work.next()
       if (next.done === true) this.outcome = () => next.value
       else if (typeof next.value === 'number') return next.value
       else this.read = next.value
@@ -57,6 +58,7 @@ export class Job<A, Source = never> {
         throw error
       }
     }
+    if (this.isDone) this.work = undefined
     return 0
   }
 

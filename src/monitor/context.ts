@@ -75,6 +75,7 @@ export const contextOf = (turn: Turn): Context => {
     usedPendingKeys: state.usedPendingKeys,
     sessions: new Sessions(state),
     disk: state.disk,
+    memoryShortage: state.memoryShortage,
     backup: state.backup,
     connections: state.tracker,
     clocks: new Clocks(state),

@@ -82,6 +82,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   usedPendingKeys: s.usedPendingKeys,
   driftWarnings: s.driftWarnings,
   disk: s.disk,
+  memoryShortage: s.memoryShortage,
   clusterLogSeq: s.clusterLogSeq,
   logQueue: s.logQueue,
   healthLog: s.healthLog,

@@ -8,6 +8,7 @@ import type { RawMessage } from '../message/raw.ts'
 import type { Message } from '../message/message.ts'
 import type { DiskUsage } from '../service/health/disk.ts'
 import type { ParsedCommand } from '../service/contract.ts'
+import type { MemoryShortage } from '../service/health/memory.ts'
 import type { BackupOutcome } from './backup/state.ts'
 import type { Tally } from './tell/tally.ts'
 
@@ -61,6 +62,8 @@ export type MonitorEvent = Stamp &
       }
     /** The result of MeasureDisk. */
     | { readonly _tag: 'DiskMeasured'; readonly disk: DiskUsage }
+    /** A shortage has begun, changed or ended. */
+    | { readonly _tag: 'MemoryMeasured'; readonly shortage: MemoryShortage | undefined }
     /** The result of a backup, or of the removal of old ones. */
     | { readonly _tag: 'BackupEnded'; readonly outcome: BackupOutcome }
     /** What the runtime has measured, before an event whose answer may show it. */

@@ -25,6 +25,7 @@ import { checkOwnClock, startTimecheck } from './quorum/timecheck.ts'
 import { answerInPortions } from './request/answers-due.ts'
 import { resendRouted } from './request/forward.ts'
 import { endedReports } from './request/held-report.ts'
+import { expireAnswers } from './request/once.ts'
 import { dropRequests, restartWaiters } from './request/waiter.ts'
 import { forgetScrub, scheduleScrub } from './scrub/scrub.ts'
 import { noteMaxGlobalId } from './session/handshake.ts'
@@ -94,6 +95,7 @@ const TICK: readonly Reaction[] = [
   sendOwedAck,
   expireSessions,
   expireCommands,
+  expireAnswers,
   trimProviders,
   scheduleBackups,
   tickRefusals,

@@ -188,6 +188,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     usedPendingKeys: new Map(),
     driftWarnings: { count: 0, lastMs: 0 },
     disk: undefined,
+    memoryShortage: undefined,
     clusterLogSeq: 0n,
     logQueue: EMPTY_FIFO,
     healthLog: NO_HEALTH_LOG,

@@ -8,6 +8,7 @@ import type { Options } from '../config/options.ts'
 import type { ElectionEvent } from '../election/event.ts'
 import type { Written } from '../paxos/event.ts'
 import type { DiskUsage } from '../service/health/disk.ts'
+import type { MemoryShortage } from '../service/health/memory.ts'
 import type { StoreView } from '../store/view.ts'
 import type { BackupState } from './backup/state.ts'
 import type { CommitState } from './commit/state.ts'
@@ -71,6 +72,7 @@ interface StoreState {
   readonly nextWrite: number
   /** As last measured; undefined before that. */
   readonly disk: DiskUsage | undefined
+  readonly memoryShortage: MemoryShortage | undefined
 }
 
 /** The parts of the state by their owners. */

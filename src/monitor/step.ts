@@ -269,6 +269,9 @@ const handleEvent = (turn: Whole, event: MonitorEvent): void => {
     case 'DiskMeasured':
       turn.update({ disk: event.disk })
       return
+    case 'MemoryMeasured':
+      turn.update({ memoryShortage: event.shortage })
+      return
     case 'BackupEnded':
       backupEnded(turn, event.outcome)
       return

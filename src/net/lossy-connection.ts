@@ -97,7 +97,7 @@ export class LossyConnection implements Connection, LinkHandler {
     this.outSeq = numbering?.outSeq ?? 0n
     this.incoming = peer.incoming
     link.handOver(this)
-    link.readInTurn(this.net.postpones)
+    link.readInTurn(this.net.postpones, this.peerType === ENTITY_TYPE.client ? this.net.throttle : undefined)
     this.net.log.debug('connection established', {
       connection: this.id,
       peer: printAddrvec(peer.addrs),

@@ -288,6 +288,7 @@ export class Messenger {
         featuresRequired: this.options.featuresRequired(peerType),
       }),
       emit: (event, isUrgent = false) => this.delivery.add(event, isUrgent),
+      throttle: this.options.throttle,
       postpones: this.delivery.postpones,
       nextGlobalSeq: (above = 0n) => {
         this.globalSeq = (above > this.globalSeq ? above : this.globalSeq) + 1n

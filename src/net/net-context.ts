@@ -21,6 +21,7 @@ import type { BulkTurns } from './bulk-turns.ts'
 import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
 import type { Post } from './shifts.ts'
+import type { Throttle } from './throttle.ts'
 
 export interface NetLimits {
   readonly connectTimeoutMs: number
@@ -61,6 +62,8 @@ export interface MessengerOptions {
   readonly limits?: Partial<NetLimits>
   /** Of a monitor; see shifts.ts. */
   readonly post?: () => Post
+  /** For clients; daemons are never throttled. */
+  readonly throttle?: Throttle
   /** Seals and opens frames; NODE_GCM by default. */
   readonly gcm?: Gcm
 }
@@ -82,6 +85,7 @@ export interface NetContext {
   readonly own: (peerType: number) => Own
   /** `isUrgent`: of a peer monitor; see delivery.ts. */
   readonly emit: (event: NetEvent, isUrgent?: boolean) => void
+  readonly throttle: Throttle | undefined
   readonly postpones: (read: () => void) => boolean
   /** Greater than every earlier one and than `above`. */
   readonly nextGlobalSeq: (above?: bigint) => bigint

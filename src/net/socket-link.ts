@@ -11,6 +11,7 @@ import type { HeldBytes } from './held-bytes.ts'
 import { LATE_MS, UNREAD_BYTES_MAX, UNSENT_BYTES_MAX } from './limit.ts'
 import { Outbox } from './outbox.ts'
 import type { Outgoing } from './outgoing.ts'
+import type { Throttle } from './throttle.ts'
 
 /** Handles what a link reads. The handler may be replaced while the frames of one chunk are read. */
 export interface ChunkHandler {
@@ -47,6 +48,8 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   /** See `readInTurn`. */
   private postpones: ((read: () => void) => boolean) | undefined
   private isPostponed = false
+  private throttle: Throttle | undefined
+  private isThrottled = false
   private flushScheduled = false
   private lateFlush: NodeJS.Timeout | undefined
   private readonly unsentBytesMax: number
@@ -60,11 +63,14 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.unsentBytesMax = options.unsentBytesMax ?? UNSENT_BYTES_MAX
     this.held = options.held
     this.peerAddr = options.peerAddr ?? socketAddr(socket, addrType)
-    this.heardMs = options.awakeMs()
+    // The listeners must not refer to `options`: its handler is the handshake, with all the frames of it.
+    const { awakeMs } = options
+    this.heardMs = awakeMs()
     let cause = 'peer closed the socket'
     socket.setNoDelay(true)
     socket.on('data', (chunk) => {
-      this.heardMs = options.awakeMs()
+      this.heardMs = awakeMs()
+      this.pauseFor(this.throttle?.(chunk.length) ?? 0)
       this.push(chunk)
       this.isPostponed ||= this.postpones?.(this.readPostponed) === true
       if (!this.isPostponed) this.readAll()
@@ -108,8 +114,9 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   }
 
   /** The peer is a client, whose frames may have to wait; see `postpones` in delivery.ts. */
-  readInTurn(postpones: (read: () => void) => boolean): void {
+  readInTurn(postpones: (read: () => void) => boolean, throttle?: Throttle): void {
     this.postpones = postpones
+    this.throttle = throttle
   }
 
   /** Sends what was written, then closes. The handler is not called again. */
@@ -159,7 +166,17 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private readonly readPostponed = (): void => {
     this.isPostponed = false
     this.readAll()
-    this.socket.resume()
+    if (!this.isThrottled) this.socket.resume()
+  }
+
+  private pauseFor(ms: number): void {
+    if (ms === 0) return
+    this.isThrottled = true
+    this.socket.pause()
+    setTimeout(() => {
+      this.isThrottled = false
+      if (!this.isPostponed) this.socket.resume()
+    }, ms).unref()
   }
 
   private uncount(): void {

@@ -7,12 +7,17 @@ import { ownAuthorizer } from '../monitor/session/own-authorizer.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { NetEvent } from '../net/contract.ts'
 import { Messenger } from '../net/messenger.ts'
+import { clientThrottle } from '../net/throttle.ts'
+import { isAnyLowOnMemory } from '../service/health/memory.ts'
 import type { EntropyPool } from './entropy-pool.ts'
 import { printFields } from './log/logger.ts'
 import { awakeMs, now } from './os/clock.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
 import { postOf } from './post.ts'
 import type { MonitorSetup } from './setup.ts'
+
+const isLowOnMemory = ({ memoryShortage, services, quorum }: MonitorState): boolean =>
+  memoryShortage !== undefined || isAnyLowOnMemory(services.health, quorum.ranks)
 
 export const monMessenger = (
   { addrs, logger }: MonitorSetup,
@@ -37,6 +42,7 @@ export const monMessenger = (
     authClientFor: ({ type }) => ownAuthorizer(state(), type, { now: now(), entropy: entropy.next() }),
     onEvent,
     gcm: fastestGcm(),
+    throttle: clientThrottle(() => isLowOnMemory(state()), awakeMs),
     post: () => postOf(state()),
     limits: { keepaliveMs: state().config.options.ms('monclave_keepalive') },
   })

@@ -41,13 +41,13 @@ import { Measurements, showsCounters } from './measurements.ts'
 import { monMessenger } from './mon-messenger.ts'
 import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
-import { limitMemory } from './os/memory-limit.ts'
 import { Recorder } from './recorder.ts'
 import { writeRelease } from './release-file.ts'
 import { tellReady, type ServiceManager } from './service-manager.ts'
 import type { Ending, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
 import { isDoneWithin, timers, type Timers } from './timer.ts'
 import { openTrace, type TraceFile } from './trace-file.ts'
+import { watchMemory } from './watch-memory.ts'
 
 /** How long the end of a monitor waits for a disk that may hang. */
 const CLOSE_MS = 10_000
@@ -144,8 +144,8 @@ class Runtime {
       this.happen({ _tag: 'Started' })
       // A monitor is ready only when it has read its store.
       while (this.state.unfinished.length > 0 && !this.isEnding) await new Promise(setImmediate)
-      const bytesMax = this.setup.options.int('monclave_memory_limit')
-      void this.ended.then(limitMemory(bytesMax, (why) => void this.stop(1, why)))
+      const exit = (reason: string): void => void this.stop(1, reason)
+      void this.ended.then(watchMemory(this.setup, (happening) => this.happen(happening), exit))
       this.manager = tellReady(process.env, this.state, (why) =>
         this.setup.logger.log('mon', 0, `cannot notify the service manager: ${why}`),
       )

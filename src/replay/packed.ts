@@ -18,6 +18,8 @@ export type Portions = readonly Buffer[]
 
 export interface PackedAnswers extends Pick<AnswerMemory, 'bytes' | 'storedFrom'> {
   readonly portions: Portions
+  /** Older recordings lack them. */
+  readonly ticks?: readonly bigint[]
 }
 
 /** A portion takes about a millisecond to make. */
@@ -50,15 +52,20 @@ function* itemsIn<A>(portions: Portions, decode: (r: Reader) => A): Generator<A>
     }
 }
 
-export function* packAnswers({ byId, bytes, storedFrom }: AnswerMemory): Generator<Buffer, PackedAnswers> {
+export function* packAnswers({
+  byId,
+  bytes,
+  storedFrom,
+  ticks,
+}: AnswerMemory): Generator<Buffer, PackedAnswers> {
   const portions = yield* portionsOf(byId.values(), (w, answer) => {
     w.u64(answer.version)
     encodeKeptAnswer(w, answer)
   })
-  return { bytes, storedFrom, portions }
+  return { bytes, storedFrom, portions, ticks: itemsOf(ticks) }
 }
 
-export const unpackAnswers = ({ bytes, storedFrom, portions }: PackedAnswers): AnswerMemory => {
+export const unpackAnswers = ({ bytes, storedFrom, portions, ticks = [] }: PackedAnswers): AnswerMemory => {
   const byId: (readonly [bigint, Remembered])[] = []
   const versions = new Map<bigint, bigint[]>()
   for (const [version, answer] of itemsIn(portions, (r) => [r.u64(), decodeKeptAnswer(r)] as const)) {
@@ -67,7 +74,13 @@ export const unpackAnswers = ({ bytes, storedFrom, portions }: PackedAnswers): A
     versions.set(version, ids)
     ids.push(answer.id)
   }
-  return { byId: Table.of(byId), versions: Table.of(versions), bytes, storedFrom }
+  return {
+    byId: Table.of(byId),
+    versions: Table.of(versions),
+    bytes,
+    storedFrom,
+    ticks: ticks.reduce<Fifo<bigint>>(pushed, EMPTY_FIFO),
+  }
 }
 
 export const packLog = (queue: Fifo<LogEntry>): Generator<Buffer, Portions> =>

@@ -116,9 +116,14 @@ export const firstDifference = (state: MonitorState, recorded: Buffer): string |
     E.getOrElseW(() => undefined)(read(bytes, (_name, parts) => parts)),
   )
   if (ours === undefined || theirs === undefined) return 'the encoding'
+  // In older recordings, remembered answers do not expire.
+  const ignored = {
+    config: 0,
+    ...(theirs[1].state.packedAnswers?.ticks === undefined && { packedAnswers: 0 }),
+  }
   const seen = new Map<object, unknown>()
   const pairs: (readonly [path: string, unknown, unknown])[] = [
-    ['', { ...ours[1].state, config: 0 }, { ...theirs[1].state, config: 0 }],
+    ['', { ...ours[1].state, ...ignored }, { ...theirs[1].state, ...ignored }],
   ]
   for (let pair = pairs.pop(); pair !== undefined; pair = pairs.pop()) {
     const [path, a, b] = pair

@@ -37,6 +37,7 @@ import type { AuthPending, AuthState } from './auth/state.ts'
 import type { ConfigPending, ConfigState } from './config/state.ts'
 import type { BackupHealth } from './health/backup.ts'
 import type { DiskUsage } from './health/disk.ts'
+import type { MemoryShortage } from './health/memory.ts'
 import type { OtherQuorum } from './health/split.ts'
 import type { OsdsAhead } from './health/older-osdmap.ts'
 import type { HealthPending, HealthState } from './health/state.ts'
@@ -149,6 +150,7 @@ export interface Context {
   readonly release: number
   /** Disk usage of this monitor's data folder; undefined until measured. */
   readonly disk: DiskUsage | undefined
+  readonly memoryShortage?: MemoryShortage | undefined
   /** Backups of this monitor's data folder. */
   readonly backup: BackupHealth
   /** Sessions of this monitor, for counts by type and features. */

@@ -40,6 +40,8 @@ export interface Kv {
     transaction: Transaction,
     options: { readonly sync: boolean },
   ) => TE.TaskEither<StoreError, void>
+  /** Empties the block cache, and begins to write the memtable to a table. */
+  readonly dropCaches: TE.TaskEither<StoreError, void>
   /** Rewrites all tables, to free the space of erased keys. */
   readonly compact: TE.TaskEither<StoreError, void>
   /**

@@ -34,7 +34,7 @@ const OPTIONS = [
   `write_buffer_size=${MEMTABLE_BYTES}`,
   'compression=kNoCompression',
   'level_compaction_dynamic_level_bytes=true',
-  `block_based_table_factory={checksum=kxxHash64;format_version=4;block_cache={capacity=${BLOCK_CACHE_BYTES};num_shard_bits=0}}`,
+  'block_based_table_factory={checksum=kxxHash64;format_version=4}',
   'info_log_level=WARN_LEVEL',
 ].join(';')
 
@@ -62,21 +62,29 @@ export const openRocksDb =
     { create, readOnly = false }: OpenOptions,
   ): TE.TaskEither<Error, RocksDb> =>
   async () => {
-    const options = optionsOf(library, `${OPTIONS};create_if_missing=${create}`)
-    if (E.isLeft(options)) return options
-    const db = await later<Pointer | null>(library, (error, done) => {
-      if (readOnly) library.openReadOnly.async(options.right, path, 0, error, done)
-      else library.open.async(options.right, path, error, done)
+    const [base, options] = [library.optionsCreate(), library.optionsCreate()]
+    const cache = library.addCache(base, BLOCK_CACHE_BYTES)
+    const set = checked(library, (error) => {
+      library.optionsFromText(base, `${OPTIONS};create_if_missing=${create}`, options, error)
     })
-    library.optionsDestroy(options.right)
+    library.optionsDestroy(base)
+    const db = E.isLeft(set)
+      ? set
+      : await later<Pointer | null>(library, (error, done) => {
+          if (readOnly) library.openReadOnly.async(options, path, 0, error, done)
+          else library.open.async(options, path, error, done)
+        })
+    library.optionsDestroy(options)
+    if (E.isLeft(db)) library.cacheDestroy(cache)
     return E.map(
-      (pointer: Pointer | null) => new RocksDb(library, known(pointer ?? undefined, 'a database')),
+      (pointer: Pointer | null) => new RocksDb(library, known(pointer ?? undefined, 'a database'), cache),
     )(db)
   }
 
 export class RocksDb {
   private readonly library: RocksdbLibrary
   private readonly db: Pointer
+  private readonly cache: Pointer
   readonly measures = new StoreMeasures()
   private readonly turns = new ReadTurns()
   private readonly loads = new SharedLoads<E.Either<Error, void>>()
@@ -89,9 +97,10 @@ export class RocksDb {
   private spareBatch: Pointer | undefined
   private isClosing = false
 
-  constructor(library: RocksdbLibrary, db: Pointer) {
+  constructor(library: RocksdbLibrary, db: Pointer, cache: Pointer) {
     this.library = library
     this.db = db
+    this.cache = cache
   }
 
   /** Errors: `isIncomplete` when the read needs the disk and `wait` is false; any other error is a failure of the store. */
@@ -206,6 +215,24 @@ export class RocksDb {
     }
   }
 
+  private dropSpareBatch(): void {
+    if (this.spareBatch !== undefined) this.library.batchDestroy(this.spareBatch)
+    this.spareBatch = undefined
+  }
+
+  /** Empties the block cache, and begins to write the memtable to a table. */
+  dropCaches(): TE.TaskEither<Error, void> {
+    const { library, db, cache } = this
+    return this.operation(() => {
+      this.dropSpareBatch()
+      library.cacheSetCapacity(cache, 0)
+      library.cacheSetCapacity(cache, BLOCK_CACHE_BYTES)
+      return later(library, (error, done) => {
+        library.flush.async(db, library.backgroundFlush, error, done)
+      })
+    })
+  }
+
   /**
    * Rewrites the tables of a range of keys, or all of them, after the compactions that were asked for before. Those who ask
    * for all before that begins share it. RocksDB does not report whether it succeeded.
@@ -273,8 +300,8 @@ export class RocksDb {
         library.disableManualCompaction.async(db, done)
       })
       await Promise.all(this.running)
-      if (this.spareBatch !== undefined) library.batchDestroy(this.spareBatch)
-      this.spareBatch = undefined
+      this.dropSpareBatch()
+      library.cacheDestroy(this.cache)
       return later(library, (_error, done) => {
         library.close.async(db, done)
       })
@@ -302,17 +329,6 @@ const addToBatch = (library: RocksdbLibrary, batch: Pointer, op: BatchOp): void 
   // RocksDB refuses the whole batch for a range that ends before it begins.
   else if (op.from.compare(op.until) < 0)
     library.batchDeleteRange(batch, op.from, op.from.length, op.until, op.until.length)
-}
-
-const optionsOf = (library: RocksdbLibrary, text: string): E.Either<Error, Pointer> => {
-  const base = library.optionsCreate()
-  const options = library.optionsCreate()
-  const set = checked(library, (error) => {
-    library.optionsFromText(base, text, options, error)
-  })
-  library.optionsDestroy(base)
-  if (E.isLeft(set)) library.optionsDestroy(options)
-  return E.map(() => options)(set)
 }
 
 /** Whether a read has failed only because it did not wait for the disk. */

@@ -17,7 +17,7 @@ import { KeyNames } from './key-names.ts'
 import type { Kv, StoreError } from './kv.ts'
 import { CLOSED, openRocksDb, type BatchOp, type OpenOptions, type RocksDb } from './rocks-db.ts'
 import { rocksDisk } from './rocks-disk.ts'
-import { LoadedRanges, loadMissed, noteWritten } from './rocks-load.ts'
+import { dropCaches, LoadedRanges, loadMissed, noteWritten } from './rocks-load.ts'
 import type { RocksdbLibrary } from './rocksdb-library.ts'
 import { SmallValues } from './small-values.ts'
 import type { Op, Transaction } from './transaction.ts'
@@ -143,6 +143,7 @@ const kvOf = (db: RocksDb, path: string): Kv => {
     measures: db.measures,
     load: (miss, bytes, isUrgent = false) => whenOpen(() => loadMissed(db, loaded, miss, bytes, isUrgent)),
     commit,
+    dropCaches: whenOpen(() => dropCaches(db, loaded)),
     compact: whenOpen(async () => {
       await flush()
       return db.compact()()

@@ -69,6 +69,11 @@ export class LoadedRanges {
     return next
   }
 
+  clear(): void {
+    this.recent = undefined
+    this.spans = []
+  }
+
   add(span: Span): void {
     let bytes = 0
     this.recent = undefined
@@ -88,6 +93,12 @@ export interface Loaded {
 export const noteWritten = ({ names, small }: Loaded, { ops }: Transaction): void => {
   names.written(ops)
   small.written(ops)
+}
+
+/** Key names and small values stay: the first are slow to list again, and each commit needs the second. */
+export const dropCaches = (db: RocksDb, { ranges }: Loaded): Promise<E.Either<Error, void>> => {
+  ranges.clear()
+  return db.dropCaches()()
 }
 
 /** Loads what a read has missed; of a range `bytes` or slightly more, unless the rest is loaded. */

@@ -31,6 +31,14 @@ export interface RocksdbLibrary {
   >
   readonly close: KoffiFunc<(db: Pointer) => void>
   readonly write: KoffiFunc<(db: Pointer, options: Pointer, batch: Pointer, error: ErrorOut) => void>
+  readonly flush: KoffiFunc<(db: Pointer, options: Pointer, error: ErrorOut) => void>
+  /** Options of a flush that does not wait for its end; made once, never freed. */
+  readonly backgroundFlush: Pointer
+  /** Gives the options a block cache with one shard. The caller must destroy the handle that it returns. */
+  readonly addCache: (options: Pointer, bytes: number) => Pointer
+  /** Evicts what does not fit any more. */
+  readonly cacheSetCapacity: (cache: Pointer, bytes: number) => void
+  readonly cacheDestroy: (cache: Pointer) => void
   readonly flushWal: KoffiFunc<(db: Pointer, sync: number, error: ErrorOut) => void>
   /** Compacts all keys when both ends are null. The buffers of the ends are read while it runs. */
   readonly compactRange: KoffiFunc<
@@ -144,8 +152,40 @@ const ERROR_OUT = koffi.inout('void **')
 // A function that the library lacks makes this throw.
 const RESTORE_NEWEST = 'backup_engine_restore_db_from_latest_backup'
 
+type Type = Parameters<typeof koffi.out>[0]
+type Declare = (
+  name: string,
+  result: Type,
+  ...args: Type[]
+) => ReturnType<ReturnType<typeof koffi.load>['func']>
+
+const declareCaches = (of: Declare) => {
+  const set = (name: string, object: Pointer, type: Type, value: Pointer | number): void =>
+    void of(name, 'void', POINTER, type)(object, value)
+  const create = (kind: string): (() => Pointer) => of(`${kind}_create`, POINTER)
+  const cacheOf: (options: Pointer) => Pointer = of('cache_create_lru_opts', POINTER, POINTER)
+  const backgroundFlush = create('flushoptions')()
+  set('flushoptions_set_wait', backgroundFlush, FLAG, 0)
+  return {
+    flush: of('flush', 'void', POINTER, POINTER, ERROR_OUT),
+    backgroundFlush,
+    addCache: (options: Pointer, bytes: number): Pointer => {
+      const [lru, table] = [create('lru_cache_options')(), create('block_based_options')()]
+      set('lru_cache_options_set_capacity', lru, SIZE, bytes)
+      set('lru_cache_options_set_num_shard_bits', lru, 'int', 0)
+      const cache = cacheOf(lru)
+      set('block_based_options_set_block_cache', table, POINTER, cache)
+      set('options_set_block_based_table_factory', options, POINTER, table)
+      of('lru_cache_options_destroy', 'void', POINTER)(lru)
+      of('block_based_options_destroy', 'void', POINTER)(table)
+      return cache
+    },
+    cacheSetCapacity: of('cache_set_capacity', 'void', POINTER, SIZE),
+    cacheDestroy: of('cache_destroy', 'void', POINTER),
+  }
+}
+
 const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
-  type Type = Parameters<typeof koffi.out>[0]
   const of = (name: string, result: Type, ...args: Type[]): ReturnType<typeof library.func> =>
     library.func(`rocksdb_${name}`, result, args)
   const nothing = (name: string, ...args: Type[]): ReturnType<typeof library.func> =>
@@ -168,6 +208,7 @@ const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
     openReadOnly: of('open_for_read_only', POINTER, POINTER, 'str', FLAG, ERROR_OUT),
     close: nothing('close', POINTER),
     write: nothing('write', POINTER, POINTER, POINTER, ERROR_OUT),
+    ...declareCaches(of),
     flushWal: nothing('flush_wal', POINTER, FLAG, ERROR_OUT),
     compactRange: nothing('compact_range', POINTER, POINTER, SIZE, POINTER, SIZE),
     disableManualCompaction: nothing('disable_manual_compaction', POINTER),

@@ -10,6 +10,7 @@
  */
 import { BTree } from '../base/btree.ts'
 import { byBytes, byCodeUnits, sortable } from '../base/ordered.ts'
+import { unshared } from '../base/unshared.ts'
 import type { Disk, DiskEntry } from './disk.ts'
 import { combinedKey, splitKey, u64Of } from './key.ts'
 import type { Op, Transaction } from './transaction.ts'
@@ -37,8 +38,6 @@ interface Unflushed {
 
 // Greater than every key of the prefix: byte 1 follows byte 0.
 const PREFIX_END = '\x01'
-/** A value is copied when the buffer behind it is larger by more than this. */
-const SLACK_BYTES_MAX = 16_384
 
 export class StoreView {
   private readonly tree: Tree
@@ -194,7 +193,3 @@ const change = (tree: Tree, op: Op): void => {
   else if (op.type === 'eraseRange')
     tree.deleteRange(sortable(key), sortable(combinedKey(op.prefix, op.endKey)), false)
 }
-
-// The value may be a small slice of a Paxos value of megabytes, which would stay in memory as long as the slice.
-const unshared = (value: Buffer): Buffer =>
-  value.buffer.byteLength - value.length > SLACK_BYTES_MAX ? Buffer.from(value) : value

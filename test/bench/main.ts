@@ -121,6 +121,14 @@ const idleRow: Row = {
   },
 }
 
+const privateRow = memoryRow('private memory at rest after the load, each', '<= 2 x', 'RssAnon')
+
+/** A monitor releases memory at most once a minute. */
+const restRow: Row = {
+  ...privateRow,
+  measure: (cluster) => sleep((REST_S + IDLE_S) * 1000).then(() => privateRow.measure(cluster)),
+}
+
 interface Part {
   readonly heading: string
   readonly monitors: number
@@ -145,6 +153,7 @@ const PARTS: readonly Part[] = [
       rateRow('pool creations', 'pool', 16),
       memoryRow('memory after the load, each', '<= 1 x'),
       memoryRow('private memory after the load, each', '<= 1.5 x', 'RssAnon'),
+      restRow,
     ]),
   },
   {

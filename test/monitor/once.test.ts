@@ -33,6 +33,24 @@ const overwrite = (quorum: SimulatedQuorum): void => {
 }
 
 describe('a write that is sent again', () => {
+  it('is recognized for 15 minutes, and after that if it is among the last 1,000 commits', () => {
+    const quorum = new SimulatedQuorum({ size: 1, seed: 1, writeMsMax: [4] })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0))
+    const client = at(quorum, 0)
+    for (let i = 0; i < 1100; i++) {
+      const tid = client.setKey('k', `${i}`)
+      quorum.until(() => client.answers(tid).length > 0)
+    }
+    const memory = () => quorum.mon(0).state.answers
+    const versions = [...memory().versions.keys()]
+    quorum.wait(14 * 60_000)
+    assert.equal(memory().byId.size, 1100)
+    quorum.wait(2 * 60_000)
+    const recent = versions.filter((version) => version + 1000n > known(versions.at(-1), 'a version'))
+    assert.deepEqual([[...memory().versions.keys()], memory().byId.size], [recent, recent.length])
+  }).timeout(120_000)
+
   for (const seed of SEEDS) {
     it(`by its peon after an election does not undo newer writes, seed ${seed}`, () => {
       const quorum = formed(seed)

@@ -9,6 +9,7 @@ import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
 import { Messenger } from '../../src/net/messenger.ts'
 import type { NetLimits } from '../../src/net/net-context.ts'
 import { ALLOW_ALL } from '../../src/auth/cap/mon-cap.ts'
+import type { Throttle } from '../../src/net/throttle.ts'
 
 export type Mode = 'crc' | 'secure'
 
@@ -68,6 +69,7 @@ export interface TestPeerOptions {
   readonly limits?: Partial<NetLimits>
   /** The time of day. */
   readonly now?: () => number
+  readonly throttle?: Throttle
   /** Replaces the test's own authentication. */
   readonly authClientFor?: () => AuthClient
   /** The entity type that authentication finds; by default the one that the peer claims. */
@@ -95,6 +97,7 @@ export const testPeer = (options: TestPeerOptions): TestPeer => {
     log: { debug: note, info: note, warn: note },
     authClientFor: options.authClientFor ?? (() => testAuthClient(mode)),
     ...(options.limits === undefined ? {} : { limits: options.limits }),
+    ...(options.throttle === undefined ? {} : { throttle: options.throttle }),
     onEvent: (event) => {
       events.push(event)
       if (event._tag === 'AuthRequestReceived')

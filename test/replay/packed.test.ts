@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { itemsOf } from '../../src/base/fifo.ts'
-import { answerOps, storedAnswers, withAnswersIn } from '../../src/monitor/commit/answer-memory.ts'
+import {
+  answerOps,
+  answersAfterTick,
+  storedAnswers,
+  withAnswersIn,
+} from '../../src/monitor/commit/answer-memory.ts'
 import { packAnswers, packLog, unpackAnswers, unpackLog } from '../../src/replay/packed.ts'
 import { StoreView } from '../../src/store/view.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
@@ -23,12 +28,13 @@ describe('the large parts of a snapshot', () => {
       }))
       memory = withAnswersIn(memory, answerOps(memory, version, answers))
     }
+    memory = answersAfterTick(memory, 5000)
     const [packed, pauses] = packedWithPauses(packAnswers(memory))
     assert.equal(pauses, 5)
     const { byId, versions, ...sizes } = unpackAnswers(packed)
     assert.deepEqual([...byId], [...memory.byId])
     assert.deepEqual([...versions], [...memory.versions])
-    assert.deepEqual(sizes, { bytes: memory.bytes, storedFrom: memory.storedFrom })
+    assert.deepEqual(sizes, { bytes: memory.bytes, storedFrom: memory.storedFrom, ticks: memory.ticks })
   })
 
   it('so are the lines that wait for the cluster log', () => {

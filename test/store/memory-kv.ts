@@ -42,6 +42,7 @@ export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
       later(() => {
         current = current.apply(transaction)
       }),
+    dropCaches: later(() => undefined),
     compact: later(() => undefined),
     checkpoint: () => later(() => undefined),
     close: later(() => {

@@ -9,6 +9,7 @@
  */
 import { isIPv4, isIPv6, SocketAddress } from 'node:net'
 import { known } from '../../base/assert.ts'
+import { copyOf } from '../../base/unshared.ts'
 import type { Reader } from '../reader.ts'
 import { encoded, type Writer } from '../writer.ts'
 
@@ -39,7 +40,7 @@ export const decodeEntityAddr = (r: Reader): EntityAddr => decodeAfterMarker(r, 
 const decodeAfterMarker = (r: Reader, marker: number): EntityAddr => {
   if (marker === 0) return decodeLegacy(r)
   if (marker !== 1) r.bad(`unknown entity_addr_t marker ${marker}`)
-  return r.versioned(1, () => ({ type: r.u32(), nonce: r.u32(), sockaddr: r.blob() }))
+  return r.versioned(1, () => ({ type: r.u32(), nonce: r.u32(), sockaddr: copyOf(r.blob()) }))
 }
 
 const decodeLegacy = (r: Reader): EntityAddr => {
@@ -50,7 +51,7 @@ const decodeLegacy = (r: Reader): EntityAddr => {
   if (r.failed) return BLANK_ADDR
   const family = storage.readUInt16BE(0)
   const bytes = family === AF_INET ? SOCKADDR_IN_BYTES : SOCKADDR_IN6_BYTES
-  const sockaddr = Buffer.from(storage.subarray(0, bytes))
+  const sockaddr = copyOf(storage.subarray(0, bytes))
   sockaddr.writeUInt16LE(family, 0)
   return { type: ADDR_TYPE.legacy, nonce, sockaddr }
 }
@@ -152,7 +153,7 @@ export const withNonce = (addr: EntityAddr, nonce: number): EntityAddr => ({ ...
 /** The same ip at another port; a blank address stays as it is. */
 export const withPort = (addr: EntityAddr, port: number): EntityAddr => {
   if (isBlankAddr(addr) || addr.sockaddr.length < 4) return addr
-  const sockaddr = Buffer.from(addr.sockaddr)
+  const sockaddr = copyOf(addr.sockaddr)
   sockaddr.writeUInt16BE(port, 2)
   return { ...addr, sockaddr }
 }

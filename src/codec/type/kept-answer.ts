@@ -4,6 +4,7 @@
  * Grammar: KeptAnswers = versioned 1/1 { array of KeptAnswer }
  *          KeptAnswer  = u64 high, u64 low, i32 code, string text, blob data
  */
+import { copyOf } from '../../base/unshared.ts'
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
 
@@ -22,7 +23,7 @@ export const decodeKeptAnswer = (r: Reader): KeptAnswer => ({
   id: (r.u64() << HALF) | r.u64(),
   code: r.i32(),
   text: r.string(),
-  data: r.blob(),
+  data: copyOf(r.blob()),
 })
 
 export const encodeKeptAnswer = (w: Writer, answer: KeptAnswer): void => {

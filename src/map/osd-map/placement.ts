@@ -141,13 +141,19 @@ const devicesOf = (map: OsdMap): Devices => {
 type Chosen = Map<number, readonly number[]>
 
 // At most one entry for each placement group that was asked for, by pool and rule.
-const keptChosen = new WeakMap<CrushMap, WeakMap<Devices, Map<string, Chosen>>>()
+type ChosenByPool = Map<bigint, Map<string, Chosen>>
+const keptChosen = new WeakMap<CrushMap, WeakMap<Devices, ChosenByPool>>()
 
-const chosenIn = (crush: CrushMap, devices: Devices, what: string): Chosen => {
-  const byDevices = keptChosen.get(crush) ?? new WeakMap<Devices, Map<string, Chosen>>()
+const chosenIn = ({ crush, pools }: OsdMap, devices: Devices, poolId: bigint, what: string): Chosen => {
+  const byDevices = keptChosen.get(crush) ?? new WeakMap<Devices, ChosenByPool>()
   keptChosen.set(crush, byDevices)
-  const byWhat = byDevices.get(devices) ?? new Map<string, Chosen>()
-  byDevices.set(devices, byWhat)
+  const byPool = byDevices.get(devices) ?? new Map<bigint, Map<string, Chosen>>()
+  byDevices.set(devices, byPool)
+  // Removed pools are dropped together, when they are the majority.
+  if (!byPool.has(poolId) && byPool.size > 2 * pools.size)
+    for (const id of byPool.keys()) if (!pools.has(id)) byPool.delete(id)
+  const byWhat = byPool.get(poolId) ?? new Map<string, Chosen>()
+  byPool.set(poolId, byWhat)
   const chosen = byWhat.get(what) ?? new Map<number, readonly number[]>()
   byWhat.set(what, chosen)
   return chosen
@@ -168,7 +174,7 @@ const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonl
   const devices = devicesOf(map)
   // While all OSDs are out, every group is on none of them, and CRUSH would try in vain for milliseconds for each.
   const x = devices.isAnyIn ? seed : 0
-  const chosen = chosenIn(map.crush, devices, `${poolId} ${rule} ${pool.type} ${pool.size}`)
+  const chosen = chosenIn(map, devices, poolId, `${rule} ${pool.type} ${pool.size}`)
   const kept = chosen.get(x)
   if (kept !== undefined) return kept
   const effort = { left: Number.MAX_SAFE_INTEGER }

@@ -6,8 +6,10 @@
  * thousands of keys: a monitor that was so far behind keeps what it had, and the others remember the rest.
  *
  * Limits: ANSWERS_MAX answers with ANSWER_BYTES_MAX bytes in memory; the store has those of the last VERSIONS_KEPT versions.
+ * Older ones expire after REMEMBERED_MS in a quorum.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { EMPTY_FIFO, type Fifo, pushed, taken } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
 import { decodeWhole } from '../../codec/reader.ts'
 import { decodeKeptAnswers, encodeKeptAnswers, type KeptAnswer } from '../../codec/type/kept-answer.ts'
@@ -23,6 +25,10 @@ const ANSWER_BYTES_MAX = 32 * 1024 * 1024
 const VERSIONS_KEPT = 1000n
 /** Old versions are erased together, because an erased range costs every later read a little. */
 const VERSIONS_ERASED_MIN = 200n
+/** A client repeats its requests when its monitor has been silent for 30 s. Source: ceph option mon_client_ping_timeout. */
+const REMEMBERED_MS = 15 * 60_000
+/** Keeps the step of a tick short. */
+const EXPIRED_PER_TICK_MAX = 2000
 
 /** An answer, and the Paxos version that made it true. */
 export interface Remembered extends KeptAnswer {
@@ -36,6 +42,8 @@ export interface AnswerMemory {
   readonly bytes: number
   /** The first version whose answers may be in the store; 0 when there is none. */
   readonly storedFrom: bigint
+  /** The newest version with answers at each tick of the last REMEMBERED_MS. */
+  readonly ticks: Fifo<bigint>
 }
 
 const NO_ANSWERS: AnswerMemory = {
@@ -43,6 +51,7 @@ const NO_ANSWERS: AnswerMemory = {
   versions: Table.empty(),
   bytes: 0,
   storedFrom: 0n,
+  ticks: EMPTY_FIFO,
 }
 
 // Digits of the largest u64, so that keys sort by version.
@@ -83,23 +92,36 @@ const withVersion = (memory: AnswerMemory, key: string, value: Buffer): AnswerMe
   // Only a later release writes what cannot be read here: its answers are unknown, as those of Ceph's monitors are.
   if (E.isLeft(answers) || version === 0n) return memory
   let { byId, bytes } = memory
-  const ids = [...(memory.versions.get(version) ?? [])]
+  const ids: bigint[] = []
   for (const answer of answers.right) {
-    if (byId.has(answer.id)) continue
-    byId = byId.with(answer.id, { ...answer, version })
+    const { id, code, text, data } = answer
+    if (byId.has(id)) continue
+    // A spread would make a larger object.
+    byId = byId.with(id, { id, code, text, data, version })
     bytes += bytesOf(answer)
-    ids.push(answer.id)
+    ids.push(id)
   }
   const storedFrom = memory.storedFrom === 0n ? version : memory.storedFrom
-  return withinLimits({ byId, bytes, versions: memory.versions.with(version, ids), storedFrom })
+  const versions = memory.versions.with(version, (memory.versions.get(version) ?? []).concat(ids))
+  return reduced({ ...memory, byId, bytes, versions, storedFrom }, ANSWERS_MAX, version)
 }
 
-const withinLimits = (memory: AnswerMemory): AnswerMemory => {
+/** The memory after one more tick in a quorum. Without a quorum no client can get its answer, so that time does not count. */
+export const answersAfterTick = (memory: AnswerMemory, tickMs: number): AnswerMemory => {
+  const newest = memory.versions.lastKey ?? 0n
+  const [past, ticks] = taken(pushed(memory.ticks, newest), memory.ticks.length - REMEMBERED_MS / tickMs)
+  const [expired, unstored] = [past.at(-1) ?? 0n, newest - VERSIONS_KEPT]
+  const last = expired < unstored ? expired : unstored
+  return reduced({ ...memory, ticks }, memory.byId.size - EXPIRED_PER_TICK_MAX, last)
+}
+
+/** Forgets the oldest versions, up to `last`, while there are too many answers or bytes. */
+const reduced = (memory: AnswerMemory, countMax: number, last: bigint): AnswerMemory => {
   let { byId, versions, bytes } = memory
-  while (byId.size > ANSWERS_MAX || bytes > ANSWER_BYTES_MAX) {
+  while (byId.size > countMax || bytes > ANSWER_BYTES_MAX) {
     const oldest = versions.entries().next().value
     // The answers of the newest value are always kept.
-    if (oldest === undefined || versions.size === 1) break
+    if (oldest === undefined || versions.size === 1 || oldest[0] > last) break
     const [version, ids] = oldest
     for (const id of ids) {
       const answer = byId.get(id)

@@ -17,6 +17,7 @@ import { fingerprint } from '../../auth/fingerprint.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
+import { answersAfterTick } from '../commit/answer-memory.ts'
 import type { Turn } from '../turn.ts'
 
 // A write is looked up when it arrives, and named when it is prepared.
@@ -77,6 +78,12 @@ const effectOf = (turn: Turn, request: Request, { code, text, data }: KeptAnswer
     request,
     message: { _tag: 'MPoolOpReply', version: 0n, fsid: config.fsid, code, epoch, response },
   }
+}
+
+export const expireAnswers = (turn: Turn<'commit'>): void => {
+  const { answers, config, phase } = turn.state
+  if (phase === 'leader' || phase === 'peon')
+    turn.update({ answers: answersAfterTick(answers, config.options.ms('mon_tick_interval')) })
 }
 
 const NOTHING = Buffer.alloc(0)

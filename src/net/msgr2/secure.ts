@@ -11,6 +11,7 @@
 import { createDecipheriv, createHmac, timingSafeEqual, type DecipherGCM } from 'node:crypto'
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
+import { copyOf } from '../../base/unshared.ts'
 import type { ByteQueue } from '../byte-queue.ts'
 import { BULK_BYTES_MIN } from '../outgoing.ts'
 import type { FrameError } from './frame-error.ts'
@@ -60,7 +61,7 @@ export const streamKeys = (
   side: 'connecting' | 'accepting',
 ): { readonly rx: StreamKey; readonly tx: StreamKey } => {
   invariant(secret.length >= KEY_BYTES + 2 * NONCE_BYTES, `connection secret has only ${secret.length} bytes`)
-  const key = secret.subarray(0, KEY_BYTES)
+  const key = copyOf(secret.subarray(0, KEY_BYTES))
   const first = { key, nonce: secret.subarray(KEY_BYTES, KEY_BYTES + NONCE_BYTES) }
   const second = { key, nonce: secret.subarray(KEY_BYTES + NONCE_BYTES, KEY_BYTES + 2 * NONCE_BYTES) }
   return side === 'connecting' ? { rx: first, tx: second } : { rx: second, tx: first }
@@ -96,8 +97,8 @@ class NonceSequence {
   private used = false
 
   constructor(nonce: Buffer, revision: Revision) {
-    this.first = Buffer.from(nonce)
-    this.current = Buffer.from(nonce)
+    this.first = copyOf(nonce)
+    this.current = copyOf(nonce)
     this.revision = revision
   }
 

@@ -10,12 +10,14 @@ import { reclaimHealth } from '../auth/health.ts'
 import type { Context } from '../contract.ts'
 import { backupHealth } from './backup.ts'
 import { diskHealth } from './disk.ts'
+import { memoryHealth } from './memory.ts'
 import { mergeHealth } from './status.ts'
 
 /** The checks of this monitor alone. Words in percent signs in a summary depend on how many monitors report the check. */
 export const memberHealth = (context: Context): HealthCheckMap =>
   new Map([
     ...diskHealth(context),
+    ...memoryHealth(context),
     ...backupHealth(context),
     ...noDownOutInterval(context),
     ...reclaimHealth(context),

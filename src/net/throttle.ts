@@ -1,0 +1,22 @@
+/** Back pressure on clients while memory is low: their sockets are paused, so what they send stays in their own buffers. */
+
+/** For all clients together. */
+const BYTES_PER_MS = 1000
+/** A small request takes more memory than its bytes. */
+const CHUNK_BYTES_MIN = 2000
+/** Far below the 30 s after which a client leaves a silent monitor. Source: ceph option mon_client_ping_timeout. */
+const PAUSE_MS_MAX = 2000
+
+/** For how many ms a socket is paused after a chunk of this size. */
+export type Throttle = (bytes: number) => number
+
+export const clientThrottle = (isOn: () => boolean, monotonicMs: () => number): Throttle => {
+  let busyUntilMs = 0
+  return (bytes) => {
+    if (!isOn()) return 0
+    const now = monotonicMs()
+    const costMs = Math.max(bytes, CHUNK_BYTES_MIN) / BYTES_PER_MS
+    busyUntilMs = Math.min(Math.max(busyUntilMs, now) + costMs, now + PAUSE_MS_MAX)
+    return busyUntilMs - now
+  }
+}

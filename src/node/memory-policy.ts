@@ -1,0 +1,79 @@
+/**
+ * Decides, once a second, when a monitor releases memory: when it is idle after it has grown, and when it is near a limit. If a
+ * release leaves it near the limit, that is a shortage, which raises a health warning and throttles clients.
+ */
+import type { MemoryShortage } from '../service/health/memory.ts'
+
+export const CHECK_MS = 1000
+const MIB = 1 << 20
+
+/** As a share of one processor. */
+const IDLE_LOAD_MAX = 0.03
+const IDLE_CHECKS = 10
+/** Between two releases, unless memory grows near a limit. */
+const PAUSE_CHECKS = 60
+/** Growth since the last release that is worth another one. */
+const IDLE_GROWTH = 1.25
+const NEAR_GROWTH = 1.1
+/** Shares of the limit at which a shortage begins and ends. */
+const NEAR = 0.8
+const RELIEVED = 0.7
+/** A monitor exits when so many releases in a row leave it above monclave_memory_limit. Clients are throttled after the first. */
+const RELEASES_ABOVE_MAX = 2
+
+export type MemoryAction = 'DropCaches' | 'Collect' | 'Trim' | 'Exit'
+
+/** For successive checks. One collection compacts only a part of the heap. */
+const RELEASE: readonly (readonly MemoryAction[])[] = [
+  ['DropCaches', 'Collect'],
+  ['Trim', 'Collect'],
+  ['Collect'],
+  ['Trim'],
+]
+
+export interface MemorySample {
+  readonly bytes: number
+  /** The share of a processor that was used since the last check. */
+  readonly load: number
+  /** Infinity without such a limit. */
+  readonly optionBytes: number
+  readonly cgroupBytes: number
+}
+
+export class MemoryPolicy {
+  shortage: MemoryShortage | undefined
+  private idleChecks = 0
+  private checksSinceRelease = Infinity
+  /** The lowest use since the last release. */
+  private leastBytes = 0
+  private releasesAbove = 0
+
+  check(sample: MemorySample): readonly MemoryAction[] {
+    const { bytes, load, optionBytes, cgroupBytes } = sample
+    const limitBytes = Math.min(optionBytes, cgroupBytes)
+    this.idleChecks = load <= IDLE_LOAD_MAX ? this.idleChecks + 1 : 0
+    this.leastBytes = Math.min(this.leastBytes, bytes)
+    if (bytes < RELIEVED * limitBytes) this.shortage = undefined
+    if (bytes <= optionBytes) this.releasesAbove = 0
+    if (++this.checksSinceRelease === RELEASE.length) {
+      this.leastBytes = bytes
+      if (bytes >= NEAR * limitBytes || this.shortage !== undefined)
+        this.shortage = { bytes, limitBytes, limit: optionBytes <= cgroupBytes ? 'option' : 'cgroup' }
+      if (bytes > optionBytes && ++this.releasesAbove >= RELEASES_ABOVE_MAX) return ['Exit']
+    }
+    if (this.checksSinceRelease >= RELEASE.length && this.isReleaseDue(sample, limitBytes))
+      this.checksSinceRelease = 0
+    return RELEASE[this.checksSinceRelease] ?? []
+  }
+
+  private isReleaseDue({ bytes, optionBytes }: MemorySample, limitBytes: number): boolean {
+    const hasPaused = this.checksSinceRelease >= PAUSE_CHECKS
+    if (this.shortage !== undefined)
+      return hasPaused || bytes > Math.min(NEAR_GROWTH * this.leastBytes, optionBytes)
+    if (bytes >= NEAR * limitBytes) return true
+    return hasPaused && this.idleChecks >= IDLE_CHECKS && bytes > IDLE_GROWTH * this.leastBytes
+  }
+}
+
+export const exitReason = ({ bytes, optionBytes }: MemorySample): string =>
+  `this monitor needs ${Math.ceil(bytes / MIB)} MiB, and monclave_memory_limit is ${Math.floor(optionBytes / MIB)} MiB: raise the limit`

@@ -1,0 +1,50 @@
+/** How much memory this process uses, and how it returns unused memory to the system without a long pause. */
+import { readFileSync } from 'node:fs'
+import * as O from 'fp-ts/lib/Option.js'
+import koffi from 'koffi'
+
+/** Without the program's own file and libraries, which processes share. Source: proc_pid_status(5). */
+export const privateBytes = (): number => {
+  // Other systems lack the file, and it cannot be opened while all file descriptors are in use.
+  const status = O.toUndefined(O.tryCatch(() => readFileSync('/proc/self/status', 'latin1')))
+  const kib = /^RssAnon:\s+(\d+)/m.exec(status ?? '')?.[1]
+  return kib === undefined
+    ? O.getOrElse(() => 0)(O.tryCatch(() => process.memoryUsage.rss()))
+    : 1024 * Number(kib)
+}
+
+/** Undefined if this process lacks the function, as musl lacks `malloc_trim`. */
+const nativeFunction = (name: string, result: string, args: string[]) =>
+  O.toUndefined(O.tryCatch(() => koffi.load(null).func(name, result, args)))
+
+/** Node.js exports V8's functions for addons: its doc/api/addons.md, "Linking to libraries included with Node.js". */
+const loadNative = () => ({
+  isolate: nativeFunction('_ZN2v87Isolate10GetCurrentEv', 'void *', []),
+  pressure: nativeFunction('_ZN2v87Isolate26MemoryPressureNotificationENS_19MemoryPressureLevelE', 'void', [
+    'void *',
+    'int',
+  ]),
+  trim: nativeFunction('malloc_trim', 'int', ['size_t']),
+})
+
+let native: ReturnType<typeof loadNative> | undefined
+
+const inPool = (call: NonNullable<ReturnType<typeof nativeFunction>>, ...args: unknown[]): Promise<unknown> =>
+  new Promise((resolve) => void call.async(...args, resolve))
+
+const MODERATE_PRESSURE = 1
+
+/**
+ * Starts a garbage collection that compacts and shrinks the heap. It marks incrementally, whereas `gc()` would stop the monitor for
+ * a time that grows with the heap. Source: V8 include/v8-isolate.h Isolate::MemoryPressureNotification, which another thread may call.
+ */
+export const startCollection = async (): Promise<void> => {
+  const { isolate, pressure } = (native ??= loadNative())
+  if (isolate !== undefined && pressure !== undefined) await inPool(pressure, isolate(), MODERATE_PRESSURE)
+}
+
+/** Returns the free pages of the C library. Source: malloc_trim(3). */
+export const trimAllocator = async (): Promise<void> => {
+  const { trim } = (native ??= loadNative())
+  if (trim !== undefined) await inPool(trim, 0)
+}

@@ -77,7 +77,10 @@ const MAY_IMPORT = {
 // build.mjs bundles these into dist/, so they are not installed with the package.
 const BUNDLED = [
   'age-encryption',
-  'aws4fetch',
+  '@aws-sdk/client-s3',
+  '@smithy/core',
+  'http-proxy-agent',
+  'https-proxy-agent',
   'commander',
   'fp-ts',
   'io-ts',
@@ -189,6 +192,10 @@ module.exports = {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
-    enhancedResolveOptions: { extensions: ['.ts', '.js', '.json'] },
+    enhancedResolveOptions: {
+      extensions: ['.ts', '.js', '.json'],
+      exportsFields: ['exports'],
+      conditionNames: ['import', 'require', 'node', 'default'],
+    },
   },
 }

@@ -3,38 +3,49 @@
 (* `monclave recover`: a majority is lost, and one monitor goes on without *)
 (* it, under a monmap that no quorum has agreed on. Paxos is safe because  *)
 (* two quorums share a member. Here they do not, so safety rests on what   *)
-(* Recover requires, and src/backup/recover/verdict.ts checks.                *)
+(* Recover requires, and src/backup/recover/verdict.ts checks. Each guard  *)
+(* reads only the survivor's own state and the answers to its pings.       *)
 (***************************************************************************)
 EXTENDS MonPaxos
 
 VARIABLES
+  confirmed, \* the monitor whose pings are looked at, or None
+  claimed,   \* how many values were exposed when it sent them: the time that the command prints
   survivor,  \* the monitor that goes on, or None
   recovered  \* the values with which it goes on
 
-\* It was a member of the last quorum, and that quorum had brought it up to date.
-WasInLastQuorum(m) ==
+\* All members of its quorum answer a ping in its epoch. Epochs only grow, so none had a later one when it was sent.
+Answer(m) ==
+  /\ confirmed = None /\ mon[m].mode # "electing"
+  /\ (\A other \in mon[m].quorum : mon[other].epoch = mon[m].epoch) \/ Mutant("LeftEarlier")
+  /\ confirmed' = m /\ claimed' = exposed
+  /\ UNCHANGED <<vars, survivor, recovered>>
+
+\* Its quorum had brought it up to date. Whether there was a later quorum, it cannot know.
+IsUpToDate(m) ==
   /\ mon[m].mode # "electing"
-  /\ mon[m].epoch = Newest \/ Mutant("LeftEarlier")
   /\ mon[m].mode \notin {"leader.recovering", "peon.recovering"} \/ Mutant("NotUpToDate")
 
 \* A value that it has only accepted may have been acknowledged, so it counts as committed.
 Recover(m) ==
   /\ survivor = None
-  /\ WasInLastQuorum(m)
+  /\ confirmed = m /\ IsUpToDate(m)
   /\ survivor' = m
   /\ LET store == mon[m].store
      IN  recovered' = IF HasAccepted(store) /\ ~ Mutant("AcceptedDropped")
                       THEN Append(store.log, store.accepted.value) ELSE store.log
-  /\ UNCHANGED vars
+  /\ UNCHANGED <<vars, confirmed, claimed>>
 
 \* The others are dead for ever: after Recover, none of them takes a step.
 OldCluster ==
   /\ survivor = None \/ Mutant("OthersReturn")
   /\ Next
   /\ survivor # None => mon'[survivor].epoch = mon[survivor].epoch /\ mon'[survivor].store = mon[survivor].store
-  /\ UNCHANGED <<survivor, recovered>>
+  \* The command also claims that nobody else acknowledges anything from now on.
+  /\ claimed' = IF survivor # None /\ exposed' # exposed THEN exposed' ELSE claimed
+  /\ UNCHANGED <<confirmed, survivor, recovered>>
 
 RecoverSpec ==
-  /\ Init /\ survivor = None /\ recovered = <<>>
-  /\ [][OldCluster \/ \E m \in Ranks : Recover(m)]_<<vars, survivor, recovered>>
+  /\ Init /\ confirmed = None /\ claimed = 0 /\ survivor = None /\ recovered = <<>>
+  /\ [][OldCluster \/ \E m \in Ranks : Answer(m) \/ Recover(m)]_<<vars, confirmed, claimed, survivor, recovered>>
 =============================================================================

@@ -1,37 +1,57 @@
-/** The newest osdmap in the data folder of a stopped OSD, read with Ceph's own program. */
-import * as E from 'fp-ts/lib/Either.js'
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+/**
+ * The osdmaps in the data directory of a stopped OSD, read with Ceph's own program.
+ * Source: ceph doc/rados/troubleshooting/troubleshooting-mon.rst, Recovery using OSDs.
+ */
+import { execFile } from 'node:child_process'
+import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { STORE } from '../cli/mkfs.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import { osdMapOf } from '../map/osd-map/codec.ts'
-import type { OsdMap } from '../map/osd-map/osd-map.ts'
-import { systemError } from '../node/os/system-error.ts'
-import type { FullOsdmap } from './renew.ts'
+import { put, transactionOf } from '../store/transaction.ts'
+import { StoreView } from '../store/view.ts'
+import { about, messageOf, rightOf, type Say } from './errors.ts'
+import { type Maps, mapsIn } from './history.ts'
+import type { Scope } from './scope.ts'
 
 const TOOL = 'ceph-objectstore-tool'
+const OUTPUT_BYTES_MAX = 64 << 20
 
-/** Errors: a sentence. */
-export const osdmapIn = (folder: string): E.Either<string, FullOsdmap> => {
-  const place = mkdtempSync(join(tmpdir(), 'osdmap-'))
-  const file = join(place, 'osdmap')
-  const { error, status, stderr } = spawnSync(
-    TOOL,
-    ['--data-path', folder, '--no-mon-config', '--op', 'get-osdmap', '--file', file],
-    { encoding: 'utf8' },
+const run = (directory: string, ...op: readonly string[]): Promise<void> =>
+  new Promise((resolve, reject) => {
+    const args = ['--data-path', directory, '--no-mon-config', '--op', ...op]
+    execFile(TOOL, args, { maxBuffer: OUTPUT_BYTES_MAX }, (error, _, stderr) => {
+      if (error === null) resolve()
+      else if (error.code === 'ENOENT')
+        reject(new Error(`${TOOL} is missing: it is in Ceph's package ceph-osd`))
+      else reject(new Error(stderr.trim() || error.message))
+    })
+  })
+
+export const readOsd = async (
+  scope: Scope,
+  directory: string,
+  fsid: string,
+  say: Say,
+): Promise<Maps & { readonly osd: number }> => {
+  say(`reading the osdmaps in ${directory}`)
+  const scratch = scope.temporary(mkdtempSync(join(tmpdir(), 'osdmaps-')))
+  await run(directory, 'get-osdmap', '--file', join(scratch, 'osdmap')).catch(
+    about(`${directory} cannot be read as the data directory of a stopped OSD`),
   )
-  const bytes = systemError(() => readFileSync(file))
-  rmSync(place, { recursive: true })
-  if (error !== undefined)
-    return E.left(`${TOOL} cannot be started (${error.message}): it is in Ceph's package ceph-osd`)
-  if (status !== 0 || E.isLeft(bytes))
-    return E.left(
-      `${folder} cannot be read: ${stderr.trim()}\nis the OSD stopped, and is this its data folder?`,
-    )
-  return E.bimap(
-    (why: Parameters<typeof describeDecodeError>[0]) =>
-      `the osdmap in ${folder}: ${describeDecodeError(why)}`,
-    (map: OsdMap) => ({ map, bytes: bytes.right }),
-  )(osdMapOf(bytes.right))
+  const bytes = readFileSync(join(scratch, 'osdmap'))
+  const map = rightOf(osdMapOf(bytes), (why) => `the osdmap in ${directory}: ${describeDecodeError(why)}`)
+  if (map.fsid !== fsid)
+    throw new Error(`the OSD in ${directory} is of cluster ${map.fsid}, and the monitor of ${fsid}`)
+  const all = await run(directory, 'update-mon-db', '--mon-store-path', scratch)
+    .then(async () => StoreView.over((await scope.open(join(scratch, STORE))).disk))
+    .catch((error: unknown) => {
+      say(`only the newest osdmap in ${directory} can be read: ${messageOf(error)}`)
+      return StoreView.empty
+    })
+  const maps = mapsIn(all.apply(transactionOf([put('osdmap', `full_${map.epoch}`, bytes)])), directory)
+  // An OSD trims no map that the monitors keep. Source: ceph src/osd/OSD.cc OSD::trim_maps.
+  const neededFrom = all === StoreView.empty ? 0 : (maps.starts[0] ?? 0)
+  return { ...maps, neededFrom, osd: Number(readFileSync(join(directory, 'whoami'), 'utf8')) }
 }

@@ -2,7 +2,7 @@
  * Makes the store of a backup, or of a monitor that has lost its majority, one from which a monitor can go on, although the
  * cluster may have done so since.
  *
- *   osdmap    the newest one of the OSDs, with its own epoch: so the monitor still notices an OSD that has a newer one
+ *   osdmap    the history of the store and the OSDs, with its own epochs: so the monitor notices an OSD that has a newer one
  *   others    daemons ignore maps that are not newer than theirs, so the next numbers are far above the last ones
  *   monmap    only those that are left: the lost ones must not be waited for
  *   Paxos     no earlier versions: a new monitor must copy the store, and not repeat what led to the backup. A value that was not
@@ -11,19 +11,20 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { finished } from '../base/work.ts'
 import { decodeFrom } from '../codec/reader.ts'
-import { utimeOfMs } from '../codec/type/utime.ts'
+import { msOfUtime, utimeOfMs } from '../codec/type/utime.ts'
 import { encoded } from '../codec/writer.ts'
 import { authIncrementalsWork } from '../auth/auth-version.ts'
 import { type FsMap, fsMapBytes } from '../map/fs-map/fs-map.ts'
-import { decodeMgrMap, type MgrMap, mgrMapBytes } from '../map/mgr-map/mgr-map.ts'
+import { decodeMgrMap, mgrMapBytes } from '../map/mgr-map/mgr-map.ts'
 import { removeMon } from '../map/mon-map/edit.ts'
-import type { MonMap } from '../map/mon-map/mon-map.ts'
+import type { MonInfo, MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { lostMonitorsOp } from '../monitor/quorum/lost-majority.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
-import type { ServiceName } from '../service/contract.ts'
 import { deltaBytes } from '../service/kv/delta.ts'
-import { readFsMap } from '../service/mdsmap/read-fs-map.ts'
+import { KV_PREFIX } from '../service/kv/state.ts'
+import { AWAITED, HELD, RESTORED_EPOCH_MIN, UNCONFIRMED } from '../service/osdmap/restored.ts'
+import { describeStoreError, type Kv } from '../store/kv.ts'
 import { encodeCreatingPgs, NO_CREATING_PGS } from '../service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import {
   erase,
@@ -36,9 +37,14 @@ import {
 } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 import { newMonMapOps } from '../cli/monmap-file.ts'
+import { contentsOf } from './contents.ts'
+import { rightOf, type Say } from './errors.ts'
+import { boundOps, epochOps } from './history.ts'
+import type { Findings } from './preflight.ts'
+import { FORK_KEY } from './timeline.ts'
 
 /** More versions than a cluster makes between two backups. */
-const AHEAD = 10_000n
+const AHEAD = BigInt(RESTORED_EPOCH_MIN)
 /**
  * Statistics have a new version every two seconds, and a client's `statfs` waits for the last one that it has seen.
  * Source: ceph src/osdc/Objecter.cc Objecter::_fs_stats_submit.
@@ -46,31 +52,84 @@ const AHEAD = 10_000n
 const STATS_AHEAD = 100_000_000n
 /** Clients keep their global ids, and no other may get one of them. */
 const GLOBAL_IDS_AHEAD = 1_000_000n
+/** Keeps epochs within 32 bits whatever the clock says. */
+const AGE_MS_MAX = 10 * 365 * 86_400_000
+const EPOCHS_PER_LINE = 200
 
-/** An osdmap, and its bytes as an OSD has them. */
-export interface FullOsdmap {
-  readonly map: OsdMap
-  readonly bytes: Buffer
-}
-
-interface Restored {
+export interface Renewal extends Findings {
   /** The monitors that go on. */
   readonly names: readonly string[]
-  readonly monmap: MonMap
-  /** From the OSDs, if it is newer than that of the backup. */
-  readonly osdmap: FullOsdmap | undefined
-  readonly maxGlobalId: bigint
+  /** Lost monitors that are not in the monmap. */
+  readonly further: readonly MonInfo[]
+  /** Other stores of the cluster, whose numbers daemons and clients may have seen. */
+  readonly later: readonly StoreView[]
+  readonly isOfVault: boolean
   readonly nowMs: number
 }
 
-export const renewal = (store: StoreView, restored: Restored): readonly Op[] => [
-  ...paxosAhead(store),
-  ...monmapAlone(store, restored),
-  ...(restored.osdmap === undefined ? [] : newestOsdmap(restored.osdmap)),
-  ...mapsAhead(store),
-  ...countersAhead(store),
-  ...globalIdsAhead(store, restored.maxGlobalId),
-]
+/** Writes the missing osdmaps, and then all else in one transaction, after `first`. `store` is what `kv` has with `first`. */
+export const renew = async (
+  kv: Kv,
+  store: StoreView,
+  order: Renewal,
+  first: readonly Op[],
+  say: Say,
+): Promise<void> => {
+  const last = [...first, ...renewal(store, order)]
+  let count = 0
+  for (const ops of epochOps(order.history)) {
+    rightOf(await kv.commit(transactionOf(ops), { sync: false })(), describeStoreError)
+    if (++count % EPOCHS_PER_LINE === 0) say(`${count} osdmaps written`)
+  }
+  rightOf(await kv.commit(transactionOf(last), { sync: true })(), describeStoreError)
+}
+
+/** The next version of a prefix. */
+type Ahead = (prefix: string, step?: bigint) => bigint
+
+const highest = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) => (a > b ? a : b))
+
+/**
+ * Numbers go beyond those of every store at hand. An earlier restore of the same backup may have left none, so they also grow with
+ * the age of the monmap: versions by one a second, global ids by a thousand.
+ */
+export const renewal = (store: StoreView, order: Renewal): readonly Op[] => {
+  const { monmap, osdmap, maxGlobalId } = contentsOf(store)
+  const { history, later, nowMs } = order
+  const ageMs = BigInt(Math.floor(Math.min(Math.max(0, nowMs - msOfUtime(monmap.lastChanged)), AGE_MS_MAX)))
+  const ahead: Ahead = (prefix, step = AHEAD) =>
+    step +
+    highest([
+      store.u64(prefix, 'last_committed') + ageMs / 1000n,
+      ...later.map((one) => one.u64(prefix, 'last_committed')),
+    ])
+  return [
+    ...paxosAhead(ahead),
+    ...monmapAlone(monmap, order, ahead),
+    ...boundOps(store, history),
+    ...(history.newest.epoch === osdmap.epoch ? [] : [allCreated(history.newest)]),
+    ...marks(store, order),
+    ...mapsAhead(store, order.fsMap, ahead),
+    ...countersAhead(store, ahead),
+    ...globalIdsAhead(
+      store,
+      highest([maxGlobalId + ageMs, ...later.map((one) => contentsOf(one).maxGlobalId)]),
+    ),
+  ]
+}
+
+const marks = (store: StoreView, { history, awaited, held, isOfVault }: Renewal): readonly Op[] => {
+  const mark = (key: string, value: number | bigint): Op => put(KV_PREFIX, key, Buffer.from(String(value)))
+  const waiting = awaited.length === 0 ? [] : [UNCONFIRMED, ...awaited.map((osd) => `${AWAITED}${osd}`)]
+  return [
+    ...[UNCONFIRMED, HELD, FORK_KEY]
+      .flatMap((start) => [...store.keys(KV_PREFIX, start)])
+      .map((key) => erase(KV_PREFIX, key)),
+    ...waiting.map((key) => mark(key, history.newest.epoch)),
+    ...held.map((osd) => mark(`${HELD}${osd}`, history.first)),
+    ...(isOfVault ? [] : [mark(FORK_KEY, store.u64(PAXOS_PREFIX, 'last_committed'))]),
+  ]
+}
 
 /** Versions have decimal numbers as their keys; all other keys begin with letters. */
 const noVersions = (prefix: string): Op => eraseRange(prefix, '0', ':')
@@ -82,17 +141,13 @@ const onlyVersion = (prefix: string, version: bigint, bytes: Buffer): readonly O
   putU64(prefix, 'last_committed', version),
 ]
 
-const paxosAhead = (store: StoreView): readonly Op[] => [
-  ...onlyVersion(
-    PAXOS_PREFIX,
-    store.u64(PAXOS_PREFIX, 'last_committed') + AHEAD,
-    transactionBytes(transactionOf([])),
-  ),
+const paxosAhead = (ahead: Ahead): readonly Op[] => [
+  ...onlyVersion(PAXOS_PREFIX, ahead(PAXOS_PREFIX), transactionBytes(transactionOf([]))),
   erase(PAXOS_PREFIX, 'pending_v'),
   erase(PAXOS_PREFIX, 'pending_pn'),
 ]
 
-const monmapAlone = (store: StoreView, { names, monmap, nowMs }: Restored): readonly Op[] => {
+const monmapAlone = (monmap: MonMap, { names, further, nowMs }: Renewal, ahead: Ahead): readonly Op[] => {
   const others = monmap.ranks.filter((other) => !names.includes(other))
   // There are no other monitors that could still know a removed rank.
   const alone = {
@@ -100,59 +155,35 @@ const monmapAlone = (store: StoreView, { names, monmap, nowMs }: Restored): read
     removedRanks: new Set<number>(),
     lastChanged: utimeOfMs(nowMs),
   }
-  const lost = [...monmap.mons.values()].filter(({ name }) => others.includes(name))
+  const lost = [...monmap.mons.values()].filter(({ name }) => others.includes(name)).concat(further)
   return [
-    ...newMonMapOps(alone, store.u64('monmap', 'last_committed') + AHEAD),
+    ...newMonMapOps(alone, ahead('monmap')),
     ...(lost.length === 0 ? [] : [lostMonitorsOp(lost, nowMs)]),
   ]
 }
 
-/** Makes this the first and last osdmap of a store. */
-export const onlyOsdmap = ({ map, bytes }: FullOsdmap): readonly Op[] => {
-  const epoch = BigInt(map.epoch)
-  return [
-    noVersions('osdmap'),
-    eraseRange('osdmap', 'full_', 'full`'),
-    erase('osdmap', 'osdmap_manifest'),
-    put('osdmap', `full_${epoch}`, bytes),
-    putU64('osdmap', 'full_latest', epoch),
-    putU64('osdmap', 'first_committed', epoch),
-    putU64('osdmap', 'last_committed', epoch),
-  ]
-}
-
 /** All pools count as created: an OSD that is told to create a placement group whose data is elsewhere may begin an empty one. */
-const newestOsdmap = ({ map, bytes }: FullOsdmap): readonly Op[] => {
+const allCreated = (map: OsdMap): Op => {
   const creating = { ...NO_CREATING_PGS, lastScanEpoch: map.epoch, createdPools: new Set(map.pools.keys()) }
-  return [
-    ...onlyOsdmap({ map, bytes }),
-    put(
-      'osd_pg_creating',
-      'creating',
-      encoded((w) => encodeCreatingPgs(w, creating)),
-    ),
-  ]
+  return put(
+    'osd_pg_creating',
+    'creating',
+    encoded((w) => encodeCreatingPgs(w, creating)),
+  )
 }
 
-const mapsAhead = (store: StoreView): readonly Op[] => [
-  ...mapAhead(store, 'mdsmap', (bytes, epoch) =>
-    E.map((map: FsMap) => fsMapBytes(withEpoch(map, epoch)))(readFsMap(bytes)),
-  ),
-  ...mapAhead(store, 'mgr', (bytes, epoch) =>
-    E.map((map: MgrMap) => mgrMapBytes({ ...map, epoch }))(decodeFrom(decodeMgrMap, bytes)),
-  ),
-]
-
-const mapAhead = (
-  store: StoreView,
-  service: ServiceName,
-  renumbered: (bytes: Buffer, epoch: number) => E.Either<unknown, Buffer>,
-): readonly Op[] => {
-  const last = store.u64(service, 'last_committed')
-  const before = store.get(service, last.toString())
-  if (before === undefined) return []
-  const after = renumbered(before, Number(last + AHEAD))
-  return E.isLeft(after) ? [] : onlyVersion(service, last + AHEAD, after.right)
+const mapsAhead = (store: StoreView, fsMap: FsMap | undefined, ahead: Ahead): readonly Op[] => {
+  const [mds, mgr] = [ahead('mdsmap'), ahead('mgr')]
+  const mgrMap = decodeFrom(
+    decodeMgrMap,
+    store.get('mgr', store.u64('mgr', 'last_committed').toString()) ?? Buffer.alloc(0),
+  )
+  return [
+    ...(fsMap === undefined ? [] : onlyVersion('mdsmap', mds, fsMapBytes(withEpoch(fsMap, Number(mds))))),
+    ...(E.isLeft(mgrMap)
+      ? []
+      : onlyVersion('mgr', mgr, mgrMapBytes({ ...mgrMap.right, epoch: Number(mgr) }))),
+  ]
 }
 
 /** Metadata servers compare the epoch of their own file system. */
@@ -165,17 +196,17 @@ const withEpoch = (map: FsMap, epoch: number): FsMap => ({
 })
 
 /** Managers and clients are told of changes since the version that they know. */
-const countersAhead = (store: StoreView): readonly Op[] => {
+const countersAhead = (store: StoreView, ahead: Ahead): readonly Op[] => {
   const config = store.u64('config', 'last_committed')
   const kv = store.u64('kv', 'last_committed')
   const stats = store.u64('mgrstat', 'last_committed')
   const lastStats = store.get('mgrstat', stats.toString())
   return [
-    ...(lastStats === undefined ? [] : onlyVersion('mgrstat', stats + STATS_AHEAD, lastStats)),
+    ...(lastStats === undefined ? [] : onlyVersion('mgrstat', ahead('mgrstat', STATS_AHEAD), lastStats)),
     ...(config === 0n
       ? []
-      : ['first_committed', 'last_committed'].map((key) => putU64('config', key, config + AHEAD))),
-    ...(kv === 0n ? [] : onlyVersion('kv', kv + AHEAD, deltaBytes(new Map()))),
+      : ['first_committed', 'last_committed'].map((key) => putU64('config', key, ahead('config')))),
+    ...(kv === 0n ? [] : onlyVersion('kv', ahead('kv'), deltaBytes(new Map()))),
   ]
 }
 

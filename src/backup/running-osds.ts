@@ -1,119 +1,84 @@
 /**
- * The newest osdmap of running OSDs. An OSD answers a request for a placement group that it does not have with the maps after the
- * sender's epoch; for epoch 0, with a full one. The ticket is made from the rotating keys in the store, which OSDs accept for two
- * to three hours.
+ * The osdmaps of running OSDs. An OSD answers a request for a placement group that it does not have with the maps after the
+ * sender's epoch, but at most with the last osd_map_share_max_epochs; for epoch 0, with a full one.
  *
  * Source: ceph src/osd/OSD.cc OSD::ShardedOpWQ::_process, OSDService::send_incremental_map; src/messages/MOSDOp.h.
  */
-import * as E from 'fp-ts/lib/Either.js'
-import { randomBytes } from 'node:crypto'
-import { authorizerNoneClient, serviceAuthorizerClient } from '../auth/cephx/client.ts'
-import { AUTH_METHOD } from '../auth/contract.ts'
-import { NO_KEY } from '../auth/crypto-key.ts'
-import { keyMapOf } from '../auth/entity-auth.ts'
-import { MON_ENTITY } from '../auth/key-server.ts'
-import { type Caller, PeerLink } from '../client/peer-link.ts'
-import { BLANK_ADDR, withNonce, withType } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { unpackAddrs } from '../codec/type/packed-addrs.ts'
 import { encodeShardPgId } from '../codec/type/pg.ts'
 import { encoded } from '../codec/writer.ts'
-import type { Options } from '../config/options.ts'
-import { applyIncremental } from '../map/osd-map/apply.ts'
-import { osdMapBytes, osdMapChecksum, osdMapOf } from '../map/osd-map/codec.ts'
-import { fullCrcOf, incrementalOf } from '../map/osd-map/incremental-codec.ts'
 import { osdIds, osdIsUp, type OsdMap, osdOf } from '../map/osd-map/osd-map.ts'
+import type { MOSDMap } from '../message/osd-map.ts'
 import { PRIORITY, type RawMessage } from '../message/raw.ts'
-import { authOptions } from '../service/auth/auth-options.ts'
-import type { Contents } from './restore/backup.ts'
-import type { FullOsdmap } from './renew.ts'
+import { isListening } from './alive.ts'
+import type { AskDaemon } from './daemon-link.ts'
+import type { Maps } from './history.ts'
+import { osdNames } from './text.ts'
 
 /** OSDs pass new maps on to each other within seconds, so a sample is enough. */
 const ASKED_MAX = 32
-const ANSWER_MS_MAX = 3000
-
-/** A ticket needs the capabilities of its holder, not its key, and an OSD shares maps with any holder. */
-const WITHOUT_RIGHTS = keyMapOf([{ name: MON_ENTITY, auth: { key: NO_KEY, caps: new Map() } }])
 
 export interface Survey {
-  /** Undefined unless an OSD has given a newer map. */
-  readonly newest: (FullOsdmap & { readonly from: string }) | undefined
-  /** The highest epoch that an OSD has named; 0 when none has answered. */
-  readonly epoch: number
   readonly asked: number
-  readonly silent: readonly number[]
+  readonly answers: readonly (Maps & { readonly osd: number })[]
+  readonly unreachable: readonly number[]
+  /** They accept connections, but give no maps. */
+  readonly listening: readonly number[]
 }
 
-export const askOsds = async (contents: Contents, options: Options): Promise<Survey> => {
-  const { osdmap } = contents
+const mapsOf = (osd: number, replies: readonly MOSDMap[]): Survey['answers'][number] => {
+  const fulls = new Map(replies.flatMap((reply) => [...reply.fulls]))
+  const incrementals = new Map(replies.flatMap((reply) => [...reply.incrementals]))
+  return {
+    osd,
+    name: `osd.${osd}`,
+    starts: [...fulls.keys()].sort((a, b) => a - b),
+    neededFrom: 0,
+    last: Math.max(0, ...replies.map(({ newest }) => newest)),
+    full: (epoch) => fulls.get(epoch),
+    incremental: (epoch) => incrementals.get(epoch),
+  }
+}
+
+export const askOsds = async (osdmap: OsdMap, ask: AskDaemon): Promise<Survey> => {
   const up = osdIds(osdmap).filter((osd) => osdIsUp(osdmap, osd))
   const asked = up.filter((_, i) => i % Math.ceil(up.length / ASKED_MAX) === 0)
-  const mapsOf = mapsAsker(contents, options)
-  const epochs = await Promise.all(
-    asked.map(async (osd) => (await mapsOf(osd, osdmap.epoch - 1))?.newest ?? 0),
-  )
-  const epoch = Math.max(0, ...epochs)
-  const osd = asked[epochs.indexOf(epoch)] ?? -1
-  let map = osdmap
-  // Each answer has some dozens of epochs.
-  while (map.epoch < epoch) {
-    const before = map
-    for (const since of [map.epoch, 0]) {
-      const answer = map === before ? await mapsOf(osd, since) : undefined
-      if (answer !== undefined)
-        map = advanced(map, answer.fulls.values(), (next) => answer.incrementals.get(next))
-    }
-    if (map === before) break
-  }
-  const newest = map === osdmap ? undefined : { map, bytes: osdMapBytes(map), from: `osd.${osd}` }
-  return { newest, epoch, asked: asked.length, silent: asked.filter((_, i) => epochs[i] === 0) }
-}
-
-/** The newest map that follows from `known`, these full maps and incrementals, and has the checksum that its maker gave it. */
-export const advanced = (
-  known: OsdMap,
-  fulls: Iterable<Buffer>,
-  incrementalTo: (epoch: number) => Buffer | undefined,
-): OsdMap => {
-  let map = known
-  for (const bytes of fulls) {
-    const full = osdMapOf(bytes)
-    if (E.isLeft(full) || full.right.fsid !== known.fsid || full.right.epoch <= map.epoch) continue
-    if (osdMapBytes(full.right).equals(bytes)) map = full.right
-  }
-  for (let bytes = incrementalTo(map.epoch + 1); bytes !== undefined; bytes = incrementalTo(map.epoch + 1)) {
-    const inc = incrementalOf(bytes)
-    if (E.isLeft(inc) || inc.right.epoch !== map.epoch + 1) break
-    const next = applyIncremental(map, inc.right)
-    if (E.isLeft(next) || osdMapChecksum(next.right) !== fullCrcOf(bytes)) break
-    map = next.right
-  }
-  return map
-}
-
-// An OSD remembers what it has sent on a connection, so each question has its own.
-const mapsAsker =
-  ({ osdmap, monmap, keys }: Contents, options: Options) =>
-  async (osd: number, since: number) => {
-    const auth = authOptions(options, monmap.ciphers)
-    const caller: Caller = {
-      type: ENTITY_TYPE.client,
-      addrs: [withNonce(withType(BLANK_ADDR, 'any'), randomBytes(4).readUInt32LE())],
-      authorizer: (event) =>
-        auth.clusterMethods[0] === AUTH_METHOD.none
-          ? authorizerNoneClient(MON_ENTITY, 0n, auth.monClusterModes)
-          : serviceAuthorizerClient({ data: keys, keyring: WITHOUT_RIGHTS }, auth, ENTITY_TYPE.osd, event),
-    }
-    const link = new PeerLink(caller, {
-      type: ENTITY_TYPE.osd,
-      addrs: unpackAddrs(osdOf(osdmap, osd).clientAddrs),
-    })
-    const answer = await link.ask(emptyRead(since), ANSWER_MS_MAX, (m) =>
-      m._tag === 'MOSDMap' ? m : undefined,
+  const addrsOf = (osd: number) => unpackAddrs(osdOf(osdmap, osd).clientAddrs)
+  const since = (osd: number, epoch: number): Promise<MOSDMap | undefined> =>
+    ask({ type: ENTITY_TYPE.osd, addrs: addrsOf(osd) }, emptyRead(epoch), (m) =>
+      m._tag === 'MOSDMap' && m.fsid === osdmap.fsid ? m : undefined,
     )
-    await link.close()
-    return E.isRight(answer) ? answer.right : undefined
+  const found = await Promise.all(
+    asked.map(async (osd) => {
+      const reply = await since(osd, osdmap.epoch - 1)
+      return { osd, reply, isThere: reply !== undefined || (await isListening(addrsOf(osd))) }
+    }),
+  )
+  const answered = found.flatMap(({ osd, reply }) =>
+    reply === undefined ? [] : [{ osd, reply, replies: [reply] }],
+  )
+  const [best] = answered.toSorted((a, b) => b.reply.newest - a.reply.newest)
+  if (best !== undefined && best.reply.newest > osdmap.epoch) {
+    const endOf = ({ fulls, incrementals }: MOSDMap): number =>
+      Math.max(0, ...fulls.keys(), ...incrementals.keys())
+    // Each reply has some dozens of epochs.
+    for (let end = endOf(best.reply); end < best.reply.newest;) {
+      const next = await since(best.osd, end)
+      if (next === undefined || endOf(next) <= end) break
+      best.replies.push(next)
+      end = endOf(next)
+    }
+    const full = await since(best.osd, 0)
+    if (full !== undefined) best.replies.push(full)
   }
+  return {
+    asked: asked.length,
+    answers: answered.map(({ osd, replies }) => mapsOf(osd, replies)),
+    unreachable: found.filter(({ isThere }) => !isThere).map(({ osd }) => osd),
+    listening: found.filter(({ reply, isThere }) => isThere && reply === undefined).map(({ osd }) => osd),
+  }
+}
 
 const OSD_OP = { type: 42, version: 8, compat: 3 }
 const FLAG_READ = 0x10
@@ -142,9 +107,12 @@ const emptyRead = (epoch: number): RawMessage => {
 }
 
 /** What the running OSDs have said, for people. */
-export const printSurvey = ({ asked, silent, epoch }: Survey): string =>
+export const printSurvey = ({ asked, answers, unreachable, listening }: Survey): string =>
   asked === 0
     ? 'none was up'
-    : `${asked - silent.length} of ${asked} that were asked have answered` +
-      (epoch === 0 ? '' : `, with osdmaps up to ${epoch}`) +
-      (silent.length === 0 ? '' : `; silent: osd.${silent.join(', osd.')}`)
+    : `${answers.length} of ${asked} that were asked have answered` +
+      (answers.length === 0 ? '' : `, with osdmaps up to ${Math.max(...answers.map(({ last }) => last))}`) +
+      (unreachable.length === 0 ? '' : `; not reachable: ${osdNames(unreachable)}`) +
+      (listening.length === 0
+        ? ''
+        : `; reachable, but hanging, restarted, behind or refusing the store's keys: ${osdNames(listening)}`)

@@ -4,16 +4,17 @@
  * made more epochs than the OSDs know, they obey its map, and delete every pool that it lacks.
  *
  * So the leader makes no new osdmap while there is such an OSD. Commands are answered with the reason; messages wait.
- * `monclave_accept_older_osdmap` names the OSDs whose maps may be lost.
+ * `monclave_accept_older_osdmap` names the OSDs whose maps may be lost. A store that knows that it was restored does not wait
+ * to be contradicted: see service/osdmap/restored.ts.
  *
  * Differs (safe): Ceph does not compare these epochs.
  * Source: ceph src/osd/OSD.cc OSD::handle_osd_map, OSD::ms_handle_connect, which sends an epoch in each new session.
  */
-import { listOf } from '../base/text.ts'
 import { osdExists } from '../map/osd-map/osd-map.ts'
-import type { Request } from '../service/contract.ts'
+import type { Request, ServicePendings } from '../service/contract.ts'
 import { olderOsdmap, type OsdsAhead } from '../service/health/older-osdmap.ts'
-import { parseOsdId } from '../service/osdmap/osd/osd-id.ts'
+import { withChanges } from '../service/kv/state.ts'
+import { acceptedOsds, AWAITED, isMarked, NOT_CONFIRMED, UNCONFIRMED } from '../service/osdmap/restored.ts'
 import type { MonitorState } from './state.ts'
 import type { Turn } from './turn.ts'
 
@@ -28,19 +29,33 @@ export const noteNewerMap = (turn: Turn<'request'>, { session }: Request, epoch:
   turn.log(0, `osd.${osd} has osdmap ${epoch}, and the newest here is ${map.epoch}`)
 }
 
+/**
+ * The change for an awaited OSD that reports its epoch. The request must have been readable, so that the store has that epoch.
+ * Source: spec/MonRestore.tla Confirm.
+ */
+export const confirmationIn = (
+  state: MonitorState,
+  { message, session }: Request,
+): Pick<ServicePendings, 'kv'> | undefined => {
+  if ((message._tag !== 'MOSDBoot' && message._tag !== 'MOSDBeacon') || !isMarked(state, UNCONFIRMED))
+    return undefined
+  const key = `${AWAITED}${session.num}`
+  return state.pendings !== undefined && isMarked(state, key)
+    ? { kv: withChanges(state.pendings.kv, [[key, undefined]]) }
+    : undefined
+}
+
 /** The OSDs that are ahead and not accepted as such. */
 export const osdsAheadOf = ({ osdsAhead, services, config }: MonitorState): OsdsAhead => {
   if (osdsAhead.size === 0) return osdsAhead
-  const accepted = new Set(listOf(config.options.string('monclave_accept_older_osdmap')).map(parseOsdId))
+  const accepted = acceptedOsds(config.options)
   const { epoch } = services.osdmap.map
   return new Map([...osdsAhead].filter(([osd, its]) => its > epoch && !accepted.has(osd)))
 }
 
 /** Why no osdmap may be made now; undefined when it may. */
 export const whyNoOsdmap = (state: MonitorState): string | undefined => {
-  if (state.osdsAhead.size === 0) return undefined
   const ahead = osdsAheadOf(state)
-  return ahead.size === 0
-    ? undefined
-    : `${olderOsdmap(ahead, state.services.osdmap.map.epoch)}: see ceph health detail`
+  if (ahead.size > 0) return `${olderOsdmap(ahead, state.services.osdmap.map.epoch)}: see ceph health detail`
+  return isMarked(state, UNCONFIRMED) ? `${NOT_CONFIRMED}: see ceph health detail` : undefined
 }

@@ -52,6 +52,8 @@ export interface OpenOptions {
   readonly create: boolean
   /** Reads the database as it is now, even while another process has it open. Every write fails. */
   readonly readOnly?: boolean
+  /** Fails at any damage to the write-ahead log, instead of reading up to it. */
+  readonly isStrict?: boolean
 }
 
 /** Opens the database in folder `path`. */
@@ -59,13 +61,14 @@ export const openRocksDb =
   (
     library: RocksdbLibrary,
     path: string,
-    { create, readOnly = false }: OpenOptions,
+    { create, readOnly = false, isStrict = false }: OpenOptions,
   ): TE.TaskEither<Error, RocksDb> =>
   async () => {
+    const recovery = isStrict ? ';wal_recovery_mode=kAbsoluteConsistency' : ''
     const [base, options] = [library.optionsCreate(), library.optionsCreate()]
     const cache = library.addCache(base, BLOCK_CACHE_BYTES)
     const set = checked(library, (error) => {
-      library.optionsFromText(base, `${OPTIONS};create_if_missing=${create}`, options, error)
+      library.optionsFromText(base, `${OPTIONS};create_if_missing=${create}${recovery}`, options, error)
     })
     library.optionsDestroy(base)
     const db = E.isLeft(set)

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { known } from '../../src/base/assert.ts'
 import { extractBackup, isOfEngine } from '../../src/backup/restore/engine-backup.ts'
-import { madeMsOf } from '../../src/backup/restore/backup.ts'
+import { rightOf } from '../../src/backup/errors.ts'
+import { readManifest } from '../../src/backup/make/manifest.ts'
 import { cached, cacheFolders } from '../../src/node/cache-folder.ts'
 import { openKv } from '../../src/node/open-kv.ts'
 import { rocksdbLibrary } from '../../src/node/rocksdb.ts'
@@ -62,12 +63,18 @@ describe('a backup in the format of Ceph 21', () => {
     const path = join(folder, 'data')
     assert.deepEqual(await extract(), { _tag: 'Right', right: path })
     assert.equal(readFileSync(join(path, 'keyring'), 'utf8'), 'key')
-    assert.ok(Math.abs(madeMsOf(path) - Date.now()) < 60_000)
+    assert.ok(Math.abs(Date.parse(rightOf(await readManifest(path)).made) - Date.now()) < 60_000)
     const kv = await right(openKv(join(path, 'store.db'), { create: false }))
     assert.deepEqual(
       entriesOf(kv).map(([, value]) => value.toString()),
       ['second'],
     )
     await right(kv.close)
+  })
+
+  it('is refused if the newest is damaged, and not replaced by the one before', async () => {
+    writeFileSync(join(backups, 'keyring.1'), 'key')
+    writeFileSync(join(backups, 'meta', '2'), 'damaged')
+    assert.match(JSON.stringify(await extract()), /backup 2 is damaged/)
   })
 })

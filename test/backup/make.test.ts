@@ -98,6 +98,22 @@ describe('a backup', () => {
     assert.deepEqual(readdirSync(target()).sort(), [backupName('a', foreign), backupName('a', NOON)])
   })
 
+  it('is the only thing that is removed: no directory without its manifest, and none in which a monitor has run', async () => {
+    const { made } = await run({}, NOON - HOUR)
+    await right((await right(openKv(join(made?.path ?? '', 'store.db'), { create: false }))).close)
+    for (const name of ['a-2025-12-01', 'a-2025-12-02.unfinished', backupName('a', 0)])
+      mkdirSync(join(target(), name))
+    const before = readdirSync(target()).sort()
+    await run({ keep: { last: 1, hourly: 0, daily: 0 } })
+    assert.deepEqual(readdirSync(target()).sort(), [...before, backupName('a', NOON)])
+  })
+
+  it('is the newest one also after the clock went back', async () => {
+    await run({}, NOON + HOUR)
+    await run({ keep: { last: 1, hourly: 0, daily: 0 } })
+    assert.deepEqual(readdirSync(target()), [backupName('a', NOON)])
+  })
+
   it('is a whole data folder with every finished commit, and commits continue', async () => {
     await write('1')
     const running = run()

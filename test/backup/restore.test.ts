@@ -1,10 +1,11 @@
 /** What a monitor finds in the store of a restored backup; test/interop/restore.test.ts has the whole command, with an OSD. */
 import assert from 'node:assert/strict'
+import { epochOps, mapsIn } from '../../src/backup/history.ts'
+import { joinHistories } from '../../src/backup/preflight.ts'
 import { renewal } from '../../src/backup/renew.ts'
 import { newMonMapOps } from '../../src/cli/monmap-file.ts'
 import { removeMon } from '../../src/map/mon-map/edit.ts'
 import type { MonMap } from '../../src/map/mon-map/mon-map.ts'
-import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { put, putU64, transactionBytes, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
@@ -35,8 +36,10 @@ describe('the store of a restored backup', () => {
   })
 
   it('lets its monitor go on alone, with the newest osdmap and with higher numbers for all else', () => {
-    const { monmap, services } = stateOf(0)
+    const { services, store: newest } = stateOf(0)
     const { map } = services.osdmap
+    const history = joinHistories({ name: 'backup', store: backup }, [mapsIn(newest, 'osd.0')], false)
+    const epochs = [...epochOps(history)].flat()
     for (const index of [0, 1, 2]) quorum.crash(index)
     // A value that was accepted and not committed, which would bring the old osdmap back.
     const next = backup.u64('paxos', 'last_committed') + 1n
@@ -45,9 +48,16 @@ describe('the store of a restored backup', () => {
       transactionOf([put('paxos', next.toString(), undo), putU64('paxos', 'pending_v', next)]),
     )
     const { maxGlobalId } = services.auth
-    const osdmap = { map, bytes: osdMapBytes(map) }
-    const ops = renewal(interrupted, { names: ['a'], monmap, osdmap, maxGlobalId, nowMs: quorum.now })
-    const store = interrupted.apply(transactionOf(ops))
+    const findings = { history, awaited: [], held: [], fsMap: services.mdsmap.map }
+    const ops = renewal(interrupted, {
+      ...findings,
+      names: ['a'],
+      further: [],
+      later: [],
+      isOfVault: false,
+      nowMs: 0,
+    })
+    const store = interrupted.apply(transactionOf([...epochs, ...ops]))
     const [epoch, ...others] = u64s(store, 'last_committed')
     assert.equal(epoch, BigInt(map.epoch))
     assert.deepEqual(

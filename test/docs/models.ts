@@ -10,6 +10,7 @@ const SPECIFICATIONS = [
   'MonSync',
   'MonRequest',
   'MonRecover',
+  'MonRestore',
 ]
 
 const modelsOf = (name: string): readonly (typeof manifest.models)[number][] =>

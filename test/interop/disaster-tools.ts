@@ -7,9 +7,9 @@ import { until } from './daemons.ts'
 import type { QuorumCluster } from './quorum-cluster.ts'
 import { median } from '../median.ts'
 
-const MONCLAVE = resolve(import.meta.dirname, '../../bin/monclave')
+export const MONCLAVE = resolve(import.meta.dirname, '../../bin/monclave')
 /** With the keys of the gateway's user in data.test.ts. */
-const env = { ...process.env, AWS_ACCESS_KEY_ID: 'key', AWS_SECRET_ACCESS_KEY: 'secret' }
+const env = { ...process.env, AWS_ACCESS_KEY_ID: 'key', AWS_SECRET_ACCESS_KEY: 'secret', no_proxy: '*' }
 
 /** All output of a command that must end with `code`. */
 export const monclave = (code: number, ...args: readonly string[]): string => {
@@ -20,6 +20,8 @@ export const monclave = (code: number, ...args: readonly string[]): string => {
 
 export interface Vault {
   readonly key: string
+  readonly args: readonly string[]
+  readonly said: () => string
   /** Makes a key in the cluster, and waits until the vault has it, and so everything before it. */
   readonly catchUp: () => Promise<void>
   readonly kill: () => void
@@ -31,7 +33,8 @@ export const startVault = (cluster: QuorumCluster, place: string): Vault => {
   cluster.ok(['auth', 'get', 'mon.', '-o', keyring])
   const recipient = monclave(0, 'vault', 'key', key).trim()
   const out = openSync(log, 'w')
-  const child = spawn(MONCLAVE, ['vault', 'run', place, '-r', recipient, '-k', keyring, '-c', cluster.conf], {
+  const args = ['vault', 'run', place, '-r', recipient, '-k', keyring, '-c', cluster.conf]
+  const child = spawn(MONCLAVE, args, {
     env,
     stdio: ['ignore', out, out],
   })
@@ -39,6 +42,8 @@ export const startVault = (cluster: QuorumCluster, place: string): Vault => {
   let marks = 0
   return {
     key,
+    args,
+    said,
     kill: () => void child.kill('SIGKILL'),
     catchUp: async () => {
       await until('a base', () => said().includes('is up to date'), said, 40_000)

@@ -3,7 +3,7 @@
  * of it. RocksDB copies the store in libuv's pool.
  *
  *   a-2026-12-21T22-17-26.123Z/   store.db, keyring, kv_backend, …
- *     backup.json                 the monitor, the cluster, and the size of each file
+ *     backup.json                 the monitor, the cluster, and the sizes and checksums of the files
  *
  * A backup has another name until it is whole and on disk. So one that was interrupted is never taken for a backup; the next
  * attempt removes it.
@@ -11,32 +11,21 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { constants, promises as fs, type StatsFs } from 'node:fs'
+import { promises as fs, type StatsFs } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { printKeyring } from '../../auth/keyring.ts'
 import type { BackupOrder, BackupOutcome, KeepRules } from '../../monitor/backup/state.ts'
 import { describeStoreError } from '../../store/kv.ts'
 import type { MonitorSetup } from '../../node/setup.ts'
 import { describeSystemError } from '../../node/os/system-error.ts'
+import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync } from '../files.ts'
 import { backupName, backupsOf, keptOf } from './keep.ts'
+import { backupsIn, type Described, filesIn, MANIFEST, type Manifest, sha256Of } from './manifest.ts'
 
-const FOLDER_MODE = 0o700
-const FILE_MODE = 0o600
 const UNFINISHED = '.unfinished'
-export const MANIFEST = 'backup.json'
 const KEYRING = 'keyring'
 /** Files of the data folder besides the store; some releases lack some of them. */
 const FILES = [KEYRING, 'kv_backend', 'min_mon_release', 'ceph_version_when_created', 'created_at']
-
-/** The file `backup.json`. */
-export interface Manifest {
-  readonly monitor: string
-  readonly fsid: string
-  /** ISO 8601. */
-  readonly made: string
-  /** Path within the backup → size in bytes. */
-  readonly files: Readonly<Record<string, number>>
-}
 
 type Setup = Pick<MonitorSetup, 'options' | 'kv' | 'monmap' | 'keyring'>
 
@@ -55,7 +44,7 @@ export const backUp = async (setup: Setup, order: BackupOrder, now: number): Pro
     (known: BackupOutcome) =>
     (why: string): BackupOutcome => ({ ...known, failure: `${folder}: ${why}` })
   const before = await disk(async () => {
-    if (make !== undefined) await fs.mkdir(folder, { recursive: true, mode: FOLDER_MODE })
+    if (make !== undefined) await makeDirectory(folder, DIRECTORY_MODE)
     return ownBackups(setup, folder)
   })()
   if (E.isLeft(before)) return failedWith(NOTHING)(before.left)
@@ -72,17 +61,10 @@ export const backUp = async (setup: Setup, order: BackupOrder, now: number): Pro
 }
 
 /** Monitors of other clusters may have the same name and the same folder. */
-const ownBackups = async (
-  { options, monmap }: Setup,
-  folder: string,
-): Promise<ReturnType<typeof backupsOf>> => {
-  const all = backupsOf(options.identity.id, await fs.readdir(folder))
-  const manifests = await Promise.all(
-    all.map(({ name }) => disk(() => fs.readFile(join(folder, name, MANIFEST), 'utf8'))()),
+const ownBackups = async ({ options, monmap }: Setup, folder: string): Promise<readonly Described[]> =>
+  (await backupsIn(folder, options.identity.id)).described.filter(
+    ({ manifest }) => manifest.fsid === monmap.fsid,
   )
-  const areForeign = manifests.map((text) => E.isRight(text) && !text.right.includes(monmap.fsid))
-  return all.filter((_, i) => areForeign[i] === false)
-}
 
 const disk = <A>(run: () => Promise<A>): TE.TaskEither<string, A> => TE.tryCatch(run, describeSystemError)
 
@@ -98,7 +80,7 @@ const makeBackup = (
     disk(() => removeUnfinished(monitor, folder)),
     TE.flatMap(() => disk(() => fs.statfs(folder))),
     TE.flatMapEither(enoughOf(availMin)),
-    TE.flatMap(() => disk(() => fs.mkdir(unfinished, { mode: FOLDER_MODE }))),
+    TE.flatMap(() => disk(() => fs.mkdir(unfinished, { mode: DIRECTORY_MODE }))),
     TE.flatMap(() => TE.mapLeft(describeStoreError)(setup.kv.checkpoint(join(unfinished, 'store.db')))),
     TE.flatMap(() => disk(() => finish(setup, unfinished, path, now))),
     TE.orElse((why) =>
@@ -134,17 +116,25 @@ const enoughOf =
 /** Adds the files beside the store, and gives the folder its name. */
 const finish = async (setup: Setup, unfinished: string, path: string, now: number): Promise<Made> => {
   await copyFiles(setup, unfinished)
-  const files = await sizesIn(unfinished)
+  const files: Manifest['files'] = {}
+  const sha256: Manifest['sha256'] = {}
+  for (const name of await filesIn(unfinished)) {
+    files[name] = (await fs.stat(join(unfinished, name))).size
+    if (!name.endsWith('.sst')) sha256[name] = await sha256Of(join(unfinished, name))
+  }
+  const [newest] = await ownBackups(setup, dirname(path))
   const manifest: Manifest = {
     monitor: setup.options.identity.id,
     fsid: setup.monmap.fsid,
     made: new Date(now).toISOString(),
+    sequence: (newest?.manifest.sequence ?? 0) + 1,
     files,
+    sha256,
   }
   await write(join(unfinished, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
-  await syncFolder(unfinished)
+  await sync(unfinished)
   await fs.rename(unfinished, path)
-  await syncFolder(dirname(path))
+  await sync(dirname(path))
   return { path, bytes: Object.values(files).reduce((sum, bytes) => sum + bytes, 0) }
 }
 
@@ -160,22 +150,10 @@ const copyFiles = async ({ options, keyring }: Setup, target: string): Promise<v
 const write = (path: string, text: string | Buffer): Promise<void> =>
   fs.writeFile(path, text, { mode: FILE_MODE, flush: true })
 
-const syncFolder = async (path: string): Promise<void> => {
-  const handle = await fs.open(path, constants.O_RDONLY)
-  await handle.sync().finally(() => handle.close())
-}
-
-/** The sizes of all files in a backup, by their path in it. */
-const sizesIn = async (folder: string): Promise<Readonly<Record<string, number>>> => {
-  const entries = await fs.readdir(folder, { recursive: true, withFileTypes: true })
-  const files = entries
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => join(parentPath, name))
-  const sizes = await Promise.all(
-    files.map(async (path) => [path.slice(folder.length + 1), (await fs.stat(path)).size] as const),
-  )
-  return Object.fromEntries(sizes.sort(([a], [b]) => (a < b ? -1 : 1)))
-}
+/** Not if it is a link or has further files, as when a monitor has run in it. */
+const isOnlyBackup = async (path: string, { files }: Manifest): Promise<boolean> =>
+  (await fs.lstat(path)).isDirectory() &&
+  (await filesIn(path)).every((name) => name === MANIFEST || name in files)
 
 /** Removes the backups that the rules do not keep; the oldest first, so that an interruption leaves the newest. */
 const cleanUp = async (
@@ -185,9 +163,14 @@ const cleanUp = async (
 ): Promise<Pick<BackupOutcome, 'kept' | 'removed'>> => {
   const all = await ownBackups(setup, folder)
   const kept = keptOf(all, rules)
-  const old = all.filter((backup) => !kept.includes(backup))
-  for (const { name } of old.toReversed()) await removeBackup(join(folder, name))
-  return { kept: kept.length, removed: old.length }
+  let removed = 0
+  for (const backup of all.toReversed()) {
+    const path = join(folder, backup.name)
+    if (kept.includes(backup) || !(await isOnlyBackup(path, backup.manifest))) continue
+    await removeBackup(path)
+    removed++
+  }
+  return { kept: all.length - removed, removed }
 }
 
 /** A backup that is only partly removed is not taken for a whole one. */

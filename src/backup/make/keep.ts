@@ -1,7 +1,7 @@
 /** Names of backups, and which of them to keep. */
 import type { KeepRules } from '../../monitor/backup/state.ts'
 
-interface Backup {
+export interface Backup {
   /** Of its folder: the monitor's name, and when it was made. */
   readonly name: string
   readonly madeMs: number
@@ -24,7 +24,8 @@ export const backupsOf = (monitor: string, names: readonly string[]): readonly B
     .filter(({ madeMs }) => !Number.isNaN(madeMs))
     .sort((a, b) => b.madeMs - a.madeMs)
 
-const timeOf = (text: string): number => Date.parse(text.replace(TIME, '$1T$2:$3:$4'))
+const timeOf = (text: string): number =>
+  TIME.test(text) ? Date.parse(text.replace(TIME, '$1T$2:$3:$4')) : NaN
 
 /**
  * The backups to keep of `backups`, newest first: the last ones, then the newest one of each hour, then that of each day. The
@@ -33,9 +34,9 @@ const timeOf = (text: string): number => Date.parse(text.replace(TIME, '$1T$2:$3
 export const keptOf = (backups: readonly Backup[], { last, hourly, daily }: KeepRules): readonly Backup[] => {
   const newest = backups.slice(0, Math.max(last, 1))
   const hours = newestOfEach(backups.slice(newest.length), HOUR_MS, hourly)
-  const oldest = (hours.at(-1) ?? newest.at(-1))?.madeMs ?? 0
+  const oldest = hours.at(-1)
   const days = newestOfEach(
-    backups.filter(({ madeMs }) => madeMs < oldest),
+    backups.slice(oldest === undefined ? newest.length : backups.indexOf(oldest) + 1),
     DAY_MS,
     daily,
   )

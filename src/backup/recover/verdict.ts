@@ -1,11 +1,11 @@
 /** Whether a monitor may go on without a majority, and what to tell the operator. Source: spec/MonRecover.tla Recover. */
 import { minQuorum } from '../../map/mon-map/rank.ts'
-import { printRows, timeOf } from '../restore/plan.ts'
-import { printSurvey, type Survey } from '../running-osds.ts'
+import type { LeftQuorum } from '../../monitor/quorum/lost-majority.ts'
+import { type Row, timeOf } from '../text.ts'
 
-/** What became of another monitor. `dead`: its machine refuses the connection. */
+/** What became of another monitor. `not running`: its machine refuses the connection. */
 export type Fate = { readonly name: string } & (
-  | { readonly is: 'dead' | 'silent' | 'listening' | 'in a quorum' }
+  | { readonly is: 'not running' | 'silent' | 'listening' | 'in a quorum' }
   | { readonly is: 'alive'; readonly version: bigint }
 )
 
@@ -14,9 +14,10 @@ export interface Facts {
   /** Of Paxos, including a value that is only accepted. */
   readonly version: bigint
   readonly osdmapEpoch: number
-  readonly leftMs: number | undefined
+  readonly left: LeftQuorum | undefined
   readonly others: readonly Fate[]
-  readonly osds: Survey
+  /** The highest that an OSD has named. */
+  readonly osdsEpoch: number
 }
 
 export interface Consent {
@@ -26,11 +27,18 @@ export interface Consent {
 
 const namesOf = (fates: readonly Fate[]): string => fates.map(({ name }) => `mon.${name}`).join(', ')
 
-const mayLackWrites = ({ name, leftMs, osds, osdmapEpoch }: Facts): string | undefined => {
-  if (osds.epoch > osdmapEpoch)
-    return `OSDs have osdmap ${osds.epoch} and mon.${name} has ${osdmapEpoch}: the others went on without it`
-  return leftMs === undefined
-    ? `mon.${name} did not see its last quorum end: the others may have gone on without it`
+/** Monitors ping each other every 5 s, and notice the end of a process at once. */
+const UNHEARD_MS_MAX = 8000
+
+const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: Facts): string | undefined => {
+  if (osdsEpoch > osdmapEpoch)
+    return `OSDs have osdmap ${osdsEpoch} and mon.${name} has ${osdmapEpoch}: the others went on without it`
+  if (left === undefined)
+    return `mon.${name} did not see its last quorum end: the others may have gone on without it`
+  if (left.confirmedMs === 0)
+    return `mon.${name} did not record when its quorum last answered: the others may have gone on without it`
+  return Math.abs(left.atMs - left.confirmedMs) > UNHEARD_MS_MAX
+    ? `mon.${name} had no answer of its quorum from ${timeOf(left.confirmedMs)} to ${timeOf(left.atMs)}: if it was paused or cut off, the others went on without it`
     : undefined
 }
 
@@ -59,6 +67,13 @@ export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | un
       `${namesOf(doubtful)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
       `Make sure of the loss, then add --lost ${doubtful.map((one) => one.name).join(' ')}`
     )
+  // The loss of a majority does not explain all that are away, so one of them may be a stopped survivor.
+  const unnamed = those('not running').filter((one) => !lost.includes(one.name))
+  if (unnamed.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
+    return (
+      `${namesOf(unnamed)}: not running, but perhaps not lost, and two recoveries would make two quorums. ` +
+      `Start every other survivor, or make sure of the loss and add --lost ${unnamed.map((one) => one.name).join(' ')}`
+    )
   const lack = mayLackWrites(facts)
   return lack === undefined || acceptLoss
     ? undefined
@@ -69,18 +84,17 @@ export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | un
 const fateText = (fate: Fate): string =>
   fate.is === 'alive'
     ? `alive, at version ${fate.version}; it stays`
-    : fate.is === 'dead'
-      ? 'dead: its machine refuses the connection'
+    : fate.is === 'not running'
+      ? 'not running: its machine refuses the connection'
       : fate.is
 
-export const printFacts = (facts: Facts): string =>
-  printRows([
-    [`mon.${facts.name}`, `at version ${facts.version}, with osdmap ${facts.osdmapEpoch}`],
-    ...facts.others.map((fate) => [`mon.${fate.name}`, fateText(fate)]),
-    ['OSDs', printSurvey(facts.osds)],
-    [
-      'writes',
-      mayLackWrites(facts) ??
-        `mon.${facts.name} has all that its quorum acknowledged, which ended at ${timeOf(facts.leftMs ?? 0)}; check that the others failed then`,
-    ],
-  ])
+export const factRows = (facts: Facts): readonly Row[] => [
+  [`mon.${facts.name}`, `at version ${facts.version}, with osdmap ${facts.osdmapEpoch}`],
+  ...facts.others.map((fate): Row => [`mon.${fate.name}`, fateText(fate)]),
+  [
+    'writes',
+    mayLackWrites(facts) ??
+      `mon.${facts.name} has those that were acknowledged before ${timeOf(facts.left?.confirmedMs ?? 0)}, when its quorum last answered. ` +
+        'It cannot know whether the others went on without it after that: such writes are lost',
+  ],
+]

@@ -2,15 +2,14 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { chownSync, copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MANIFEST, type Manifest } from '../make/back-up.ts'
+import { DIRECTORY_MODE } from '../files.ts'
+import { MANIFEST, type Manifest } from '../make/manifest.ts'
 import { rocksdbLibrary } from '../../node/rocksdb.ts'
 import { systemError } from '../../node/os/system-error.ts'
 import { extractNewest } from '../../store/backup-engine.ts'
 import { STORE } from '../../cli/mkfs.ts'
-
-const FOLDER_MODE = 0o700
 
 export const isOfEngine = (folder: string): boolean =>
   ['meta', 'private'].every((name) => existsSync(join(folder, name)))
@@ -21,9 +20,7 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
     TE.fromEither(
       systemError(() => {
         rmSync(path, { recursive: true, force: true })
-        mkdirSync(path, { mode: FOLDER_MODE })
-        const { uid, gid } = statSync(from)
-        chownSync(path, uid, gid)
+        mkdirSync(path, { mode: DIRECTORY_MODE })
       }),
     ),
     TE.flatMap(() =>
@@ -34,6 +31,10 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
       ),
     ),
     TE.flatMapEither(({ id, madeMs }) => {
+      // The engine passes over a backup whose description it cannot load. Source: rocksdb utilities/backup/backup_engine.cc Initialize.
+      const damaged = readdirSync(join(from, 'meta')).find((name) => Number(name) > id)
+      if (damaged !== undefined)
+        return E.left(`backup ${damaged} is damaged: to use the one before, move meta/${damaged} away`)
       const keyring = join(from, `keyring.${id}`)
       // Ceph counts a backup without it as a success.
       if (!existsSync(keyring)) return E.left(`${keyring} is missing: put the monitors' keyring there`)

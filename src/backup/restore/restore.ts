@@ -1,132 +1,198 @@
 /**
- * Makes a monitor's data folder from a backup, when no monitor of the cluster is left. First everything is read and the plan is
- * printed; only then, and only if the user has agreed, is anything changed. The former data folder is kept.
+ * Makes a monitor's data directory from a backup, when no monitor of the cluster is left. First everything is read and the plan is
+ * printed; only then, and only if the user has agreed, is anything changed. The former data directory is kept.
  */
-import * as E from 'fp-ts/lib/Either.js'
-import { pipe } from 'fp-ts/lib/function.js'
-import * as TE from 'fp-ts/lib/TaskEither.js'
-import { chownSync, cpSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import type { Options } from '../../config/options.ts'
+import {
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { STORE } from '../../cli/mkfs.ts'
+import { printAddrvec } from '../../codec/type/entity-addr.ts'
+import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { now } from '../../node/os/clock.ts'
-import { MANIFEST } from '../make/back-up.ts'
-import { openKv } from '../../node/open-kv.ts'
 import { closeFolder } from '../../node/os/private-folder.ts'
 import { systemError } from '../../node/os/system-error.ts'
-import { describeStoreError } from '../../store/kv.ts'
-import { transactionOf } from '../../store/transaction.ts'
+import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { StoreView } from '../../store/view.ts'
-import { loadOptions } from '../../client/load-options.ts'
-import { STORE } from '../../cli/mkfs.ts'
-import { extractVault } from '../vault/vault.ts'
 import { livingOf } from '../alive.ts'
-import { findBackup, madeMsOf, readBackup, type Contents } from './backup.ts'
+import { contentsOf, contentsText } from '../contents.ts'
+import { about, messageOf, rightOf, type Say } from '../errors.ts'
+import { asideName, DIRECTORY_MODE, giveTo, makeDirectory, type Owner, sync, syncTree } from '../files.ts'
+import { checkCluster, examine, type Order, type Origin, type Setting, settingOf } from '../preflight.ts'
+import { renew, type Renewal } from '../renew.ts'
+import { inScope } from '../scope.ts'
+import { NOT_AGREED, printRows, type Row, timeOf } from '../text.ts'
+import { lineageOf } from '../timeline.ts'
 import { extractBackup, isOfEngine } from './engine-backup.ts'
-import { osdmapIn } from '../osd-folder.ts'
-import { type Plan, printPlan } from './plan.ts'
-import { renewal } from '../renew.ts'
-import { askOsds, type Survey } from '../running-osds.ts'
+import { directorySource, findBackup, type Source, vaultSource } from './source.ts'
 
-export interface RestoreOrder {
-  /** A backup, or a folder with backups; by default the one in the monitor's configuration. */
-  readonly from: string | undefined
-  readonly monitor: string
-  /** The file with the private key, if `from` is a vault. */
+export interface RestoreOrder extends Order {
+  /** The file with the private key of a vault. */
   readonly key?: string
-  readonly conf?: string
-  readonly cluster?: string
-  /** Data folders of stopped OSDs. */
-  readonly osds: readonly string[]
-  /** Do it, instead of only saying what would be done. */
-  readonly isAgreed: boolean
+  readonly timeline?: string
 }
 
-/** Gives the text for the user. Errors: why nothing was changed. */
-export const restore =
-  (order: RestoreOrder, say: (text: string) => void): TE.TaskEither<string, string> =>
-  async () => {
-    const loaded = loadOptions({ ...order, id: order.monitor, settings: [], problems: [] }, process.env)
-    if (E.isLeft(loaded)) return loaded
-    const { options } = loaded.right
-    const target = options.string('mon_data')
-    const from = order.from ?? options.string('mon_backup_path')
-    const extracted = `${target}.extracted`
-    const done = await pipe(
-      order.key !== undefined
-        ? fromVault({ where: from, keyFile: order.key, fsid: options.string('fsid') }, extracted, say)
-        : isOfEngine(from)
-          ? extractBackup(from, extracted)
-          : TE.fromEither(findBackup(from, order.monitor)),
-      TE.flatMap((backup) => planOf(order, backup, options)),
-      TE.tapIO(
-        (plan) => () => say(printPlan(plan.backup === extracted ? { ...plan, backup: from } : plan, now())),
-      ),
-      TE.flatMap((plan) => (order.isAgreed ? carryOut(plan) : TE.right(NOT_AGREED))),
-    )()
-    const removed = systemError(() => rmSync(extracted, { recursive: true, force: true }))
-    return E.isLeft(removed) ? E.left(`${extracted} cannot be removed: ${removed.left}`) : done
+const MINUTE_MS = 60_000
+const PARENT_MODE = 0o755
+
+/** `given`: a backup, a directory with backups, or a vault. Gives the text for the user. */
+export const restore = (given: string | undefined, order: RestoreOrder, say: Say): Promise<string> =>
+  inScope(async (scope) => {
+    const setting = settingOf(order, scope, say)
+    const target = resolved(setting.options.string('mon_data'))
+    let made: Promise<string> | undefined
+    const workspace = (): Promise<string> => (made ??= makeWorkspace(setting, target))
+    const source = await sourceOf(
+      setting,
+      order,
+      given ?? setting.options.string('mon_backup_path'),
+      workspace,
+    )
+    const { monmap } = source.contents
+    const present = await readPresent(setting, target)
+    const further = await checkCluster(setting, source, present?.contents.monmap)
+    await checkTarget(setting, target, monmap, present)
+    const findings = await examine(setting, source)
+    const aside = existsSync(target) ? asideName(target) : undefined
+    const owner = ownerOf(target, source)
+    const age = `${timeOf(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
+    say(
+      printRows([
+        ['backup', `${source.name}, made ${age}`],
+        ['contents', contentsText(source.contents)],
+        ...findings.rows,
+        ['lost', `changes to keys, settings and file systems since ${timeOf(source.madeMs)}`],
+        ...(present === undefined ? [] : newerRows(present, source)),
+        ['monitors', monitorsText(order.id, monmap)],
+        [
+          'directory',
+          aside === undefined ? `${target} is made` : `${target} is replaced, and kept as ${aside}`,
+        ],
+        ['owner', `uid ${owner.uid}, gid ${owner.gid}`],
+      ]),
+    )
+    if (!order.yes) return NOT_AGREED
+    const later = [...source.later, ...(present === undefined ? [] : [present.store])]
+    const renewal = {
+      ...findings,
+      names: [order.id],
+      further,
+      later,
+      isOfVault: order.key !== undefined,
+      nowMs: now(),
+    }
+    const fresh = join(await workspace(), 'data')
+    await prepare(source, renewal, fresh, owner, say).catch(about(target))
+    if (aside !== undefined) setAside(target, aside)
+    renameSync(fresh, target)
+    await sync(dirname(target))
+    return `mon.${order.id} is restored: start it, then any OSDs that were stopped`
+  })
+
+/** A data directory that is a link stays one, also if what it leads to is lost. */
+const resolved = (path: string): string => {
+  if (statSync(path, { throwIfNoEntry: false }) !== undefined) return realpathSync(path)
+  const isLink = lstatSync(path, { throwIfNoEntry: false }) !== undefined
+  return isLink ? resolved(resolve(realpathSync(dirname(path)), readlinkSync(path))) : resolve(path)
+}
+
+/** Beside the target, so that a rename completes the restore. It may have the remains of one that was killed. */
+const makeWorkspace = async ({ scope }: Setting, target: string): Promise<string> => {
+  const path = `${target}.restoring`
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true) rmSync(path)
+  await makeDirectory(dirname(path), PARENT_MODE)
+  await makeDirectory(path, DIRECTORY_MODE)
+  if (!scope.lock(join(path, 'lock'))) throw new Error(`another restore of ${target} is running`)
+  for (const name of readdirSync(path)) if (name !== 'lock') rmSync(join(path, name), { recursive: true })
+  return scope.temporary(path)
+}
+
+const sourceOf = async (
+  setting: Setting,
+  { key, timeline }: RestoreOrder,
+  from: string,
+  workspace: () => Promise<string>,
+): Promise<Source> => {
+  if (key !== undefined)
+    return vaultSource(setting, { where: from, key, timeline, fsid: setting.options.string('fsid') })
+  if (timeline !== undefined)
+    throw new Error('--timeline is for a vault, with --key: choose a backup by its directory')
+  if (!isOfEngine(from)) return directorySource(setting, await findBackup(setting, from))
+  const extracted = rightOf(await extractBackup(from, join(await workspace(), 'extracted'))())
+  return { ...(await directorySource(setting, extracted)), name: from, owner: statSync(from) }
+}
+
+/** The store that is in place, if it can be read. */
+const readPresent = async ({ scope, say }: Setting, target: string): Promise<Origin | undefined> => {
+  if (!existsSync(join(target, STORE))) return undefined
+  try {
+    const store = StoreView.over((await scope.open(join(target, STORE))).disk)
+    return { name: target, store, contents: contentsOf(store) }
+  } catch (error) {
+    say(`the present store cannot be read: ${messageOf(error)}`)
+    return undefined
   }
+}
 
-const fromVault = (...[opening, path, say]: Parameters<typeof extractVault>): TE.TaskEither<string, string> =>
-  TE.tryCatch(
-    async () => {
-      await extractVault(opening, path, say)
-      // A vault has no owner that the data folder could get.
-      if (process.getuid?.() === 0) giveTo(statSync(dirname(path)), path)
-      return path
-    },
-    (error) => E.toError(error).message,
-  )
+/** The lock is kept, so that the monitor cannot start meanwhile. */
+const checkTarget = async (
+  { scope }: Setting,
+  target: string,
+  monmap: MonMap,
+  present: Origin | undefined,
+): Promise<void> => {
+  const fsid = present?.contents.monmap.fsid ?? monmap.fsid
+  if (fsid !== monmap.fsid)
+    throw new Error(
+      `${target} is of cluster ${fsid}, and the backup of ${monmap.fsid}: move it away if it is not needed`,
+    )
+  const living = await livingOf(monmap)
+  if (living.length > 0)
+    throw new Error(
+      `mon.${living.join(', mon.')} can be reached: a backup is only for the loss of all monitors. ` +
+        'Lost ones copy everything from those that are left; without a majority, use `monclave recover`.',
+    )
+  const lock = join(target, STORE, 'LOCK')
+  if (existsSync(lock) && !scope.lock(lock)) throw new Error(`a monitor runs in ${target}: stop it first`)
+}
 
-/** Where the former contents of `path` are kept. */
-export const asideName = (path: string): string =>
-  `${path}.before-${new Date(now()).toISOString().replaceAll(':', '-')}`
+const newerRows = (present: Origin, { store }: Source): readonly Row[] => {
+  const ahead = present.store.u64(PAXOS_PREFIX, 'last_committed') - store.u64(PAXOS_PREFIX, 'last_committed')
+  if (ahead <= 0n) return []
+  const how =
+    lineageOf(present.store).join() === lineageOf(store).join()
+      ? `${ahead} commits newer than the backup`
+      : 'of a newer timeline than the backup'
+  return [
+    [
+      'WARNING',
+      `the store in ${present.name} is ${how}. To keep its changes, start it, or use \`monclave recover\``,
+    ],
+  ]
+}
 
-export const NOT_AGREED = 'Nothing has been changed. To do this, run the same command with --yes.'
+const monitorsText = (monitor: string, monmap: MonMap): string => {
+  const others = monmap.ranks.filter((name) => name !== monitor)
+  const own = `mon.${monitor} at ${printAddrvec(monmap.mons.get(monitor)?.publicAddrs ?? [])}`
+  return others.length === 0
+    ? own
+    : `only ${own}. mon.${others.join(', mon.')} must never run again with the old directories: make them anew, as docs/operating.md says`
+}
 
-const planOf =
-  ({ monitor, osds }: RestoreOrder, backup: string, options: Options): TE.TaskEither<string, Plan> =>
-  async () => {
-    const contents = await readBackup(backup)
-    if (E.isLeft(contents)) return contents
-    const { monmap } = contents.right
-    if (!monmap.mons.has(monitor))
-      return E.left(`the cluster of this backup has no mon.${monitor}, but ${monmap.ranks.join(', ')}`)
-    const living = await livingOf(monmap)
-    if (living.length > 0)
-      return E.left(
-        `mon.${living.join(', mon.')} can be reached: a backup is only for the loss of all monitors. ` +
-          'Lost ones copy everything from those that are left; without a majority, use `monclave recover`.',
-      )
-    const target = options.string('mon_data')
-    const running = await askOsds(contents.right, options)
-    return E.map((newest: Plan['newest']): Plan => ({
-      monitor,
-      backup,
-      madeMs: madeMsOf(backup),
-      contents: contents.right,
-      newest,
-      running,
-      target,
-      aside: existsSync(target) ? asideName(target) : undefined,
-    }))(newestOf(osds, contents.right, running))
-  }
-
-const newestOf = (
-  folders: readonly string[],
-  { monmap }: Contents,
-  running: Survey,
-): E.Either<string, Plan['newest']> => {
-  let { newest } = running
-  for (const from of folders) {
-    const found = osdmapIn(from)
-    if (E.isLeft(found)) return found
-    const { fsid, epoch } = found.right.map
-    if (fsid !== monmap.fsid)
-      return E.left(`the OSD in ${from} is of cluster ${fsid}, and the backup of ${monmap.fsid}`)
-    if (newest === undefined || epoch > newest.map.epoch) newest = { ...found.right, from }
-  }
-  return E.right(newest)
+/** The user who runs the monitor. Root may own a directory only because it has made or fetched it. */
+const ownerOf = (target: string, source: Source): Owner => {
+  const own = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
+  let parent = dirname(target)
+  while (!existsSync(parent)) parent = dirname(parent)
+  const owners = [own, statSync(target, { throwIfNoEntry: false }), statSync(parent), source.owner]
+  return owners.find((owner) => owner !== undefined && owner.uid !== 0) ?? own
 }
 
 /** EBUSY, as systemError prints it. */
@@ -134,64 +200,25 @@ const IN_USE = '(16)'
 const MOUNT_POINT =
   '. A mount point cannot be replaced: if this is a container, run the command outside of it.'
 
-/** The new folder is made beside the old one, and takes its place when it is complete. */
-const carryOut = (plan: Plan): TE.TaskEither<string, string> => {
-  const { backup, target, aside } = plan
-  const fresh = `${target}.restoring`
-  return pipe(
-    TE.fromEither(
-      systemError(() => {
-        rmSync(fresh, { recursive: true, force: true })
-        cpSync(backup, fresh, { recursive: true })
-        rmSync(join(fresh, MANIFEST), { force: true })
-      }),
-    ),
-    TE.flatMap(() => renew(plan, join(fresh, STORE))),
-    TE.flatMapEither(() =>
-      systemError(() => {
-        closeFolder(fresh)
-        giveTo(ownerOf(plan), fresh)
-        if (aside !== undefined) renameSync(target, aside)
-        renameSync(fresh, target)
-      }),
-    ),
-    TE.bimap(
-      (why) => `${target}: ${why}${why.startsWith(IN_USE) ? MOUNT_POINT : ''}`,
-      () => `mon.${plan.monitor} is restored: start it, then any OSDs that were stopped`,
-    ),
-  )
-}
-
-const renew = ({ monitor, contents, newest }: Plan, path: string): TE.TaskEither<string, void> =>
-  pipe(
-    openKv(path, { create: false }),
-    TE.flatMap((kv) => {
-      const { monmap, maxGlobalId, osdmap } = contents
-      const isNewer = newest !== undefined && newest.map.epoch > osdmap.epoch
-      const ops = renewal(StoreView.over(kv.disk), {
-        names: [monitor],
-        monmap,
-        osdmap: isNewer ? newest : undefined,
-        maxGlobalId,
-        nowMs: now(),
-      })
-      return pipe(
-        kv.commit(transactionOf(ops), { sync: true }),
-        TE.flatMap(() => kv.close),
-      )
-    }),
-    TE.mapLeft(describeStoreError),
+const setAside = (target: string, aside: string): void =>
+  rightOf(
+    systemError(() => renameSync(target, aside)),
+    (why) => `${target}: ${why}${why.startsWith(IN_USE) ? MOUNT_POINT : ''}`,
   )
 
-interface Owner {
-  readonly uid: number
-  readonly gid: number
-}
-
-/** The user who runs the monitor: the owner of the former data folder, else of the backup. */
-const ownerOf = ({ aside, target, backup }: Plan): Owner => statSync(aside === undefined ? backup : target)
-
-export const giveTo = (owner: Owner, folder: string): void => {
-  for (const name of ['', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })])
-    chownSync(join(folder, name), owner.uid, owner.gid)
+const prepare = async (
+  source: Source,
+  renewal: Renewal,
+  fresh: string,
+  owner: Owner,
+  say: Say,
+): Promise<void> => {
+  await source.copyTo(fresh)
+  await inScope(async ({ open }) => {
+    const kv = await open(join(fresh, STORE), { readOnly: false })
+    await renew(kv, source.store, renewal, [], say)
+  })
+  closeFolder(fresh)
+  giveTo(owner, fresh)
+  await syncTree(fresh)
 }

@@ -1,19 +1,20 @@
 /**
  * What a vault keeps: chains of objects. A chain begins with a base, and each further object has the changes since the one before.
- * All functions reject with an Error for people.
+ * catalog.ts has their names.
  *
- * Grammar: name   = FSID "-" time of the base "." number of six digits ".age"
- *          object = age (gzip (Transaction)); the keys under the prefix `vault` describe the object itself.
+ * Grammar: object = age (gzip (Transaction)); the keys under the prefix `vault` describe the object itself.
  */
 import { Decrypter, Encrypter } from 'age-encryption'
 import * as E from 'fp-ts/lib/Either.js'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { decodeWhole } from '../../codec/reader.ts'
-import { backupName, backupsOf, keptOf } from '../make/keep.ts'
+import { keptOf } from '../make/keep.ts'
 import { decodeTransaction, type Op, put, transactionBytes, transactionOf } from '../../store/transaction.ts'
+import { known } from '../../base/assert.ts'
+import { about, messageOf } from '../errors.ts'
+import { type Chain, chainName, chainsOf, objectName, timelineName, timelinesOf } from './catalog.ts'
 import type { Place } from './place.ts'
 
-const NAME = /^(([\da-f-]{36})-.+Z)\.(\d{6})\.age$/
 const OWN = 'vault'
 const FORMAT = '1'
 const KEEP = { last: 3, hourly: 0, daily: 28 }
@@ -21,6 +22,8 @@ const KEEP = { last: 3, hourly: 0, daily: 28 }
 const OBJECTS_MAX = 5000
 const DAY_MS = 86_400_000
 const READ_AT_ONCE = 16
+/** How often the writer lists its chain. */
+const LIST_MS = 30_000
 
 /** The state of the cluster after an object. */
 export interface Mark {
@@ -31,21 +34,23 @@ export interface Mark {
   readonly keyring: string
 }
 
-const nameOf = (chain: string, number: number): string => `${chain}.${String(number).padStart(6, '0')}.age`
-
-const objectsIn = async (place: Place) =>
-  (await place.list()).flatMap((name) => {
-    const [, chain = '', fsid, number] = NAME.exec(name) ?? []
-    return fsid === undefined ? [] : [{ name, chain, fsid, number: Number(number) }]
-  })
+/** The store is of a timeline that a restore or recovery has left. */
+export class Abandoned extends Error {}
 
 export class ChainWriter {
   private readonly place: Place
   private readonly encrypter = new Encrypter()
   private chain: { readonly name: string; readonly sinceMs: number; readonly length: number } | undefined
+  private listedMs = 0
+  /** Of the last object. */
+  private version = 0n
 
   constructor(place: Place, recipients: readonly string[]) {
     this.place = place
+    if (recipients.every((recipient) => /^age1tag(?:pq)?1/.test(recipient)))
+      throw new Error(
+        "Monclave cannot restore with a hardware key: add a --recipient that 'monclave vault key FILE' has printed",
+      )
     for (const recipient of recipients)
       if (E.isLeft(E.tryCatch(() => this.encrypter.addRecipient(recipient), E.toError)))
         throw new Error(
@@ -55,12 +60,39 @@ export class ChainWriter {
 
   /** Also after a failed write, which may or may not have arrived. */
   needsBase(now: number): boolean {
-    return this.chain === undefined || this.chain.length >= OBJECTS_MAX || now - this.chain.sinceMs >= DAY_MS
+    return (
+      this.chain === undefined ||
+      this.chain.length >= OBJECTS_MAX ||
+      Math.abs(now - this.chain.sinceMs) >= DAY_MS
+    )
   }
 
-  /** Begins a new chain; returns its name. */
-  async base(fsid: string, ops: readonly Op[], mark: Mark): Promise<string> {
-    const name = backupName(fsid, mark.atMs)
+  /** Begins a new chain; returns its name. Errors: also Abandoned. */
+  async base(fsid: string, lineage: readonly string[], ops: readonly Op[], mark: Mark): Promise<string> {
+    this.chain = undefined
+    const names = await this.place.list(fsid)
+    const timelines = timelinesOf(names)
+    const current = known(timelines.at(-1), 'a timeline')
+    const [newest] = chainsOf(names)
+    const added = lineage.filter((id) => !timelines.some((one) => one.id === id))
+    if (added.length === 0 && lineage.at(-1) !== current.id)
+      throw new Abandoned(
+        `its timeline was abandoned by a restore or recovery, and the vault is on timeline ${current.number}: stop that monitor or, to go back to it, give the vault a new place`,
+      )
+    // Disks were rolled back, or the monitors started from a copy. A peon may be one commit behind.
+    const isSetBack =
+      newest?.timeline === current.number &&
+      [this.version, newest.version].some((had) => had > mark.version + 1n)
+    let timeline = Math.max(current.number, newest?.timeline ?? 0)
+    for (const id of added.length === 0 && isSetBack ? [current.id] : added)
+      await this.store(timelineName(fsid, { number: ++timeline, id }), Buffer.alloc(0))
+    const name = chainName({
+      fsid,
+      timeline,
+      sequence: (newest?.sequence ?? 0) + 1,
+      version: mark.version,
+      madeMs: mark.atMs,
+    })
     this.chain = { name, sinceMs: mark.atMs, length: 0 }
     await this.add(ops, mark)
     return name
@@ -70,68 +102,83 @@ export class ChainWriter {
     const { chain } = this
     if (chain === undefined) throw new Error('the chain has no base')
     this.chain = undefined
-    const name = nameOf(chain.name, chain.length)
+    const name = objectName(chain.name, chain.length)
     const own = Object.entries({ ...mark, name, format: FORMAT }).map(([key, value]) =>
       put(OWN, key, Buffer.from(String(value))),
     )
-    await this.place.write(
+    await this.store(
       name,
       await this.encrypter.encrypt(gzipSync(transactionBytes(transactionOf([...own, ...ops])))),
     )
+    this.version = mark.version
+    if (chain.length === 0 || Math.abs(mark.atMs - this.listedMs) >= LIST_MS) {
+      const missing = missingOf(chain.name, await this.place.list(chain.name), chain.length + 1)
+      if (missing !== undefined) throw new Error(`${missing} was written, but is not listed`)
+      this.listedMs = mark.atMs
+    }
     this.chain = { ...chain, length: chain.length + 1 }
   }
 
-  /** Removes old chains of this cluster, each from its end, so that what is left can still be read. */
+  /** An object that does not read back is removed: it would hide the good state before it. */
+  private async store(name: string, bytes: Uint8Array): Promise<void> {
+    await this.place.write(name, bytes)
+    try {
+      if (!(await this.place.read(name)).equals(bytes))
+        throw new Error(`${name} reads back with other contents`)
+    } catch (error) {
+      await this.place.remove(name).catch(about(messageOf(error)))
+      throw error
+    }
+  }
+
+  /** Removes old chains of the newest timeline of this cluster, each from its end, so that what is left can still be read. */
   async tidy(fsid: string): Promise<void> {
-    const objects = await objectsIn(this.place)
-    const chains = backupsOf(fsid, [...new Set(objects.map(({ chain }) => chain))])
+    const all = chainsOf(await this.place.list(fsid))
+    const chains = all.filter(({ timeline }) => timeline === all[0]?.timeline)
     const kept = keptOf(chains, KEEP)
-    const old = new Set(
-      chains.filter((one) => !kept.includes(one) && one.name !== this.chain?.name).map(({ name }) => name),
-    )
-    for (const { name, chain } of objects.sort((a, b) => b.number - a.number))
-      if (old.has(chain)) await this.place.remove(name)
+    for (const { objects } of chains.filter((one) => !kept.includes(one) && one.name !== this.chain?.name))
+      for (const name of objects.toReversed()) await this.place.remove(name)
   }
 }
 
-/** Gives `take` the operations of each object of the newest chain, in order. `fsid` chooses among several clusters. */
-export const readChain = async (
-  place: Place,
-  { identity, fsid }: { readonly identity: string; readonly fsid: string | undefined },
-  take: (ops: readonly Op[], count: number, total: number) => void,
-): Promise<Mark> => {
-  const objects = (await objectsIn(place)).filter((one) => fsid === undefined || one.fsid === fsid)
-  const clusters = [...new Set(objects.map((one) => one.fsid))]
-  if (clusters.length > 1)
-    throw new Error(`it has the clusters ${clusters.join(', ')}: name one as fsid in ceph.conf`)
-  const chain =
-    objects
-      .map((one) => one.chain)
-      .sort()
-      .at(-1) ?? ''
-  const names = objects
-    .filter((one) => one.chain === chain)
-    .map(({ name }) => name)
-    .sort()
-  const gap = names.findIndex((name, number) => name !== nameOf(chain, number))
-  if (gap >= 0)
-    throw new Error(
-      `${nameOf(chain, gap)} is missing: to go back to the state before it, move the later objects away`,
-    )
-  const decrypter = new Decrypter()
-  decrypter.addIdentity(identity)
-  let mark: Mark | undefined
-  for (let at = 0; at < names.length; at += READ_AT_ONCE) {
-    const read = await Promise.all(
-      names.slice(at, at + READ_AT_ONCE).map(async (name) => opened(decrypter, name, await place.read(name))),
-    )
-    for (const [i, object] of read.entries()) {
-      take(object.ops, at + i + 1, names.length)
-      mark = object.mark
-    }
+const missingOf = (chain: string, names: readonly string[], length: number): string | undefined => {
+  const listed = new Set(names)
+  return Array.from({ length }, (_, number) => objectName(chain, number)).find((name) => !listed.has(name))
+}
+
+export class ChainReader {
+  private readonly place: Place
+  private readonly decrypter = new Decrypter()
+
+  constructor(place: Place, identities: readonly string[]) {
+    this.place = place
+    for (const identity of identities) this.decrypter.addIdentity(identity)
   }
-  if (mark === undefined) throw new Error(`it has no vault${fsid === undefined ? '' : ` of cluster ${fsid}`}`)
-  return mark
+
+  /** Gives `take` the operations of each object, in order. */
+  async read({ name, objects }: Chain, take: (ops: readonly Op[], count: number) => void): Promise<Mark> {
+    const missing = missingOf(name, objects, objects.length)
+    if (missing !== undefined)
+      throw new Error(`${missing} is missing: to go back to the state before it, move the later objects away`)
+    let mark: Mark | undefined
+    for (let at = 0; at < objects.length; at += READ_AT_ONCE) {
+      const read = await Promise.all(objects.slice(at, at + READ_AT_ONCE).map((one) => this.open(one)))
+      for (const [i, object] of read.entries()) {
+        take(object.ops, at + i + 1)
+        mark = object.mark
+      }
+    }
+    return known(mark, 'an object of a chain')
+  }
+
+  /** Reads only the last object. */
+  async end({ objects }: Chain): Promise<Mark> {
+    return (await this.open(known(objects.at(-1), 'an object of a chain'))).mark
+  }
+
+  private async open(name: string): ReturnType<typeof opened> {
+    return opened(this.decrypter, name, await this.place.read(name))
+  }
 }
 
 const opened = async (

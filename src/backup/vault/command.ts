@@ -1,11 +1,10 @@
 /** `monclave vault`: keeps each new key, setting and map safe outside the monitors. */
 import { Command } from 'commander'
-import * as E from 'fp-ts/lib/Either.js'
 import { hostname } from 'node:os'
+import { conclude } from '../errors.ts'
 import type * as Vault from './vault.ts'
 
-const PLACE =
-  'a folder, or https://HOST/BUCKET/PATH with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment'
+const PLACE = 'a directory, s3://BUCKET/PATH or https://HOST/BUCKET/PATH'
 
 /** The command; it gives its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const vaultCommand = (
@@ -15,16 +14,7 @@ export const vaultCommand = (
 ): Command => {
   // Loaded only here: no other command needs it.
   const run = (action: (vault: typeof Vault) => Promise<string>): Promise<void> =>
-    import('./vault.ts').then(action).then(
-      (text) => {
-        say(text)
-        finish(0)
-      },
-      (error: unknown) => {
-        sayError(E.toError(error).message)
-        finish(1)
-      },
-    )
+    conclude(import('./vault.ts').then(action), finish, say, sayError)
   const vault = new Command('vault').description(
     'keep an encrypted copy of the monitors’ data that follows each change',
   )
@@ -47,8 +37,9 @@ export const vaultCommand = (
     .description('read a vault as a restore would, and say what it has')
     .argument('<place>', PLACE)
     .requiredOption('--key <file>', 'the private key')
-    .action((place: string, { key }: { readonly key: string }) =>
-      run(({ checkVault }) => checkVault(place, key, say)),
+    .option('--timeline <number>', 'the timeline to read (default: the newest)')
+    .action((place: string, order: Vault.CheckOrder) =>
+      run(({ checkVault }) => checkVault(place, order, say)),
     )
   return vault
 }

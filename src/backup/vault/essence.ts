@@ -1,4 +1,4 @@
-/** The part of a monitor's store that a cluster cannot do without: no history of maps, no log, no Paxos values. */
+/** The part of a monitor's store that a cluster cannot do without: no history but that of the osdmap, no log, no Paxos values. */
 import { erase, type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 
@@ -22,10 +22,10 @@ const JOURNALED = new Set([
 /** They change every few seconds, and daemons report them again: only a base has them. */
 const IN_BASE = new Set(['health', 'mgrstat'])
 /** Of their versions only the newest is kept. */
-const WITHOUT_HISTORY = new Set(['kv', 'mdsmap', 'mgr', 'mgrstat', 'osdmap'])
+const WITHOUT_HISTORY = new Set(['kv', 'mdsmap', 'mgr', 'mgrstat'])
 
 const versionOf = ({ prefix, key }: Op): number | undefined => {
-  const [, digits] = (prefix === 'osdmap' ? /^full_(\d+)$/ : /^(\d+)$/).exec(key) ?? []
+  const [, digits] = /^(\d+)$/.exec(key) ?? []
   return digits !== undefined && WITHOUT_HISTORY.has(prefix) ? Number(digits) : undefined
 }
 
@@ -36,10 +36,18 @@ export const isJournaled = ({ type, prefix, key }: Op): boolean =>
 export class Essence {
   store = StoreView.empty
   private readonly newest = new Map<string, { readonly version: number; readonly key: string }>()
+  /** Epochs of the full osdmaps. */
+  private readonly fulls = new Set<number>()
 
   /** Takes what is essential of these operations. */
   take(ops: readonly Op[]): void {
-    this.store = this.store.apply(transactionOf(ops.flatMap((op) => this.changesFor(op))))
+    const changes = ops.flatMap((op) => this.changesFor(op))
+    // The incrementals lead from the oldest full map to all others. A trim writes the one that is the oldest after it.
+    const between = [...this.fulls].sort((a, b) => a - b).slice(1, -1)
+    for (const epoch of between) this.fulls.delete(epoch)
+    this.store = this.store.apply(
+      transactionOf([...changes, ...between.map((epoch) => erase('osdmap', `full_${epoch}`))]),
+    )
   }
 
   /** What makes it in an empty store. */
@@ -49,6 +57,12 @@ export class Essence {
 
   private changesFor(op: Op): readonly Op[] {
     const { type, prefix, key } = op
+    if (prefix === 'osdmap') {
+      const [, epoch] = /^full_(\d+)$/.exec(key) ?? []
+      if (epoch !== undefined && type === 'put') this.fulls.add(Number(epoch))
+      if (epoch !== undefined && type === 'erase') this.fulls.delete(Number(epoch))
+      return epoch !== undefined || /^(?:\d+|first_committed)$/.test(key) ? [op] : []
+    }
     const version = versionOf(op)
     if (version === undefined) return JOURNALED.has(prefix) || IN_BASE.has(prefix) ? [op] : []
     const before = this.newest.get(prefix)

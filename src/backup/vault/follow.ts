@@ -26,7 +26,9 @@ import { now } from '../../node/os/clock.ts'
 import { VAULT_BEAT_MS, VAULT_KEYS } from '../../service/health/vault.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import type { Op } from '../../store/transaction.ts'
-import type { ChainWriter } from './chain.ts'
+import { messageOf, rightOf } from '../errors.ts'
+import { lineageOf } from '../timeline.ts'
+import { Abandoned, type ChainWriter } from './chain.ts'
 import { Essence, isJournaled } from './essence.ts'
 import { readStore, requireQuorum } from './source.ts'
 
@@ -57,6 +59,9 @@ export class Follower {
   private readonly order: Following
   private copy: Copy | undefined
   private monmap: MonMap | undefined
+  /** What `requireQuorum` gave for the copy, and for the monitors that are not followed. */
+  private stamp = ''
+  private readonly abandoned = new Map<string, Abandoned>()
   private beat: { readonly atMs: number; text?: string } = { atMs: 0 }
   private readonly said = new Map<string, string>()
 
@@ -84,22 +89,32 @@ export class Follower {
 
   private async follow(link: PeerLink, addrs: EntityAddrvec): Promise<never> {
     for (let polls = 0; ; polls++) {
-      if (polls % POLLS_PER_CHECK === 0) await requireQuorum(link)
+      if (polls % POLLS_PER_CHECK === 0) await this.check(link)
       this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
       const copy = await this.read(link)
-      const monmap = loadMonmap(copy.essence.store)
-      if (E.isLeft(monmap)) throw new Error(monmap.left)
-      this.monmap = monmap.right
-      const failure = await this.write(copy, monmap.right.fsid).catch(
-        (error: unknown) => E.toError(error).message,
-      )
+      const monmap = rightOf(loadMonmap(copy.essence.store))
+      const failure = await this.write(copy, monmap.fsid).catch((error: unknown) => {
+        if (!(error instanceof Abandoned)) return messageOf(error)
+        this.abandoned.set(this.stamp, error)
+        throw error
+      })
+      this.monmap = monmap
       this.sayOnce(
         'place',
         failure === undefined ? 'the vault is up to date' : `the vault cannot be written: ${failure}`,
       )
-      if (failure === undefined) this.beatIfDue(copy, addrs, monmap.right.fsid)
+      if (failure === undefined) this.beatIfDue(copy, addrs, monmap.fsid)
       await sleep(failure === undefined ? POLL_MS : RETRY_MS)
     }
+  }
+
+  /** With another monmap the commits may be of another timeline, whatever their versions. */
+  private async check(link: PeerLink): Promise<void> {
+    const stamp = await requireQuorum(link)
+    const refusal = this.abandoned.get(stamp)
+    if (refusal !== undefined) throw refusal
+    if (stamp !== this.stamp) this.copy = undefined
+    this.stamp = stamp
   }
 
   private async read(link: PeerLink): Promise<Copy> {
@@ -136,7 +151,7 @@ export class Follower {
     const mark = { atMs: now(), version, keyring }
     copy.unwritten = []
     if (unwritten === undefined || writer.needsBase(mark.atMs)) {
-      say(`wrote the base ${await writer.base(fsid, essence.ops(), mark)}`)
+      say(`wrote the base ${await writer.base(fsid, lineageOf(essence.store), essence.ops(), mark)}`)
       writer
         .tidy(fsid)
         .catch((error: unknown) => say(`old chains cannot be removed: ${E.toError(error).message}`))

@@ -5,6 +5,7 @@
  * Source: ceph src/mon/Monitor.cc Monitor::handle_sync_get_cookie, handle_sync_get_chunk, handle_ping.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
 import type { NoAnswer, PeerLink } from '../../client/peer-link.ts'
 import { encodeMessage } from '../../message/message.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
@@ -27,13 +28,21 @@ const answerIn = <A>(answer: E.Either<NoAnswer, A>): A => {
   return answer.right
 }
 
-/** A monitor outside the quorum would have nothing new for ever. */
-export const requireQuorum = async (link: PeerLink): Promise<void> => {
+const Report = t.type({
+  mon_status: t.type({ state: t.string, monmap: t.type({ epoch: t.number, modified: t.string }) }),
+})
+
+/** A monitor outside the quorum would have nothing new for ever. Returns what tells its monmap from that of any other timeline. */
+export const requireQuorum = async (link: PeerLink): Promise<string> => {
   const ping = encodeMessage({ _tag: 'MPing', report: undefined }, { tid: 0n })
   const report = answerIn(
     await link.ask(ping, PING_MS_MAX, (m) => (m._tag === 'MPing' ? m.report : undefined)),
   )
-  if (!/"state": ?"(leader|peon)"/.test(report)) throw new Error('it is not in the quorum')
+  const json: unknown = JSON.parse(report)
+  if (!Report.is(json)) throw new Error('its answer to a ping has no status')
+  const { state, monmap } = json.mon_status
+  if (state !== 'leader' && state !== 'peon') throw new Error('it is not in the quorum')
+  return `${monmap.epoch} ${monmap.modified}`
 }
 
 const ask = async (link: PeerLink, op: number, fields: Partial<MMonSync>): Promise<MMonSync> => {

@@ -91,8 +91,8 @@ export const backupEnded = (turn: Turn<'backup' | 'request'>, outcome: BackupOut
   const isCleanup = done.work === 'cleanup'
   turn.update({
     backup: {
+      ...backup,
       jobs,
-      triedMs: backup.triedMs,
       newestMs: outcome.newestMs ?? backup.newestMs,
       failure: isCleanup ? backup.failure : outcome.failure,
       cleanedMs: isCleanup ? turn.now : backup.cleanedMs,

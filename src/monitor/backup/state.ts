@@ -16,6 +16,8 @@ export interface BackupJob {
 }
 
 export interface BackupState extends BackupHealth {
+  /** For `monclave recover`: rank → when the last ping was sent that it answered in this monitor's election epoch. */
+  readonly answeredMs?: ReadonlyMap<number, number>
   /** The first one is under way. */
   readonly jobs: readonly BackupJob[]
   /** When old backups were last removed, in ms since 1970. */

@@ -1,34 +1,63 @@
 /**
- * What a monitor does for `monclave recover`. Before: it records that it was there when its quorum ended. Afterwards: the leader
+ * What a monitor does for `monclave recover`. Before: it records when it last knew its quorum to be the newest. Afterwards: the leader
  * asks the removed monitors for 30 days whether they have a quorum of their own, which neither side would notice otherwise.
  *
  * Source: spec/MonRecover.tla.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
+import { decodeFrom } from '../../codec/reader.ts'
+import { decodeConnectionTracker } from '../../codec/type/connection-tracker.ts'
 import { type EntityAddrvec, parseAddrvec, printAddrvec } from '../../codec/type/entity-addr.ts'
+import { msOfUtime } from '../../codec/type/utime.ts'
 import type { MonInfo } from '../../map/mon-map/mon-map.ts'
 import { monOfAddrs } from '../../map/mon-map/rank.ts'
+import { type MMonPing, MON_PING_OP } from '../../message/mon-ping.ts'
 import { type MMonProbe, PROBE_OP } from '../../message/mon-probe.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import { erase, type Op, put, putU64 } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
-import { sendToAddrs } from './peer.ts'
+import { rankOfConnection, sendToAddrs } from './peer.ts'
 import { probeMessage } from './probe.ts'
 
 const LEFT_MS = 'left_quorum_at'
 const LEFT_VERSION = 'left_quorum_version'
+const CONFIRMED_MS = 'left_quorum_confirmed_at'
 
-/** Source: spec WasInLastQuorum. */
+/**
+ * Any newer quorum has a member of this one. So there was none when a ping was sent that all members have answered in this epoch.
+ * The time of arrival proves nothing: a monitor that was paused reads old messages. Source: spec Answer.
+ */
+export const noteAnswer = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
+  if (m.op !== MON_PING_OP.PING_REPLY) return
+  const { backup, quorum } = turn.state
+  const peer = decodeFrom(decodeConnectionTracker, m.tracker)
+  if (E.isLeft(peer) || peer.right.epoch !== quorum.epoch) return
+  const answeredMs = new Map(backup.answeredMs).set(rankOfConnection(turn, connection), msOfUtime(m.stamp))
+  turn.update({ backup: { ...backup, answeredMs } })
+}
+
+/** Source: spec IsUpToDate. */
 export const noteLeaving = (turn: Turn): void => {
-  const { quorum, paxos, store, participation } = turn.state
+  const { quorum, paxos, store, participation, backup, rank } = turn.state
   // After `quorum exit` the others go on.
   if (participation !== 'full') return
   if (quorum.ranks.length < 2 || paxos.mode === 'electing' || paxos.mode.endsWith('.recovering')) return
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
+  // A new member has answered no ping yet, but it has voted.
+  const formedMs = new Date(turn.now - (turn.steadyMs - quorum.sinceMs)).getTime()
+  const answers = quorum.ranks
+    .filter((other) => other !== rank)
+    .map((other) => backup.answeredMs?.get(other) ?? formedMs)
+  const confirmedMs = Math.min(...answers)
   turn.write(
-    [putU64('monitor', LEFT_MS, BigInt(Math.floor(turn.now))), putU64('monitor', LEFT_VERSION, version)],
+    [
+      putU64('monitor', CONFIRMED_MS, BigInt(Math.floor(confirmedMs))),
+      putU64('monitor', LEFT_MS, BigInt(Math.floor(turn.now))),
+      putU64('monitor', LEFT_VERSION, version),
+    ],
     false,
   )
 }
@@ -40,11 +69,18 @@ export const noteLeftBehind = (turn: Turn, m: MMonProbe): void => {
     turn.write([erase('monitor', LEFT_MS)], false)
 }
 
-/** When the monitor saw its last quorum end; undefined if it was stopped or killed as a member. Each quorum commits at once. */
-export const leftQuorumMs = (store: StoreView): number | undefined =>
+export interface LeftQuorum {
+  /** When the monitor noticed that it has no quorum. */
+  readonly atMs: number
+  /** It has all that was acknowledged before this time; 0 in the store of an older version. */
+  readonly confirmedMs: number
+}
+
+/** Undefined if the monitor was stopped or killed as a member. Each quorum commits at once. */
+export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
   store.has('monitor', LEFT_MS) &&
   store.u64('monitor', LEFT_VERSION) === store.u64(PAXOS_PREFIX, 'last_committed')
-    ? Number(store.u64('monitor', LEFT_MS))
+    ? { atMs: Number(store.u64('monitor', LEFT_MS)), confirmedMs: Number(store.u64('monitor', CONFIRMED_MS)) }
     : undefined
 
 /** A config-key: until when to ask, then the addresses of each monitor, one a line. */

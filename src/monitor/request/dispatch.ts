@@ -17,6 +17,7 @@ import { handleElection } from '../quorum/election-message.ts'
 import { handleForward, handleRoute, noteForwardsRead } from './forward.ts'
 import { handlePaxos } from '../commit/paxos.ts'
 import { noteRequest } from '../lease/rush.ts'
+import { noteAnswer } from '../quorum/lost-majority.ts'
 import { handleMonPing } from '../quorum/ping.ts'
 import { mayRead } from './may-read.ts'
 import { dispatchToService } from './service-dispatch.ts'
@@ -157,6 +158,7 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       return
     case 'MMonPing':
       handleMonPing(turn, session.id, message)
+      noteAnswer(turn, session.id, message)
       noteForwardsRead(turn, session.id, message)
       return
     case 'MTimeCheck2':

@@ -18,9 +18,9 @@ import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { answer, answered, failed } from '../../service/reply.ts'
 import { forwardToLeader } from './forward.ts'
-import { noteNewerMap } from '../osds-ahead.ts'
+import { confirmationIn, noteNewerMap } from '../osds-ahead.ts'
 import { earlierOutcome } from './once.ts'
-import { isWriteable } from '../commit/proposal.ts'
+import { isWriteable, markDirty } from '../commit/proposal.ts'
 import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
@@ -124,4 +124,6 @@ export const dispatchToService = (
     return `prepare ${service}: ${nameOf(request)} changes ${changed}`
   })
   applyUpdate(turn, request, update)
+  const confirmation = confirmationIn(turn.state, request)
+  if (confirmation !== undefined) markDirty(turn, confirmation, [])
 }

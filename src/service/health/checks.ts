@@ -12,6 +12,7 @@ import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { itemIdOfName } from '../../map/crush/location.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'
 import type { Context } from '../contract.ts'
+import { restoredHealth } from '../osdmap/restored.ts'
 import { olderOsdmapCheck } from './older-osdmap.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
@@ -23,6 +24,7 @@ export const leaderHealth = (context: Context): HealthCheckMap =>
     ...msgr2NotEnabled(context),
     ...unknownLocations(context),
     ...olderOsdmapCheck(context),
+    ...restoredHealth(context),
   ])
 
 const warn = (code: string, summary: string, detail: readonly string[], count: number): Check => [

@@ -23,6 +23,7 @@ import { clusterLog, ignored, notBelieved } from '../../../effects.ts'
 import { canMarkIn, canMarkUp } from '../may-mark.ts'
 import { releaseOfMetadata } from '../metadata.ts'
 import { withInc } from '../../pending.ts'
+import { HELD, isMarked } from '../../restored.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
 import {
@@ -126,6 +127,7 @@ const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => 
   if (!isOurs(context, m.superblock.clusterFsid)) return ignored(request)
   if (m.superblock.whoami !== osd)
     return notBelieved(request, `osd.${osd} boots with the data of osd.${m.superblock.whoami}`)
+  if (isMarked(context, `${HELD}${osd}`)) return ignored(request)
   if (addrs.length === 0 || addrs.every(isBlankAddr)) return ignored(request)
   const refusal = refusalOf(context, map, m, `osd.${osd} ${printAddrvec(addrs)}`)
   if (refusal !== undefined)

@@ -1,0 +1,52 @@
+/** What a store has. */
+import * as E from 'fp-ts/lib/Either.js'
+import type { KeyServerData } from '../auth/key-server-data.ts'
+import type { FsMap } from '../map/fs-map/fs-map.ts'
+import type { MonMap } from '../map/mon-map/mon-map.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { loadMonmap } from '../monitor/start.ts'
+import { isHalfCopied } from '../monitor/sync/drop.ts'
+import { PAXOS_PREFIX } from '../paxos/state.ts'
+import { updateFromPaxos as readAuth } from '../service/auth/service.ts'
+import { INITIAL_AUTH_STATE } from '../service/auth/state.ts'
+import { readFsMap } from '../service/mdsmap/read-fs-map.ts'
+import { updateFromPaxos as readOsdmap } from '../service/osdmap/refresh.ts'
+import { INITIAL_OSDMAP_STATE } from '../service/osdmap/state.ts'
+import type { StoreView } from '../store/view.ts'
+import { about, rightOf } from './errors.ts'
+
+export interface Contents {
+  readonly monmap: MonMap
+  readonly osdmap: OsdMap
+  readonly fsMap: FsMap | undefined
+  readonly keys: KeyServerData
+  readonly maxGlobalId: bigint
+}
+
+export const contentsOf = (store: StoreView): Contents => {
+  const monmap = rightOf(loadMonmap(store))
+  const { keys, maxGlobalId } = readAuth({ store }, INITIAL_AUTH_STATE)
+  const fsMap = store.get('mdsmap', store.u64('mdsmap', 'last_committed').toString())
+  return {
+    monmap,
+    osdmap: readOsdmap({ store }, INITIAL_OSDMAP_STATE).map,
+    fsMap: fsMap === undefined ? undefined : E.getOrElseW(() => undefined)(readFsMap(fsMap)),
+    keys,
+    maxGlobalId,
+  }
+}
+
+/** Reads every byte of the store first: RocksDB checks the sums of its blocks. */
+export const checkedContents = (store: StoreView, name: string): Contents => {
+  try {
+    const entries = store.after(undefined)
+    while (entries.next().done !== true);
+    if (!isHalfCopied(store) && store.u64(PAXOS_PREFIX, 'last_committed') > 0n) return contentsOf(store)
+  } catch (error) {
+    return about(`${name} is damaged`)(error)
+  }
+  throw new Error(`${name} has no complete store: use another monitor or backup`)
+}
+
+export const contentsText = ({ monmap, osdmap, fsMap, keys }: Contents): string =>
+  `cluster ${monmap.fsid}: ${keys.secrets.size} keys, ${osdmap.pools.size} pools, ${fsMap?.filesystems.size ?? 0} file systems`

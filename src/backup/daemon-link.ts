@@ -1,0 +1,50 @@
+/** Asks running daemons without a monitor. The ticket is made from the rotating keys in the store, which are good for two to three hours. */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomBytes } from 'node:crypto'
+import { authorizerNoneClient, serviceAuthorizerClient } from '../auth/cephx/client.ts'
+import { AUTH_METHOD } from '../auth/contract.ts'
+import { NO_KEY } from '../auth/crypto-key.ts'
+import { capsMapOf, keyMapOf } from '../auth/entity-auth.ts'
+import { MON_ENTITY } from '../auth/key-server.ts'
+import { type Caller, PeerLink } from '../client/peer-link.ts'
+import { BLANK_ADDR, type EntityAddrvec, withNonce, withType } from '../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
+import type { Options } from '../config/options.ts'
+import type { Message } from '../message/message.ts'
+import type { RawMessage } from '../message/raw.ts'
+import { authOptions } from '../service/auth/auth-options.ts'
+import type { Contents } from './contents.ts'
+
+const ANSWER_MS_MAX = 3000
+
+/** A ticket needs the capabilities of its holder, not its key. OSDs of 20.2.4 refuse one that has none. */
+const HOLDER = keyMapOf([
+  { name: MON_ENTITY, auth: { key: NO_KEY, caps: capsMapOf({ osd: 'allow r', mds: 'allow *' }) } },
+])
+
+/** Undefined without an answer. */
+export type AskDaemon = <A>(
+  peer: { readonly type: number; readonly addrs: EntityAddrvec },
+  message: RawMessage,
+  pick: (answer: Message) => A | undefined,
+) => Promise<A | undefined>
+
+/** An OSD remembers what it has sent on a connection, so each question has its own. */
+export const daemonAsker =
+  ({ monmap, keys }: Contents, options: Options): AskDaemon =>
+  async (peer, message, pick) => {
+    const auth = authOptions(options, monmap.ciphers)
+    const server = { data: { ...keys, secrets: HOLDER }, keyring: HOLDER }
+    const caller: Caller = {
+      type: ENTITY_TYPE.client,
+      addrs: [withNonce(withType(BLANK_ADDR, 'any'), randomBytes(4).readUInt32LE())],
+      authorizer: (event) =>
+        auth.clusterMethods[0] === AUTH_METHOD.none
+          ? authorizerNoneClient(MON_ENTITY, 0n, auth.monClusterModes)
+          : serviceAuthorizerClient(server, auth, peer.type, event),
+    }
+    const link = new PeerLink(caller, peer)
+    const answer = await link.ask(message, ANSWER_MS_MAX, pick)
+    await link.close()
+    return E.isRight(answer) ? answer.right : undefined
+  }

@@ -1,0 +1,36 @@
+/** The functions of this directory throw or reject with an Error for people, as the libraries that they use do. */
+import * as E from 'fp-ts/lib/Either.js'
+
+export type Say = (text: string) => void
+
+export const messageOf = (error: unknown): string => E.toError(error).message
+
+export const rightOf = <L, A>(result: E.Either<L, A>, describe: (why: L) => string = String): A => {
+  if (E.isLeft(result)) throw new Error(describe(result.left))
+  return result.right
+}
+
+/** For `catch`: puts `subject` before the message. */
+export const about =
+  (subject: string) =>
+  (error: unknown): never => {
+    throw new Error(`${subject}: ${messageOf(error)}`, { cause: error })
+  }
+
+/** Ends a command with the text that `work` gives, or with its error. */
+export const conclude = (
+  work: Promise<string>,
+  finish: (code: number) => void,
+  say: Say,
+  sayError: Say,
+): Promise<void> =>
+  work.then(
+    (text) => {
+      say(text)
+      finish(0)
+    },
+    (error: unknown) => {
+      sayError(messageOf(error))
+      finish(1)
+    },
+  )

@@ -1,0 +1,154 @@
+/**
+ * Brings an old fsmap in line with the pools of the newest osdmap, and with the ranks that running MDSs hold.
+ * Source: ceph doc/cephfs/recover-fs-after-mon-store-loss.rst.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { withEntry, withoutEntry } from '../base/ordered.ts'
+import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
+import { withoutFilesystem } from '../map/fs-map/fs-map-change.ts'
+import type { Filesystem, FsMap } from '../map/fs-map/fs-map.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { encodeMessage } from '../message/message.ts'
+import type { AskDaemon } from './daemon-link.ts'
+
+/** Source: ceph src/mds/MDSDaemon.cc MDSDaemon::dump_status. `whoami` is the rank, or -1. */
+const Status = t.intersection([t.type({ whoami: t.number }), t.partial({ fs_name: t.string })])
+
+type RunningMds = t.TypeOf<typeof Status> & { readonly gid: bigint }
+
+/** Those of the map's daemons that answer. */
+export const askMdss = async (map: FsMap, fsid: string, ask: AskDaemon): Promise<readonly RunningMds[]> => {
+  const daemons = [
+    ...map.standbyDaemons,
+    ...[...map.filesystems.values()].flatMap(({ mdsMap }) => [...mdsMap.mdsInfo]),
+  ]
+  const cmd = [JSON.stringify({ prefix: 'status', format: 'json' })]
+  const message = encodeMessage({ _tag: 'MCommand', fsid, cmd, data: Buffer.alloc(0) }, { tid: 1n })
+  const answers = daemons.map(async ([gid, { addrs }]) => {
+    const data = await ask({ type: ENTITY_TYPE.mds, addrs }, message, (m) =>
+      m._tag === 'MCommandReply' ? m.data : undefined,
+    )
+    const json = E.tryCatch((): unknown => JSON.parse(data?.toString() ?? ''), E.toError)
+    return E.isRight(json) && Status.is(json.right) ? [{ ...json.right, gid }] : []
+  })
+  return (await Promise.all(answers)).flat()
+}
+
+/** Source: ceph src/include/cephfs/types.h MAX_MDS. */
+const RANKS_MAX = 256
+
+/** The values of --ranks, by the name of the file system. */
+const parseRanks = (map: FsMap, given: readonly string[]): ReadonlyMap<string, number> =>
+  new Map(
+    given.map((text) => {
+      const [, name = '', digits] = /^([^=]+)=(\d+)$/.exec(text) ?? []
+      const all = [...map.filesystems.values()].map(({ mdsMap }) => mdsMap)
+      const least = all.find(({ fsName }) => fsName === name)?.in.size
+      if (least !== undefined && Number(digits) >= least && Number(digits) <= RANKS_MAX)
+        return [name, Number(digits)]
+      const now = all.map((one) => `${one.fsName}=${one.in.size}`).join(' ') || 'no file system'
+      throw new Error(`--ranks ${text}: expected NAME=COUNT, from that of the store (${now}) to ${RANKS_MAX}`)
+    }),
+  )
+
+/** A daemon that is not in the map restarts itself as a standby. Source: ceph src/mds/MDSDaemon.cc MDSDaemon::handle_mds_map. */
+const forget = (map: FsMap, gid: bigint): FsMap => ({
+  ...map,
+  mdsRoles: withoutEntry(map.mdsRoles, gid),
+  standbyDaemons: withoutEntry(map.standbyDaemons, gid),
+  standbyEpochs: withoutEntry(map.standbyEpochs, gid),
+})
+
+/** All ranks count as failed, so that each replays its journal. A rank that is merely created would overwrite it. */
+const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
+  const { mdsInfo, stopped, damaged } = fs.mdsMap
+  const ranks = Array.from({ length: count }, (_, rank) => rank)
+  const mdsMap = {
+    ...fs.mdsMap,
+    maxMds: count,
+    in: new Set(ranks),
+    failed: new Set(ranks.filter((rank) => !damaged.has(rank))),
+    stopped: new Set([...stopped].filter((rank) => rank >= count)),
+    up: new Map(),
+    mdsInfo: new Map(),
+  }
+  return {
+    ...[...mdsInfo.keys()].reduce(forget, map),
+    filesystems: withEntry(map.filesystems, fs.fscid, { ...fs, mdsMap }),
+  }
+}
+
+/** Pools that are tagged for a file system, but in none of the map. */
+const strayPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
+  const used = new Set(
+    [...map.filesystems.values()].flatMap(({ mdsMap }) => [mdsMap.metadataPool, ...mdsMap.dataPools]),
+  )
+  return [...osdmap.pools].flatMap(([id, { applicationMetadata }]) => {
+    const fs = applicationMetadata.get('cephfs')?.get(use)
+    return fs === undefined || used.has(id) ? [] : [{ fs, pool: osdmap.poolNames.get(id) ?? '' }]
+  })
+}
+
+const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
+  const [metadata, data] = [strayPools(map, osdmap, 'metadata'), strayPools(map, osdmap, 'data')]
+  const notes = metadata.map(({ fs, pool }) => {
+    const own = data.filter((one) => one.fs === fs).map((one) => one.pool)
+    const first = own.length === 1 ? own.join() : 'FIRST_DATA_POOL'
+    const others =
+      own.length > 1 ? `; ceph fs add_data_pool ${fs} POOL, for the others of ${own.join(', ')}` : ''
+    return (
+      `${fs} has pools, but is not in the fsmap. Unless it was removed, and if it had one active MDS: ` +
+      `ceph fs new ${fs} ${pool} ${first} --force --recover${others}; ceph fs set ${fs} joinable true. Without --recover it is emptied`
+    )
+  })
+  const added = data.filter(({ fs }) => !metadata.some((one) => one.fs === fs))
+  return [
+    ...notes,
+    ...added.map(
+      ({ fs, pool }) =>
+        `${fs} lacks a data pool, unless that was removed: ceph fs add_data_pool ${fs} ${pool}`,
+    ),
+  ]
+}
+
+/** The mended map, and what to tell the operator. */
+export const reconcile = (
+  old: FsMap,
+  osdmap: OsdMap,
+  running: readonly RunningMds[],
+  givenRanks: readonly string[],
+): { readonly map: FsMap; readonly notes: readonly string[] } => {
+  const given = parseRanks(old, givenRanks)
+  const strays = strayPools(old, osdmap, 'metadata').length
+  const ranked = running.filter(({ whoami }) => whoami >= 0)
+  const notes: string[] = []
+  // A daemon with a rank cannot go back to being a standby.
+  let map = ranked
+    .map(({ gid }) => gid)
+    .filter((gid) => old.standbyDaemons.has(gid))
+    .reduce(forget, old)
+  for (const { fscid, mdsMap, mirrorInfo } of old.filesystems.values()) {
+    const { fsName, metadataPool, mdsInfo } = mdsMap
+    const dataPools = mdsMap.dataPools.filter((pool) => osdmap.pools.has(pool))
+    if (!osdmap.pools.has(metadataPool) || dataPools[0] !== mdsMap.dataPools[0]) {
+      map = withoutFilesystem([...mdsInfo.keys()].reduce(forget, map), fscid)
+      notes.push(`${fsName} is dropped: its pools were removed`)
+      continue
+    }
+    const fs = { fscid, mirrorInfo, mdsMap: { ...mdsMap, dataPools } }
+    const isOnly = old.filesystems.size + strays === 1
+    const seen = ranked
+      .filter(({ fs_name: name }) => isOnly || name === fsName)
+      .map(({ whoami }) => whoami + 1)
+    const count = Math.max(mdsMap.in.size, given.get(fsName) ?? 0, ...seen)
+    const hasMore = count > mdsMap.in.size
+    map = hasMore ? withRanks(map, fs, count) : { ...map, filesystems: withEntry(map.filesystems, fscid, fs) }
+    notes.push(
+      `${fsName} has ${count} ${count === 1 ? 'rank' : 'ranks'}${hasMore ? ` instead of ${mdsMap.in.size}, and its MDSs restart` : ''}. ` +
+        `If it had more at the end, add --ranks ${fsName}=COUNT, or their files are lost`,
+    )
+  }
+  const nextFilesystemId = map.nextFilesystemId + BigInt(strays)
+  return { map: { ...map, nextFilesystemId }, notes: [...notes, ...strayNotes(map, osdmap)] }
+}

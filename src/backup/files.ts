@@ -1,0 +1,62 @@
+/** Locks, owners and durability of the files of backups, vaults and data directories. */
+import koffi from 'koffi'
+import { closeSync, promises as fs, lchownSync, openSync, readdirSync } from 'node:fs'
+import { constants } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
+import { now } from '../node/os/clock.ts'
+import { printErrno } from '../service/errno.ts'
+
+export const DIRECTORY_MODE = 0o700
+export const FILE_MODE = 0o600
+
+export interface Owner {
+  readonly uid: number
+  readonly gid: number
+}
+
+const treeOf = (directory: string): readonly string[] =>
+  [...readdirSync(directory, { recursive: true, encoding: 'utf8' }), ''].map((name) => join(directory, name))
+
+/** Only root can; the files of another user are that user's. */
+export const giveTo = ({ uid, gid }: Owner, directory: string): void => {
+  if (process.getuid?.() === 0) for (const path of treeOf(directory)) lchownSync(path, uid, gid)
+}
+
+export const sync = async (path: string): Promise<void> => {
+  const handle = await fs.open(path)
+  await handle.sync().finally(() => handle.close())
+}
+
+export const syncTree = async (directory: string): Promise<void> => {
+  for (const path of treeOf(directory)) await sync(path)
+}
+
+/** With its parents, and durably. */
+export const makeDirectory = async (directory: string, mode: number): Promise<void> => {
+  const first = await fs.mkdir(resolve(directory), { recursive: true, mode })
+  if (first === undefined) return
+  for (let made = resolve(directory); made.length >= first.length; made = dirname(made))
+    await sync(dirname(made))
+}
+
+/** Where the former contents of `path` are kept. */
+export const asideName = (path: string): string =>
+  `${path}.before-${new Date(now()).toISOString().replaceAll(':', '-')}`
+
+const F_TLOCK = 2
+
+/**
+ * Locks a file as RocksDB does, until the descriptor is closed or the process ends. Undefined if another process has the lock.
+ * Source: lockf(3); rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
+ */
+export const tryLock = (path: string): number | undefined => {
+  const lockf: (file: number, command: number, length: number) => number = koffi
+    .load(null)
+    .func('lockf', 'int', ['int', 'int', 'long'])
+  const file = openSync(path, 'a', FILE_MODE)
+  if (lockf(file, F_TLOCK, 0) === 0) return file
+  const errno = koffi.errno()
+  closeSync(file)
+  if (errno === constants.errno.EAGAIN || errno === constants.errno.EACCES) return undefined
+  throw new Error(`${path} cannot be locked: ${printErrno(-errno)}`)
+}

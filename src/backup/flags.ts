@@ -1,0 +1,14 @@
+/** The flags that `restore` and `recover` share; see Order in preflight.ts. */
+import type { Command } from 'commander'
+
+export const withCommonFlags = (command: Command): Command =>
+  command
+    .option('--osd <directory...>', 'data directories of stopped OSDs, for their osdmaps')
+    .option(
+      '--ranks <fs=count...>',
+      'how many active MDSs a file system had at the end, if more than in the store',
+    )
+    .option('--accept-loss', 'go on although newer data may be lost', false)
+    .option('-c, --conf <file>', 'the configuration (default: as ceph-mon)')
+    .option('--cluster <name>', 'the name of the cluster')
+    .option('--yes', 'do it; without this option, only say what would be done', false)

@@ -1,0 +1,145 @@
+/**
+ * Joins the osdmaps of a store, a vault and OSDs into one history. An OSD that was down needs every epoch since, to learn that
+ * others took writes without it.
+ *
+ * Source: spec/MonRestore.tla Restore.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { applyIncremental } from '../map/osd-map/apply.ts'
+import { osdMapBytes, osdMapChecksum, osdMapCrc, osdMapOf } from '../map/osd-map/codec.ts'
+import { fullCrcOf, incrementalOf } from '../map/osd-map/incremental-codec.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { HELD, markedOsds } from '../service/osdmap/restored.ts'
+import { erase, type Op, put, putU64 } from '../store/transaction.ts'
+import type { StoreView } from '../store/view.ts'
+
+/** The osdmaps that one place has. */
+export interface Maps {
+  readonly name: string
+  /** Epochs with full maps from which a history may begin, ascending. */
+  readonly starts: readonly number[]
+  /** No OSD needs an epoch before this one, as the monitors had trimmed those; 0 if unknown. */
+  readonly neededFrom: number
+  readonly last: number
+  readonly full: (epoch: number) => Buffer | undefined
+  readonly incremental: (epoch: number) => Buffer | undefined
+}
+
+/** The osdmaps under the keys of a monitor's store. */
+export const mapsIn = (store: StoreView, name: string): Maps => {
+  const keys = [...store.keys('osdmap')]
+  const epochsOf = (pattern: RegExp): readonly number[] =>
+    keys
+      .flatMap((key) => pattern.exec(key)?.[1] ?? [])
+      .map(Number)
+      .sort((a, b) => a - b)
+  const fulls = epochsOf(/^full_(\d+)$/)
+  return {
+    name,
+    starts: [...new Set([...fulls.slice(0, 1), ...fulls.slice(-1)])],
+    // The gap of an earlier restore is still one.
+    neededFrom: markedOsds(store, HELD, 1).length > 0 ? 0 : Number(store.u64('osdmap', 'first_committed')),
+    last: epochsOf(/^(?:full_)?(\d+)$/).at(-1) ?? 0,
+    full: (epoch) => store.get('osdmap', `full_${epoch}`),
+    incremental: (epoch) => store.get('osdmap', String(epoch)),
+  }
+}
+
+const checksumAt = (maps: Maps, epoch: number): number | undefined => {
+  const incremental = maps.incremental(epoch)
+  if (incremental !== undefined) return fullCrcOf(incremental)
+  const full = maps.full(epoch)
+  return full && osdMapCrc(full)
+}
+
+/** The newest epoch that both have, if their maps of it differ. */
+export const conflictOf = (a: Maps, b: Maps): number | undefined => {
+  const epoch = Math.min(a.last, b.last)
+  const [one, other] = [checksumAt(a, epoch), checksumAt(b, epoch)]
+  return one === undefined || other === undefined || one === other ? undefined : epoch
+}
+
+interface Epoch {
+  readonly map: OsdMap
+  readonly full: Buffer | undefined
+  readonly incremental: Buffer | undefined
+}
+
+const applied = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
+  const inc = incrementalOf(bytes)
+  if (E.isLeft(inc) || inc.right.epoch !== map.epoch + 1) return undefined
+  const next = applyIncremental(map, inc.right)
+  return E.isRight(next) && osdMapChecksum(next.right) === fullCrcOf(bytes) ? next.right : undefined
+}
+
+/** The consecutive epochs from `start` on, each with the checksum that its maker gave it. */
+function* walk(sources: readonly Maps[], start: number): Generator<Epoch> {
+  let map: OsdMap | undefined
+  for (let epoch = start; ; epoch++) {
+    const find = (kind: 'full' | 'incremental'): Buffer | undefined =>
+      sources.reduce<Buffer | undefined>((found, source) => found ?? source[kind](epoch), undefined)
+    const incremental = find('incremental')
+    map = map && incremental && applied(map, incremental)
+    const full = map === undefined ? find('full') : undefined
+    map ??= full && E.getOrElseW(() => undefined)(osdMapOf(full))
+    if (map?.epoch !== epoch) return
+    yield { map, full, incremental }
+  }
+}
+
+export interface History {
+  readonly sources: readonly Maps[]
+  readonly first: number
+  /** The store has the epochs from `first` to this one already; undefined if none of its own is kept. */
+  readonly keptTo: number | undefined
+  readonly newest: OsdMap
+  /** It has every epoch that an OSD may need. */
+  readonly isWhole: boolean
+}
+
+/** The history that reaches furthest. `stored`: the epochs that are in place, and are kept unless that leaves a gap. */
+export const historyOf = (
+  sources: readonly Maps[],
+  stored?: { readonly first: number; readonly last: number },
+): History => {
+  const neededFrom = Math.max(1, ...sources.map((source) => source.neededFrom))
+  const last = Math.max(...sources.map((source) => source.last))
+  const candidates = [
+    ...(stored === undefined ? [] : [{ first: stored.first, keptTo: stored.last }]),
+    ...[...new Set(sources.flatMap(({ starts }) => starts))].map((first) => ({ first, keptTo: undefined })),
+  ].sort((a, b) => Math.max(a.first, neededFrom) - Math.max(b.first, neededFrom))
+  let best: History | undefined
+  for (const { first, keptTo } of candidates) {
+    // It would end where the best one does.
+    if (best !== undefined && first <= best.newest.epoch) continue
+    for (const { map } of walk(sources, keptTo ?? first))
+      best = { sources, first, keptTo, newest: map, isWhole: first <= neededFrom }
+    if (best?.newest.epoch === last) break
+  }
+  if (best === undefined) throw new Error('there is no osdmap that can be read')
+  return best
+}
+
+/** The epochs that the store lacks, one at a time: together they may have gigabytes. */
+export function* epochOps({ sources, first, keptTo }: History): Generator<readonly Op[]> {
+  for (const { map, full, incremental } of walk(sources, keptTo ?? first)) {
+    const key = String(map.epoch)
+    if (map.epoch !== keptTo)
+      yield [
+        put('osdmap', `full_${key}`, full ?? osdMapBytes(map)),
+        incremental === undefined ? erase('osdmap', key) : put('osdmap', key, incremental),
+      ]
+  }
+}
+
+/** Makes the epochs that `epochOps` has written those of the store. */
+export const boundOps = (store: StoreView, { first, keptTo, newest }: History): readonly Op[] => [
+  ...[...store.keys('osdmap')].flatMap((key) => {
+    const epoch = Number(key.replace('full_', ''))
+    return epoch < first || epoch > newest.epoch ? [erase('osdmap', key)] : []
+  }),
+  ...(keptTo === undefined ? [erase('osdmap', 'osdmap_manifest')] : []),
+  putU64('osdmap', 'first_committed', BigInt(first)),
+  putU64('osdmap', 'last_committed', BigInt(newest.epoch)),
+  putU64('osdmap', 'full_latest', BigInt(newest.epoch)),
+]

@@ -1,0 +1,71 @@
+/** The file `backup.json`, which makes a directory a backup, and says whose it is. */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { createHash } from 'node:crypto'
+import { promises as fs } from 'node:fs'
+import { join, relative } from 'node:path'
+import { messageOf } from '../errors.ts'
+import { type Backup, backupsOf } from './keep.ts'
+
+export const MANIFEST = 'backup.json'
+
+const Manifest = t.intersection([
+  t.type({
+    monitor: t.string,
+    fsid: t.string,
+    /** ISO 8601. */
+    made: t.string,
+    /** Path within the backup → size in bytes. */
+    files: t.record(t.string, t.number),
+  }),
+  // Older backups lack these.
+  t.partial({
+    /** Higher than that of the monitor's earlier backups in the directory, whatever the clock has done. */
+    sequence: t.number,
+    /** Of all files but RocksDB's tables, which have checksums of their own. */
+    sha256: t.record(t.string, t.string),
+  }),
+])
+export type Manifest = t.TypeOf<typeof Manifest>
+
+/** Errors: a sentence. */
+export const readManifest = async (backup: string): Promise<E.Either<string, Manifest>> => {
+  const file = join(backup, MANIFEST)
+  try {
+    const json: unknown = JSON.parse(await fs.readFile(file, 'utf8'))
+    return Manifest.is(json) && !Number.isNaN(Date.parse(json.made))
+      ? E.right(json)
+      : E.left(`${file} does not describe a backup`)
+  } catch (error) {
+    return E.left(`${file} cannot be read: ${messageOf(error)}`)
+  }
+}
+
+export const sha256Of = async (file: string): Promise<string> =>
+  createHash('sha256')
+    .update(await fs.readFile(file))
+    .digest('hex')
+
+/** Everything in a backup but directories, by its path in it. */
+export const filesIn = async (backup: string): Promise<readonly string[]> =>
+  (await fs.readdir(backup, { recursive: true, withFileTypes: true }))
+    .filter((entry) => !entry.isDirectory())
+    .map(({ parentPath, name }) => relative(backup, join(parentPath, name)))
+    .sort()
+
+export interface Described extends Backup {
+  readonly manifest: Manifest
+}
+
+/** The backups of monitors with this name, newest first, and what only has the name of one. */
+export const backupsIn = async (directory: string, monitor: string) => {
+  const described: Described[] = []
+  const unreadable: (Backup & { readonly why: string })[] = []
+  for (const backup of backupsOf(monitor, await fs.readdir(directory))) {
+    const manifest = await readManifest(join(directory, backup.name))
+    if (E.isLeft(manifest)) unreadable.push({ ...backup, why: manifest.left })
+    else if (manifest.right.monitor === monitor) described.push({ ...backup, manifest: manifest.right })
+  }
+  described.sort((a, b) => (b.manifest.sequence ?? 0) - (a.manifest.sequence ?? 0))
+  return { described, unreadable }
+}

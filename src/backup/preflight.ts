@@ -1,0 +1,225 @@
+/** What `restore` and `recover` both check and find out before they change anything. */
+import * as E from 'fp-ts/lib/Either.js'
+import { buildMonMap } from '../client/initial-monmap.ts'
+import { loadOptions } from '../client/load-options.ts'
+import { type EntityAddr, ipOf, portOf } from '../codec/type/entity-addr.ts'
+import { ENTITY_TYPE, entityNameKey } from '../codec/type/entity-name.ts'
+import { UTIME_ZERO } from '../codec/type/utime.ts'
+import { UUID_ZERO } from '../codec/type/uuid.ts'
+import type { ConfFile } from '../config/conf-file.ts'
+import type { Options } from '../config/options.ts'
+import type { FsMap } from '../map/fs-map/fs-map.ts'
+import type { MonInfo, MonMap } from '../map/mon-map/mon-map.ts'
+import {
+  osdExists,
+  osdIds,
+  osdIsDestroyed,
+  osdIsIn,
+  osdIsUp,
+  type OsdMap,
+  osdOf,
+} from '../map/osd-map/osd-map.ts'
+import { UNCONFIRMED } from '../service/osdmap/restored.ts'
+import type { StoreView } from '../store/view.ts'
+import { isListening } from './alive.ts'
+import type { Contents } from './contents.ts'
+import { daemonAsker } from './daemon-link.ts'
+import { rightOf, type Say } from './errors.ts'
+import { askMdss, reconcile } from './file-systems.ts'
+import { conflictOf, type History, historyOf, type Maps, mapsIn } from './history.ts'
+import { readOsd } from './osd-folder.ts'
+import { askOsds, printSurvey, type Survey } from './running-osds.ts'
+import type { Scope } from './scope.ts'
+import { listed, osdNames, type Row } from './text.ts'
+
+/** The flags that both commands have. */
+export interface Order {
+  readonly id: string
+  readonly conf?: string
+  readonly cluster?: string
+  /** Data directories of stopped OSDs. */
+  readonly osd?: readonly string[]
+  readonly ranks?: readonly string[]
+  readonly acceptLoss: boolean
+  readonly yes: boolean
+}
+
+export interface Setting {
+  readonly order: Order
+  readonly options: Options
+  readonly conf: ConfFile
+  readonly scope: Scope
+  readonly say: Say
+}
+
+export const settingOf = (order: Order, scope: Scope, say: Say): Setting => ({
+  ...rightOf(loadOptions({ ...order, settings: [], problems: [] }, process.env)),
+  order,
+  scope,
+  say,
+})
+
+/** The store from which the monitor is to go on. */
+export interface Origin {
+  readonly name: string
+  readonly store: StoreView
+  readonly contents: Contents
+  /** Those of a vault, whose store has only the newest one. */
+  readonly osdmaps?: Maps
+}
+
+const endpointOf = (addr: EntityAddr): string => `${ipOf(addr)} port ${portOf(addr)}`
+
+/**
+ * Refuses a store of another cluster or monitor. Returns the monitors that only the configuration or `other` knows, none of which
+ * may run: they were added later.
+ */
+export const checkCluster = async (
+  { order, options, conf, say }: Setting,
+  { name, contents: { monmap } }: Origin,
+  other?: MonMap,
+): Promise<readonly MonInfo[]> => {
+  const fsid = options.string('fsid')
+  if (fsid !== UUID_ZERO && fsid !== monmap.fsid)
+    throw new Error(`${name} is of cluster ${monmap.fsid}, and the configuration has fsid ${fsid}`)
+  if (!monmap.mons.has(order.id))
+    throw new Error(`the cluster of ${name} has no mon.${order.id}, but ${monmap.ranks.join(', ')}`)
+  const configured = await buildMonMap(options, conf, UTIME_ZERO)()
+  if (E.isLeft(configured)) {
+    const why = `the monitors of mon_host cannot be asked: ${configured.left}`
+    if (!order.acceptLoss)
+      throw new Error(`${why}. Correct it, or make sure that none runs and add --accept-loss`)
+    say(why)
+  }
+  const known = new Set([...monmap.mons.values()].flatMap(({ publicAddrs }) => publicAddrs.map(endpointOf)))
+  const further = [other, E.isRight(configured) ? configured.right : undefined]
+    .flatMap((map) => [...(map?.mons.values() ?? [])])
+    .filter(({ publicAddrs }) => !publicAddrs.some((addr) => known.has(endpointOf(addr))))
+  for (const { publicAddrs } of further)
+    if (await isListening(publicAddrs))
+      throw new Error(
+        `a monitor that ${name} does not know can be reached at ${publicAddrs.map(endpointOf).join(', ')}. ` +
+          'It may have newer data: let the others copy it or, without a majority, use `monclave recover` there.',
+      )
+  return further
+}
+
+export interface Findings {
+  readonly history: History
+  /** OSDs that must report before an osdmap is made. */
+  readonly awaited: readonly number[]
+  /** OSDs that need epochs before the history. */
+  readonly held: readonly number[]
+  readonly fsMap: FsMap | undefined
+}
+
+/** Asks the OSDs and MDSs what has happened since; `rows` say it to the operator. */
+export const examine = async (
+  { order, options, scope, say }: Setting,
+  origin: Origin,
+): Promise<Findings & { readonly osdsEpoch: number; readonly rows: readonly Row[] }> => {
+  const { osdmap, monmap, fsMap } = origin.contents
+  const ask = daemonAsker(origin.contents, options)
+  const [survey, mdss] = await Promise.all([
+    askOsds(osdmap, ask),
+    fsMap === undefined ? [] : askMdss(fsMap, monmap.fsid, ask),
+  ])
+  const osds = [...survey.answers]
+  for (const directory of order.osd ?? []) osds.push(await readOsd(scope, directory, monmap.fsid, say))
+  const history = joinHistories(origin, osds, order.acceptLoss)
+  const mended = fsMap && reconcile(fsMap, history.newest, mdss, order.ranks ?? [])
+  const held = new Set(heldOf(history))
+  // An OSD that is held back cannot report.
+  const awaited = awaitedOf(history.newest, survey, osds).filter((osd) => !held.has(osd))
+  const findings = { history, awaited, held: [...held], fsMap: mended?.map }
+  const rows: readonly Row[] = [
+    ['OSDs', printSurvey(survey)],
+    ['osdmap', osdmapText(osdmap, history)],
+    ...osdRows(origin.contents, findings),
+    ...(mended?.notes ?? []).map((note): Row => ['CephFS', note]),
+  ]
+  return { ...findings, osdsEpoch: Math.max(0, ...osds.map(({ last }) => last)), rows }
+}
+
+export const joinHistories = (
+  { name, store, osdmaps }: Omit<Origin, 'contents'>,
+  osds: readonly Maps[],
+  acceptLoss: boolean,
+): History => {
+  const conflictWith = (a: Maps): string | undefined =>
+    osds.flatMap((b) => {
+      const epoch = conflictOf(a, b)
+      return epoch === undefined ? [] : [`${a.name} and ${b.name} have different osdmaps of epoch ${epoch}`]
+    })[0]
+  const split = osds.map(conflictWith).find((text) => text !== undefined)
+  if (split !== undefined)
+    throw new Error(`${split}: stop the OSDs of the timeline that you give up, and leave them out of --osd`)
+  const own = osdmaps ?? mapsIn(store, name)
+  const conflict = conflictWith(own)
+  if (conflict !== undefined && acceptLoss) return historyOf(osds)
+  if (conflict !== undefined)
+    throw new Error(
+      `${conflict}, so they are of different timelines. To take only the maps of the OSDs, add --accept-loss`,
+    )
+  const stored = {
+    first: Number(store.u64('osdmap', 'first_committed')),
+    last: Number(store.u64('osdmap', 'last_committed')),
+  }
+  return historyOf([own, ...osds], osdmaps === undefined ? stored : undefined)
+}
+
+const withData = (map: OsdMap): readonly number[] =>
+  osdIds(map).filter((osd) => osdExists(map, osd) && !osdIsDestroyed(map, osd))
+
+/**
+ * Running OSDs pass new maps on within seconds, so half of them speak for all. One that was stopped speaks only for itself: the
+ * others may have gone on without it.
+ */
+export const awaitedOf = (
+  map: OsdMap,
+  { asked, answers }: Pick<Survey, 'asked' | 'answers'>,
+  read: Survey['answers'],
+): readonly number[] => {
+  const confirmed = new Set(read.filter(({ last }) => last <= map.epoch).map(({ osd }) => osd))
+  if (answers.length > 0 && 2 * answers.length >= asked && read.every(({ osd }) => confirmed.has(osd)))
+    return []
+  return withData(map).filter((osd) => (osdIsUp(map, osd) || osdIsIn(map, osd)) && !confirmed.has(osd))
+}
+
+export const heldOf = ({ isWhole, first, newest }: History): readonly number[] =>
+  withData(newest).filter((osd) => {
+    const { upFrom, downAt } = osdOf(newest, osd).info
+    return !isWhole && !osdIsUp(newest, osd) && upFrom > 0 && downAt < first
+  })
+
+const osdmapText = (own: OsdMap, { newest, first, sources }: History): string => {
+  const kept = `with the history since epoch ${first}`
+  if (newest.epoch === own.epoch) return `epoch ${own.epoch}, ${kept}`
+  const from = sources.find(({ last }) => last >= newest.epoch)?.name ?? ''
+  const added = [...newest.poolNames].filter(([pool]) => !own.pools.has(pool)).map(([, name]) => name)
+  return `epoch ${newest.epoch} of ${from} instead of epoch ${own.epoch}, ${kept}${added.length === 0 ? '' : `, and so these newer pools: ${listed(added)}`}`
+}
+
+const BETTER = 'Better stop an OSD that was up until the end, and add --osd /var/lib/ceph/osd/ceph-ID'
+
+const osdRows = ({ keys }: Contents, { history, awaited, held }: Findings): readonly Row[] => {
+  const rowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
+    osds.length === 0 ? [] : [[subject, `${osdNames(osds)}: ${text}`]]
+  const keyless = withData(history.newest).filter(
+    (osd) => !keys.secrets.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
+  )
+  const waiting = `no osdmap is made until they have reported that they have no newer one, or until ceph config-key rm ${UNCONFIRMED}`
+  return [
+    ...rowOf('awaited', awaited, history.sources.length > 1 ? waiting : `${waiting}. ${BETTER}`),
+    ...rowOf(
+      'held back',
+      held,
+      `they need osdmaps before ${history.first}, and would serve old data. ${BETTER}`,
+    ),
+    ...rowOf(
+      'no key',
+      keyless,
+      "add each with ceph auth add osd.ID mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *' -i DIRECTORY/keyring",
+    ),
+  ]
+}

@@ -1,0 +1,132 @@
+/** Finds what is to be restored, and checks that it is whole. Nothing in it is changed. */
+import * as E from 'fp-ts/lib/Either.js'
+import { existsSync, promises as fs, statSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { isUsableKey } from '../../auth/crypto-key.ts'
+import { entryOf } from '../../auth/entity-auth.ts'
+import { MON_ENTITY } from '../../auth/key-server.ts'
+import { parseKeyring } from '../../auth/keyring.ts'
+import { isKeyringRequired, STORE, writeStore } from '../../cli/mkfs.ts'
+import { keyringPath } from '../../client/keyring-path.ts'
+import { msOfUtime } from '../../codec/type/utime.ts'
+import { UUID_ZERO } from '../../codec/type/uuid.ts'
+import { put } from '../../store/transaction.ts'
+import { StoreView } from '../../store/view.ts'
+import { checkedContents, contentsOf } from '../contents.ts'
+import { messageOf, rightOf } from '../errors.ts'
+import { DIRECTORY_MODE, FILE_MODE, type Owner } from '../files.ts'
+import { backupsIn, MANIFEST, type Manifest, readManifest, sha256Of } from '../make/manifest.ts'
+import type { Origin, Setting } from '../preflight.ts'
+import { type Opening, readVault } from '../vault/read.ts'
+
+export interface Source extends Origin {
+  readonly madeMs: number
+  readonly owner: Owner | undefined
+  /** Later stores of the cluster, whose ids must not be given again. */
+  readonly later: readonly StoreView[]
+  /** Makes a data directory of it. */
+  readonly copyTo: (directory: string) => Promise<void>
+}
+
+/** `from` itself if it is a data directory, else the newest backup of the monitor in it. */
+export const findBackup = async ({ order: { id }, options }: Setting, from: string): Promise<string> => {
+  if (existsSync(join(from, STORE))) return from
+  const names = from.includes('://') ? undefined : await fs.readdir(from)
+  if (names === undefined || names.some((name) => name.endsWith('.age')))
+    throw new Error(`${from} is a vault: name its private key with --key FILE`)
+  const fsid = options.string('fsid')
+  const { described, unreadable } = await backupsIn(from, id)
+  const own = described.filter(({ manifest }) => fsid === UUID_ZERO || manifest.fsid === fsid)
+  const clusters = [...new Set(own.map(({ manifest }) => manifest.fsid))]
+  if (clusters.length > 1)
+    throw new Error(`${from} has the clusters ${clusters.join(', ')}: name one as fsid in ceph.conf`)
+  const [newest] = own
+  const damaged = unreadable.find(({ madeMs }) => madeMs > (newest?.madeMs ?? 0))
+  if (damaged !== undefined)
+    throw new Error(
+      `${damaged.why}${newest === undefined ? '' : `. To use the one before, name ${join(from, newest.name)}`}`,
+    )
+  if (newest !== undefined) return join(from, newest.name)
+  const cluster = fsid === UUID_ZERO ? '' : ` of cluster ${fsid}`
+  throw new Error(
+    `${from} has no backup of mon.${id}${cluster}; it has: ${names.sort().join(' ') || 'nothing'}`,
+  )
+}
+
+const checkFiles = async (path: string, { files, sha256 = {} }: Manifest): Promise<void> => {
+  for (const [name, bytes] of Object.entries(files)) {
+    const file = join(path, name)
+    if (statSync(file, { throwIfNoEntry: false })?.size !== bytes)
+      throw new Error(`${file} is missing or does not have its ${bytes} bytes`)
+    if (name in sha256 && sha256[name] !== (await sha256Of(file)))
+      throw new Error(`${file} is damaged: its checksum differs`)
+  }
+}
+
+/** As the monitor will look for it. */
+const checkKeyring = async ({ options }: Setting, path: string): Promise<void> => {
+  if (!isKeyringRequired(options)) return
+  const own = join(path, 'keyring')
+  const file = existsSync(own) ? own : keyringPath(options)
+  // One in the data directory is set aside with it.
+  const isKept = file === own || file?.startsWith(join(options.string('mon_data'), '/')) === false
+  const keys = file !== undefined && isKept ? parseKeyring(await fs.readFile(file)) : undefined
+  const auth = keys !== undefined && E.isRight(keys) ? entryOf(keys.right, MON_ENTITY) : undefined
+  if (auth === undefined || !isUsableKey(auth.key))
+    throw new Error(`${own} is missing or damaged: put a keyring with the key of mon. there`)
+}
+
+const openStore = ({ scope, order, say }: Setting, store: string) =>
+  scope.open(store, { isStrict: true }).catch(async (error: unknown) => {
+    const kv = await scope.open(store)
+    const why = `the write-ahead log is damaged, and the commits after that point are lost: ${messageOf(error)}`
+    if (!order.acceptLoss) throw new Error(`${why}. To go on without them, add --accept-loss`)
+    say(why)
+    return kv
+  })
+
+/** A backup, or a copy of a data directory. */
+export const directorySource = async (setting: Setting, given: string): Promise<Source> => {
+  const path = await fs.realpath(given)
+  const manifest = existsSync(join(path, MANIFEST)) ? rightOf(await readManifest(path)) : undefined
+  if (manifest !== undefined) await checkFiles(path, manifest)
+  await checkKeyring(setting, path)
+  const store = StoreView.over((await openStore(setting, join(path, STORE))).disk)
+  const contents = checkedContents(store, path)
+  // The times of files are those of the last copy. A store is at least as new as its maps.
+  const mappedMs = Math.max(msOfUtime(contents.osdmap.modified), msOfUtime(contents.monmap.lastChanged))
+  // Closing the file LOCK would release this process's lock on it.
+  const filter = (file: string): boolean => ![MANIFEST, 'LOCK'].includes(basename(file))
+  return {
+    name: path,
+    store,
+    contents,
+    madeMs: manifest === undefined ? mappedMs : Date.parse(manifest.made),
+    owner: statSync(path),
+    later: [],
+    copyTo: (directory) => fs.cp(path, directory, { recursive: true, dereference: true, filter }),
+  }
+}
+
+/** It is decrypted in memory; only `copyTo` writes it. */
+export const vaultSource = async ({ say }: Setting, opening: Opening): Promise<Source> => {
+  const { store, osdmaps, mark, later, doubt } = await readVault(opening, say)
+  if (doubt !== undefined) throw new Error(doubt)
+  const copyTo = async (directory: string): Promise<void> => {
+    await fs.mkdir(directory, { mode: DIRECTORY_MODE })
+    const ops = [...store.after(undefined)].map((entry) => put(...entry))
+    rightOf(await writeStore(join(directory, STORE), ops)(), ({ text }) => text)
+    for (const [name, text] of Object.entries({ keyring: mark.keyring, kv_backend: 'rocksdb\n' }))
+      await fs.writeFile(join(directory, name), text, { mode: FILE_MODE })
+  }
+  return {
+    name: opening.where,
+    store,
+    osdmaps,
+    contents: contentsOf(store),
+    madeMs: mark.atMs,
+    owner: undefined,
+    later,
+    copyTo,
+  }
+}

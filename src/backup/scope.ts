@@ -1,0 +1,55 @@
+/** The open stores and temporary directories of one command. These hold keys, so a signal removes them too. */
+import { closeSync, rmSync } from 'node:fs'
+import { openKv } from '../node/open-kv.ts'
+import { describeStoreError, type Kv } from '../store/kv.ts'
+import type { OpenOptions } from '../store/rocks-db.ts'
+import { rightOf } from './errors.ts'
+import { tryLock } from './files.ts'
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
+export interface Scope {
+  readonly open: (store: string, options?: Partial<OpenOptions>) => Promise<Kv>
+  /** Returns its argument. */
+  readonly temporary: (directory: string) => string
+  /** False if another process has the lock. */
+  readonly lock: (file: string) => boolean
+}
+
+export const inScope = async <A>(work: (scope: Scope) => Promise<A>): Promise<A> => {
+  const stores: Kv[] = []
+  const directories: string[] = []
+  const locks: number[] = []
+  const end = (signal?: NodeJS.Signals): void => {
+    // A thread may still add files.
+    for (const path of directories) rmSync(path, { recursive: true, force: true, maxRetries: 5 })
+    for (const file of locks) closeSync(file)
+    for (const one of SIGNALS) process.off(one, end)
+    if (signal !== undefined) process.kill(process.pid, signal)
+  }
+  for (const one of SIGNALS) process.on(one, end)
+  try {
+    return await work({
+      open: async (store, options) => {
+        const kv = rightOf(
+          await openKv(store, { create: false, readOnly: true, ...options })(),
+          describeStoreError,
+        )
+        stores.push(kv)
+        return kv
+      },
+      temporary: (directory) => {
+        directories.push(directory)
+        return directory
+      },
+      lock: (path) => {
+        const file = tryLock(path)
+        if (file !== undefined) locks.push(file)
+        return file !== undefined
+      },
+    })
+  } finally {
+    for (const kv of stores) await kv.close()
+    end()
+  }
+}

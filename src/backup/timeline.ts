@@ -1,0 +1,21 @@
+/**
+ * Each restore or recovery begins a timeline, and abandons the one before. It makes a monmap far ahead of the last one, and
+ * neither Monclave nor Ceph trims monmaps: so the jumps in their epochs are the lineage of a store.
+ */
+import { createHash } from 'node:crypto'
+import type { StoreView } from '../store/view.ts'
+
+/** That of a cluster that was never restored. */
+export const FIRST_TIMELINE = '0'.repeat(16)
+
+/** A config-key: the version of Paxos from which this timeline went on. A restore from a vault has none, as it skips nothing there. */
+export const FORK_KEY = 'monclave/forked-at'
+
+/** The ids of the timelines through which a store has gone, oldest first. */
+export const lineageOf = (store: StoreView): readonly string[] => [
+  FIRST_TIMELINE,
+  ...[...store.range('monmap', '0', ':')]
+    .sort(([a], [b]) => Number(a) - Number(b))
+    .filter(([epoch], i) => i > 0 && !store.has('monmap', String(Number(epoch) - 1)))
+    .map(([, bytes]) => createHash('sha256').update(bytes).digest('hex').slice(0, FIRST_TIMELINE.length)),
+]

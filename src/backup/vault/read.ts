@@ -1,0 +1,129 @@
+/** Makes a store in memory from a timeline of a vault. */
+import { readFile } from 'node:fs/promises'
+import { fileText } from '../../base/text.ts'
+import { identityOps } from '../../cli/mkfs.ts'
+import { UUID_ZERO } from '../../codec/type/uuid.ts'
+import { osdMapBytes } from '../../map/osd-map/codec.ts'
+import { loadMonmap } from '../../monitor/start.ts'
+import { PAXOS_PREFIX } from '../../paxos/state.ts'
+import { KV_PREFIX } from '../../service/kv/state.ts'
+import { put, putU64, transactionOf } from '../../store/transaction.ts'
+import type { StoreView } from '../../store/view.ts'
+import { about, messageOf, rightOf, type Say } from '../errors.ts'
+import { boundOps, historyOf, type Maps, mapsIn } from '../history.ts'
+import { timeOf } from '../text.ts'
+import { FORK_KEY } from '../timeline.ts'
+import { type Chain, chainsOf } from './catalog.ts'
+import { ChainReader, type Mark } from './chain.ts'
+import { Essence } from './essence.ts'
+import { placeAt } from './place.ts'
+
+export interface Opening {
+  readonly where: string
+  /** The file with the private keys. */
+  readonly key: string
+  /** UUID_ZERO when the configuration names none. */
+  readonly fsid: string
+  /** By default the newest. */
+  readonly timeline?: string | undefined
+}
+
+interface State {
+  /** Of the osdmaps it has only the newest. */
+  readonly store: StoreView
+  readonly osdmaps: Maps
+  readonly mark: Mark
+}
+
+interface Opened extends State {
+  /** The store of the newest timeline, if another was chosen. */
+  readonly later: readonly StoreView[]
+  /** Why the operator has to choose a timeline. */
+  readonly doubt: string | undefined
+}
+
+const OBJECTS_PER_LINE = 500
+
+export const readVault = async (opening: Opening, say: Say): Promise<Opened> => {
+  const identities = fileText(await readFile(opening.key)).match(/AGE-SECRET-KEY-[\w-]+/g)
+  if (identities === null)
+    throw new Error(`${opening.key} has no private key: a line that begins with AGE-SECRET-KEY-`)
+  const place = await placeAt(opening.where, process.env)
+  return place
+    .list('')
+    .then((names) => choose(new ChainReader(place, identities), headsOf(names, opening.fsid), opening, say))
+    .catch(about(opening.where))
+}
+
+/** The newest chain of each timeline, newest first. */
+const headsOf = (names: readonly string[], fsid: string): readonly Chain[] => {
+  const chains = chainsOf(names).filter((chain) => fsid === UUID_ZERO || chain.fsid === fsid)
+  const clusters = [...new Set(chains.map((chain) => chain.fsid))]
+  if (clusters.length > 1)
+    throw new Error(`it has the clusters ${clusters.join(', ')}: name one as fsid in ceph.conf`)
+  if (chains.length === 0)
+    throw new Error(`it has no vault${fsid === UUID_ZERO ? '' : ` of cluster ${fsid}`}`)
+  return chains.filter(({ timeline }, i) => timeline !== chains[i - 1]?.timeline)
+}
+
+const choose = async (
+  reader: ChainReader,
+  heads: readonly Chain[],
+  { timeline }: Opening,
+  say: Say,
+): Promise<Opened> => {
+  const [newest, previous] = heads
+  const chosen = timeline === undefined ? newest : heads.find((head) => String(head.timeline) === timeline)
+  if (chosen === undefined || newest === undefined)
+    throw new Error(
+      `it has no timeline ${timeline ?? ''}, but ${heads.map((head) => head.timeline).join(', ')}`,
+    )
+  const state = await stateOf(reader, chosen, say)
+  if (previous === undefined) return { ...state, later: [], doubt: undefined }
+  // Damage to one timeline must not keep another from being restored.
+  const unreadable =
+    (head: Chain) =>
+    (error: unknown): undefined => {
+      say(`timeline ${head.timeline} cannot be read: ${messageOf(error)}`)
+      return undefined
+    }
+  const ends: (Mark | undefined)[] = []
+  for (const head of heads) {
+    const end = await reader.end(head).catch(unreadable(head))
+    ends.push(end)
+    if (end !== undefined)
+      say(`timeline ${head.timeline} ends at ${timeOf(end.atMs)}, with commit ${end.version}`)
+  }
+  const later = chosen === newest ? undefined : await stateOf(reader, newest, say).catch(unreadable(newest))
+  const fork = Math.min(
+    Number(state.store.get(KV_PREFIX, FORK_KEY)?.toString() ?? Infinity),
+    Number(newest.version),
+  )
+  const doubt =
+    timeline === undefined && fork < (ends[1]?.version ?? 0n)
+      ? `the cluster was set back: timeline ${newest.timeline} lacks the last changes of timeline ${previous.timeline}. Choose one with --timeline NUMBER`
+      : undefined
+  return { ...state, later: later === undefined ? [] : [later.store], doubt }
+}
+
+const stateOf = async (reader: ChainReader, chain: Chain, say: Say): Promise<State> => {
+  const essence = new Essence()
+  const mark = await reader.read(chain, (ops, count) => {
+    essence.take(ops)
+    if (count % OBJECTS_PER_LINE === 0) say(`${count} of ${chain.objects.length} objects read`)
+  })
+  const osdmaps = mapsIn(essence.store, 'the vault')
+  const history = historyOf([osdmaps])
+  const { epoch } = history.newest
+  if (epoch < osdmaps.last)
+    say(`the osdmaps after ${epoch} cannot be made from the journal; the OSDs have them`)
+  if (!history.isWhole) say(`the vault lacks the osdmaps before ${history.first}; the OSDs have them`)
+  const ops = [
+    ...boundOps(essence.store, { ...history, first: epoch }),
+    put('osdmap', `full_${epoch}`, osdmaps.full(epoch) ?? osdMapBytes(history.newest)),
+    ...identityOps(rightOf(loadMonmap(essence.store)).fsid),
+    putU64('monitor', 'joined', 1n),
+    putU64(PAXOS_PREFIX, 'last_committed', mark.version),
+  ]
+  return { store: essence.store.apply(transactionOf(ops)), osdmaps, mark }
+}

@@ -1,0 +1,110 @@
+/**
+ * What `monclave restore` and `recover` leave for the monitor to watch, as config-keys that an operator can list and remove.
+ *
+ *   monclave/unconfirmed          no osdmap is made: it could get the epoch of another one that only OSDs have
+ *   monclave/unconfirmed/osd.N    this OSD has not yet reported an epoch that the store has
+ *   monclave/held/osd.N           this OSD gets no maps, and so does not boot; the value is the first epoch after the gap
+ *
+ * An OSD that skips epochs assumes that all PGs were clean in them, as monitors trim no others. After a gap that a restore has
+ * left it would serve its old objects.
+ *
+ * Source: spec/MonRestore.tla; ceph src/osd/OSD.cc OSD::_preboot, OSD::handle_osd_map.
+ */
+import { listOf } from '../../base/text.ts'
+import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import type { OptionsView } from '../../config/view.ts'
+import { osdExists, osdIsDestroyed } from '../../map/osd-map/osd-map.ts'
+import type { StoreView } from '../../store/view.ts'
+import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
+import { KV_PREFIX, withChanges } from '../kv/state.ts'
+import { parseOsdId } from './osd/osd-id.ts'
+
+export const UNCONFIRMED = 'monclave/unconfirmed'
+export const AWAITED = `${UNCONFIRMED}/osd.`
+export const HELD = 'monclave/held/osd.'
+
+/** A restore raises the epoch of the monmap by at least this, so other clusters need not look for the keys. */
+export const RESTORED_EPOCH_MIN = 10_000
+const LISTED_MAX = 20
+const PER_TICK_MAX = 500
+
+type Stored = Pick<Context, 'store' | 'monmap'>
+
+export const isMarked = ({ store, monmap }: Stored, key: string): boolean =>
+  monmap.epoch >= RESTORED_EPOCH_MIN && store.has(KV_PREFIX, key)
+
+/** The first `max` OSDs that have a key of this kind. */
+export const markedOsds = (store: StoreView, kind: string, max: number): readonly number[] => {
+  const osds: number[] = []
+  for (const key of store.keys(KV_PREFIX, kind)) if (osds.push(Number(key.slice(kind.length))) >= max) break
+  return osds
+}
+
+/** OSDs whose newer maps the operator has given up. */
+export const acceptedOsds = (options: OptionsView): ReadonlySet<ReturnType<typeof parseOsdId>> =>
+  new Set(listOf(options.string('monclave_accept_older_osdmap')).map(parseOsdId))
+
+/** On the leader, at each tick: removes the keys that are no longer needed. */
+export const releaseMarks = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+  const { store, monmap, committed, options } = context
+  if (monmap.epoch < RESTORED_EPOCH_MIN) return undefined
+  const { map, firstCommitted } = committed.osdmap
+  const isWaiting = isMarked(context, UNCONFIRMED)
+  const accepted = acceptedOsds(options)
+  const awaited = markedOsds(store, AWAITED, PER_TICK_MAX)
+  // Maps are trimmed only after all PGs were clean.
+  const isFree = (osd: number): boolean =>
+    !osdExists(map, osd) ||
+    osdIsDestroyed(map, osd) ||
+    firstCommitted > Number(store.get(KV_PREFIX, `${HELD}${osd}`)?.toString())
+  const keys = [
+    ...(isWaiting && awaited.length === 0 ? [UNCONFIRMED] : []),
+    ...awaited.filter((osd) => !isWaiting || accepted.has(osd)).map((osd) => `${AWAITED}${osd}`),
+    ...markedOsds(store, HELD, PER_TICK_MAX)
+      .filter(isFree)
+      .map((osd) => `${HELD}${osd}`),
+  ].filter((key) => store.has(KV_PREFIX, key))
+  if (keys.length === 0) return undefined
+  const kv = withChanges(
+    pendings.kv,
+    keys.map((key) => [key, undefined]),
+  )
+  return { _tag: 'Prepared', pendings: { kv }, effects: [], afterCommit: [] }
+}
+
+export const NOT_CONFIRMED = 'the store was restored, and not all OSDs have confirmed its osdmap'
+
+type Check = readonly [code: string, check: HealthCheck]
+
+export const restoredHealth = (context: Context): readonly Check[] => {
+  if (context.monmap.epoch < RESTORED_EPOCH_MIN) return []
+  const check = (
+    code: string,
+    kind: string,
+    summary: string,
+    advice: readonly string[],
+  ): readonly Check[] => {
+    const osds = markedOsds(context.store, kind, LISTED_MAX + 1)
+    const more = osds.length > LISTED_MAX ? ` and more: see ceph config-key dump ${kind}` : ''
+    const detail = [`osd.${osds.slice(0, LISTED_MAX).join(', osd.')}${more}`, ...advice]
+    return osds.length === 0
+      ? []
+      : [[code, { severity: HEALTH.ERR, summary, detail, count: BigInt(osds.length) }]]
+  }
+  return [
+    ...check('MON_OSDMAP_UNCONFIRMED', AWAITED, NOT_CONFIRMED, [
+      'Start these OSDs. Until then the osdmap is not changed: they may have a newer one, and would delete the pools that this one lacks.',
+      `To go on without them, and lose what only they know: ceph config-key rm ${UNCONFIRMED}`,
+    ]),
+    ...check(
+      'MON_OSDMAP_GAP',
+      HELD,
+      'OSDs are held back, because the restored store lacks osdmaps that they need',
+      [
+        'They do not know what was written while they were down, and would serve old data.',
+        'Restore again with --osd and the data directory of an OSD that was up until the end: it has these maps.',
+        `Or, once all PGs are active without osd.N: ceph config-key rm ${HELD}N, and restart it.`,
+      ],
+    ),
+  ]
+}

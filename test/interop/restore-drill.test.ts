@@ -1,0 +1,211 @@
+/**
+ * The only monitor of a cluster with two OSDs and CephFS is lost. A seed draws what has changed since the backup, what is down,
+ * what the operator types, and the order of the starts. The operator does what the plan and the health checks say, and then every
+ * acknowledged object and file must be there.
+ *
+ * DRILL_SEEDS="1 2 3" runs these seeds with the oldest and the newest installed release of Ceph.
+ */
+import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type CephRelease, cephReleases } from './ceph-release.ts'
+import { Daemons, until } from './daemons.ts'
+import { MONCLAVE, startVault, type Vault } from './disaster-tools.ts'
+import { firstPort } from './ports.ts'
+import { monmapMaker, type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { haveCeph } from './real-mon.ts'
+import { WORKING_SETTINGS } from './working-cluster.ts'
+
+const SETTINGS = [
+  ...WORKING_SETTINGS,
+  'mon backup path = $run_dir/backups',
+  'mon backup min avail = 0',
+  'paxos propose interval = 0.05',
+  // Otherwise an OSD that keeps its data in memory does not save it.
+  'osd fast shutdown = false',
+  'osd mon shutdown timeout = 1',
+]
+const CHOICES = [
+  'vault',
+  'new pool',
+  'second rank',
+  'stale OSD',
+  'all down',
+  '--osd',
+  'flags',
+  'osd.1 first',
+] as const
+type Choice = (typeof CHOICES)[number]
+const OSDS = ['0', '1']
+const MDSS = ['x', 'y']
+
+const drawn = (seed: string): readonly Choice[] =>
+  CHOICES.filter((_, i) => createHash('sha256').update(seed).digest().readUInt8(i) < 128)
+
+class Drill {
+  private readonly cluster: QuorumCluster
+  private readonly daemons: Daemons
+  private readonly has: (choice: Choice) => boolean
+  private readonly places = ['old', '/0']
+  private vault: Vault | undefined
+
+  constructor(release: CephRelease, choices: readonly Choice[]) {
+    this.has = (choice) => choices.includes(choice)
+    this.cluster = startQuorum(
+      firstPort(import.meta.filename),
+      ['ours'],
+      SETTINGS,
+      'v2',
+      monmapMaker(release),
+    )
+    this.daemons = new Daemons(this.cluster, () => release.programs)
+    const tool = release.programs('/usr/bin/ceph-objectstore-tool', []).flat()
+    writeFileSync(this.at('ceph-objectstore-tool'), `#!/bin/sh\nexec '${tool.join("' '")}' "$@"\n`, {
+      mode: 0o755,
+    })
+  }
+
+  async run(): Promise<void> {
+    try {
+      await this.build()
+      await this.change()
+      await this.loseAndRestore()
+      await this.startAll()
+      this.client('check', 'new')
+    } finally {
+      this.vault?.kill()
+      this.daemons.stop()
+      this.cluster.stop()
+    }
+  }
+
+  private async build(): Promise<void> {
+    await waitForQuorum(this.cluster)
+    for (const id of OSDS) this.daemons.makeOsd(id)
+    for (const id of OSDS) this.daemons.start('osd', id)
+    for (const id of MDSS) this.daemons.make('mds', id)
+    for (const id of MDSS) this.daemons.start('mds', id)
+    await this.see('osd stat', / 2 up/)
+    for (const pool of ['old', 'meta', 'data']) this.ok(`osd pool create ${pool} 4`)
+    this.ok('fs new home meta data')
+    await this.see('mds stat', /up:active.* 1 up:standby/)
+    this.client('write', 'old')
+    if (this.has('vault')) this.vault = startVault(this.cluster, this.at('vault'))
+    else this.ok('tell mon.a backup')
+  }
+
+  private async change(): Promise<void> {
+    if (this.has('stale OSD')) {
+      await this.stopOsds(['1'])
+      await this.see('osd stat', / 1 up/)
+    }
+    if (this.has('new pool')) {
+      this.ok('osd pool create newer 4')
+      this.places.push('newer')
+    }
+    if (this.has('second rank')) {
+      this.ok('fs set home max_mds 2 --yes-i-really-mean-it')
+      await this.see('mds stat', /up:active.*up:active/)
+      this.places.push('/1')
+    }
+    this.client('write', 'new')
+    await this.vault?.catchUp()
+    this.vault?.kill()
+  }
+
+  private async loseAndRestore(): Promise<void> {
+    this.cluster.kill('a')
+    rmSync(this.cluster.dataFolder('a'), { recursive: true, maxRetries: 5 })
+    if (this.has('all down')) {
+      for (const id of MDSS) this.daemons.kill('mds', id)
+      await this.stopOsds(OSDS)
+    } else if (this.has('--osd')) await this.stopOsds(['0'])
+    const plan = this.restore(this.has('--osd'))
+    if (!this.has('all down') && !this.has('--osd')) assert.match(plan, /^OSDs +[12] of/m)
+    // The monitor may refuse them.
+    if (this.has('flags'))
+      for (let i = 0; i < 10; i++)
+        for (const verb of ['set', 'unset']) this.cluster.ceph(['osd', verb, 'noout'])
+  }
+
+  private async startAll(): Promise<void> {
+    const stopped = OSDS.filter((id) => this.has('all down') || this.has(id === '0' ? '--osd' : 'stale OSD'))
+    const state = (id: string): string =>
+      this.cluster.ceph(['--admin-daemon', this.at(`ceph-osd.${id}.asok`), 'status']).stdout
+    const health = (): string => this.ok('health detail')
+    for (const id of this.has('osd.1 first') ? stopped.toReversed() : stopped) {
+      this.daemons.start('osd', id)
+      await until(`the boot of osd.${id}`, () => /"(?:booting|active)"/.test(state(id)), health)
+      if (id !== '1' || !this.has('stale OSD')) continue
+      // The read may wait, but must not be stale.
+      const args = ['-c', this.cluster.conf, '-p', 'old', 'get', 'o0', '-']
+      assert.notEqual(spawnSync('rados', args, { encoding: 'utf8', timeout: 5000 }).stdout, 'old')
+    }
+    const isBehind = (): boolean => health().includes('MON_OSDMAP_OLDER_THAN_OSD')
+    await until('a verdict', () => isBehind() || OSDS.every((id) => state(id).includes('"active"')), health)
+    if (isBehind()) {
+      this.cluster.kill('a')
+      await this.stopOsds(['0'])
+      this.restore(true)
+      this.daemons.start('osd', '0')
+    }
+    if (this.has('all down')) for (const id of MDSS) this.daemons.start('mds', id)
+  }
+
+  private restore(withOsd: boolean): string {
+    const args = [
+      ...['restore', '--id', 'a', '-c', this.cluster.conf, '--yes'],
+      ...(this.vault === undefined ? [] : [this.at('vault'), '--key', this.vault.key]),
+      ...(withOsd ? ['--osd', this.at('osd.0')] : []),
+      ...(this.has('second rank') && this.has('all down') ? ['--ranks', 'home=2'] : []),
+    ]
+    const env = { ...process.env, PATH: `${this.cluster.folder}:${process.env['PATH'] ?? ''}` }
+    const plan = execFileSync(MONCLAVE, args, { encoding: 'utf8', env })
+    this.cluster.start('a')
+    return plan
+  }
+
+  private async stopOsds(ids: readonly string[]): Promise<void> {
+    for (const id of ids) this.daemons.kill('osd', id, 'SIGTERM')
+    for (const id of ids) await this.daemons.ended('osd', id)
+  }
+
+  private client(verb: string, text: string): void {
+    const args = [join(import.meta.dirname, 'drill-client.py'), this.cluster.conf, verb, text, ...this.places]
+    const { status, stderr } = spawnSync('/usr/bin/python3', args, { encoding: 'utf8', timeout: 150_000 })
+    if (status !== 0)
+      assert.fail(`${verb} ${text}: ${stderr}${this.ok('health detail')}${this.ok('mds stat')}`)
+  }
+
+  private see(line: string, pattern: RegExp): Promise<void> {
+    return until(
+      pattern.source,
+      () => pattern.test(this.ok(line)),
+      () => this.ok(line),
+    )
+  }
+
+  private ok(line: string): string {
+    return this.cluster.ok(line.split(' '))
+  }
+
+  private at(name: string): string {
+    return join(this.cluster.folder, name)
+  }
+}
+
+describe('the drill of a restore', function () {
+  this.timeout(600_000)
+  for (const [which, index, usual] of [
+    ['oldest', 0, '13 34'],
+    ['newest', -1, '24'],
+  ] as const)
+    for (const seed of (process.env['DRILL_SEEDS'] ?? usual).trim().split(/\s+/))
+      it(`loses nothing with the ${which} release and seed ${seed}: ${drawn(seed).join(', ')}`, async function () {
+        const release = haveCeph() ? cephReleases().at(index) : undefined
+        if (release === undefined) this.skip()
+        await new Drill(release, drawn(seed)).run()
+      })
+})

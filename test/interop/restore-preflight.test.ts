@@ -1,0 +1,168 @@
+/** `monclave restore` one step beside the documented path, with the backup and the vault of an earlier release. */
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import fs from 'node:fs'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { contentsOf } from '../../src/backup/contents.ts'
+import { inScope } from '../../src/backup/scope.ts'
+import { KV_PREFIX } from '../../src/service/kv/state.ts'
+import { put, transactionOf } from '../../src/store/transaction.ts'
+import { StoreView } from '../../src/store/view.ts'
+import { OLD_FSID, OLD_PORT, unpackOld } from '../backup/fixture.ts'
+import { right } from '../store/kv-contract.ts'
+import { until } from './daemons.ts'
+import { MONCLAVE, monclave } from './disaster-tools.ts'
+import { firstPort } from './ports.ts'
+
+const PORT = firstPort(import.meta.filename)
+const OTHER = '11111111-2222-4333-8444-555555555555'
+
+describe('monclave restore', () => {
+  let root: string
+  let backup: string
+  const at = (path: string): string => join(root, path)
+  const configure = (fsid = OLD_FSID): void =>
+    fs.writeFileSync(
+      at('ceph.conf'),
+      `[global]\nfsid = ${fsid}\nmon host = v2:127.0.0.1:${OLD_PORT} v2:127.0.0.1:${PORT}\nmon data = ${at('mon/a')}\n`,
+    )
+  const command = (): readonly string[] => ['restore', '--id', 'a', '-c', at('ceph.conf'), '--yes']
+  const restore = (code: number, ...args: readonly string[]): string => monclave(code, ...command(), ...args)
+  const vault = (): readonly string[] => [at('vault'), '--key', at('vault.key')]
+  const restored = () =>
+    inScope(async ({ open }) => {
+      const store = StoreView.over((await open(at('mon/a/store.db'))).disk)
+      const values = new Map([...store.range(KV_PREFIX)].map(([key, value]) => [key, value.toString()]))
+      return { ...contentsOf(store), values, osdmaps: [...store.keys('osdmap', 'full_')].join() }
+    })
+  const filesOf = (path: string): readonly string[] =>
+    fs.readdirSync(path, { recursive: true, encoding: 'utf8' }).sort()
+  /** Commits to the write-ahead log of a store. */
+  const append = (store: string): Promise<void> =>
+    inScope(async ({ open }) => {
+      const kv = await open(store, { readOnly: false })
+      for (const key of ['1', '2', '3'])
+        await right(kv.commit(transactionOf([put(KV_PREFIX, key, Buffer.alloc(100))]), { sync: true }))
+    })
+
+  beforeEach(() => {
+    ;({ root, backup } = unpackOld())
+    configure()
+  })
+  afterEach(() => fs.rmSync(root, { recursive: true }))
+
+  it('restores that backup whole', async () => {
+    restore(0, at('backups'))
+    const { osdmap, keys, values } = await restored()
+    assert.deepEqual(
+      [[...osdmap.poolNames.values()], keys.secrets.size, values.get('kept')],
+      [['early'], 8, 'yes'],
+    )
+  })
+
+  it('restores that vault with every osdmap that it has, with any key of the file, and makes the parent directory', async () => {
+    monclave(0, 'vault', 'key', at('keys'))
+    fs.appendFileSync(at('keys'), fs.readFileSync(at('vault.key')))
+    assert.match(restore(0, at('vault'), '--key', at('keys')), /the vault lacks the osdmaps before 3/)
+    const { osdmap, keys, osdmaps } = await restored()
+    assert.deepEqual([[...osdmap.poolNames.values()], keys.secrets.size], [['early', 'late'], 9])
+    assert.equal(osdmaps, 'full_3,full_4,full_5,full_latest')
+    assert.deepEqual(fs.readdirSync(at('mon')), ['a'])
+  })
+
+  it('leaves a backup that is named by a link as it is, and keeps a data directory that is a link', () => {
+    for (const name of ['mon', 'disk']) fs.mkdirSync(at(name))
+    fs.symlinkSync(backup, at('latest'))
+    fs.symlinkSync('../disk/a', at('mon/a'))
+    const before = filesOf(backup)
+    restore(0, at('latest'))
+    assert.deepEqual(filesOf(backup), before)
+    assert.equal(fs.realpathSync(at('mon/a/store.db')), at('disk/a/store.db'))
+  })
+
+  it('refuses a backup of another cluster, by name or in a shared directory', () => {
+    configure(OTHER)
+    assert.match(restore(1, backup), /is of cluster 146a.*the configuration has fsid 1111/)
+    assert.match(restore(1, at('backups')), /has no backup of mon\.a of cluster 1111/)
+  })
+
+  it('refuses while the store in place is open', async () => {
+    fs.cpSync(backup, at('mon/a'), { recursive: true })
+    await inScope(async ({ open }) => {
+      await open(at('mon/a/store.db'), { readOnly: false })
+      assert.match(restore(1, backup), /a monitor runs in/)
+    })
+  })
+
+  it('refuses while a monitor runs that only mon_host knows, and watches for it afterwards', async () => {
+    const server = createServer((socket) => socket.destroy()).listen(PORT, '127.0.0.1')
+    await once(server, 'listening')
+    try {
+      assert.ok(restore(1, backup).includes(`does not know can be reached at 127.0.0.1 port ${PORT}`))
+    } finally {
+      server.close()
+    }
+    restore(0, backup)
+    assert.ok((await restored()).values.get('monclave/lost-monitors')?.includes(`:${PORT}/`))
+  })
+
+  it('gives no number twice, and warns of the newer store in place', async () => {
+    restore(0, backup)
+    const first = await restored()
+    const said = restore(0, backup)
+    const second = await restored()
+    assert.ok(second.maxGlobalId >= first.maxGlobalId + 1_000_000n)
+    assert.ok((second.fsMap?.epoch ?? 0) >= (first.fsMap?.epoch ?? Infinity) + 10_000)
+    assert.match(said, /^WARNING .* of a newer timeline than the backup.*monclave recover/m)
+  })
+
+  for (const [what, name, text, reason] of [
+    ['a manifest that is cut', 'backup.json', '{"mon', /backup\.json cannot be read/],
+    ['an empty manifest', 'backup.json', '{}', /backup\.json does not describe a backup/],
+    ['a keyring of zeros', 'keyring', '\0'.repeat(77), /keyring is missing or damaged/],
+  ] as const)
+    it(`refuses ${what} in one sentence`, () => {
+      fs.writeFileSync(join(backup, name), text)
+      const said = restore(1, at('backups'))
+      assert.match(said, reason)
+      assert.equal(said.trim().split('\n').length, 1)
+    })
+
+  it('refuses a copied data directory whose log is damaged, and dates it by its contents', async () => {
+    const store = join(backup, 'store.db')
+    fs.rmSync(join(backup, 'backup.json'))
+    await append(store)
+    const log = join(store, filesOf(store).findLast((name) => name.endsWith('.log')) ?? '')
+    const bytes = fs.readFileSync(log)
+    for (const damaged of [bytes.subarray(0, 200), Buffer.from(bytes).fill(1, 200, 201)]) {
+      fs.writeFileSync(log, damaged)
+      assert.match(restore(1, backup), /write-ahead log is damaged.*--accept-loss/)
+    }
+    assert.match(restore(0, backup, '--accept-loss'), /made 2026-12-28T18:05:2/)
+  })
+
+  it('gives the directory to the owner of its parent, also if root has fetched the backup', () => {
+    fs.mkdirSync(at('mon'))
+    if (process.getuid?.() === 0) fs.chownSync(at('mon'), 1234, 1234)
+    restore(0, backup)
+    assert.equal(fs.statSync(at('mon/a/store.db/CURRENT')).uid, fs.statSync(at('mon')).uid)
+  })
+
+  it('leaves nothing decrypted when it is interrupted', async () => {
+    for (const name of ['mon', 'tmp']) fs.mkdirSync(at(name))
+    fs.writeFileSync(at('ceph-objectstore-tool'), `#!/bin/sh\nkill -INT $PPID\nsleep 5\n`, { mode: 0o755 })
+    const env = { ...process.env, TMPDIR: at('tmp'), PATH: `${root}:${process.env['PATH'] ?? ''}` }
+    const child = spawn(MONCLAVE, [...command(), ...vault(), '--osd', root], { env, stdio: 'ignore' })
+    await until(
+      'the end',
+      () => child.signalCode === 'SIGINT',
+      () => `exit code ${child.exitCode}`,
+    )
+    assert.deepEqual(
+      [...filesOf(at('mon')), ...filesOf(at('tmp')).filter((name) => name.startsWith('osdmap'))],
+      [],
+    )
+  })
+})

@@ -1,0 +1,88 @@
+/** A vault that runs through a mistaken restore, and meets the monitor from before it again. */
+import assert from 'node:assert/strict'
+import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { until } from './daemons.ts'
+import { monclave, startVault, type Vault } from './disaster-tools.ts'
+import { firstPort } from './ports.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { haveCeph } from './real-mon.ts'
+
+const SETTINGS = [
+  'mon backup path = $run_dir/backups',
+  'mon backup min avail = 0',
+  'paxos propose interval = 0.05',
+]
+
+describe('a vault of a cluster that is set back by a restore', () => {
+  let cluster: QuorumCluster
+  let vault: Vault
+  let place: string
+  let plan: string
+  const ok = (line: string): string => cluster.ok(line.split(' '))
+  const restore = (code: number, ...args: readonly string[]): string =>
+    monclave(code, 'restore', '--id', 'a', '-c', cluster.conf, ...args)
+
+  before(async function () {
+    if (!haveCeph()) this.skip()
+    cluster = startQuorum(firstPort(import.meta.filename), ['ours'], SETTINGS)
+    await waitForQuorum(cluster)
+    place = join(cluster.folder, 'vault')
+    vault = startVault(cluster, place)
+    for (const line of [
+      'auth add client.revoked',
+      'tell mon.a backup',
+      'auth rm client.revoked',
+      'auth add client.late',
+    ])
+      ok(line)
+    await vault.catchUp()
+    cluster.kill('a')
+    cpSync(cluster.dataFolder('a'), `${place}.abandoned`, { recursive: true })
+    plan = restore(0, '--yes')
+    cluster.start('a')
+    ok('auth add client.other')
+    await vault.catchUp()
+    cluster.kill('a')
+  })
+  after(() => {
+    vault.kill()
+    cluster.stop()
+  })
+
+  it('had a newer store in place, as the plan said', () => {
+    assert.match(plan, /^WARNING .* is \d+ commits newer than the backup/m)
+  })
+
+  it('lets no second vault into its directory', () => {
+    assert.match(monclave(1, ...vault.args), /another vault writes to/)
+  })
+
+  it('lists both timelines, and makes the operator choose', () => {
+    assert.match(
+      restore(1, place, '--key', vault.key),
+      /timeline 2 ends.*\ntimeline 1 ends.*\n.*set back.*--timeline/,
+    )
+  })
+
+  it('does not follow a monitor of the abandoned timeline', async () => {
+    rmSync(cluster.dataFolder('a'), { recursive: true })
+    renameSync(`${place}.abandoned`, cluster.dataFolder('a'))
+    const before = readdirSync(place)
+    cluster.start('a')
+    await until('the refusal', () => vault.said().includes('was abandoned'), vault.said, 40_000).finally(() =>
+      cluster.kill('a'),
+    )
+    assert.deepEqual(readdirSync(place), before)
+  })
+
+  it('brings back the timeline before the mistake, and follows the one that begins there', async () => {
+    restore(0, place, '--key', vault.key, '--timeline', '1', '--yes')
+    cluster.start('a')
+    assert.deepEqual(ok('auth ls').match(/client\.(?:late|revoked|other)/g), ['client.late'])
+    ok('auth add client.newest')
+    await vault.catchUp()
+    cluster.kill('a')
+    assert.match(restore(0, place, '--key', vault.key), /^timeline 3 ends/)
+  })
+})

@@ -75,7 +75,6 @@ export default tseslint.config(
       'src/{monitor/backup,service/health}/backup.ts',
       'src/backup/**',
       'src/service/osdmap/pool/remove-pool.ts',
-      'src/monitor/sync/provider.ts',
     ],
     rules: { 'no-restricted-syntax': ['error', SPREAD] },
   },

@@ -86,7 +86,7 @@ const optionsOf = (name: string, drift: number, isOld: boolean): Options => {
 }
 
 /** The specification counts quorums. The code's epochs are even, and the cluster has had a strict quorum before. */
-const epochOf = (count: number): Epoch => toEpoch(2 * count + 2)
+export const epochOf = (count: number): Epoch => toEpoch(2 * count + 2)
 
 const withEpoch = (store: StoreView, key: string, count: number): StoreView =>
   store.apply(transactionOf([putU64('monitor', key, BigInt(epochOf(count)))]))
@@ -120,7 +120,15 @@ export const startMonitor = (
   return { rest, lease: NO_LEASES, worldKind: old.length > 0 ? 'mixed' : 'strict', ticks: 0, ...OUTSIDE }
 }
 
-const turnOf = ({ rest, lease, worldKind, ticks, epoch, leader, quorum }: LeaseMonitor): Turn<'lease'> => {
+export const turnOf = ({
+  rest,
+  lease,
+  worldKind,
+  ticks,
+  epoch,
+  leader,
+  quorum,
+}: LeaseMonitor): Turn<'lease'> => {
   const phase = leader < 0 ? 'probing' : leader === rest.rank ? 'leader' : 'peon'
   const ms = ticks * TICK_MS[worldKind]
   return new Turn(

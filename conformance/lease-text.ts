@@ -75,7 +75,7 @@ export const leaseText = ({ mon, net, newest, epoch, restarts }: LeaseSeen): str
     `newest ${newest} epoch ${epoch} restarts ${restarts}`,
   ].join('\n')
 
-const rankOf = (value: TlaValue | undefined): number =>
+export const rankOf = (value: TlaValue | undefined): number =>
   'abcde'.indexOf(value === undefined ? '?' : formatValue(value))
 const ranksOf = (value: TlaValue | undefined): readonly number[] => asItems(value).map(rankOf).sort()
 

@@ -78,9 +78,9 @@ export const initialLeaseWorld = ({ size, drift, old }: LeaseBounds): LeaseWorld
   restarts: 0,
 })
 
-const at = (world: LeaseWorld, rank: number): Monitor => known(world.mon[rank], `monitor ${rank}`)
+export const at = (world: LeaseWorld, rank: number): Monitor => known(world.mon[rank], `monitor ${rank}`)
 
-const changed = (world: LeaseWorld, rank: number, fields: Partial<Monitor>): LeaseWorld => ({
+export const changed = (world: LeaseWorld, rank: number, fields: Partial<Monitor>): LeaseWorld => ({
   ...world,
   mon: world.mon.with(rank, { ...at(world, rank), ...fields }),
 })
@@ -246,7 +246,7 @@ function* movesOfLeader(world: LeaseWorld, l: number, bounds: LeaseBounds): Gene
   }
 }
 
-function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move> {
+export function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move> {
   for (const [l, quorum] of bounds.elections[world.epoch] ?? [])
     for (const next of elect(world, l, quorum, bounds)) yield [{ action: 'Elect' }, next]
   for (const [m, { code, version, accepted }] of world.mon.entries()) {

@@ -9,6 +9,7 @@
 (* of them accepts no value in a quorum without a monitor that may still   *)
 (* read. For that long the leader may read, and lets its peons read.       *)
 (* MonPaxos assumes this rule: its LeasesOutlast is FALSE.                 *)
+(* MonRead extends this module with reads that need no lease.              *)
 (*                                                                         *)
 (* Time. A Tick is one unit of real time. In each Tick, each monitor's     *)
 (* clock advances by any amount from 1 to Drift. The state contains no     *)

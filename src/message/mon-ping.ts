@@ -18,10 +18,11 @@ export interface MMonPing {
   readonly stamp: Utime
   /** An encoded ConnectionTracker. */
   readonly tracker: Buffer
+  /** Zeros with which Ceph can fill jumbo frames, or a PeerNote; absent when empty. */
+  readonly padding?: Buffer
 }
 
-// With an option of Ceph, padding makes pings fill jumbo frames. The receiver ignores it.
-const NO_PADDING = 0
+const NO_PADDING = Buffer.alloc(0)
 
 export const MMonPing = messageCodec<MMonPing>({
   name: 'MMonPing',
@@ -34,13 +35,13 @@ export const MMonPing = messageCodec<MMonPing>({
       stamp: decodeUtime(r),
       tracker: r.blob(),
     }
-    r.blob()
-    return ping
+    const padding = r.blob()
+    return padding.length === 0 ? ping : { ...ping, padding }
   },
   encode: (w, m) => {
     w.u8(m.op)
     encodeUtime(w, m.stamp)
     w.blob(m.tracker)
-    w.u32(NO_PADDING)
+    w.blob(m.padding ?? NO_PADDING)
   },
 })

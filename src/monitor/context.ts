@@ -80,6 +80,7 @@ export const contextOf = (turn: Turn): Context => {
     connections: state.tracker,
     clocks: new Clocks(state),
     otherQuorum: state.otherQuorum,
+    slowDisks: state.diskLatency.slow,
     moves: believedMoves(state),
     osdsAhead: osdsAheadOf(state),
     load: state.waiters.size > WAITING_MAX ? 'behind' : isRush(turn) ? 'rush' : 'usual',

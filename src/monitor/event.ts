@@ -88,6 +88,7 @@ export type TimerName =
   | 'lease'
   | 'strictLease'
   | 'readers'
+  | 'disk'
   | 'wake'
   | 'expiry'
   | 'ping'

@@ -8,7 +8,9 @@ import { scheduleBackups } from './backup/backup.ts'
 import { sendOwedAck } from './commit/packing.ts'
 import { beginTerm, runPaxos } from './commit/paxos.ts'
 import { endProposals } from './commit/proposal.ts'
+import { forgetSilentDisks } from './disk/peer.ts'
 import { tickServices } from './leader/tick-services.ts'
+import { sendConfirm } from './lease/confirm.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
 import { tickRefusals } from './log/refusal-log.ts'
@@ -35,6 +37,7 @@ import { forgetUsedKeys } from './session/used-key.ts'
 import { expireSessions, sendAwayOsds } from './session/expiry.ts'
 import { pushSubscriptions } from './session/subscription.ts'
 import type { Owner } from './state.ts'
+import { endBackPressure } from './sync/back-pressure.ts'
 import { endNeedlessCopy } from './sync/drop.ts'
 import { trimProviders } from './sync/provider.ts'
 import type { Refreshed } from './task.ts'
@@ -54,6 +57,7 @@ const QUORUM_ENDED: readonly Reaction[] = [
 ]
 
 const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
+  endBackPressure,
   beginLeases,
   beginTerm,
   resendRouted,
@@ -93,6 +97,8 @@ const TICK: readonly Reaction[] = [
   probeLost,
   answerAtFormerAddrs,
   sendOwedAck,
+  sendConfirm,
+  forgetSilentDisks,
   expireSessions,
   expireCommands,
   expireAnswers,

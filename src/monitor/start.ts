@@ -24,6 +24,7 @@ import { newConnectionTracker } from './quorum/connection-tracker.ts'
 import { runElection } from './quorum/election.ts'
 import { startLeases } from './lease/lease.ts'
 import { ownInfo, ownRelease } from './release.ts'
+import { FAST_DISK } from './disk/state.ts'
 import { NO_LEASES } from './lease/state.ts'
 import { NO_HEALTH_LOG } from './log/health-log.ts'
 import { NO_MGR_CLIENT } from './mgr-client/state.ts'
@@ -161,6 +162,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     election: downElection,
     paxos: loadPaxos(store),
     lease: NO_LEASES,
+    diskLatency: FAST_DISK,
     tracker,
     stableTracker: tracker,
     services: INITIAL_SERVICES,

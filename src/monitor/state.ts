@@ -12,6 +12,7 @@ import type { MemoryShortage } from '../service/health/memory.ts'
 import type { StoreView } from '../store/view.ts'
 import type { BackupState } from './backup/state.ts'
 import type { CommitState } from './commit/state.ts'
+import type { DiskLatency } from './disk/state.ts'
 import type { LeaseState } from './lease/state.ts'
 import type { LogState } from './log/state.ts'
 import type { MgrClientState } from './mgr-client/state.ts'
@@ -51,6 +52,7 @@ export interface MonitorConfig {
 /** A write that is not finished, and the event that reports its completion to the state machine that requested it. */
 interface PendingWrite {
   readonly write: number
+  readonly durable: boolean
   readonly then: WriteThen | undefined
   /** Where the time is counted that the write takes. */
   readonly latency: AveragePath | undefined
@@ -79,6 +81,7 @@ interface StoreState {
 export interface Owned {
   readonly option: { readonly config: MonitorConfig }
   readonly store: StoreState
+  readonly disk: { readonly diskLatency: DiskLatency }
   readonly quorum: QuorumState
   readonly commit: CommitState
   readonly lease: { readonly lease: LeaseState }
@@ -105,6 +108,7 @@ export interface MonitorState
     LogState,
     CounterState,
     Pick<Owned['option'], 'config'>,
+    Pick<Owned['disk'], 'diskLatency'>,
     Pick<Owned['lease'], 'lease'>,
     Pick<Owned['mgrClient'], 'mgrClient'>,
     Pick<Owned['sync'], 'sync'>,

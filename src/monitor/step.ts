@@ -21,13 +21,16 @@ import { markingMiss } from '../store/unread.ts'
 import { backupEnded } from './backup/backup.ts'
 import { packed } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
-import { isReadable, isWriteable, maybePropose, proposeTimeout } from './commit/proposal.ts'
+import { isWriteable, maybePropose, proposeTimeout } from './commit/proposal.ts'
 import { refresh } from './commit/refresh.ts'
+import { diskRound, watchDisk } from './disk/latency.ts'
+import { syncDone } from './disk/peer.ts'
 import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent, TimerName } from './event.ts'
 import { becomeActive } from './leader/active.ts'
 import { proposalCommitted, proposalFailed } from './leader/proposal-ended.ts'
 import { catchUpServices, readVersions } from './leader/tick-services.ts'
+import { askConfirmation, nextConfirmation } from './lease/confirm.ts'
 import { leaseRound, leaseWanted } from './lease/lease.ts'
 import { peerHeard, peerLost } from './lease/presence.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
@@ -52,6 +55,7 @@ import { timecheckRound } from './quorum/timecheck.ts'
 import { continueLongAnswers, sendAnswersDue } from './request/answers-due.ts'
 import { contained } from './request/contain.ts'
 import { dispatch } from './request/dispatch.ts'
+import { isReadable } from './request/may-read.ts'
 import { runServiceEffects } from './request/service-effect.ts'
 import { isBatchOpen, wakeWaiters } from './request/waiter.ts'
 import { whyNoOsdmap } from './osds-ahead.ts'
@@ -93,6 +97,7 @@ export const step = (
     settle(turn, state.wakingCount === 0 || isWake)
   }
   markingMiss(handle, () => turn.hasBegunAvoidable && !isWake)
+  watchDisk(turn)
   const { counters, averages } = turn.state
   if (turn.counted.length > 0) turn.update({ counters: withCounted(counters, turn.counted) })
   if (turn.amounts.length > 0) turn.update({ averages: withAmounts(averages, turn.amounts) })
@@ -131,7 +136,7 @@ const wake = (turn: Whole): void => {
       case 'Quorum':
         return true
       case 'Readable':
-        return isReadable(turn, until.service, until.version)
+        return isReadable(turn, until)
       case 'Writeable':
         return writeable
       case 'Committed':
@@ -142,6 +147,17 @@ const wake = (turn: Whole): void => {
   })
 }
 
+/** Tasks without arguments. */
+const PLAIN_TASKS = {
+  ProposalCommitted: proposalCommitted,
+  Active: becomeActive,
+  Scrub: startScrub,
+  LeaseWanted: leaseWanted,
+  AskConfirmation: askConfirmation,
+  QuorumEnded: quorumEnded,
+  LogOverallHealth: logOverallHealth,
+}
+
 const runTask = (turn: Whole, task: Task): void => {
   switch (task._tag) {
     case 'Election':
@@ -150,14 +166,8 @@ const runTask = (turn: Whole, task: Task): void => {
     case 'Paxos':
       runPaxos(turn, task.event, task.isPacked)
       return
-    case 'ProposalCommitted':
-      proposalCommitted(turn)
-      return
     case 'ProposalFailed':
       proposalFailed(turn, task)
-      return
-    case 'Active':
-      becomeActive(turn)
       return
     case 'ServiceEffects':
       runServiceEffects(turn, task.effects)
@@ -172,20 +182,11 @@ const runTask = (turn: Whole, task: Task): void => {
     case 'SyncStart':
       syncStart(turn, task.provider, task.full)
       return
-    case 'Scrub':
-      startScrub(turn)
-      return
-    case 'LeaseWanted':
-      leaseWanted(turn)
-      return
     case 'StoreChanged':
       reloadPaxos(turn, task.action)
       return
     case 'Refreshed':
       refreshed(turn, task)
-      return
-    case 'QuorumEnded':
-      quorumEnded(turn)
       return
     case 'QuorumFormed':
       quorumFormed(turn, task.outcome)
@@ -208,8 +209,8 @@ const runTask = (turn: Whole, task: Task): void => {
     case 'HealthProposed':
       logProposedHealth(turn, task.ops)
       return
-    case 'LogOverallHealth':
-      logOverallHealth(turn)
+    default:
+      PLAIN_TASKS[task._tag](turn)
   }
 }
 
@@ -296,8 +297,17 @@ const handleMessage = (
   }
   touchSession(turn, connection)
   const session = turn.state.sessions.get(connection)
+  const confirmation = nextConfirmation(turn.state)
   if (session !== undefined)
-    take(turn, { session, message, tid: raw.tid, command: undefined, raw, receivedMs: turn.steadyMs })
+    take(turn, {
+      session,
+      message,
+      tid: raw.tid,
+      command: undefined,
+      raw,
+      confirmation,
+      receivedMs: turn.steadyMs,
+    })
 }
 
 const handleReady = (turn: Whole, connection: number, peer: Peer): void => {
@@ -320,6 +330,7 @@ const handleWriteDone = (turn: Whole, write: number): void => {
   invariant(done?.write === write, `write ${write} is done, but ${done?.write ?? 'none'} was next`)
   turn.update({ writes: rest, store: turn.state.store.flushed() })
   if (done.latency !== undefined) turn.measure(done.latency, turn.awakeMs - done.sinceMs)
+  if (done.durable) syncDone(turn, turn.awakeMs - done.sinceMs)
   if (done.then === undefined) return
   if (done.then.machine === 'election') turn.defer({ _tag: 'Election', event: done.then.event })
   else if (!isHeld(turn, done.then.event))
@@ -353,6 +364,7 @@ const TIMERS: Readonly<Record<TimerName, (turn: Whole) => void>> = {
   lease: ofPaxos('lease'),
   strictLease: leaseRound,
   readers: release,
+  disk: diskRound,
   // The end of the step continues with the waiting requests.
   wake: (turn) => {
     sendAnswersDue(turn)

@@ -36,6 +36,8 @@ export type Task =
   | { readonly _tag: 'Scrub' }
   /** A client wants to read, and this monitor may not, or did not know that leases are still wanted. */
   | { readonly _tag: 'LeaseWanted' }
+  /** A request waits for a confirmation of the quorum. */
+  | { readonly _tag: 'AskConfirmation' }
   /** The store was changed by something other than Paxos. */
   | { readonly _tag: 'StoreChanged'; readonly action: StoreAction }
   // ── what follows, in the order of order.ts ──

@@ -241,7 +241,7 @@ export class Turn<O extends Owner = never> {
     const { nextWrite: write, writes, store } = this.state
     this.state = Object.assign(copyOfState(this.state), {
       nextWrite: write + 1,
-      writes: [...writes, { write, then, latency, sinceMs: this.awakeMs }],
+      writes: [...writes, { write, durable, then, latency, sinceMs: this.awakeMs }],
       store: store.apply(transaction),
     })
     this.log(10, () => `persist write ${write}: ${transaction.ops.length} operations`)

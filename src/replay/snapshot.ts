@@ -9,6 +9,8 @@ import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { monCommands } from '../monitor/command/registry.ts'
 import { releaseOf } from '../monitor/context.ts'
+import { NO_LEASES } from '../monitor/lease/state.ts'
+import { NO_PINGS } from '../monitor/quorum/state.ts'
 import { NOTHING_UNSENT } from '../monitor/session/subscribers.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorState } from '../monitor/state.ts'
@@ -102,6 +104,8 @@ export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorStat
         ...state,
         unsent: { ...NOTHING_UNSENT, ...state.unsent },
         sync: syncOf(state),
+        lease: { ...NO_LEASES, ...state.lease },
+        pings: { ...NO_PINGS, ...state.pings },
         ...(packedAnswers && { answers: unpackAnswers(packedAnswers) }),
         ...(packedLog && { logQueue: unpackLog(packedLog) }),
         store: snapshot.unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),

@@ -38,6 +38,7 @@ import type { ConfigPending, ConfigState } from './config/state.ts'
 import type { BackupHealth } from './health/backup.ts'
 import type { DiskUsage } from './health/disk.ts'
 import type { MemoryShortage } from './health/memory.ts'
+import type { SlowDisks } from './health/slow-disk.ts'
 import type { OtherQuorum } from './health/split.ts'
 import type { OsdsAhead } from './health/older-osdmap.ts'
 import type { HealthPending, HealthState } from './health/state.ts'
@@ -168,6 +169,7 @@ export interface Context {
   readonly osdsAhead: OsdsAhead
   readonly load: Load
   readonly otherQuorum: OtherQuorum
+  readonly slowDisks: SlowDisks
   /** Name → addresses, of the monitors that are elsewhere than the monmap says. */
   readonly moves: ReadonlyMap<string, EntityAddrvec>
 }
@@ -233,6 +235,10 @@ export interface Request {
   readonly raw?: RawMessage
   /** When it arrived, by `steadyMs`. */
   readonly receivedMs?: number
+  /** The first confirmation of the quorum to begin after it arrived; absent when it is the monitor's own. */
+  readonly confirmation?: number
+  /** A reply that needs no commit, while it waits for the confirmation of the quorum of this epoch. */
+  readonly heldReply?: { readonly epoch: number; readonly effects: readonly ServiceEffect[] }
 }
 
 /** Outcome of a command: errno (negative or 0), text for the user's stderr, data for stdout. */

@@ -109,6 +109,14 @@ const QUORUM: readonly Reading[] = [
     read: (seen) => [[Math.max(0, leaseMs(seen)) / 1000]],
   },
   {
+    name: 'disk_slow',
+    help: '1 for a monitor whose disk hangs or takes a second for a sync',
+    kind: 'gauge',
+    labels: ['mon'],
+    read: ({ state: { monmap, diskLatency } }) =>
+      monmap.ranks.map((mon) => [diskLatency.slow.has(mon) ? 1 : 0, { mon }]),
+  },
+  {
     name: 'peer_away',
     help: '1 for a monitor that refuses connections or is silent',
     kind: 'gauge',

@@ -7,6 +7,7 @@ const SPECIFICATIONS = [
   'MonPaxos',
   'MonQuorum',
   'MonLease',
+  'MonRead',
   'MonSync',
   'MonRequest',
   'MonRecover',

@@ -4,6 +4,7 @@ import { entityAddr, type EntityAddrvec } from '../../src/codec/type/entity-addr
 import { addMon, monInfo } from '../../src/map/mon-map/edit.ts'
 import { EMPTY_MON_MAP } from '../../src/map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../src/message/message.ts'
+import { NO_LEASES } from '../../src/monitor/lease/state.ts'
 import { handleForward } from '../../src/monitor/request/forward.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import { Turn } from '../../src/monitor/turn.ts'
@@ -22,6 +23,7 @@ const LEADER = {
   monmap: addMon(addMon(EMPTY_MON_MAP, monInfo('a', addrsOf(1))), monInfo('b', addrsOf(2))),
   monConnections: new Map([[CONNECTION, { addrs: addrsOf(2) }]]),
   moves: new Map(),
+  lease: NO_LEASES,
   nextRoutedSession: -2,
   routeBack: { with: () => undefined },
 }

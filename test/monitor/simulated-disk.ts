@@ -16,9 +16,16 @@ export interface DiskWrite {
   readonly durable: boolean
 }
 
+type After = (ms: number, run: () => void) => void
+
+/** How soon a sync in progress notices a change of `syncMs`. */
+const POLL_MS = 50
+
 export class SimulatedDisk {
   /** Whether reads wait for the disk, so that none misses. */
   wait = true
+  /** How much longer each sync takes; Infinity while the disk hangs. */
+  syncMs = 0
   /** Combined keys that cannot be read. */
   readonly damaged = new Set<string>()
   /** Whether a read of this combined key misses whenever it may. */
@@ -28,6 +35,8 @@ export class SimulatedDisk {
   /** Transactions that are completed but not synced. */
   private cached: Transaction[] = []
   private ordered: DiskWrite[] = []
+  /** Callbacks of the writes that wait for a slow sync. */
+  private readonly waiting: ((done: DiskWrite) => void)[] = []
   private readonly kv: ReturnType<typeof memoryKv>
 
   constructor(synced: StoreView) {
@@ -50,6 +59,20 @@ export class SimulatedDisk {
 
   order(write: DiskWrite): void {
     this.ordered.push(write)
+  }
+
+  /** Completes the next write, after `syncMs` if it is durable. Writes that wait meanwhile share the next sync, as in the store. */
+  finish(after: After, then: (done: DiskWrite) => void): void {
+    if (this.waiting.push(then) === 1) this.writeGroup(after, 1, 0)
+  }
+
+  private writeGroup(after: After, count: number, tookMs: number): void {
+    if (tookMs < this.syncMs && this.ordered.slice(0, count).some(({ durable }) => durable)) {
+      after(POLL_MS, () => this.writeGroup(after, count, tookMs + POLL_MS))
+      return
+    }
+    for (const then of this.waiting.splice(0, count)) if (this.ordered.length > 0) then(this.complete())
+    if (this.waiting.length > 0) this.writeGroup(after, this.waiting.length, 0)
   }
 
   /** Completes the oldest write in progress. */

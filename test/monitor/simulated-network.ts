@@ -25,6 +25,8 @@ export abstract class SimulatedNetwork {
   readonly watchers: Watcher[] = []
   /** The share of the messages between monitors that are late, and by how much at most. Later ones wait behind them. */
   lateness = { chance: 0, msMax: 0 }
+  /** The time that a message takes from one monitor to another, beyond that of a local network. */
+  delayMs: (from: number, to: number) => number = () => 0
   protected readonly clock = new SimulatedClock(START_MS)
   protected nextConnection = 1
   private readonly wires = new SimulatedWires()
@@ -173,7 +175,9 @@ export abstract class SimulatedNetwork {
 
   private deliverSoon(from: SimulatedMon, to: SimulatedMon): void {
     const stalledMs = Math.max(0, this.wires.stalledUntil(from.index, to.index) - this.now)
-    this.clock.after(stalledMs + this.latency(), () => this.deliver(from, to))
+    this.clock.after(stalledMs + this.delayMs(from.index, to.index) + this.latency(), () =>
+      this.deliver(from, to),
+    )
   }
 
   /** The oldest message of a wire arrives. */

@@ -252,13 +252,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
         this.close(mon, effect.connection, effect.reason)
         return
       case 'Write':
-        mon.sender.writeOrdered(effect)
-        mon.disk.order(effect)
-        this.afterInLife(mon, this.random.next() * mon.writeMsMax, () => {
-          const { write } = mon.disk.complete()
-          mon.sender.writeDone(write)
-          this.happen(mon, { _tag: 'WriteDone', write })
-        })
+        this.write(mon, effect)
         return
       case 'StartTimer':
         this.runTimer(mon, effect)
@@ -294,6 +288,18 @@ export class SimulatedQuorum extends SimulatedNetwork {
       default:
         assert.ok(NOT_SIMULATED.has(effect._tag), effect._tag)
     }
+  }
+
+  private write(mon: SimulatedMon, effect: Effect<'Write'>): void {
+    const after = (ms: number, run: () => void): void => this.afterInLife(mon, ms, run)
+    mon.sender.writeOrdered(effect)
+    mon.disk.order(effect)
+    after(this.random.next() * mon.writeMsMax, () =>
+      mon.disk.finish(after, ({ write }) => {
+        mon.sender.writeDone(write)
+        this.happen(mon, { _tag: 'WriteDone', write })
+      }),
+    )
   }
 
   /** Timers count the time for which the machine is awake. */

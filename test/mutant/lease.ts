@@ -69,7 +69,7 @@ export const LEASES: MutantKind = {
     lease('ElectionEndsLeases', 'untilMs > turn.awakeMs', 'untilMs < 0'),
     presence(
       'ResetEndsLease',
-      '    noteAway(turn, name, -Infinity)\n',
+      '  noteAway(turn, name, -Infinity)\n',
       '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } })\n    noteAway(turn, name, -Infinity)\n',
     ),
     lease('RestartForgets', 'noted > 0n ?', 'noted < 0n ?'),

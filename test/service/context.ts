@@ -88,6 +88,7 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   connections: { rank: 0, epoch: 0, version: 0n, halfLife: 0, reports: new Map() },
   clocks: { skews: new Map(), latencies: new Map(), allowed: 0.05 },
   otherQuorum: new Map(),
+  slowDisks: new Map(),
   moves: new Map(),
   osdsAhead: new Map(),
   load: 'usual',

@@ -141,6 +141,22 @@ export const FAULTS = {
     victim.writeMsMax = random.pick([4, 60, 600])
   },
 
+  /** For a few seconds, or until the victim's next start. */
+  slowSyncs: (run, victim) => {
+    run.startAll()
+    victim.disk.syncMs = run.random.pick([1200, 2500, Infinity])
+    run.pass(run.random.below(6000))
+    victim.disk.syncMs = run.random.pick([0, 0, 300])
+  },
+
+  /** From now on, round trips to the victim, or between all, may be longer than a lease. */
+  far: (run, { index }) => {
+    const [ms, areAll] = [run.random.pick([0, 125, 225, 450]), run.random.chance(0.5)]
+    run.quorum.delayMs = (from, to) => (areAll || from === index || to === index ? ms : 0)
+    run.startAll()
+    run.pass(5000)
+  },
+
   add: (run) => {
     const mon = unused(run)
     if (mon !== undefined)

@@ -35,6 +35,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
     rounds: 6,
     reaches: [/fault: oneAfterAnother/, /fault: restartUnderLongLease/, /fault: repeat/],
   },
+  slow: { seeds: 3, reaches: [/fault: far/, /has left the quorum until/, /fast disk again/] },
   move: { seeds: 2, rounds: 12, reaches: [/fault: moveWhileDown/, /has monmap epoch/] },
 }
 

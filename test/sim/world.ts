@@ -16,7 +16,17 @@ export interface World {
   readonly lateness?: { readonly chance: number; readonly msMax: number }
 }
 
-export const WORLD_KINDS = ['plain', 'lease', 'mixed', 'copy', 'monmap', 'cold', 'overlap', 'move'] as const
+export const WORLD_KINDS = [
+  'plain',
+  'lease',
+  'mixed',
+  'copy',
+  'monmap',
+  'cold',
+  'overlap',
+  'move',
+  'slow',
+] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
 /** The machines of a world whose monmap changes. Each has a second place, where `mon set-addrs` can move it. */
@@ -125,6 +135,22 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
         simulation: { size: 5, seed, ...drifting(random, 5), writeMsMax: [4, 4, 4, 4, 4] },
         faults: ['oneAfterAnother', 'restartUnderLongLease', 'leaseLength', 'repeat'],
         requests: 2,
+      }
+    case 'slow':
+      return {
+        simulation: { size, seed },
+        faults: [
+          ...faults,
+          'far',
+          'far',
+          'slowSyncs',
+          'slowSyncs',
+          'slowSyncs',
+          'repeat',
+          'startAll',
+          'heal',
+        ],
+        requests: 3,
       }
     case 'move':
       return {

@@ -19,7 +19,7 @@ import { answer, failed, output } from '../../service/reply.ts'
 import { contextOf, releaseOf } from '../context.ts'
 import { auditSubject, describeRequest, isAudited } from '../log/audit.ts'
 import { askMgr } from '../mgr-client/command.ts'
-import { mayRead } from '../request/may-read.ts'
+import { readableFor, waitsToRead } from '../request/may-read.ts'
 import { forwardToLeader } from '../request/forward.ts'
 import { dispatchToService } from '../request/service-dispatch.ts'
 import { runServiceEffects } from '../request/service-effect.ts'
@@ -177,9 +177,12 @@ const carryOut = (
 
 const answerMyself = (turn: Turn<'request'>, request: Request, definition: MonitorCommand): void => {
   const { phase } = turn.state
-  if (phase !== 'leader' && phase !== 'peon') wait(turn, { _tag: 'Quorum' }, request)
-  else if (!mayRead(turn, 'monmap')) wait(turn, { _tag: 'Readable', service: 'monmap', version: 0n }, request)
-  else if (definition.isLeaders === true && phase === 'peon') forwardToLeader(turn, request)
+  if (phase !== 'leader' && phase !== 'peon') {
+    wait(turn, { _tag: 'Quorum' }, request)
+    return
+  }
+  if (waitsToRead(turn, request, readableFor(request, 'monmap'))) return
+  if (definition.isLeaders === true && phase === 'peon') forwardToLeader(turn, request)
   else if (request.command !== undefined) {
     const reply = definition.answer(turn.state, contextOf(turn), request.command)
     if (definition.task !== undefined) turn.defer(definition.task)

@@ -15,6 +15,7 @@ import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
+import { backPressureMs } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
 
 const EPOCH_MS_PER_OSD = 0.5
@@ -52,7 +53,7 @@ export const proposeDelayMs = (turn: Turn): number => {
   const young = [...state.dirty].some((service) => state.services[service].lastCommitted <= 1n)
   // A trim is proposed without delay.
   if (young || state.mustPropose || state.dirty.has('monmap')) return 0
-  if (options.bool('monclave_propose_when_idle')) return gatheringMs(turn)
+  if (options.bool('monclave_propose_when_idle')) return Math.max(gatheringMs(turn), backPressureMs(turn))
   const sinceMs = turn.steadyMs - state.lastCommitMs
   const intervalMs = options.ms('paxos_propose_interval')
   return sinceMs > intervalMs ? options.ms('paxos_min_wait') : intervalMs - sinceMs

@@ -10,11 +10,7 @@ import { known } from '../../base/assert.ts'
 import { EMPTY_FIFO, itemsOf, pushed } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
 import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
-import {
-  isProposable,
-  isReadable as paxosReadable,
-  isWriteable as paxosWriteable,
-} from '../../paxos/readable.ts'
+import { isProposable, isWriteable as paxosWriteable } from '../../paxos/readable.ts'
 import { trimOps as paxosTrimOps } from '../../paxos/trim.ts'
 import {
   SERVICE_ORDER,
@@ -28,18 +24,12 @@ import { withFormerNotes } from '../../service/osdmap/pending.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import { passMiss } from '../../store/unread.ts'
-import { readClockMs, writeClockMs } from '../lease/lease.ts'
+import { writeClockMs } from '../lease/lease.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { isImpatient, proposeDelayMs } from './pace.ts'
 import { answerOps } from './answer-memory.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
-
-/** Whether committed state of at least `version` may be shown to a client now. Source: PaxosService::is_readable. */
-export const isReadable = (turn: Turn, service: ServiceName, version = 0n): boolean => {
-  const { lastCommitted } = turn.state.services[service]
-  return lastCommitted > 0n && version <= lastCommitted && paxosReadable(turn.state.paxos, readClockMs(turn))
-}
 
 /** Whether an update may be prepared now. */
 export const isWriteable = (turn: Turn): boolean =>

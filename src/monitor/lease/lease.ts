@@ -22,7 +22,16 @@ import { reachedMap } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { isAble, lengthMs, roundMs } from './option.ts'
-import { areRoundsIdle, awaitLeader, countSilence, isIdle, peerHeard, silenceInRounds } from './presence.ts'
+import {
+  areRoundsIdle,
+  awaitLeader,
+  beginCounting,
+  countSilence,
+  isIdle,
+  noteDelay,
+  peerHeard,
+  silenceInRounds,
+} from './presence.ts'
 import { grantedUntilMs, LEASE_MS_MAX, provenUntilMs, waitMs, withSent } from './rule.ts'
 import { NO_LEASES, type LeaseState } from './state.ts'
 
@@ -104,7 +113,7 @@ export const beginLeases = (turn: Turn<'lease'>, outcome: WinElection | LoseElec
     isAble(config.options) &&
     outcome.quorum.every((member) => member === rank || lease.able.get(member) === outcome.epoch - 1)
   const rule = outcome._tag === 'WinElection' ? 'ceph' : 'none'
-  turn.update({ lease: { ...lease, rule, able: new Map() } })
+  turn.update({ lease: { ...lease, rule, able: new Map(), lateVoters: new Set() } })
   if (!isStrict) return
   followStrictRule(turn)
   askForLease(turn)
@@ -133,6 +142,8 @@ export const endLeases = (turn: Turn<'lease'>): void => {
       stumbles,
       rushPaidMs,
       wantedMs,
+      lateVoters: lease.lateVoters,
+      confirmations: { ...NO_LEASES.confirmations, started: lease.confirmations.started },
       readers: new Map([...readers].filter(([, untilMs]) => untilMs > turn.awakeMs)),
       unknownReadersUntilMs,
       cautionUntilMs: lease.rule === 'ceph' ? turn.awakeMs + CEPH_MS : lease.cautionUntilMs,
@@ -250,9 +261,14 @@ export const takeLeaseNote = (turn: Turn<'lease'>, from: number, m: MMonPaxos): 
       awaitLeader(turn, turn.state.lease.nextMs)
       return false
     }
+    const { sent, nextMs } = turn.state.lease
+    if (nextMs < LEASE_MS_MAX) noteDelay(turn, turn.bootMs - (sent.at(-1)?.atMs ?? Infinity) - nextMs)
     takeLease(turn, from, note)
     return true
   }
+  // The next LEASE of Paxos follows the commit, which waits for all disks.
+  if (phase === 'peon' && m.op === PAXOS_OP.BEGIN && areRoundsIdle(turn))
+    awaitLeader(turn, turn.state.lease.nextMs)
   if (phase !== 'leader') return false
   const { lease } = turn.state
   if (lease.rule === 'ceph')
@@ -260,6 +276,7 @@ export const takeLeaseNote = (turn: Turn<'lease'>, from: number, m: MMonPaxos): 
   if (m.op !== PAXOS_OP.LEASE_ACK || lease.rule !== 'strict') return false
   const note = readNote(m.latestValue)
   if (note === undefined) return false
+  beginCounting(turn, from)
   takeAck(turn, from, note)
   return true
 }

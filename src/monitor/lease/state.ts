@@ -22,6 +22,18 @@ interface Held {
   readonly written: ({ readonly _tag: 'BeginWritten' } & Written) | undefined
 }
 
+/** See confirm.ts. Numbers continue in the next quorum, because requests wait across elections. */
+export interface Confirmations {
+  /** The last one that has begun. */
+  readonly started: number
+  /** The last one that has succeeded in this quorum. */
+  readonly done: number
+  /** Ranks that have replied to the one in progress, and this monitor's; empty when none is in progress. */
+  readonly ackedBy: readonly number[]
+  /** For a leader, by rank: the confirmation that a peon asks for, and the leader's own that it waits for. */
+  readonly owed: ReadonlyMap<number, { readonly number: number; readonly after: number }>
+}
+
 export interface LeaseState {
   /** The rule that this monitor's quorum follows; `none` outside a quorum, and for a peon before its first LEASE. */
   readonly rule: 'strict' | 'ceph' | 'none'
@@ -56,7 +68,8 @@ export interface LeaseState {
   /** The write that records on disk that leases of this quorum are strict; it may still be in progress. */
   readonly noteWrite: number
   readonly held: Held
-  /** For how many rounds a quorum member that this monitor needs has been silent, by rank. */
+  readonly confirmations: Confirmations
+  /** For how many rounds a quorum member that this monitor needs has been silent, by rank; from its first acknowledgement on. */
   readonly silentRounds: ReadonlyMap<number, number>
   /**
    * Unreachable monitors, by name: they refuse connections or are silent. The value is the `awakeMs` when a silent one was
@@ -65,6 +78,8 @@ export interface LeaseState {
   readonly away: ReadonlyMap<string, number>
   /** The `awakeMs` of each time a monitor was back soon after it was given up, ascending. */
   readonly stumbles: readonly number[]
+  /** Ranks whose votes may be late, and get Ceph's time in the next election. */
+  readonly lateVoters: ReadonlySet<number>
   /** The `awakeMs` at which the debt of rush.ts is paid off. */
   readonly rushPaidMs: number
 }
@@ -89,8 +104,10 @@ export const NO_LEASES: LeaseState = {
   cautionUntilMs: 0,
   noteWrite: 0,
   held: NOTHING_HELD,
+  confirmations: { started: 0, done: 0, ackedBy: [], owed: new Map() },
   silentRounds: new Map(),
   away: new Map(),
   stumbles: [],
+  lateVoters: new Set(),
   rushPaidMs: 0,
 }

@@ -16,6 +16,7 @@ import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import type { PeerInfo } from '../../election/state.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
 import { put } from '../../store/transaction.ts'
+import { isWithdrawn } from '../disk/state.ts'
 import { isHasty } from '../lease/presence.ts'
 import { isCephs, ownInfo, ownRelease } from '../release.ts'
 import { startElection } from './election.ts'
@@ -50,7 +51,7 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
     turn.defer({ _tag: 'Election', event: { _tag: 'StandaloneVictory' } })
     return
   }
-  probe(turn)
+  if (!isWithdrawn(turn.state)) probe(turn)
 }
 
 /**

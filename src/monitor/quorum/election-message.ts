@@ -9,8 +9,9 @@ import type { ElectionEvent } from '../../election/event.ts'
 import { ELECTION_OP, type MMonElection } from '../../message/mon-election.ts'
 import { putU64 } from '../../store/transaction.ts'
 import { noteVoter } from '../lease/lease.ts'
-import { hurryElection, peerHeard } from '../lease/presence.ts'
+import { awaitVote, hurryElection, peerHeard } from '../lease/presence.ts'
 import { traceRefusal } from '../log/trace.ts'
+import { isCatchingUp } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
 import { runElection } from './election.ts'
 import { rankOfConnection } from './peer.ts'
@@ -60,6 +61,7 @@ export const handleElection = (turn: Turn<'quorum' | 'lease'>, connection: numbe
   beginPing(turn, from)
   const informed = 'scores' in event ? { ...event, scores: scoresNow(turn) } : event
   if (event._tag === 'ReceiveAck') noteVoter(turn, from, event.epoch, m.sharing)
+  if (event._tag === 'ReceiveAck' ? state.phase === 'leader' : isCatchingUp(turn, from)) awaitVote(turn, from)
   if (informed._tag === 'ReceivePropose' && isCallInVain(turn, from)) traceRefusal(turn, informed)
   else runElection(turn, informed)
   hurryElection(turn)

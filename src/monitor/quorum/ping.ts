@@ -6,12 +6,13 @@
  *          other strategies the pings decide nothing, and they are most of the work of an idle monitor.
  * Source: ceph src/mon/Elector.cc begin_peer_ping, ping_check, handle_ping; src/mon/ConnectionTracker.cc.
  */
-import { utimeOfMs } from '../../codec/type/utime.ts'
+import { msOfUtime, utimeOfMs } from '../../codec/type/utime.ts'
 import type { Options } from '../../config/options.ts'
 import { MON_FEATURE } from '../../map/mon-map/mon-feature.ts'
 import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
 import { type MMonPing, MON_PING_OP } from '../../message/mon-ping.ts'
 import { put } from '../../store/transaction.ts'
+import { isWithdrawn } from '../disk/state.ts'
 import { isLive, newConnectionTracker, reportDead, reportLive, withEpoch } from './connection-tracker.ts'
 import { rankOfConnection, sendToRank } from './peer.ts'
 import { learnScores, trackerBytes } from './peer-scores.ts'
@@ -74,7 +75,7 @@ export const ping = (turn: Turn, rank: number): void =>
   sendToRank(turn, rank, {
     _tag: 'MMonPing',
     op: MON_PING_OP.PING,
-    stamp: utimeOfMs(turn.now),
+    stamp: utimeOfMs(turn.steadyMs),
     tracker: trackerBytes(turn.state.tracker),
   })
 
@@ -84,7 +85,7 @@ export const pingTimer = (turn: Turn<'quorum'>): void => {
   const ms = periodMs(monmap, config.options)
   const timeoutMs = Math.max(config.options.ms('mon_elector_ping_timeout'), 2 * ms)
   for (const [rank, lastAckMs] of turn.state.pings.lastAckMs) {
-    if (rank >= monmap.ranks.length) continue
+    if (rank >= monmap.ranks.length || isWithdrawn(turn.state)) continue
     if (turn.steadyMs - lastAckMs > timeoutMs) score(turn, rank, false)
     ping(turn, rank)
   }
@@ -104,6 +105,16 @@ const score = (turn: Turn<'quorum'>, rank: number, alive: boolean): void => {
     turn.write([put('monitor', 'connectivity_scores', trackerBytes(turn.state.tracker))], false)
 }
 
+/** Shorter round trips change no timeout. */
+const FAR_MS = 200
+
+/** A sudden rise is measured again at once: the ping may only have waited for the end of an outage. */
+const noteRoundTrip = (turn: Turn<'quorum'>, rank: number, ms: number): void => {
+  const { pings } = turn.state
+  turn.update({ pings: { ...pings, roundTripMs: new Map(pings.roundTripMs).set(rank, ms) } })
+  if (ms > Math.max(FAR_MS, 2 * (pings.roundTripMs.get(rank) ?? 0))) ping(turn, rank)
+}
+
 export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonPing): void => {
   const from = rankOfConnection(turn, connection)
   if (from < 0) return
@@ -120,6 +131,7 @@ export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonP
     return
   }
   score(turn, from, true)
+  if (m.stamp.sec > 0) noteRoundTrip(turn, from, turn.steadyMs - msOfUtime(m.stamp))
   const { pings, election } = turn.state
   turn.update({ pings: { ...pings, lastAckMs: new Map(pings.lastAckMs).set(from, turn.steadyMs) } })
   if (election.mode === 'deferring' && election.leaderAcked === from && peer.epoch > election.epoch)

@@ -69,6 +69,13 @@ interface PingState {
   readonly lastAckMs: ReadonlyMap<number, number>
   /** When each score was last updated, by rank. */
   readonly scoredMs: ReadonlyMap<number, number>
+  /** Of the last ping to each rank, with the time that it and its reply have waited for disks. */
+  readonly roundTripMs: ReadonlyMap<number, number>
 }
 
-export const NO_PINGS: PingState = { ranks: [], lastAckMs: new Map(), scoredMs: new Map() }
+export const NO_PINGS: PingState = {
+  ranks: [],
+  lastAckMs: new Map(),
+  scoredMs: new Map(),
+  roundTripMs: new Map(),
+}

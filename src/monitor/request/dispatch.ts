@@ -19,7 +19,9 @@ import { handlePaxos } from '../commit/paxos.ts'
 import { noteRequest } from '../lease/rush.ts'
 import { noteAnswer } from '../quorum/lost-majority.ts'
 import { handleMonPing } from '../quorum/ping.ts'
-import { mayRead } from './may-read.ts'
+import { readableFor, waitsToRead } from './may-read.ts'
+import { isWithdrawn } from '../disk/state.ts'
+import { takePeerNote } from './peer-note.ts'
 import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -50,6 +52,9 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
     drop(turn, request, `${message._tag} -- dropping: ${why}`)
     return
   }
+  if (message._tag === 'MMonPing' && takePeerNote(turn, session.id, message)) return
+  // Replies would wait for the disk, and peers would take this monitor for a voter.
+  if (isWithdrawn(turn.state) && session.id >= 0) return
   const fromMon = session.peerType === ENTITY_TYPE.mon
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
     wait(turn, { _tag: 'Quorum' }, request)
@@ -116,10 +121,7 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
     turn.log(0, `invalid map type ${message.what}`)
     return
   }
-  if (!mayRead(turn, service)) {
-    wait(turn, { _tag: 'Readable', service, version: 0n }, request)
-    return
-  }
+  if (waitsToRead(turn, request, readableFor(request, service))) return
   const { lastCommitted, firstCommitted } = turn.state.services[service]
   turn.send(
     session.id,

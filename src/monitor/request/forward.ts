@@ -25,6 +25,7 @@ import { decodeMessage, encodeMessage } from '../../message/message.ts'
 import { type MMonPing, MON_PING_OP } from '../../message/mon-ping.ts'
 import type { MRoute } from '../../message/route.ts'
 import type { Request, Session } from '../../service/contract.ts'
+import { nextConfirmation } from '../lease/confirm.ts'
 import { noteRequest } from '../lease/rush.ts'
 import { describeRequest } from '../log/audit.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
@@ -74,7 +75,7 @@ const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
   }
   if (asked === undefined && 2 * unread >= UNREAD_MAX) {
     ping(turn, quorum.leader)
-    asked = { stamp: utimeOfMs(turn.now), weight: unread }
+    asked = { stamp: utimeOfMs(turn.steadyMs), weight: unread }
   }
   turn.update({ forwarding: { firstUnsent, unread, asked } })
 }
@@ -181,6 +182,7 @@ export const handleForward = (
     tid: m.embedded.message.tid,
     command: undefined,
     raw: m.embedded.message,
+    confirmation: nextConfirmation(turn.state),
     receivedMs: turn.steadyMs,
   }
 }

@@ -1,13 +1,40 @@
 /**
- * Whether a request may be answered from the committed state. Also reports that a client wants to read: leases are only for
- * readers.
+ * Whether a request may be answered from the committed state: under a lease, or after a confirmation.
+ *
+ * Source: ceph src/mon/PaxosService.h PaxosService::is_readable; spec/MonLease.tla CanRead; spec/MonRead.tla MayAnswer.
  */
-import type { ServiceName } from '../../service/contract.ts'
-import { isReadable } from '../commit/proposal.ts'
-import { wantLease } from '../lease/lease.ts'
+import { isReadable as paxosReadable } from '../../paxos/readable.ts'
+import type { Request, ServiceName } from '../../service/contract.ts'
+import { isConfirmed, wantConfirmation } from '../lease/confirm.ts'
+import { readClockMs, wantLease } from '../lease/lease.ts'
 import type { Turn } from '../turn.ts'
+import type { Readable } from './state.ts'
+import { wait } from './waiter.ts'
 
-export const mayRead = (turn: Turn, service: ServiceName, version = 0n): boolean => {
+/** What `request` needs to read `version` of a service, or a later one. */
+export const readableFor = ({ confirmation }: Request, service: ServiceName, version = 0n): Readable => ({
+  _tag: 'Readable',
+  service,
+  version,
+  ...(confirmation !== undefined && { confirmation }),
+})
+
+/** Whether the condition holds. If only its confirmation is missing, asks for one. */
+export const isReadable = (turn: Turn, { service, version, confirmation = 0 }: Readable): boolean => {
+  const { services, paxos, lease } = turn.state
+  const { lastCommitted } = services[service]
+  if (lastCommitted === 0n || version > lastCommitted) return false
+  if (paxosReadable(paxos, readClockMs(turn))) return true
+  if (lease.rule !== 'strict' || !paxosReadable(paxos, 0)) return false
+  if (isConfirmed(turn.state, confirmation)) return true
+  wantConfirmation(turn)
+  return false
+}
+
+/** Has the request wait unless it may read now; true when it waits. Leases are renewed only while requests come here. */
+export const waitsToRead = (turn: Turn<'request'>, request: Request, until: Readable): boolean => {
   wantLease(turn)
-  return isReadable(turn, service, version)
+  if (isReadable(turn, until)) return false
+  wait(turn, until, request)
+  return true
 }

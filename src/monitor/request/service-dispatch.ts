@@ -9,6 +9,7 @@ import { SERVICES } from '../../service/registry.ts'
 import type {
   QueryResult,
   Request,
+  ServiceEffect,
   ServiceName,
   ServicePendings,
   UpdateResult,
@@ -24,7 +25,8 @@ import { isWriteable, markDirty } from '../commit/proposal.ts'
 import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
-import { mayRead } from './may-read.ts'
+import { isReadable, readableFor, waitsToRead } from './may-read.ts'
+import type { Readable } from './state.ts'
 import { fitsIntoStep, mustQueue, putOff, wait } from './waiter.ts'
 import { contextOf } from '../context.ts'
 
@@ -48,6 +50,10 @@ const updateOf = (
   const update = request.definition?.update?.(context, pendings, request, command)
   return update ?? answered(request, failed(ERRNO.EINVAL, 'unrecognized command'))
 }
+
+/** As the commands that change the monmap do. */
+const repliesBeforeCommit = (update: UpdateResult): boolean =>
+  update._tag === 'Prepared' && update.effects.some((effect) => 'request' in effect)
 
 /** Version of the service that the sender has seen, from the message's Paxos prefix. */
 const versionSeen = (request: Request): bigint =>
@@ -73,18 +79,38 @@ export const dispatchToService = (
     wait(turn, { _tag: 'Quorum' }, request)
     return
   }
-  if (!mayRead(turn, service, versionSeen(request))) {
-    if (service === 'osdmap' && isAhead(turn, request)) {
-      noteNewerMap(turn, request, versionSeen(request))
-      // Only the leader can tell whether this peon is late or the OSD has a map that the quorum lacks.
-      if (phase === 'peon' && !mustQueue(turn)) {
-        forwardToLeader(turn, request)
-        return
-      }
+  if (service === 'osdmap' && isAhead(turn, request)) {
+    noteNewerMap(turn, request, versionSeen(request))
+    // Only the leader can tell whether this peon is late or the OSD has a map that the quorum lacks.
+    if (phase === 'peon' && !mustQueue(turn)) {
+      forwardToLeader(turn, request)
+      return
     }
-    wait(turn, { _tag: 'Readable', service, version: versionSeen(request) }, request)
+  }
+  const readable = readableFor(request, service, versionSeen(request))
+  const { heldReply, definition } = request
+  if (heldReply?.epoch === turn.state.quorum.epoch) {
+    replyWithoutCommit(turn, request, readable, heldReply.effects)
     return
   }
+  // A command that may write needs no lease: its commit confirms the quorum.
+  const until = definition?.update === undefined ? readable : { ...readable, confirmation: 0 }
+  if (!waitsToRead(turn, request, until)) execute(turn, request, readable)
+}
+
+/** The reply waits for a lease or a confirmation, not the command: executed later, it could undo its client's next one. */
+const replyWithoutCommit = (
+  turn: Turn<'request'>,
+  request: Request,
+  readable: Readable,
+  effects: readonly ServiceEffect[],
+): void => {
+  if (isReadable(turn, readable)) runServiceEffects(turn, effects)
+  else wait(turn, readable, { ...request, heldReply: { epoch: turn.state.quorum.epoch, effects } })
+}
+
+const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: Readable): void => {
+  const { service } = readable
   // The peon's next ACCEPT and its signs of life come over the same connection.
   if (request.session.isRouted && !turn.mayReadOld()) {
     putOff(turn, request)
@@ -104,10 +130,10 @@ export const dispatchToService = (
   const outcome = query._tag === 'Answered' ? 'is answered' : 'needs an update'
   turn.log(10, () => `preprocess ${service}: ${nameOf(request)} ${outcome}`)
   if (query._tag === 'Answered') {
-    runServiceEffects(turn, query.effects)
+    replyWithoutCommit(turn, request, readable, query.effects)
     return
   }
-  if (phase === 'peon') {
+  if (turn.state.phase === 'peon') {
     if (mustQueue(turn)) wait(turn, { _tag: 'Quorum' }, request)
     else forwardToLeader(turn, request)
     return
@@ -119,11 +145,13 @@ export const dispatchToService = (
   }
   if (!fitsIntoStep(turn, request)) return
   const update = updateOf(contextOf(turn), service, pendings, request)
+  if (repliesBeforeCommit(update) && waitsToRead(turn, request, readable)) return
   turn.log(10, () => {
     const changed = update._tag === 'Prepared' ? Object.keys(update.pendings).join(',') : 'nothing'
     return `prepare ${service}: ${nameOf(request)} changes ${changed}`
   })
-  applyUpdate(turn, request, update)
+  applyUpdate(turn, request, update._tag === 'Answered' ? { ...update, effects: [] } : update)
+  if (update._tag === 'Answered') replyWithoutCommit(turn, request, readable, update.effects)
   const confirmation = confirmationIn(turn.state, request)
   if (confirmation !== undefined) markDirty(turn, confirmation, [])
 }

@@ -8,11 +8,19 @@ import type { OpHistory } from './op-history.ts'
 import type { RequestTable } from './request-table.ts'
 import type { WaiterTable } from './waiter-table.ts'
 
+/** The service can be read, at this version or a later one. */
+export interface Readable {
+  readonly _tag: 'Readable'
+  readonly service: ServiceName
+  readonly version: bigint
+  /** The confirmation that is as good as a lease; absent or 0 when the strict rule requires neither. */
+  readonly confirmation?: number
+}
+
 /** What a request waits for. */
 export type Condition =
   | { readonly _tag: 'Quorum' }
-  /** The service can be read, at this version or a later one. */
-  | { readonly _tag: 'Readable'; readonly service: ServiceName; readonly version: bigint }
+  | Readable
   | { readonly _tag: 'Writeable' }
   /** Paxos has committed more than this version, and the leader can write. */
   | { readonly _tag: 'Committed'; readonly version: bigint }

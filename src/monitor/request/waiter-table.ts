@@ -23,7 +23,8 @@ interface Parts {
 const keyOf = (until: Condition): string => {
   const service = 'service' in until ? until.service : ''
   const version = 'version' in until ? until.version : ''
-  return `${until._tag} ${service} ${version}`
+  const confirmation = 'confirmation' in until ? ` ${until.confirmation}` : ''
+  return `${until._tag} ${service} ${version}${confirmation}`
 }
 
 export class WaiterTable {

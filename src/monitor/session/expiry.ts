@@ -10,6 +10,7 @@ import { isKeyOf } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { ServiceStates } from '../../service/contract.ts'
+import { isWithdrawn, WITHDRAWN } from '../disk/state.ts'
 import type { MonitorState } from '../state.ts'
 import type { Refreshed } from '../task.ts'
 import type { Turn } from '../turn.ts'
@@ -47,6 +48,7 @@ export const sendAwayOsds = (turn: Turn<'session'>, { before }: Refreshed): void
 
 const whyExpired = (turn: Turn, session: SessionState): string | undefined => {
   if (session.deadlineMs <= turn.steadyMs) return 'session timeout'
+  if (isWithdrawn(turn.state)) return WITHDRAWN
   // A client that still has access reconnects with the new one.
   if (!isKeyCurrent(turn.state, session)) return 'its key or capability has changed'
   return isAtOtherSite(turn, session) ? OTHER_SITE : undefined

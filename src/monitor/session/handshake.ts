@@ -13,7 +13,9 @@ import {
 } from '../../auth/auth-server.ts'
 import { withCommittedMax } from '../../auth/global-id.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { authOptions } from '../../service/auth/auth-options.ts'
+import { isWithdrawn, WITHDRAWN } from '../disk/state.ts'
 import type { MonitorEvent } from '../event.ts'
 import { isMoving } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
@@ -21,8 +23,13 @@ import type { Turn } from '../turn.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 
-/** Whether new handshakes are refused. */
-export const isFull = ({ authAttempts }: MonitorState): boolean => authAttempts.size >= AUTH_ATTEMPTS_MAX
+/** Why a new handshake is refused; undefined when it is not. */
+export const whyNoHandshake = (state: MonitorState, peerType: number): string | undefined => {
+  if (isWithdrawn(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN
+  return state.authAttempts.size >= AUTH_ATTEMPTS_MAX
+    ? `more than ${AUTH_ATTEMPTS_MAX} open handshakes`
+    : undefined
+}
 
 export const serverOf = (state: MonitorState): AuthServer => ({
   keys: { data: state.services.auth.keys, keyring: state.config.keyring },
@@ -66,8 +73,9 @@ export const handleAuthRequest = (
   event: Extract<MonitorEvent, { _tag: 'AuthRequestReceived' }>,
 ): void => {
   const { state } = turn
-  if (isFull(state)) {
-    const reply = { _tag: 'AuthDrop' as const, reason: `more than ${AUTH_ATTEMPTS_MAX} open handshakes` }
+  const reason = whyNoHandshake(state, event.peerType)
+  if (reason !== undefined) {
+    const reply = { _tag: 'AuthDrop' as const, reason }
     turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
     return
   }

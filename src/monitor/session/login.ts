@@ -15,7 +15,7 @@ import { MPing } from '../../message/ping.ts'
 import type { MonitorEvent } from '../event.ts'
 import { pong } from '../tell/tell.ts'
 import type { Turn } from '../turn.ts'
-import { authEvent, isFull, keepStep, serverOf } from './handshake.ts'
+import { authEvent, keepStep, serverOf, whyNoHandshake } from './handshake.ts'
 
 const PONG_MS = 1000
 
@@ -35,8 +35,9 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
   const { authAttempts, monmap } = turn.state
   const server = serverOf(turn.state)
   const { protocol, payload } = message
-  if (protocol === 0 && isFull(turn.state)) {
-    turn.emit({ _tag: 'CloseConnection', connection, reason: 'too many open handshakes' })
+  const reason = protocol === 0 ? whyNoHandshake(turn.state, peerType) : undefined
+  if (reason !== undefined) {
+    turn.emit({ _tag: 'CloseConnection', connection, reason })
     return
   }
   const step =

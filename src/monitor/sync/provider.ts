@@ -17,11 +17,15 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { put, transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
+import { reportChunkAsked } from './back-pressure.ts'
 import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
+import { paxosValues } from './values.ts'
 
 const PROVIDERS_MAX = 16
 /** A few epochs of 10,000 OSDs. With the chunk itself and one more value, this is well below FRAME_BYTES_MAX. */
 const NEWS_BYTES_MAX = 16 << 20
+/** Chunks of values differ in size, and a step that finds only a part of one in memory is repeated. */
+const AHEAD_CHUNKS = 3
 const COOKIE_EPOCH_SHIFT = 24n
 // A provider gives its peer twice the time that the peer gives the provider.
 const PATIENCE = 2
@@ -39,7 +43,7 @@ const answer = (turn: Turn, connection: number, fields: Pick<MMonSync, 'op'> & P
   })
 
 const deadlineMs = (turn: Turn): number =>
-  turn.now + PATIENCE * turn.state.config.options.ms('mon_sync_timeout')
+  turn.steadyMs + PATIENCE * turn.state.config.options.ms('mon_sync_timeout')
 
 /**
  * The versions in the store. On a leader the store is ahead of Paxos while a commit is being written. A copy made with the
@@ -79,6 +83,8 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
     },
   })
   answer(turn, connection, { op: SYNC_OP.COOKIE, cookie, lastCommitted })
+  reportChunkAsked(turn, connection, 0)
+  if (!full && lastCommitted < last) readAhead(turn, provider, AHEAD_CHUNKS * bytesMaxOf(turn))
 }
 
 export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
@@ -86,12 +92,15 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
   const provider = sync.providers.get(m.cookie)
   const { firstCommitted, lastCommitted } = versionsIn(store)
   const trimmed = provider !== undefined && provider.lastCommitted < firstCommitted && firstCommitted > 1n
-  if (provider === undefined || phase === 'synchronizing' || trimmed) {
+  const isLost = (version: bigint): boolean =>
+    version <= lastCommitted && !store.has(PAXOS_PREFIX, String(version))
+  if (provider === undefined || phase === 'synchronizing' || trimmed || isLost(provider.lastCommitted + 1n)) {
     turn.update({ sync: { ...sync, providers: withoutEntry(sync.providers, m.cookie) } })
     answer(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
     return
   }
   const chunk = nextChunk(turn, provider, lastCommitted)
+  const bytes = transactionBytes(transactionOf(chunk.ops))
   turn.update({
     sync: {
       ...sync,
@@ -105,19 +114,19 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
     cookie: m.cookie,
     lastCommitted: chunk.provider.lastCommitted,
     lastKey: chunk.provider.lastKey ?? ['', ''],
-    chunk: transactionBytes(transactionOf(chunk.ops)),
+    chunk: bytes,
   })
-  if (!chunk.last && chunk.provider.lastKey !== undefined) readAhead(turn, chunk.provider.lastKey)
+  reportChunkAsked(turn, connection, deadlineMs(turn) - provider.deadlineMs)
+  if (!chunk.last) readAhead(turn, chunk.provider, provider.full ? bytesMaxOf(turn) : bytes.length)
 }
 
-/** Reads the next chunk from the disk while this one is being sent. */
-const readAhead = (turn: Turn, [prefix, key]: readonly [string, string]): void =>
-  turn.emit({
-    _tag: 'ReadAhead',
-    prefix,
-    key,
-    bytes: turn.state.config.options.int('mon_sync_max_payload_size'),
-  })
+const bytesMaxOf = (turn: Turn): number => turn.state.config.options.int('mon_sync_max_payload_size')
+
+/** Reads `bytes` more from the disk while a chunk is being sent. */
+const readAhead = (turn: Turn, { lastKey, lastCommitted }: SyncProvider, bytes: number): void => {
+  const [prefix, key] = lastKey ?? [PAXOS_PREFIX, String(lastCommitted + 1n)]
+  turn.emit({ _tag: 'ReadAhead', prefix, key, bytes })
+}
 
 interface Chunk {
   readonly provider: SyncProvider
@@ -127,7 +136,7 @@ interface Chunk {
 
 const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk => {
   const { store, config } = turn.state
-  const bytesMax = config.options.int('mon_sync_max_payload_size')
+  const bytesMax = bytesMaxOf(turn)
   const keysMax = config.options.int('mon_sync_max_payload_keys')
   const ops: Op[] = []
   let bytes = 0
@@ -136,16 +145,17 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
     bytes += value.length
   }
   let { lastCommitted, lastKey } = provider
-  const addValue = (): void => {
-    lastCommitted += 1n
-    add(PAXOS_PREFIX, lastCommitted.toString(), store.get(PAXOS_PREFIX, lastCommitted.toString()) ?? NOTHING)
-  }
-  // These only keep the peer from falling further behind.
+  // The values up to `kept` only keep the peer from falling further behind.
   const kept = lastCommitted + paxosLast - provider.newest
-  while (lastCommitted < kept && lastCommitted < paxosLast && bytes < NEWS_BYTES_MAX) addValue()
-  const news = { bytes, keys: ops.length }
+  let news = { bytes: 0, keys: 0 }
   const full = (): boolean => bytes - news.bytes >= bytesMax || ops.length - news.keys >= keysMax
-  while (lastCommitted < paxosLast && !full()) addValue()
+  for (const [version, value] of paxosValues(store, lastCommitted + 1n, paxosLast)) {
+    const isNews = version <= kept && bytes < NEWS_BYTES_MAX
+    add(PAXOS_PREFIX, version.toString(), value)
+    lastCommitted = version
+    if (isNews) news = { bytes, keys: ops.length }
+    if (full()) break
+  }
   let more = false
   if (provider.full)
     for (const [prefix, key, value] of store.after(lastKey)) {
@@ -164,6 +174,6 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
 /** Forgets peers that have stopped asking. */
 export const trimProviders = (turn: Turn<'sync'>): void => {
   const { sync } = turn.state
-  const alive = [...sync.providers].filter(([, p]) => p.deadlineMs > turn.now)
+  const alive = [...sync.providers].filter(([, p]) => p.deadlineMs > turn.steadyMs)
   if (alive.length < sync.providers.size) turn.update({ sync: { ...sync, providers: new Map(alive) } })
 }

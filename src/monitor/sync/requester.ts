@@ -15,10 +15,11 @@ import { monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { decodeTransaction, erase, type Op, put, putU64, transactionOf } from '../../store/transaction.ts'
-import type { StoreView } from '../../store/view.ts'
+import { StoreView } from '../../store/view.ts'
 import { sendToAddrs } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import { dropStore, endCopy } from './drop.ts'
+import { paxosValues } from './values.ts'
 
 export const syncStart = (turn: Turn<'sync'>, provider: EntityAddrvec, full: boolean): void => {
   const { state } = turn
@@ -136,10 +137,17 @@ const takeChunk = (turn: Turn<'sync'>, m: MMonSync): void => {
   const chunk = decoded.right.ops.filter((op) => op.prefix !== PAXOS_PREFIX || !PROVIDERS_OWN.has(op.key))
   const isFull = requester?.full === true
   const isLast = m.op === SYNC_OP.LAST_CHUNK
+  // Before the write, for which it would wait: the provider reads the next chunk meanwhile.
+  if (!isLast) send(turn, { op: SYNC_OP.GET_CHUNK })
   if (isFull && !isLast) turn.write(chunk, false)
   else {
     const from = (isFull ? requester.startVersion : store.u64(PAXOS_PREFIX, 'last_committed')) + 1n
-    const values = valuesApplied(store.apply(transactionOf(chunk)), from, m.lastCommitted)
+    // A chunk of a recent copy has all values that it needs.
+    const values = valuesApplied(
+      (isFull ? store : StoreView.empty).apply(transactionOf(chunk)),
+      from,
+      m.lastCommitted,
+    )
     if (values === undefined) {
       turn.defer({ _tag: 'Bootstrap', reason: `sync lacks values up to ${m.lastCommitted}` })
       return
@@ -147,12 +155,8 @@ const takeChunk = (turn: Turn<'sync'>, m: MMonSync): void => {
     turn.write([...chunk, ...values, ...(isFull ? [notAccepted(m.lastCommitted)] : [])], true)
     if (!isFull) turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
   }
-  if (isLast) {
-    finish(turn)
-    return
-  }
-  restartTimeout(turn)
-  send(turn, { op: SYNC_OP.GET_CHUNK })
+  if (isLast) finish(turn)
+  else restartTimeout(turn)
 }
 
 /**
@@ -161,13 +165,14 @@ const takeChunk = (turn: Turn<'sync'>, m: MMonSync): void => {
  */
 const valuesApplied = (copied: StoreView, from: bigint, to: bigint): readonly Op[] | undefined => {
   const ops: Op[] = []
-  for (let v = from; v <= to; v++) {
-    const value = copied.get(PAXOS_PREFIX, v.toString())
-    const decoded = value === undefined ? undefined : decodeFrom(decodeTransaction, value)
-    if (decoded === undefined || E.isLeft(decoded)) return undefined
+  let last = from - 1n
+  for (const [version, value] of paxosValues(copied, from, to)) {
+    const decoded = decodeFrom(decodeTransaction, value)
+    if (E.isLeft(decoded)) return undefined
     append(ops, decoded.right.ops)
+    last = version
   }
-  return [...ops, putU64(PAXOS_PREFIX, 'last_committed', to)]
+  return last < to ? undefined : [...ops, putU64(PAXOS_PREFIX, 'last_committed', to)]
 }
 
 // A full copy may bring the value that the provider was about to commit. This monitor has not accepted it, so it is erased.

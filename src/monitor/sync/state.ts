@@ -22,6 +22,8 @@ export interface SyncState {
   readonly lastCommittedFloor: bigint
   /** The next start must copy the store, whatever is committed until then. */
   readonly isOrdered: boolean
+  /** On the leader: who last asked for a chunk, its `steadyMs`, and the time since the one before; see back-pressure.ts. */
+  readonly lastChunk: { readonly addrs: string; readonly atMs: number; readonly roundMs: number } | undefined
 }
 
 export interface SyncProvider {
@@ -42,6 +44,7 @@ export const NO_SYNC: SyncState = {
   cookieCount: 0n,
   lastCommittedFloor: 0n,
   isOrdered: false,
+  lastChunk: undefined,
 }
 
 /** Prefixes that a full copy replaces. Source: ceph src/mon/Monitor.cc get_sync_targets_names and each service. */

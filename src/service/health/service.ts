@@ -31,6 +31,7 @@ import { movedHealth } from '../monmap/moved.ts'
 import { untrimmedCheck } from '../osdmap/untrimmed.ts'
 import { INITIAL_HEALTH_STATE, type HealthPending, type HealthState } from './state.ts'
 import { mergeHealth } from './status.ts'
+import { slowDiskHealth } from './slow-disk.ts'
 import { splitHealth } from './split.ts'
 import { vaultHealth } from './vault.ts'
 
@@ -113,6 +114,7 @@ const refreshed = (context: Context, pendings: ServicePendings): UpdateResult | 
     ...filestoreHealth(context, versions.filestores),
     ...leaderHealth(context),
     ...splitHealth(context),
+    ...slowDiskHealth(context.slowDisks),
     ...movedHealth(context, pendings),
     ...vaultHealth(context),
     ...untrimmedCheck(context, osdmap.notes),

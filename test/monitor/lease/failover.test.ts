@@ -174,8 +174,8 @@ describe('with strict leases', () => {
       quorum.wait(2000)
       return quorum.mon(0).state.quorum.epoch
     })
-    assert.equal(new Set(epochs.slice(0, 3)).size, 3, `the first three pauses end a quorum: ${epochs.join()}`)
-    assert.equal(new Set(epochs.slice(3)).size, 1, `later ones do not: ${epochs.join()}`)
+    assert.equal(new Set(epochs.slice(0, 2)).size, 2, `the first two pauses end a quorum: ${epochs.join()}`)
+    assert.equal(new Set(epochs.slice(1)).size, 1, `later ones do not: ${epochs.join()}`)
   })
 
   it('a leader that is cut off answers no reads after the next write is acknowledged', () => {
@@ -256,6 +256,7 @@ describe('with strict leases', () => {
       if (message._tag === 'MMonPaxos' && message.op === PAXOS_OP.LEASE) leases.push(message)
     }
     quorum.ask(2, { prefix: 'config-key ls' })
+    quorum.wait(20)
     const { readUntilMs } = peon.state.lease
     assert.ok(readUntilMs > quorum.stampOf(peon).bootMs, 'the follower has a lease')
     // The peon's process is stopped for longer than any lease. When it resumes, its timers have not fired yet.

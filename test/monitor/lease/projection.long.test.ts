@@ -12,6 +12,7 @@ import {
   leaseSuccessors,
   seenWorld,
 } from '../../../conformance/lease-world.ts'
+import { initialReadWorld, readMoves, readSpecText, readText } from '../../../conformance/read-world.ts'
 import { specGraph } from '../../../conformance/spec-graph.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
@@ -86,6 +87,38 @@ const MODELS: Readonly<Record<string, Model>> = {
   },
 }
 
+/** For spec/MonRead.tla. */
+const READS: Readonly<Record<string, Model & { readonly reader: number }>> = {
+  'at a leader that is left behind': {
+    reader: 0,
+    bounds: { ...LOST, maxVersion: 1 },
+    constants: { Schedule: '"lost"' },
+    counts: [3886, 9339],
+  },
+  'at a peon that goes on': {
+    reader: 2,
+    bounds: { ...LOST, maxVersion: 1 },
+    constants: { Schedule: '"lost"', Readers: '{c}' },
+    counts: [1476, 3294],
+  },
+  'at one of five monitors': {
+    reader: 1,
+    bounds: {
+      ...LOST,
+      size: 5,
+      elections: [
+        [[0, [0, 1, 2]]],
+        [
+          [2, [2, 3, 4]],
+          [3, [2, 3, 4]],
+        ],
+      ],
+    },
+    constants: { Monitors: '{a, b, c, d, e}', Schedule: '"one shared"', Readers: '{b}', MaxVersion: '0' },
+    counts: [746, 1936],
+  },
+}
+
 const withoutLoops = (graph: TextGraph): TextGraph =>
   new Map(
     [...graph].map(([text, edges]) => [
@@ -121,6 +154,33 @@ describe('leases and their specification have the same states and steps', functi
         ),
       )
       assert.deepEqual(graphDifference(ofSpec, ofCode, 1), { onlyInLeft: [], onlyInRight: [] })
+      assert.deepEqual([ofCode.size, edgeCountOf(ofCode)], counts)
+    })
+
+  for (const [title, { reader, bounds: ofLeases, constants, counts }] of Object.entries(READS))
+    it(`when a read without a lease arrives ${title}`, async () => {
+      const textFiles = ['lease-text.ts', 'read-world.ts']
+      const found = await specGraph({
+        module: 'MCMonRead',
+        constants,
+        textOf: readSpecText,
+        textFiles,
+        isSmall: true,
+      })
+      if (E.isLeft(found)) assert.fail(found.left)
+      const bounds = { ...ofLeases, reader, maxConfirmations: 2 }
+      const ofCode = withoutLoops(
+        enumerate(
+          initialReadWorld(bounds),
+          readText,
+          (world) => [...readMoves(world, bounds)],
+          2 * found.right.size,
+        ),
+      )
+      assert.deepEqual(graphDifference(withoutLoops(found.right), ofCode, 1), {
+        onlyInLeft: [],
+        onlyInRight: [],
+      })
       assert.deepEqual([ofCode.size, edgeCountOf(ofCode)], counts)
     })
 })

@@ -3,7 +3,7 @@
  * longer than what backs it, long before a client could see a stale read.
  */
 import assert from 'node:assert/strict'
-import { isReadable } from '../../../src/monitor/commit/proposal.ts'
+import { isReadable } from '../../../src/monitor/request/may-read.ts'
 import { isHasty } from '../../../src/monitor/lease/presence.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
@@ -44,6 +44,9 @@ export class LeaseRules implements Watcher {
   /** Name → for whom that monitor has promised to wait, and until when by its own clock. */
   private readonly promises = new Map<string, MonitorState['lease']['readers']>()
 
+  /** Name and number of a confirmation → `newest` when it began. */
+  private readonly knownAtConfirmation = new Map<string, bigint>()
+
   constructor(quorum: SimulatedQuorum) {
     this.quorum = quorum
   }
@@ -53,6 +56,9 @@ export class LeaseRules implements Watcher {
     const running = this.quorum.mons.filter(({ up }) => up)
     const isNews = paxos.stored.lastCommitted > this.newest
     if (isNews) [this.newest, this.newestEpoch] = [paxos.stored.lastCommitted, paxos.term.epoch]
+    const { started } = lease.confirmations
+    if (started !== before.lease.confirmations.started)
+      this.knownAtConfirmation.set(`${mon.name} ${started}`, this.newest)
     for (const reader of isNews ? running : [mon]) this.noStaleRead(reader)
     if (lease !== before.lease) for (const reader of running) this.leaseIsBacked(reader)
     if (lease !== before.lease) this.promisesStay(mon)
@@ -95,8 +101,12 @@ export class LeaseRules implements Watcher {
   private noStaleRead(mon: SimulatedMon): void {
     const { state, name, index } = mon
     const { lastCommitted } = state.paxos.stored
-    if (lastCommitted === this.newest || !isReadable(new Turn(state, this.quorum.stampOf(mon)), 'monmap'))
-      return
+    const { done } = state.lease.confirmations
+    // Under a lease every read may be answered, otherwise those that arrived before the last confirmation began.
+    const confirmation =
+      lastCommitted < (this.knownAtConfirmation.get(`${name} ${done}`) ?? 0n) ? done : Infinity
+    const read = { _tag: 'Readable', service: 'monmap', version: 0n, confirmation } as const
+    if (lastCommitted === this.newest || !isReadable(new Turn(state, this.quorum.stampOf(mon)), read)) return
     assert.ok(
       state.lease.rule === 'ceph' && state.quorum.epoch < this.newestEpoch,
       `NoStaleRead: mon.${name} may read version ${lastCommitted}, and ${this.newest} is committed`,

@@ -1,0 +1,35 @@
+/**
+ * What Monclave's monitors tell each other outside of Ceph's protocols. A note is the padding of a ping, which every other
+ * monitor skips. Source: ceph src/messages/MMonPing.h decode_payload.
+ *
+ * Grammar: PeerNote = JSON; a note of an unknown kind is ignored.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+
+const NOTE_BYTES_MAX = 1024
+
+/** `suspect`: a write takes long. `slow`: that has lasted. `withdrawn`: the monitor stays out of the quorum because of it. */
+const DiskStatus = t.keyof({ well: null, suspect: null, slow: null, withdrawn: null })
+
+const PeerNote = t.union([
+  // See monitor/lease/confirm.ts.
+  t.type({ _tag: t.keyof({ Confirm: null, Confirmed: null }), epoch: t.number, number: t.number }),
+  // See monitor/disk/.
+  t.type({ _tag: t.literal('DiskStatus'), status: DiskStatus }),
+  t.type({ _tag: t.literal('DiskIsFast'), hasQuorum: t.boolean }),
+  // See monitor/sync/back-pressure.ts.
+  t.type({ _tag: t.literal('ChunkAsked'), addrs: t.string, roundMs: t.number }),
+])
+
+export type DiskStatus = t.TypeOf<typeof DiskStatus>
+export type PeerNote = Readonly<t.TypeOf<typeof PeerNote>>
+
+export const peerNoteBytes = (note: PeerNote): Buffer => Buffer.from(JSON.stringify(note))
+
+/** Undefined for Ceph's padding of zeros, and for a note of a later version. */
+export const peerNoteIn = (padding: Buffer | undefined): PeerNote | undefined => {
+  if (padding === undefined || padding.length > NOTE_BYTES_MAX) return undefined
+  const json = E.tryCatch((): unknown => JSON.parse(padding.toString()), String)
+  return E.isRight(json) && PeerNote.is(json.right) ? json.right : undefined
+}

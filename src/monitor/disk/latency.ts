@@ -1,0 +1,121 @@
+/**
+ * A commit waits for every member of the quorum, so one slow disk sets the pace for all. A monitor therefore watches its own
+ * syncs, and withdraws from the quorum while they are slow and a majority has fast disks. To the election and to Paxos it is then
+ * a monitor that is down. It tests its disk meanwhile, and returns when that is fast again, or when it is needed.
+ *
+ * Waits are counted in rounds of a timer, not read from a clock: a process that was stopped during a write has counted one round.
+ *
+ * Differs (timing): A monitor whose disk hangs or takes a second for each sync leaves the quorum while a majority has fast disks.
+ * Ceph's stays until a sync takes ten seconds.
+ */
+import type { DiskStatus } from '../../codec/type/peer-note.ts'
+import { minQuorum } from '../../map/mon-map/rank.ts'
+import { isHasty } from '../lease/presence.ts'
+import { isRush } from '../lease/rush.ts'
+import type { Turn } from '../turn.ts'
+import { BELIEVED_MS, FAST_MS, tellStatus, testDisk, updateDisk } from './peer.ts'
+
+const ROUND_MS = 250
+const TELL_MS = 2 * ROUND_MS
+/** The wait that is counted for every write of a second, which begins between two rounds. */
+const SLOW_MS = 1000 - ROUND_MS
+/** The delay after which a monitor withdraws, in times of monclave_silence; more when the whole cluster is overloaded. */
+const WITHDRAW_FACTOR = { usual: 1.5, rush: 5 }
+/** The delay after which a disk is reported although its monitor stays. */
+const REPORT_MS = 3000
+/** For how long a disk must be fast to be well again. Each withdrawal within RELAPSE_MS of the last one multiplies that. */
+const RECOVERY_MS = 1000
+const RECOVERY_FACTOR = 4
+const RELAPSE_MS = 300_000
+/** Longer than an election with Ceph's timers, after Ceph's timeout. */
+const NO_QUORUM_MS = 20_000
+/** After a withdrawal that has left no quorum, the time until the next attempt. */
+const NEEDED_MS = 3_600_000
+/** An idle member whose last sync was slow tests its disk this seldom, because a test delays the next commit. */
+const TEST_MS = 5000
+
+/** At the end of each step: rounds run while a sync is in progress or the disk is not well. */
+export const watchDisk = (turn: Turn<'disk'>): void => {
+  const { diskLatency, writes } = turn.state
+  if (diskLatency.isWatched || (diskLatency.status === 'well' && !writes.some(({ durable }) => durable)))
+    return
+  updateDisk(turn, { isWatched: true })
+  turn.emit({ _tag: 'StartTimer', timer: 'disk', ms: ROUND_MS })
+}
+
+export const diskRound = (turn: Turn<'disk'>): void => {
+  countRound(turn)
+  const { status: before, toldMs, fastMs } = turn.state.diskLatency
+  const status = nextStatus(turn)
+  if (status === 'well' && before === 'well') return
+  updateDisk(turn, { status })
+  if (status !== before || turn.awakeMs - toldMs > TELL_MS - ROUND_MS / 2) tellStatus(turn)
+  if (status === 'withdrawn' && before !== 'withdrawn') withdraw(turn)
+  if (before === 'withdrawn' && status !== 'withdrawn') rejoin(turn)
+  if (status === 'withdrawn' || fastMs >= TEST_MS) testDisk(turn)
+}
+
+const countRound = (turn: Turn<'disk'>): void => {
+  const { diskLatency: last, writes } = turn.state
+  const oldest = writes.find(({ durable }) => durable)?.write
+  const waitedMs = oldest !== undefined && oldest === last.oldest ? last.waitedMs + ROUND_MS : 0
+  const delayMs = last.status === 'well' ? waitedMs : last.delayMs + Math.min(waitedMs, ROUND_MS)
+  const fastMs = waitedMs >= FAST_MS ? 0 : last.fastMs + ROUND_MS
+  updateDisk(turn, { isWatched: false, oldest, waitedMs, delayMs, fastMs })
+}
+
+const nextStatus = (turn: Turn): DiskStatus => {
+  const { status, waitedMs, delayMs, fastMs, withdrawals, lastSyncMs } = turn.state.diskLatency
+  if (status === 'well') return waitedMs >= SLOW_MS ? 'suspect' : 'well'
+  const relapses = status === 'withdrawn' ? withdrawals - 1 : 0
+  const recoveryMs = Math.min(RECOVERY_MS * RECOVERY_FACTOR ** relapses, RELAPSE_MS)
+  if (fastMs >= recoveryMs && lastSyncMs < FAST_MS && waitedMs === 0) return 'well'
+  if (status === 'withdrawn') return hasFastMajority(turn, BELIEVED_MS) && !isFutile(turn) ? status : 'slow'
+  if (mustWithdraw(turn)) return 'withdrawn'
+  return delayMs >= REPORT_MS ? 'slow' : status
+}
+
+const hasFastMajority = ({ state: { monmap, diskLatency }, awakeMs }: Turn, withinMs: number): boolean =>
+  monmap.ranks.filter((name) => awakeMs - (diskLatency.fastPeers.get(name) ?? -Infinity) < withinMs).length >=
+  minQuorum(monmap.ranks.length)
+
+/** The others may be unable to reach each other, or none of them may lead. */
+const isFutile = ({ state, awakeMs }: Turn): boolean =>
+  awakeMs - state.diskLatency.quorumSeenMs > NO_QUORUM_MS
+
+/** A monitor that probes or copies a store delays nobody, and the writes of a copy are large. */
+const mustWithdraw = (turn: Turn): boolean => {
+  const { phase, config, diskLatency, lease } = turn.state
+  const limitMs = WITHDRAW_FACTOR[isRush(turn) ? 'rush' : 'usual'] * config.options.ms('monclave_silence')
+  return (
+    phase !== 'probing' &&
+    phase !== 'synchronizing' &&
+    diskLatency.waitedMs >= SLOW_MS &&
+    diskLatency.delayMs >= limitMs &&
+    turn.awakeMs >= diskLatency.neededUntilMs &&
+    lease.rule !== 'ceph' &&
+    isHasty(turn) &&
+    hasFastMajority(turn, 2 * TELL_MS)
+  )
+}
+
+const withdraw = (turn: Turn<'disk'>): void => {
+  const { withdrawals, returnedMs } = turn.state.diskLatency
+  const isRelapse = turn.awakeMs - returnedMs < RELAPSE_MS
+  updateDisk(turn, { withdrawals: isRelapse ? withdrawals + 1 : 1, quorumSeenMs: turn.awakeMs })
+  turn.defer({ _tag: 'Bootstrap', reason: 'the disk of this monitor is slow' })
+  // Its clients go to other monitors.
+  turn.emit({ _tag: 'StartTimer', timer: 'expiry', ms: 0 })
+}
+
+const rejoin = (turn: Turn<'disk'>): void => {
+  const { awakeMs, state } = turn
+  updateDisk(turn, { returnedMs: awakeMs, ...(isFutile(turn) && { neededUntilMs: awakeMs + NEEDED_MS }) })
+  const isWell = state.diskLatency.status === 'well'
+  turn.defer({
+    _tag: 'Bootstrap',
+    reason: isWell
+      ? 'the disk of this monitor is fast again'
+      : 'this monitor is needed despite its slow disk',
+  })
+}

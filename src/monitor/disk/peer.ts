@@ -1,0 +1,84 @@
+/**
+ * What monitors tell each other about their disks. One whose disk is not well says so twice a second. Each peer then syncs its
+ * own disk, and replies if that was fast: an idle disk may hang too, without anybody knowing.
+ */
+import { withEntry, withoutEntry } from '../../base/ordered.ts'
+import type { DiskStatus } from '../../codec/type/peer-note.ts'
+import { describeDisk } from '../../service/health/slow-disk.ts'
+import { erase } from '../../store/transaction.ts'
+import { peerHeard, peerLeft } from '../lease/presence.ts'
+import { sendNote } from '../quorum/peer-note.ts'
+import { isCephs } from '../release.ts'
+import type { Turn } from '../turn.ts'
+import type { DiskLatency } from './state.ts'
+
+/** A sync that takes less is fast. */
+export const FAST_MS = 500
+/** What a peer has said is believed for this long. */
+export const BELIEVED_MS = 3000
+
+export const updateDisk = (turn: Turn<'disk'>, patch: Partial<DiskLatency>): void =>
+  turn.update({ diskLatency: { ...turn.state.diskLatency, ...patch } })
+
+/** Starts a durable write that changes nothing, unless another one is in progress. */
+export const testDisk = (turn: Turn): void => {
+  if (!turn.state.writes.some(({ durable }) => durable)) turn.write([erase('monitor', 'disk_test')], true)
+}
+
+export const tellStatus = (turn: Turn<'disk'>): void => {
+  const { monmap, config, rank: own, diskLatency } = turn.state
+  const { status } = diskLatency
+  updateDisk(turn, { toldMs: turn.awakeMs })
+  noteStatus(turn, config.name, status)
+  if (own < 0) return
+  for (const [rank, name] of monmap.ranks.entries())
+    if (rank !== own && !isCephs(turn.state, name)) sendNote(turn, rank, { _tag: 'DiskStatus', status })
+}
+
+const noteStatus = (turn: Turn<'disk'>, name: string, status: DiskStatus): void => {
+  const { slow } = turn.state.diskLatency
+  if (status === 'suspect') return
+  if (status !== (slow.get(name)?.status ?? 'well')) turn.log(0, `mon.${name} ${describeDisk(status)}`)
+  updateDisk(turn, {
+    slow:
+      status === 'well' ? withoutEntry(slow, name) : withEntry(slow, name, { status, heardMs: turn.awakeMs }),
+  })
+}
+
+export const takeDiskStatus = (turn: Turn<'disk' | 'lease'>, from: number, status: DiskStatus): void => {
+  const name = turn.state.monmap.ranks[from] ?? ''
+  noteStatus(turn, name, status)
+  if (status === 'withdrawn') peerLeft(turn, from, describeDisk(status))
+  else peerHeard(turn, from)
+  if (status === 'well') return
+  const { askers, fastPeers } = turn.state.diskLatency
+  updateDisk(turn, {
+    askers: new Set(askers).add(name),
+    fastPeers: status === 'suspect' ? fastPeers : withoutEntry(fastPeers, name),
+  })
+  if (turn.state.diskLatency.status === 'well') testDisk(turn)
+}
+
+/** A durable write has ended after `tookMs`. */
+export const syncDone = (turn: Turn<'disk'>, tookMs: number): void => {
+  const { diskLatency, monmap, quorum } = turn.state
+  const { askers, status } = diskLatency
+  if (askers.size === 0 && status === 'well') return
+  updateDisk(turn, { askers: new Set(), lastSyncMs: tookMs })
+  if (tookMs >= FAST_MS || status === 'slow' || status === 'withdrawn') return
+  for (const [rank, name] of monmap.ranks.entries())
+    if (askers.has(name)) sendNote(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
+}
+
+export const takeDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: boolean): void => {
+  const { diskLatency, monmap } = turn.state
+  const fastPeers = withEntry(diskLatency.fastPeers, monmap.ranks[from] ?? '', turn.awakeMs)
+  updateDisk(turn, { fastPeers, ...(hasQuorum && { quorumSeenMs: turn.awakeMs }) })
+}
+
+/** Nothing is known of the disk of a monitor that has stopped telling. */
+export const forgetSilentDisks = (turn: Turn<'disk'>): void => {
+  const { slow } = turn.state.diskLatency
+  const heard = [...slow].filter(([, { heardMs }]) => turn.awakeMs - heardMs < BELIEVED_MS)
+  if (heard.length < slow.size) updateDisk(turn, { slow: new Map(heard) })
+}

@@ -1,0 +1,58 @@
+/** What a monitor knows about the latency of its disk, and of its peers' disks. Units: milliseconds; times are `awakeMs`. */
+import type { DiskStatus } from '../../codec/type/peer-note.ts'
+import type { SlowDisks } from '../../service/health/slow-disk.ts'
+
+export interface DiskLatency {
+  readonly status: DiskStatus
+  /** Whether the timer `disk` runs. */
+  readonly isWatched: boolean
+  /** The oldest durable write that was in progress in the last round, and for how long it has been the oldest. */
+  readonly oldest: number | undefined
+  readonly waitedMs: number
+  /** The sum of such waits since the disk was last well. */
+  readonly delayMs: number
+  /** For how long no write has been slow. */
+  readonly fastMs: number
+  /** The duration of the last durable write; kept only while the disk is not well. */
+  readonly lastSyncMs: number
+  /** When the status was last sent to the peers. */
+  readonly toldMs: number
+  /** How often this monitor has withdrawn in a row, and when it last returned. */
+  readonly withdrawals: number
+  readonly returnedMs: number
+  /** When this monitor withdrew, or a peer last said that it is in a quorum. */
+  readonly quorumSeenMs: number
+  /** Until then it does not withdraw, because the others have found no quorum without it. */
+  readonly neededUntilMs: number
+  /** Name → when that peer last said that its disk is fast. */
+  readonly fastPeers: ReadonlyMap<string, number>
+  /** Names of the peers that wait for the duration of this monitor's next sync. */
+  readonly askers: ReadonlySet<string>
+  /** The monitors whose disks are slow, this one included. */
+  readonly slow: SlowDisks
+}
+
+export const FAST_DISK: DiskLatency = {
+  status: 'well',
+  isWatched: false,
+  oldest: undefined,
+  waitedMs: 0,
+  delayMs: 0,
+  fastMs: 0,
+  lastSyncMs: 0,
+  toldMs: -Infinity,
+  withdrawals: 0,
+  returnedMs: -Infinity,
+  quorumSeenMs: -Infinity,
+  neededUntilMs: -Infinity,
+  fastPeers: new Map(),
+  askers: new Set(),
+  slow: new Map(),
+}
+
+/** Whether this monitor stays out of the quorum, and serves nobody. */
+export const isWithdrawn = ({ diskLatency }: { readonly diskLatency: DiskLatency }): boolean =>
+  diskLatency.status === 'withdrawn'
+
+/** Why it closes the connections of clients. */
+export const WITHDRAWN = 'this monitor has left the quorum because its disk is slow'

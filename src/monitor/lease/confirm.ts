@@ -1,0 +1,83 @@
+/**
+ * Reads without a lease. A request may be answered once a majority has confirmed this monitor's epoch after the request arrived.
+ * That takes a round trip, however long it is. One confirmation is in progress at a time; it serves all requests before it.
+ *
+ * Source: spec/MonRead.tla; docs/leases.md.
+ */
+import { withEntry } from '../../base/ordered.ts'
+import { minQuorum } from '../../map/mon-map/rank.ts'
+import { sendNote } from '../quorum/peer-note.ts'
+import type { MonitorState } from '../state.ts'
+import type { Turn } from '../turn.ts'
+import type { Confirmations } from './state.ts'
+
+interface Numbered {
+  readonly epoch: number
+  readonly number: number
+}
+
+/** The confirmation that a request needs if it arrives now. Source: spec Arrive. */
+export const nextConfirmation = ({ lease }: MonitorState): number => lease.confirmations.started + 1
+
+export const isConfirmed = ({ lease }: MonitorState, number: number): boolean =>
+  lease.rule === 'strict' && lease.confirmations.done >= number
+
+/** Has the next confirmation begin, unless one is in progress. Pre: Paxos has recovered. */
+export const wantConfirmation = (turn: Turn): void => {
+  if (turn.state.lease.confirmations.ackedBy.length === 0) turn.defer({ _tag: 'AskConfirmation' })
+}
+
+const update = (turn: Turn<'lease'>, patch: Partial<Confirmations>): void => {
+  const { lease } = turn.state
+  turn.update({ lease: { ...lease, confirmations: { ...lease.confirmations, ...patch } } })
+}
+
+/** Source: spec AskConfirmation. */
+export const askConfirmation = (turn: Turn<'lease'>): void => {
+  const { lease, rank } = turn.state
+  if (lease.rule !== 'strict' || lease.confirmations.ackedBy.length > 0) return
+  update(turn, { started: nextConfirmation(turn.state), ackedBy: [rank] })
+  sendConfirm(turn)
+}
+
+/** Asks for the missing replies. Each tick does so again, because the reset of a session loses messages. */
+export const sendConfirm = (turn: Turn): void => {
+  const { lease, phase, quorum } = turn.state
+  const { ackedBy, started: number } = lease.confirmations
+  if (ackedBy.length === 0) return
+  for (const member of phase === 'leader' ? quorum.ranks : [quorum.leader])
+    if (!ackedBy.includes(member)) sendNote(turn, member, { _tag: 'Confirm', epoch: quorum.epoch, number })
+}
+
+const isCurrent = ({ quorum }: MonitorState, from: number, epoch: number): boolean =>
+  epoch === quorum.epoch && quorum.ranks.includes(from)
+
+/** Source: spec TakeConfirm. */
+export const takeConfirm = (turn: Turn<'lease'>, from: number, { epoch, number }: Numbered): void => {
+  const { lease, phase, monmap } = turn.state
+  const { owed } = lease.confirmations
+  if (!isCurrent(turn.state, from, epoch)) return
+  if (phase === 'peon' || minQuorum(monmap.ranks.length) <= 2)
+    sendNote(turn, from, { _tag: 'Confirmed', epoch, number })
+  else if (number > (owed.get(from)?.number ?? 0)) {
+    update(turn, { owed: withEntry(owed, from, { number, after: nextConfirmation(turn.state) }) })
+    wantConfirmation(turn)
+  }
+}
+
+/** Source: spec TakeConfirmed. */
+export const takeConfirmed = (turn: Turn<'lease'>, from: number, { epoch, number }: Numbered): void => {
+  const { lease, phase, monmap } = turn.state
+  const { started, ackedBy, owed } = lease.confirmations
+  if (!isCurrent(turn.state, from, epoch) || number !== started) return
+  if (ackedBy.length === 0 || ackedBy.includes(from)) return
+  if (phase === 'leader' && ackedBy.length + 1 < minQuorum(monmap.ranks.length)) {
+    update(turn, { ackedBy: [...ackedBy, from] })
+    return
+  }
+  const later = new Map([...owed].filter(([, { after }]) => after > started))
+  update(turn, { done: started, ackedBy: [], owed: later })
+  for (const [peon, asked] of owed)
+    if (!later.has(peon)) sendNote(turn, peon, { _tag: 'Confirmed', epoch, number: asked.number })
+  if (later.size > 0) wantConfirmation(turn)
+}

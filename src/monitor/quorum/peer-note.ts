@@ -1,0 +1,19 @@
+/** Sends notes to peer monitors. They say nothing about the store, so they do not wait for the disk. */
+import { isBlankIp } from '../../codec/type/entity-addr.ts'
+import { type PeerNote, peerNoteBytes } from '../../codec/type/peer-note.ts'
+import { UTIME_ZERO } from '../../codec/type/utime.ts'
+import { addrsOfRank } from '../../map/mon-map/rank.ts'
+import { MON_PING_OP } from '../../message/mon-ping.ts'
+import type { Turn } from '../turn.ts'
+import { reachedMap } from './move.ts'
+import { trackerBytes } from './peer-scores.ts'
+
+/** A peer that knows no notes replies as to any ping. The reply has no stamp, so it is not taken for that of another ping. */
+export const sendNote = (turn: Turn, rank: number, note: PeerNote): void => {
+  const { state } = turn
+  const addrs = addrsOfRank(reachedMap(state), rank)
+  if (addrs.every(isBlankIp)) return
+  const fields = { stamp: UTIME_ZERO, tracker: trackerBytes(state.tracker), padding: peerNoteBytes(note) }
+  const message = { _tag: 'MMonPing', op: MON_PING_OP.PING, ...fields } as const
+  turn.emit({ _tag: 'SendToMon', addrs, message, tid: 0n, overtakes: true })
+}

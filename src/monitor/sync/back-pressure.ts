@@ -1,0 +1,67 @@
+/**
+ * A monitor may join only when it lacks at most paxos_max_join_drift versions, and a copy fails when the versions that it needs
+ * are trimmed. A leader that proposes without a pause outruns both. So while a monitor copies a store, its provider tells the
+ * leader of each request for a chunk, and the leader makes about one proposal for each. Writes are batched meanwhile, at about
+ * the pace that the quorum will have with that monitor in it.
+ *
+ * When no further request comes, as after the last chunk, the pause doubles with each commit: few versions are added until the
+ * monitor has loaded its store and called an election.
+ */
+import { printAddrvec } from '../../codec/type/entity-addr.ts'
+import { addrsOfRank } from '../../map/mon-map/rank.ts'
+import { reachedMap } from '../quorum/move.ts'
+import { sendNote } from '../quorum/peer-note.ts'
+import { rankOfConnection } from '../quorum/peer.ts'
+import type { Turn } from '../turn.ts'
+import type { SyncState } from './state.ts'
+
+/** The longest pause is Ceph's usual one, the default of paxos_propose_interval. */
+const PAUSE_MS = { min: 10, max: 1000 }
+/** Without a request for this time and four rounds, the monitor is taken to have given up. */
+const QUIET_MS = 4000
+
+/** On the provider. `roundMs` is the time since the peer's last request. A vault copies too, but never probes or joins. */
+export const reportChunkAsked = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {
+  const { phase, quorum, monConnections, extraProbePeers } = turn.state
+  const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
+  if (rankOfConnection(turn, connection) < 0 && !extraProbePeers.has(addrs)) return
+  if (phase === 'peon') sendNote(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
+  else takeChunkAsked(turn, addrs, roundMs)
+}
+
+export const takeChunkAsked = (turn: Turn<'sync'>, addrs: string, roundMs: number): void => {
+  const { phase, sync } = turn.state
+  const lastChunk = { addrs, atMs: turn.steadyMs, roundMs: Math.min(roundMs, 2 * PAUSE_MS.max) }
+  if (phase === 'leader') turn.update({ sync: { ...sync, lastChunk } })
+}
+
+const recentChunk = ({
+  state: {
+    sync: { lastChunk },
+  },
+  steadyMs,
+}: Turn): SyncState['lastChunk'] =>
+  lastChunk !== undefined && steadyMs - lastChunk.atMs <= QUIET_MS + 4 * lastChunk.roundMs
+    ? lastChunk
+    : undefined
+
+/** Whether the leader holds proposals back for the monitor of `rank`. */
+export const isCatchingUp = (turn: Turn, rank: number): boolean =>
+  recentChunk(turn)?.addrs === printAddrvec(addrsOfRank(reachedMap(turn.state), rank))
+
+/** A quorum has formed. A new monitor may miss the first one after it was added to the monmap. */
+export const endBackPressure = (turn: Turn<'sync'>): void => {
+  const { sync, quorum } = turn.state
+  if (quorum.ranks.some((rank) => isCatchingUp(turn, rank)))
+    turn.update({ sync: { ...sync, lastChunk: undefined } })
+}
+
+/** How long from now the next proposal waits for a monitor that copies a store. */
+export const backPressureMs = (turn: Turn): number => {
+  const chunk = recentChunk(turn)
+  if (chunk === undefined) return 0
+  const { atMs, roundMs } = chunk
+  const { lastCommitMs } = turn.state
+  const pauseMs = Math.min(Math.max(PAUSE_MS.min, roundMs, lastCommitMs - atMs), PAUSE_MS.max)
+  return Math.max(0, lastCommitMs + pauseMs - turn.steadyMs)
+}

@@ -9,6 +9,7 @@ import {
   checkCorruptions,
   isNoticed,
   NO_TOTALS,
+  tooFewArrows,
   totalsText,
   withTrace,
   type Outcome,
@@ -107,26 +108,29 @@ export class ElectionCheck {
     else this.opinion?.step(before, line.action, after)
   }
 
-  outcome(title: string): Outcome {
+  /** At least `arrowsMin` transitions of the statechart must have been seen. */
+  outcome(title: string, arrowsMin = 1): Outcome {
     const opinion = this.opinion?.opinion()
     const chart = [...electionArrows(electionMachine)]
     const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
+    const problems = [...this.problems, ...tooFewArrows(chart.length - unseen.length, arrowsMin)]
+    if (opinion?.agreedCount === 0) problems.push("no step was found in the model checker's graph")
     const text = [
       title,
       totalsText(this.totals, ELECTION_ACTIONS),
       `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
       ...unseen.map((arrow) => `    not seen: ${arrow}`),
       ...(opinion === undefined
-        ? ['  no second opinion: the model checker is not there']
+        ? ['  no second opinion: the model checker was not asked']
         : [
             `  second opinion: ${opinion.agreedCount} steps are edges of the model checker's graph (${opinion.edgeCount} different), ` +
               `${opinion.denied.length} are not, ${opinion.beyondCount} lie beyond its bounds, ${this.hiddenCount} have unseen parts`,
             ...opinion.denied.slice(0, 1),
           ]),
-      ...this.problems,
+      ...problems,
     ].join('\n')
     return {
-      isGood: this.problems.length === 0 && isNoticed(this.totals) && (opinion?.denied.length ?? 0) === 0,
+      isGood: problems.length === 0 && isNoticed(this.totals) && (opinion?.denied.length ?? 0) === 0,
       text,
     }
   }

@@ -9,6 +9,7 @@ import {
   checkCorruptions,
   isNoticed,
   NO_TOTALS,
+  tooFewArrows,
   totalsText,
   withTrace,
   type Outcome,
@@ -23,9 +24,6 @@ import { walk } from './walk.ts'
 
 const opinionText = (title: string, opinion: PaxosOpinion): readonly string[] => [
   `  second opinion: the model checker takes ${opinion.takenCount} of ${opinion.lineCount} steps of ${title} (${opinion.stateCount} states, ${(opinion.elapsedMs / 1000).toFixed(1)} s)`,
-  ...(opinion.restCount === 0
-    ? []
-    : [`    not asked: the ${opinion.restCount} steps after them; --whole asks`]),
   ...opinion.beyond.map((what) => `    not asked: ${what}`),
   ...opinion.refused.map((line) => `    refused: ${line}`),
 ]
@@ -35,11 +33,10 @@ export class PaxosCheck {
   private readonly problems: string[] = []
   private readonly opinions: string[] = []
   private readonly arrows = new Set<string>()
-  /** How many steps of a trace the model checker is asked about; 0 when it is not available. */
-  private readonly askedMax: number
+  private readonly asksTlc: boolean
 
-  constructor(askedMax: number) {
-    this.askedMax = askedMax
+  constructor(asksTlc: boolean) {
+    this.asksTlc = asksTlc
   }
 
   /** Checks the lines of one run; `names` in the order of ranks. */
@@ -62,7 +59,7 @@ export class PaxosCheck {
       if (machine === 'paxos')
         this.arrows.add(`${String(before['mode'])} -${action}-> ${String(after['mode'])}`)
     this.totals = withTrace(this.totals, report, checkCorruptions(adapter, perNode, copies, seed))
-    if (this.askedMax > 0) await this.ask(title, report.taken, rankOf)
+    if (this.asksTlc) await this.ask(title, report.taken, rankOf)
     return check
   }
 
@@ -71,27 +68,30 @@ export class PaxosCheck {
     taken: readonly TraceLine[],
     rankOf: ReadonlyMap<string, number>,
   ): Promise<void> {
-    const opinion = await paxosOpinion(taken, rankOf, this.askedMax)
+    const opinion = await paxosOpinion(taken, rankOf)
     if (E.isLeft(opinion)) this.problems.push(`${title}: no second opinion: ${opinion.left}`)
     else {
-      const { takenCount, lineCount } = opinion.right
+      const { takenCount, lineCount, beyond } = opinion.right
       this.opinions.push(...opinionText(title, opinion.right))
       if (takenCount < lineCount) this.problems.push(`${title}: the model checker refuses a step`)
+      if (beyond.length > 0) this.problems.push(`${title}: the model checker was not asked about every step`)
     }
   }
 
-  outcome(title: string): Outcome {
+  /** At least `arrowsMin` transitions of the statechart must have been seen. */
+  outcome(title: string, arrowsMin = 1): Outcome {
     const chart = [...paxosArrows(paxosMachine)]
     const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
+    const problems = [...this.problems, ...tooFewArrows(chart.length - unseen.length, arrowsMin)]
     return {
-      isGood: this.problems.length === 0 && isNoticed(this.totals),
+      isGood: problems.length === 0 && isNoticed(this.totals),
       text: [
         title,
         totalsText(this.totals, PAXOS_ACTIONS),
         `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
         ...unseen.map((arrow) => `    not seen: ${arrow}`),
-        ...(this.askedMax > 0 ? this.opinions : ['  no second opinion: the model checker is not there']),
-        ...this.problems,
+        ...(this.asksTlc ? this.opinions : ['  no second opinion: the model checker was not asked']),
+        ...problems,
       ].join('\n'),
     }
   }

@@ -108,6 +108,10 @@ const corruptionsMade = (totals: Totals): number =>
 export const isNoticed = (totals: Totals): boolean =>
   totals.survivors.length * 10_000 <= corruptionsMade(totals) * SURVIVORS_PER_10000_MAX
 
+/** Traces in which little happens prove little. */
+export const tooFewArrows = (count: number, min: number): readonly string[] =>
+  count < min ? [`only ${count} arrows of the statechart were seen, and ${min} are required`] : []
+
 const table = (counts: ReadonlyMap<string, number>): readonly string[] =>
   [...counts]
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -4,7 +4,8 @@
  * The story: the monitors start and form a quorum; a client writes, also through a peon; the leader is killed; the others
  * elect a new leader, and the client writes again; the killed monitor restarts and joins; the client writes once more.
  * Then a peon is killed and misses so many versions that it must copy them when it restarts. Finally it misses more
- * versions than the others keep, is killed while it copies a whole store, and copies it again.
+ * versions than the others keep, is killed while it copies a whole store, and copies it again. At the end a peon is
+ * stopped during a write, so that the next quorum recovers an uncommitted value.
  */
 import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
@@ -42,6 +43,8 @@ const TRIM_MIN = 3
 const KEYS_TRIMMED = 20
 /** Copying a few hundred keys usually takes long enough for a kill to interrupt it; if not, the step is repeated. */
 const COPY_TRIES = 3
+/** A write usually begins before a stopped peon is missed; if not, the step is repeated. */
+const RECOVERY_TRIES = 10
 const COPY_POLL_MS = 2
 
 export interface RealRun {
@@ -197,6 +200,23 @@ class Quorum {
     return E.left(`mon.${monitor.name} copies no store within ${QUORUM_MS_MAX / 1000} s`)
   }
 
+  /** Stops a peon while clients write, until the others have a quorum. Returns whether that has recovered a value. */
+  async stall(peon: string, rest: readonly LocalMonitor[]): Promise<E.Either<string, boolean>> {
+    const child = known(this.children.get(peon), `the process of mon.${peon}`)
+    child.kill('SIGSTOP')
+    this.story.push(`stopped mon.${peon} during writes`)
+    const writes = rest.map(({ name }) =>
+      this.ownClient(['config-key', 'set', `stalled/${name}`, `${this.story.length}`]),
+    )
+    const smaller = await this.awaitQuorum(rest)
+    child.kill('SIGCONT')
+    const results = [smaller, ...(await Promise.all(writes)), await this.awaitQuorum(this.cluster.monitors)]
+    const traces = rest.map((monitor) => readFileSync(traceOf(this.cluster, monitor), 'utf8'))
+    return (
+      results.find(E.isLeft) ?? E.right(traces.some((text) => text.includes('"leader.writing-previous"')))
+    )
+  }
+
   async stopAll(): Promise<void> {
     await Promise.all([...this.children.values()].map((child) => stopProcess(child)))
   }
@@ -274,6 +294,20 @@ const losePeonCopying = async (
   return E.left(`mon.${peon.name} copied its store too fast, ${COPY_TRIES} times`)
 }
 
+const recoverValue = async (
+  quorum: Quorum,
+  monitors: readonly LocalMonitor[],
+  leader: string,
+): Promise<E.Either<string, void>> => {
+  const { name } = known(other(monitors, leader).at(-1), 'a peon')
+  for (let tried = 0; tried < RECOVERY_TRIES; tried++) {
+    const hasRecovered = await quorum.stall(name, other(monitors, name))
+    if (E.isLeft(hasRecovered)) return hasRecovered
+    if (hasRecovered.right) return quorum.write('recovered', 1)
+  }
+  return E.left(`no quorum has recovered an uncommitted value in ${RECOVERY_TRIES} tries`)
+}
+
 /** The story, step by step; the first step that fails ends it. */
 const play = async (quorum: Quorum, monitors: readonly LocalMonitor[]): Promise<E.Either<string, void>> => {
   quorum.startAll()
@@ -290,6 +324,8 @@ const play = async (quorum: Quorum, monitors: readonly LocalMonitor[]): Promise<
   if (E.isLeft(level)) return level
   const copied = await losePeonCopying(quorum, monitors, again.right)
   if (E.isLeft(copied)) return copied
+  const recovered = await recoverValue(quorum, monitors, again.right)
+  if (E.isLeft(recovered)) return recovered
   await sleep(SETTLE_MS)
   return E.right(undefined)
 }

@@ -3,7 +3,7 @@
  *
  * Two things differ between the monitors' traces and the specification. Each member of a quorum begins its term when it
  * learns of it; in the specification all members begin at once. So lines of a term are held back until the last member
- * has begun it. This is possible because no monitor's old term depends on a message of the new one. And numbers in traces
+ * that ever does has begun it. This is possible because no monitor's old term depends on a message of the new one. And numbers in traces
  * are unbounded: epochs become 2, 4, 6, … in the order of the elections, and values are numbered as they are proposed.
  */
 import { invariant, known } from '../src/base/assert.ts'
@@ -74,15 +74,17 @@ class Converter {
   private readonly epochs = new Map<unknown, number>([[0, 0]])
   private readonly values = new Map<unknown, number>()
   private readonly trims: Trims
+  private readonly begins: readonly TraceLine[]
   private readonly started = new Set<number>()
   /** The term that each monitor has begun, according to the trace. */
   private readonly terms = new Map<number, unknown>()
   /** The lines so far of each term that not all members have begun. */
   private readonly pending = new Map<unknown, TraceLine[]>()
 
-  constructor(rankOf: ReadonlyMap<string, number>, trims: Trims) {
+  constructor(rankOf: ReadonlyMap<string, number>, taken: readonly TraceLine[]) {
     this.rankOf = rankOf
-    this.trims = trims
+    this.trims = trimsOf([taken])
+    this.begins = taken.filter(({ action }) => BEGINS.has(action))
   }
 
   private rank(line: TraceLine): number {
@@ -97,8 +99,7 @@ class Converter {
       this.terms.set(node, epoch)
       const held = [...(this.pending.get(epoch) ?? []), line]
       this.pending.set(epoch, held)
-      if (held.filter(({ action }) => BEGINS.has(action)).length === items(line.args['quorum']).length)
-        this.elect(epoch, held)
+      if (line === this.begins.findLast(({ args }) => args['epoch'] === epoch)) this.elect(epoch, held)
       return
     }
     const held = this.pending.get(this.terms.get(node))
@@ -106,10 +107,7 @@ class Converter {
     else held.push(line)
   }
 
-  /** Lines that are still held back at the end belong to terms that not all members have begun. */
   end(): PaxosLines {
-    for (const [epoch, held] of this.pending)
-      this.beyond.push(`${held.length} lines of epoch ${String(epoch)}, which not all its members have begun`)
     return { lines: this.lines, elections: this.elections, beyond: this.beyond }
   }
 
@@ -128,6 +126,7 @@ class Converter {
       action: quoted('Elect'),
       node: leader,
       quorum: set(args['quorum']),
+      present: set(begins.map((line) => this.rank(line))),
       after: tuple(after),
     })
     this.lines.push({ text, of: begins })
@@ -162,8 +161,8 @@ class Converter {
   private proposal({ after }: TraceLine): Readonly<Record<string, Tla | number>> {
     const name = fieldsOf(after['accepted'])['value']
     const first = Number(this.trims.get(String(name))?.end ?? 0n)
-    this.values.set(name, valueNumber(this.values.size + 1, first))
-    return { first, after: this.state(after) }
+    if (!this.values.has(name)) this.values.set(name, valueNumber(this.values.size + 1, first))
+    return { after: this.state(after) }
   }
 
   private value(name: unknown): number {
@@ -221,7 +220,7 @@ class Converter {
  * Shape:  `taken` begins with the start of all monitors on empty stores.
  */
 export const paxosLines = (taken: readonly TraceLine[], rankOf: ReadonlyMap<string, number>): PaxosLines => {
-  const converter = new Converter(rankOf, trimsOf([taken]))
+  const converter = new Converter(rankOf, taken)
   for (const line of taken) converter.take(line)
   const made = converter.end()
   invariant(made.lines.length <= taken.length, 'more lines than the trace has')

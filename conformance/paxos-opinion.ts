@@ -16,8 +16,6 @@ export interface PaxosOpinion {
   /** How many of the `lineCount` lines some behaviour takes. */
   readonly takenCount: number
   readonly lineCount: number
-  /** How many lines were not checked, because they are beyond the limit. */
-  readonly restCount: number
   /** Lines that the specification does not cover. */
   readonly beyond: readonly string[]
   /** The first line that no behaviour takes; empty when there is none. */
@@ -51,31 +49,35 @@ const moduleOf = (lines: readonly PaxosLine[], elections: readonly string[]): st
     '---- MODULE RealTrace ----',
     'EXTENDS TraceMonPaxos',
     `RealElections == <<${elections.map((decided) => `{${decided}}`).join(', ')}>>`,
-    `RealLines == <<\n${lines.map(({ text }) => text).join(',\n')}\n>>`,
+    `Recorded == <<\n${lines.map(({ text }) => text).join(',\n')}\n>>`,
+    // TLC evaluates what replaces a constant at every use, and other definitions only once.
+    'RealLines == Recorded',
     '====',
     '',
   ].join('\n')
 
 /**
- * Asks the model checker about the first `linesMax` lines that a walk took, in the order of the walk.
+ * Asks the model checker about the lines that a walk took, in the order of the walk.
  *
  * Errors: a text when the model checker cannot be run, or reports an error.
  */
 export const paxosOpinion = async (
   taken: readonly TraceLine[],
   rankOf: ReadonlyMap<string, number>,
-  linesMax = Infinity,
 ): Promise<E.Either<string, PaxosOpinion>> => {
-  const made = paxosLines(taken, rankOf)
-  const { elections, beyond } = made
-  const lines = made.lines.slice(0, linesMax)
+  const { lines, elections, beyond } = paxosLines(taken, rankOf)
   const folder = await mkdtemp(join(tmpdir(), 'monclave-trace-'))
   try {
     for (const module of ['MonPaxos.tla', 'TraceMonPaxos.tla'])
       await copyFile(join(SPEC, module), join(folder, module))
     await writeFile(join(folder, 'RealTrace.tla'), moduleOf(lines, elections))
     await writeFile(join(folder, 'RealTrace.cfg'), CONFIG(rankOf.size))
-    const run = await runTlc({ module: join(folder, 'RealTrace.tla'), workerCount: 1, isSmall: true })
+    const run = await runTlc({
+      module: join(folder, 'RealTrace.tla'),
+      workerCount: 1,
+      isSmall: true,
+      countsActions: false,
+    })
     if (E.isLeft(run)) return run
     const { verdict, printed, distinctCount, elapsedMs } = run.right
     if (verdict._tag !== 'Ok') return E.left(JSON.stringify(verdict).slice(0, 2000))
@@ -85,7 +87,6 @@ export const paxosOpinion = async (
     return E.right({
       takenCount,
       lineCount: lines.length,
-      restCount: made.lines.length - lines.length,
       beyond,
       refused,
       stateCount: distinctCount,

@@ -2,16 +2,17 @@
  * `make conformance`: checks that the traces of monitors follow the specification.
  *
  *   npx tsx conformance/run.ts [--seeds N] [--moves N] [--copies N] [--simulated] [--no-graph] [--keep FOLDER]
- *                              [--whole] [--report FILE] [FOLDER …]
+ *                              [--report FILE] [FOLDER …]
  *
- * Checks simulated clusters, then a real quorum of three processes on ports from MONCLAVE_PORT. With FOLDERs, it checks
- * only the traces in them (one `NAME.trace.ndjson` per monitor). `--keep` copies the traces of the real quorum to a
- * folder; `--whole` asks the model checker about every step of Paxos. A page is written about the first trace that does
- * not conform; if all conform, `--report` writes one about the last trace. The exit code is 1 when a trace violates the
- * specification or leaves the model, or when too much damage in the damaged copies goes unnoticed.
+ * Checks simulated clusters, the runs in traces/, and a real quorum of three processes on ports from MONCLAVE_PORT. With FOLDERs,
+ * it checks only the traces in them (one `NAME.trace.ndjson` per monitor). `--keep` copies the traces of the real quorum to a
+ * folder; `--no-graph` leaves out the model checker. A page is written about the first trace that does not conform; if all
+ * conform, `--report` writes one about the last trace. The exit code is 1 when a trace violates the specification or leaves the
+ * model, when too much damage in the damaged copies goes unnoticed, or when a check could not run.
  */
-import { copyFile, mkdir, writeFile } from 'node:fs/promises'
-import { basename, join } from 'node:path'
+import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises'
+import { basename, join, relative } from 'node:path'
+import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import { ElectionCheck, GRAPH_BOUNDS } from './check-election.ts'
 import { PaxosCheck } from './check-paxos.ts'
@@ -20,6 +21,7 @@ import { runRealQuorum } from './cluster.ts'
 import { electionGraph } from './election-graph.ts'
 import type { TextGraph } from './graph.ts'
 import { leavePage, type CheckedTrace } from './verdict.ts'
+import { tla2toolsJar } from '../spec/fetch-tla2tools.ts'
 import { readTrace, tracesIn } from '../src/cli/read-trace.ts'
 import type { TraceLine } from '../src/trace/line.ts'
 
@@ -30,13 +32,13 @@ interface Options {
   readonly isSimulatedOnly: boolean
   readonly hasGraph: boolean
   readonly keep: string | undefined
-  readonly askedMax: number
   readonly report: string | undefined
   readonly folders: readonly string[]
 }
 
-/** How many steps of a Paxos trace the model checker is asked about: its time grows with the square of their number. */
-const ASKED_STEPS = 300
+const KEPT = join(import.meta.dirname, '..', 'traces')
+/** Transitions that the new run and those in KEPT must show together. */
+const ARROWS_MIN = { election: 15, paxos: 34 }
 
 /** The page of a trace that does not conform, unless `--report` names a file. */
 const FAILURE_PAGE = '.cache/conformance/report.html'
@@ -45,40 +47,49 @@ const say = (text: string): void => {
   process.stdout.write(`${text}\n`)
 }
 
-const optionsOf = (args: readonly string[]): Options => {
-  const number = (name: string, otherwise: number): number => {
-    const at = args.indexOf(name)
-    return at < 0 ? otherwise : Number(args[at + 1])
+/** Errors: throws with a message for the user. */
+const optionsOf = (args: string[]): Options => {
+  const { values, positionals } = parseArgs({
+    args,
+    allowPositionals: true,
+    options: {
+      seeds: { type: 'string', default: '40' },
+      moves: { type: 'string', default: '300' },
+      copies: { type: 'string', default: '10' },
+      simulated: { type: 'boolean', default: false },
+      'no-graph': { type: 'boolean', default: false },
+      // Has no effect: every step is checked.
+      whole: { type: 'boolean' },
+      keep: { type: 'string' },
+      report: { type: 'string' },
+    },
+  })
+  const count = (name: 'seeds' | 'moves' | 'copies'): number => {
+    if (!/^\d+$/.test(values[name])) throw new Error(`--${name} is '${values[name]}': give a whole number`)
+    return Number(values[name])
   }
-  const named = new Set(
-    ['--seeds', '--moves', '--copies', '--keep', '--report'].flatMap((name) => {
-      const at = args.indexOf(name)
-      return at < 0 ? [] : [at, at + 1]
-    }),
-  )
-  const text = (name: string): string | undefined =>
-    args.includes(name) ? args[args.indexOf(name) + 1] : undefined
+  if (values.simulated && positionals.length > 0)
+    throw new Error('--simulated checks no folder: leave out one of them')
   return {
-    seeds: number('--seeds', 40),
-    moves: number('--moves', 300),
-    copies: number('--copies', 10),
-    isSimulatedOnly: args.includes('--simulated'),
-    askedMax: args.includes('--whole') ? Infinity : ASKED_STEPS,
-    hasGraph: !args.includes('--no-graph'),
-    keep: text('--keep'),
-    report: text('--report'),
-    folders: args.filter((arg, at) => !named.has(at) && !arg.startsWith('--')),
+    seeds: count('seeds'),
+    moves: count('moves'),
+    copies: count('copies'),
+    isSimulatedOnly: values.simulated,
+    hasGraph: !values['no-graph'],
+    keep: values.keep,
+    report: values.report,
+    folders: positionals,
   }
 }
 
 /** Left: why the graph is not available. */
 const graphOf = async (): Promise<E.Either<string, TextGraph>> => {
   const startedMs = performance.now()
+  // The graph may be cached, but Paxos needs the model checker itself.
+  const jar = await tla2toolsJar()
+  if (E.isLeft(jar)) return jar
   const graph = await electionGraph(GRAPH_BOUNDS)
-  if (E.isLeft(graph)) {
-    say(graph.left)
-    return graph
-  }
+  if (E.isLeft(graph)) return graph
   say(
     `the model checker's graph of the election: ${graph.right.size} states, ${((performance.now() - startedMs) / 1000).toFixed(1)} s`,
   )
@@ -99,21 +110,23 @@ const load = async (title: string, files: ReadonlyMap<string, string>): Promise<
     if (E.isLeft(lines)) return lines
     perNode.push(lines.right)
   }
+  if (perNode.every((lines) => lines.length === 0)) return E.left(`${title} has no events`)
   return E.right({ title, names: [...files.keys()], perNode })
 }
 
 const realTraces = async ({ folders, keep }: Options): Promise<E.Either<string, readonly Trace[]>> => {
-  if (folders.length > 0) {
-    const traces: Trace[] = []
-    for (const folder of folders) {
-      const files = await tracesIn(folder)
-      if (E.isLeft(files)) return files
-      const trace = await load(folder, files.right)
-      if (E.isLeft(trace)) return trace
-      traces.push(trace.right)
-    }
-    return E.right(traces)
+  const kept = (await readdir(KEPT, { withFileTypes: true })).filter((entry) => entry.isDirectory())
+  const traces: Trace[] = []
+  for (const folder of folders.length > 0
+    ? folders
+    : kept.map(({ name }) => relative('.', join(KEPT, name)))) {
+    const files = await tracesIn(folder)
+    if (E.isLeft(files)) return files
+    const trace = await load(folder, files.right)
+    if (E.isLeft(trace)) return trace
+    traces.push(trace.right)
   }
+  if (folders.length > 0) return E.right(traces)
   const real = await runRealQuorum()
   if (E.isLeft(real)) return real
   say(`a real quorum: ${real.right.story.join('; ')}`)
@@ -123,7 +136,7 @@ const realTraces = async ({ folders, keep }: Options): Promise<E.Either<string, 
   }
   const trace = await load('a real quorum', real.right.files)
   if (E.isRight(trace)) await real.right.remove()
-  return E.map((one: Trace) => [one])(trace)
+  return E.map((one: Trace) => [...traces, one])(trace)
 }
 
 /** The results, and the traces about which a page can be written. */
@@ -143,15 +156,21 @@ const simulated = (options: Options, graph: TextGraph | null): Found => {
 
 const real = async (options: Options, graph: TextGraph | null, traces: readonly Trace[]): Promise<Found> => {
   const election = new ElectionCheck(graph)
-  const paxos = new PaxosCheck(graph === null ? 0 : options.askedMax)
+  const paxos = new PaxosCheck(graph !== null)
   const checked: CheckedTrace[] = []
   for (const trace of traces) {
     const { title, names, perNode } = trace
-    const first = election.trace(title, perNode, names, options.copies * 10, 1)
-    const second = await paxos.trace(title, perNode, names, options.copies * 10, 1)
+    // Damaged copies take most of the time, and one trace shows that damage is noticed.
+    const copies = trace === traces.at(-1) ? options.copies * 10 : 0
+    const first = election.trace(title, perNode, names, copies, 1)
+    const second = await paxos.trace(title, perNode, names, copies, 1)
     checked.push({ ...trace, title: basename(title), checks: [first, second] })
   }
-  const outcomes = [election.outcome('election, real processes'), paxos.outcome('paxos, real processes')]
+  const min = options.folders.length === 0 ? ARROWS_MIN : undefined
+  const outcomes = [
+    election.outcome('election, real processes', min?.election),
+    paxos.outcome('paxos, real processes', min?.paxos),
+  ]
   for (const { text } of outcomes) say(text)
   return { outcomes, checked }
 }
@@ -167,13 +186,13 @@ const leaveReport = async ({ report }: Options, checked: readonly CheckedTrace[]
 }
 
 /** For `make check`: each outcome is a test, and so is the comparison with the model checker's graph. */
-const leaveResults = async (outcomes: readonly Outcome[], noGraph: string | undefined): Promise<void> => {
+const leaveResults = async (outcomes: readonly Outcome[], hasGraph: boolean): Promise<void> => {
   const file = process.env['RESULTS_FILE']
   if (file === undefined) return
   const failures = outcomes
     .filter(({ isGood }) => !isGood)
     .map(({ text }) => text.replaceAll(/\s*\n\s*/g, '; '))
-  const skips = noGraph === undefined ? [] : [`second opinion by TLC's graph: ${noGraph}`]
+  const skips = hasGraph ? [] : ['second opinion by TLC']
   const passed = outcomes.length - failures.length
   await writeFile(
     file,
@@ -181,16 +200,22 @@ const leaveResults = async (outcomes: readonly Outcome[], noGraph: string | unde
   )
 }
 
+const notChecked = (why: string): number => {
+  say(`${why}\nNOT CHECKED`)
+  return 1
+}
+
 const main = async (options: Options): Promise<number> => {
-  const graph = options.hasGraph ? await graphOf() : undefined
-  const seen = graph !== undefined && E.isRight(graph) ? graph.right : null
-  const found = options.folders.length > 0 ? [] : [simulated(options, seen)]
+  const graph = options.hasGraph ? await graphOf() : E.right(null)
+  if (E.isLeft(graph)) return notChecked(`${graph.left}\n--no-graph checks without the model checker`)
+  const seen = graph.right
+  const found =
+    options.folders.length > 0 || (options.seeds === 0 && !options.isSimulatedOnly)
+      ? []
+      : [simulated(options, seen)]
   if (!options.isSimulatedOnly) {
     const traces = await realTraces(options)
-    if (E.isLeft(traces)) {
-      say(`no trace of real processes: ${traces.left}`)
-      return 1
-    }
+    if (E.isLeft(traces)) return notChecked(`no trace of real processes: ${traces.left}`)
     found.push(await real(options, seen, traces.right))
   }
   await leaveReport(
@@ -198,10 +223,11 @@ const main = async (options: Options): Promise<number> => {
     found.flatMap(({ checked }) => checked),
   )
   const outcomes = found.flatMap((one) => one.outcomes)
-  await leaveResults(outcomes, graph !== undefined && E.isLeft(graph) ? graph.left : undefined)
+  await leaveResults(outcomes, options.hasGraph)
   const isGood = outcomes.every((outcome) => outcome.isGood)
-  say(isGood ? 'conforms' : 'DOES NOT CONFORM')
+  say(isGood ? `conforms${options.hasGraph ? '' : ', without the model checker'}` : 'DOES NOT CONFORM')
   return isGood ? 0 : 1
 }
 
-process.exitCode = await main(optionsOf(process.argv.slice(2)))
+const options = E.tryCatch(() => optionsOf(process.argv.slice(2)), E.toError)
+process.exitCode = E.isLeft(options) ? notChecked(options.left.message) : await main(options.right)

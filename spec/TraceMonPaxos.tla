@@ -9,10 +9,10 @@
 (* that reaches the disk, are tried wherever they are enabled. After a     *)
 (* crash, every possible prefix of the unfinished writes is tried.         *)
 (*                                                                         *)
-(* This module adds two things that MonPaxos does not model: a monitor     *)
+(* This module adds some things that MonPaxos does not model: a monitor    *)
 (* that is far behind empties its store and copies that of another         *)
 (* monitor, and a value that trims may keep more versions than the last    *)
-(* one.                                                                    *)
+(* one. A member of a quorum may also never learn that it was elected.     *)
 (*                                                                         *)
 (* conformance/paxos-lines.ts creates the lines. It puts them in one       *)
 (* order, in which every message is received after it was sent and the     *)
@@ -58,14 +58,12 @@ Receives(m, n, op) ==
 \* Elect and of the timeouts.
 Leave(m) == Bootstrap(m)
 
-\* Like Propose, for a value that trims the versions before `first`; 0 when it trims none.
-Offers(m, first) ==
+\* Like Propose, for the value that the trace names. It may equal an earlier one, and may trim any committed versions.
+Offers(m, value) ==
   /\ mon[m].mode = "leader.active"
-  /\ first <= Last(mon[m].store)
+  /\ TrimOf(value) <= Last(mon[m].store)
   /\ proposals' = proposals + 1
-  /\ LET id == proposals + 1
-         value == IF first = 0 THEN id ELSE TrimValue(id, first)
-     IN  Take(m, OnPropose(m, mon[m], value), net, outbox[m])
+  /\ Take(m, OnPropose(m, mon[m], value), net, outbox[m])
   /\ UNCHANGED <<disk, elections, crashes, losses, renewals>>
 
 \* Monitor m continues with another store, which is on disk before any other monitor learns of it.
@@ -106,14 +104,33 @@ Died(m) ==
   /\ UNCHANGED <<disk, outbox, chosen, acked, exposed>>
   /\ UNCHANGED Bounds
 
+\* Like Elect, when only the members `present` ever learn of the result.
+ElectSome(leader, quorum, present) ==
+  /\ elections < Len(Elections)
+  /\ <<leader, quorum>> \in Elections[elections + 1]
+  /\ elections' = elections + 1
+  /\ \E left \in {[m \in present |-> Restart(m, mon[m])]} :
+     \E begun \in {[m \in present |->
+                     IF m = leader THEN LeaderInit(m, left[m].mon, Newest + 2, quorum)
+                     ELSE PeonInit(left[m].mon, Newest + 2, leader, quorum)]} :
+     \E all \in {[m \in present |-> outbox[m] \o left[m].out \o begun[m].out]} :
+     \E gate \in {[m \in present |-> FirstDurable(all[m])]} :
+       /\ mon' = [m \in Ranks |-> IF m \in present THEN begun[m].mon
+                                  ELSE [mon[m] EXCEPT !.lease = @ /\ LeasesOutlast]]
+       /\ outbox' = [m \in Ranks |-> IF m \in present THEN Kept(all[m], gate[m]) ELSE outbox[m]]
+       /\ \E joined \in {[m \in Ranks |-> IF m \in present THEN Joined(net[m], all[m], gate[m]) ELSE net[m]]} :
+            net' = Live(joined, mon')
+       /\ Observe(Max({ left[m].ack : m \in present }))
+  /\ UNCHANGED <<disk, proposals, crashes, losses, renewals>>
+
 Settled(m) == onWay[m] = <<>> /\ UNCHANGED onWay
 
 Takes(line) ==
   LET m == line.node IN
   CASE line.action = "Elect" ->
-         /\ \A n \in line.quorum : onWay[n] = <<>>
-         /\ Elect(m, line.quorum)
-         /\ \A n \in line.quorum : Shows(n, line.after[n + 1])
+         /\ \A n \in line.present : onWay[n] = <<>>
+         /\ IF line.present = line.quorum THEN Elect(m, line.quorum) ELSE ElectSome(m, line.quorum, line.present)
+         /\ \A n \in line.present : Shows(n, line.after[n + 1])
          /\ UNCHANGED onWay
     [] line.action = "Receive" ->
          /\ Brings(line.from, m, line.message)
@@ -127,7 +144,7 @@ Takes(line) ==
     [] line.action = "Leave" -> Leave(m) /\ Shows(m, line.after) /\ UNCHANGED onWay
     [] line.action = "StoreDropped" -> StoreDropped(m) /\ Shows(m, line.after)
     [] line.action = "StoreReplaced" -> StoreReplaced(m, line.after) /\ Shows(m, line.after)
-    [] line.action = "Propose" -> Settled(m) /\ Offers(m, line.first) /\ Shows(m, line.after)
+    [] line.action = "Propose" -> Settled(m) /\ Offers(m, line.after.accepted.value) /\ Shows(m, line.after)
     [] line.action = "BeginWritten" -> Settled(m) /\ BeginWritten(m) /\ Shows(m, line.after)
     [] line.action = "CommitWritten" -> Settled(m) /\ CommitWritten(m) /\ Shows(m, line.after)
     [] line.action = "RefreshDone" -> Settled(m) /\ RefreshDone(m) /\ Shows(m, line.after)

@@ -35,6 +35,8 @@ export interface TlcOptions {
   readonly dump?: string
   /** 1 for liveness: with more this TLC can miss a violation. */
   readonly workerCount?: number
+  /** False when nobody asks how often each action was taken. */
+  readonly countsActions?: false
   /** Fewer than some ten thousand states: Java's second compiler then costs more than it saves, often half of the run. */
   readonly isSmall?: boolean
   /** The run is stopped after this; its verdict is then `Stopped`, unless it found a violation. */
@@ -124,7 +126,9 @@ export const tlcArguments = (
   'tlc2.TLC',
   '-tool',
   // Counting slows TLC down. A dump is wanted for its graph alone, and a checkpoint does not keep the counts.
-  ...(options.dump === undefined && options.checkpoints === undefined ? ['-coverage', '1'] : []),
+  ...(options.countsActions !== false && options.dump === undefined && options.checkpoints === undefined
+    ? ['-coverage', '1']
+    : []),
   ...(options.checkpoints?.from === undefined ? [] : ['-recover', options.checkpoints.from]),
   '-metadir',
   join(folder, 'states'),

@@ -51,6 +51,17 @@ describe('the model checker', function () {
     deepEqual([beyond, refused], [[], []])
   })
 
+  it('accepts a value that is proposed twice', async () => {
+    const traced = new TracedQuorum(1, {})
+    traced.write(3)
+    const { taken: lines } = walk(paxosAdapter(rankOf), traced.lines())
+    const [, first, second] = lines
+      .filter(({ action }) => action === 'Propose')
+      .map(({ args }) => String(args['value']))
+    const same = JSON.parse(JSON.stringify(lines).replaceAll(second!, first!)) as TraceLine[]
+    deepEqual((await ask(same)).refused, [])
+  })
+
   it('rejects a changed line and names it', async () => {
     const at = taken.findLastIndex(({ action }) => action === 'HandleAccept')
     const changed = taken.map((line, index) =>
@@ -67,6 +78,30 @@ describe('the model checker', function () {
     const at = taken.findIndex(({ action }) => action === 'BeginWritten')
     const { takenCount, lineCount } = await ask(taken.filter((_, index) => index !== at))
     ok(takenCount < lineCount)
+  })
+
+  it('is asked about a term that one member never begins', async () => {
+    const traced = new TracedQuorum(1, { monclave_strict_lease: 'false' })
+    const { quorum } = traced
+    quorum.crash(0)
+    quorum.until(() => quorum.isQuorum(1, 2))
+    quorum.start(0)
+    quorum.until(() => quorum.mon(0).state.phase === 'leader')
+    const { epoch } = quorum.mon(0).state.quorum
+    quorum.crash(2)
+    quorum.until(() => quorum.isQuorum(0, 1))
+    traced.write(1)
+    const { taken: lines } = walk(paxosAdapter(rankOf), traced.lines())
+    const begins = lines.filter(({ action, args }) => action.endsWith('Init') && args['epoch'] === epoch)
+    deepEqual(
+      [begins.map(({ node }) => node).sort(), begins[0]?.args['quorum']],
+      [
+        ['a', 'b'],
+        [0, 1, 2],
+      ],
+    )
+    const { beyond, refused } = await ask(lines)
+    deepEqual([beyond, refused], [[], []])
   })
 
   it('accepts every line when versions are trimmed and a monitor dies while it copies a store', async () => {

@@ -15,6 +15,8 @@ export interface CephRelease {
   readonly programs: CephPrograms
 }
 
+export const NEWER_SUITES = ['trixie', 'forky']
+
 const TIMEOUT_MS = 60_000
 const ROOTS = resolve(import.meta.dirname, '../../.cache/ceph-root')
 // Only the new process sees the other release's /usr; all other folders are the system's. An OSD of Debian 13 looks for
@@ -52,6 +54,6 @@ const releaseOf = (programs: CephPrograms): CephRelease | undefined => {
 
 /** The installed ones of these releases, oldest first: the system's, Debian 13's and Debian testing's. */
 export const cephReleases = (): readonly CephRelease[] =>
-  [systemPrograms, ...['trixie', 'forky'].map((suite) => programsIn(resolve(ROOTS, suite)))].flatMap(
+  [systemPrograms, ...NEWER_SUITES.map((suite) => programsIn(resolve(ROOTS, suite)))].flatMap(
     (programs) => releaseOf(programs) ?? [],
   )

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { type CephRelease, cephReleases, runProgram } from './ceph-release.ts'
+import { type CephRelease, cephReleases, NEWER_SUITES, runProgram } from './ceph-release.ts'
 import { until } from './daemons.ts'
 import {
   damageInLog,
@@ -134,6 +134,11 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
   })
 
 const newer = haveCeph() ? cephReleases().slice(1) : []
+// All files define tests only for the releases that are installed; this skip stands for the others.
+if (newer.length < NEWER_SUITES.length)
+  describe('newer releases of Ceph', () => {
+    it(`need .ci/ceph-root for each of ${NEWER_SUITES.join(', ')}`)
+  })
 for (const [i, release] of newer.entries()) {
   mixedQuorum('ours as a peon among monitors', release, PORT + 2 * i * PORTS, 2)
   mixedQuorum('ours as the leader of monitors', release, PORT + (2 * i + 1) * PORTS, 0)

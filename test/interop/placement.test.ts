@@ -77,9 +77,18 @@ describe('placements that match those of Ceph', function () {
     sameLines(ours, theirs.trimEnd().split('\n'))
   }
 
+  const notRun = new Set<() => void>()
+  const comparison = (title: string, compare: () => void): void => {
+    notRun.add(compare)
+    it(title, () => {
+      notRun.delete(compare)
+      compare()
+    })
+  }
+
   for (const [i, alg] of ALGS.entries())
     for (const [profile, tunables] of TUNABLES_PROFILES)
-      it(`from ${alg} buckets with the tunables of ${profile}`, () => {
+      comparison(`from ${alg} buckets with the tunables of ${profile}`, () => {
         const random = new Random(100 * i + profile.length)
         const strawCalcVersion = random.below(2)
         const map = randomCrushMap(
@@ -92,7 +101,7 @@ describe('placements that match those of Ceph', function () {
       })
 
   for (let seed = 0; seed < OSDMAPS; seed++)
-    it(`in random osdmap ${seed + 1}`, () => {
+    comparison(`in random osdmap ${seed + 1}`, () => {
       const random = new Random(seed)
       const crush = randomCrushMap(
         random,
@@ -114,6 +123,7 @@ describe('placements that match those of Ceph', function () {
     })
 
   it('at least a million in total', () => {
+    for (const compare of notRun) compare()
     assert.ok(count >= 1_000_000, `${count} placements were compared`)
   })
 })

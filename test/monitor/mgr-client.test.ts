@@ -263,14 +263,15 @@ describe('the monitor as a client of the active manager', () => {
     it('only counters with at least the priority that the manager sets', () => {
       managers.activate('x', 4100n)
       managers.configure(5, 8)
-      const [first] = managers.all('MMgrReport')
-      assert.ok(first?.declared.every(({ priority }) => priority >= 8))
+      const first = known(managers.all('MMgrReport')[0], 'a report')
+      assert.ok(first.declared.length > 0)
+      assert.ok(first.declared.every(({ priority }) => priority >= 8))
       managers.configure(5, 10)
       quorum.wait(5100)
       const last = known(managers.all('MMgrReport').at(-1), 'a report')
       assert.deepEqual(
         last.undeclared,
-        first?.declared.map(({ path }) => path),
+        first.declared.map(({ path }) => path),
       )
     })
 

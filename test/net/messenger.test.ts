@@ -243,7 +243,10 @@ describe('Messenger', () => {
     const cli = client({ type: 'client' })
     const connection = cli.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
     const capture = readFileSync(join(import.meta.dirname, '../fixture/msgr2/cli-bootstrap-crc/c2s.bin'))
-    const garbage = fc.sample(fc.tuple(fc.nat(capture.length), fc.nat(255), fc.boolean()), 200)
+    const garbage = fc.sample(fc.tuple(fc.nat(capture.length), fc.nat(255), fc.boolean()), {
+      numRuns: 200,
+      seed: 1,
+    })
     for (const [i, [at, byte, fin]] of garbage.entries()) {
       const bytes = Buffer.from(capture)
       bytes.fill(byte, at, Math.min(at + 8, bytes.length))

@@ -1,0 +1,27 @@
+/** `make conformance` fails when it has not checked. */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+
+describe('the check of conformance fails', function () {
+  this.timeout(300_000)
+
+  for (const [when, args, why] of [
+    ['without the model checker', ['--simulated', '--seeds', '1'], /TLC needs Java/],
+    ['without a run', ['--no-graph', '--simulated', '--seeds', '0'], /only 0 arrows/],
+    ['with a count that is no number', ['--no-graph', '--simulated', '--seeds', 'x'], /--seeds is 'x'/],
+    ['with a folder that it would not read', ['--no-graph', '--simulated', 'traces'], /checks no folder/],
+    ['with a folder without traces', ['--no-graph', 'bin'], /bin has no events/],
+  ] as const)
+    it(when, () => {
+      const { status, stdout } = spawnSync(
+        process.execPath,
+        ['--import=tsx', 'conformance/run.ts', ...args],
+        {
+          encoding: 'utf8',
+          env: { PATH: '/nonexistent' },
+        },
+      )
+      assert.equal(status, 1, stdout)
+      assert.match(stdout, why)
+    })
+})

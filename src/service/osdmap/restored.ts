@@ -93,7 +93,7 @@ export const restoredHealth = (context: Context): readonly Check[] => {
   }
   return [
     ...check('MON_OSDMAP_UNCONFIRMED', AWAITED, NOT_CONFIRMED, [
-      'Start these OSDs. Until then the osdmap is not changed: they may have a newer one, and would delete the pools that this one lacks.',
+      'Start these OSDs, or restart them if they were held back. Until then the osdmap is not changed: they may have a newer one, and would delete the pools that this one lacks.',
       `To go on without them, and lose what only they know: ceph config-key rm ${UNCONFIRMED}`,
     ]),
     ...check(
@@ -102,7 +102,7 @@ export const restoredHealth = (context: Context): readonly Check[] => {
       'OSDs are held back, because the restored store lacks osdmaps that they need',
       [
         'They do not know what was written while they were down, and would serve old data.',
-        'Restore again with --osd and the data directory of an OSD that was up until the end: it has these maps.',
+        'Restore again with --osd and the data directory of an OSD that was up until the end, which has these maps, and restart them.',
         `Or, once all PGs are active without osd.N: ceph config-key rm ${HELD}N, and restart it.`,
       ],
     ),

@@ -175,7 +175,7 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       return
     }
     case 'MRoute':
-      handleRoute(turn, message)
+      handleRoute(turn, session.id, message)
       return
     case 'MMonSync':
       if (message.op === SYNC_OP.GET_COOKIE_FULL || message.op === SYNC_OP.GET_COOKIE_RECENT)

@@ -197,10 +197,13 @@ const senderOf = ({ clientType, entityName, embedded }: MForward): EntityName =>
     ? entityName
     : { type: clientType, id: clientType === ENTITY_TYPE.osd ? embedded.src.num.toString() : '' }
 
-/** On the peon: returns the leader's answer to the client. */
-export const handleRoute = (turn: Turn<'request' | 'lease'>, m: MRoute): void => {
+/**
+ * On the peon: returns the leader's answer to the client. Only that of its last leader, which has all its requests: a deposed
+ * one may be answering this monitor's previous process, whose requests had the same numbers.
+ */
+export const handleRoute = (turn: Turn<'request' | 'lease'>, connection: number, m: MRoute): void => {
   const routed = turn.state.routed.get(m.tid)
-  if (routed === undefined) return
+  if (routed === undefined || rankOfConnection(turn, connection) !== turn.state.quorum.leader) return
   turn.log(10, () => `handle_route ${m.tid}`)
   turn.update({ routed: turn.state.routed.without(m.tid) })
   const { session } = routed.request

@@ -22,7 +22,7 @@ import {
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../../monitor/start.ts'
-import { now } from '../../node/os/clock.ts'
+import { awakeMs, now } from '../../node/os/clock.ts'
 import { VAULT_BEAT_MS, VAULT_KEYS } from '../../service/health/vault.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import type { Op } from '../../store/transaction.ts'
@@ -62,7 +62,7 @@ export class Follower {
   /** What `requireQuorum` gave for the copy, and for the monitors that are not followed. */
   private stamp = ''
   private readonly abandoned = new Map<string, Abandoned>()
-  private beat: { readonly atMs: number; text?: string } = { atMs: 0 }
+  private beat: { readonly atMs: number; text?: string } = { atMs: -Infinity }
   private readonly said = new Map<string, string>()
 
   constructor(order: Following) {
@@ -130,18 +130,18 @@ export class Follower {
     }
     const essence = new Essence()
     const commits: (readonly Op[])[] = []
-    let [count, saidMs] = [0, now()]
+    let [count, saidMs] = [0, awakeMs()]
     const entries = (ops: readonly Op[]): void => {
       essence.take(ops)
       count += ops.length
-      if (now() - saidMs < PROGRESS_MS) return
-      saidMs = now()
+      if (awakeMs() - saidMs < PROGRESS_MS) return
+      saidMs = awakeMs()
       this.order.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
     }
     const version = await readStore(link, undefined, { entries, commit: (ops) => commits.push(ops) })
     if (version === undefined) throw new Error('it has ended the copy of its store')
     for (const ops of commits) essence.take(ops)
-    this.beat = { atMs: 0 }
+    this.beat = { atMs: -Infinity }
     return (this.copy = { essence, version, unwritten: undefined })
   }
 
@@ -160,15 +160,15 @@ export class Follower {
   }
 
   private beatIfDue({ essence }: Copy, addrs: EntityAddrvec, fsid: string): void {
-    if (now() - this.beat.atMs < VAULT_BEAT_MS) return
+    if (awakeMs() - this.beat.atMs < VAULT_BEAT_MS) return
     const key = VAULT_KEYS + this.order.name
     // The monitors were set back to an earlier version, and what they commit now does not follow this copy.
     if (this.beat.text !== undefined && essence.store.get(KV_PREFIX, key)?.toString() !== this.beat.text) {
       this.copy = undefined
       return
     }
-    const beat: typeof this.beat = (this.beat = { atMs: now() })
-    const val = new Date(beat.atMs).toISOString()
+    const beat: typeof this.beat = (this.beat = { atMs: awakeMs() })
+    const val = new Date(now()).toISOString()
     const target = { addrs, entityName: MON_ENTITY, key: this.order.key, timeoutMs: VAULT_BEAT_MS / 2 }
     void askMonitor(target, {
       fsid,

@@ -1,5 +1,5 @@
 /** `mon_status` and `quorum_status`. Source: ceph src/mon/Monitor.cc get_mon_status, _quorum_status. */
-import { type Instant } from '../steady-clock.ts'
+import { type Instant, timeOfDayMs } from '../steady-clock.ts'
 import type { Json, JsonRecord } from '../../base/json.ts'
 import { byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
@@ -59,7 +59,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   extra_probe_peers: [...state.extraProbePeers.values()].map(addrvecJson),
   sync_provider: [...state.sync.providers].map(([cookie, provider]) => ({
     cookie,
-    timeout: printUtime(utimeOfMs(provider.deadlineMs)),
+    timeout: printUtime(utimeOfMs(timeOfDayMs(at, provider.deadlineMs))),
     last_committed: provider.lastCommitted,
   })),
   ...syncJson(state),

@@ -187,7 +187,8 @@ describe('with strict leases', () => {
       const tid = write.setKey('a', 'new')
       const isWritten = (): boolean => write.answers(tid).length > 0
       // Reads until another monitor acknowledges the write; later reads must wait.
-      while (!isWritten()) {
+      for (let tries = 0; !isWritten(); tries++) {
+        assert.ok(tries < 6000, 'the write is not acknowledged within a minute')
         client.getKey('a')
         quorum.wait(10)
       }
@@ -208,7 +209,8 @@ describe('with strict leases', () => {
       const tid = write.setKey('a', 'new')
       const reader = quorum.client(0)
       const reads: bigint[] = []
-      while (write.answers(tid).length === 0) {
+      for (let tries = 0; write.answers(tid).length === 0; tries++) {
+        assert.ok(tries < 6000, 'the write is not acknowledged within a minute')
         reads.push(reader.getKey('a'))
         quorum.wait(10)
       }
@@ -236,7 +238,8 @@ describe('with strict leases', () => {
       const write = quorum.client(1)
       const tid = write.setKey('a', 'new')
       let last = reader.getKey('a')
-      while (write.answers(tid).length === 0) {
+      for (let tries = 0; write.answers(tid).length === 0; tries++) {
+        assert.ok(tries < 6000, 'the write is not acknowledged within a minute')
         last = reader.getKey('a')
         quorum.wait(10)
       }

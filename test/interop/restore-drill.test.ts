@@ -19,12 +19,12 @@ import { haveCeph } from './real-mon.ts'
 import { WORKING_SETTINGS } from './working-cluster.ts'
 
 const SETTINGS = [
-  ...WORKING_SETTINGS,
+  // ceph-objectstore-tool of 20.2.4 cannot mount a memstore.
+  ...WORKING_SETTINGS.filter((line) => !line.includes('memstore')),
+  'bluestore block size = 3G',
   'mon backup path = $run_dir/backups',
   'mon backup min avail = 0',
   'paxos propose interval = 0.05',
-  // Otherwise an OSD that keeps its data in memory does not save it.
-  'osd fast shutdown = false',
   'osd mon shutdown timeout = 1',
 ]
 const CHOICES = [

@@ -208,7 +208,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'size',
     level: 'advanced',
     default: '0',
-    desc: 'The monitor exits when its private memory stays above this size; 0 for no limit. Read only from ceph.conf or the command line.',
+    desc: 'Private memory near which the monitor throttles clients, and above which it exits; 0 for no limit. Read only from ceph.conf or the command line.',
   },
   {
     name: 'monclave_clock_drift',

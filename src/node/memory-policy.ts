@@ -18,8 +18,11 @@ const NEAR_GROWTH = 1.1
 /** Shares of the limit at which a shortage begins and ends. */
 const NEAR = 0.8
 const RELIEVED = 0.7
-/** A monitor exits when so many releases in a row leave it above monclave_memory_limit. Clients are throttled after the first. */
-const RELEASES_ABOVE_MAX = 2
+/**
+ * A monitor exits when so many releases in a row leave it above monclave_memory_limit. It throttles its clients after the first, and
+ * the other monitors theirs a tick later.
+ */
+const RELEASES_ABOVE_MAX = 3
 
 export type MemoryAction = 'DropCaches' | 'Collect' | 'Trim' | 'Exit'
 
@@ -42,6 +45,7 @@ export interface MemorySample {
 
 export class MemoryPolicy {
   shortage: MemoryShortage | undefined
+  private checks = 0
   private idleChecks = 0
   private checksSinceRelease = Infinity
   /** The lowest use since the last release. */
@@ -63,7 +67,8 @@ export class MemoryPolicy {
     }
     if (this.checksSinceRelease >= RELEASE.length && this.isReleaseDue(sample, limitBytes))
       this.checksSinceRelease = 0
-    return RELEASE[this.checksSinceRelease] ?? []
+    // Freed buffers leave gaps in the C library's heap, which are cheap to return even under load.
+    return RELEASE[this.checksSinceRelease] ?? (++this.checks % PAUSE_CHECKS === 0 ? ['Trim'] : [])
   }
 
   private isReleaseDue({ bytes, optionBytes }: MemorySample, limitBytes: number): boolean {

@@ -33,7 +33,7 @@ const { values: options, tokens } = parseArgs({
   options: {
     only: { type: 'string' },
     minutes: { type: 'string', default: '60' },
-    rate: { type: 'string', default: '10' },
+    rate: { type: 'string', default: '5' },
     port: { type: 'string', default: '22900' },
   },
 })

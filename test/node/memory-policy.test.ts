@@ -12,7 +12,8 @@ describe('the memory policy', () => {
       all.includes(action),
     ).length
 
-  it('releases nothing while the monitor is busy, once when it is idle, and again only after it has grown', () => {
+  it('only trims while the monitor is busy; releases once when it is idle, and again only after it has grown', () => {
+    assert.equal(count('Trim', 600, {}), 10)
     assert.equal(count('Collect', 1000, {}), 0)
     assert.equal(count('DropCaches', 1000, { load: 0 }), 1)
     assert.equal(count('DropCaches', 1000, { load: 0, bytes: 120 }), 0)
@@ -36,7 +37,7 @@ describe('the memory policy', () => {
   })
 
   it('exits above monclave_memory_limit only when throttling has not helped either', () => {
-    assert.equal(count('Exit', 8, { optionBytes: 99 }), 0)
+    assert.equal(count('Exit', 12, { optionBytes: 99 }), 0)
     assert.equal(policy.shortage?.limit, 'option')
     assert.equal(count('Exit', 1, { optionBytes: 99 }), 1)
   })

@@ -1,142 +1,52 @@
 /** Memory follows the live data: operations that leave the cluster as large as it was leave its monitors so too. */
 import assert from 'node:assert/strict'
-import { known } from '../../src/base/assert.ts'
-import { countUpOsds } from '../../src/map/osd-map/osd-map.ts'
-import type { MonitorState } from '../../src/monitor/state.ts'
-import { StoreView } from '../../src/store/view.ts'
-import { MANAGER_SUBSCRIPTIONS, managerReport } from '../light/manager-message.ts'
-import { liveBytes, pinningViews } from '../live-bytes.ts'
-import { bootAt, largeMap, osdPeer } from './large-cluster.ts'
-import { SimulatedManagers } from './simulated-manager.ts'
-import { adminPeer } from './simulated-peer.ts'
-import { SimulatedQuorum } from './simulated-quorum.ts'
-import { startWithMap } from './start-with-map.ts'
+import { type ChildProcess, fork } from 'node:child_process'
+import { join } from 'node:path'
+import { type Measured, OPERATIONS } from './kept-bytes.ts'
 
 const N = 15
-const OSDS = 16
-const LARGE = 'x'.repeat(60_000)
 /** Remembered answers expire, but later than this test ends. */
 const ANSWER_BYTES_MAX = 500
 /** Short lists that fill up, such as the last lines of the log and the slowest requests. */
 const FILLING_BYTES_MAX = 300_000
 /** Small buffers of which there is one for each monitor or service, so they may stay in Node's pool. */
 const SINGLE_VIEWS = /peerFeatureMaps|toldFeatures|leaseNote|digestHealth|mgrClient\.session\.config|nvmeofgw/
-const SURE = { yes_i_really_mean_it: true }
-
-type Operation = (quorum: SimulatedQuorum, i: number) => void
-
-/** Each in a session of its own, at the leader and at the peon in turn. */
-const commands =
-  (all: (i: number) => readonly Readonly<Record<string, unknown>>[]): Operation =>
-  (quorum, i) => {
-    // Only the answers to a client with a nonce are remembered.
-    const client = quorum.client(i % 2, { addrs: [{ ...adminPeer(1).socketAddr, nonce: i + 1 }] })
-    for (const fields of all(i)) {
-      const tid = client.command(fields)
-      quorum.until(() => client.answers(tid).length > 0)
-      const { result, text } = known(client.answers(tid)[0], 'an answer')
-      assert.equal(result, 0, text)
-    }
-    quorum.leave(client)
-  }
-
-const leaveAll = (quorum: SimulatedQuorum): void => {
-  quorum.wait(100)
-  for (const mon of quorum.mons) for (const client of mon.clients.values()) quorum.leave(client)
-}
-
-const OPERATIONS: Readonly<Record<string, Operation>> = {
-  'small values': commands((i) => [{ prefix: 'config-key set', key: 'k', val: `${i}` }]),
-  'large values': commands((i) => [{ prefix: 'config-key set', key: 'k', val: `${i}${LARGE}` }]),
-  keys: commands((i) => [
-    { prefix: 'auth get-or-create', entity: `client.c${i}`, caps: ['mon', 'allow r'] },
-    { prefix: 'auth rm', entity: `client.c${i}` },
-  ]),
-  options: commands((i) => [
-    { prefix: 'config set', who: `osd.${i}`, name: 'osd_max_backfills', value: '2' },
-    { prefix: 'config rm', who: `osd.${i}`, name: 'osd_max_backfills' },
-  ]),
-  'log lines': commands((i) => [{ prefix: 'log', logtext: [`line ${i}`] }]),
-  mutes: commands((i) => [
-    { prefix: 'health mute', code: `CODE_${i}`, sticky: true },
-    { prefix: 'health unmute', code: `CODE_${i}` },
-  ]),
-  pools: commands((i) => [
-    { prefix: 'osd pool create', pool: `p${i}`, pg_num: 32 },
-    { prefix: 'osd pool rm', pool: `p${i}`, pool2: `p${i}`, yes_i_really_really_mean_it: true },
-  ]),
-  'changes of weights': commands((i) => [
-    { prefix: 'osd crush reweight', name: `osd.${i % OSDS}`, weight: 1 + i / 1000 },
-    { prefix: 'osd reweight', id: i % OSDS, weight: 1 - i / 1000 },
-  ]),
-  'changes of the fsmap': commands((i) => [
-    { prefix: 'fs flag set', flag_name: 'enable_multiple', val: `${i % 2 === 0}`, ...SURE },
-  ]),
-  reads: commands(() => ['status', 'osd dump', 'auth ls', 'config dump'].map((prefix) => ({ prefix }))),
-  'restarts of OSDs': (quorum, i) => {
-    const map = () => quorum.mon(0).state.services.osdmap.map
-    const osd = i % OSDS
-    commands(() => [{ prefix: 'osd down', ids: [`${osd}`] }])(quorum, i)
-    quorum.client(i % 2, osdPeer(osd)).send(bootAt(map().epoch, osd))
-    quorum.until(() => countUpOsds(map()) === OSDS)
-  },
-  'failovers of managers': (quorum, i) => {
-    commands(() => [{ prefix: 'mgr fail' }, { prefix: 'osd blocklist clear' }])(quorum, i)
-    new SimulatedManagers(quorum).activate('x', BigInt(i + 1))
-    quorum.client(0).send(managerReport(OSDS))
-  },
-  subscribers: (quorum, i) => {
-    const client = quorum.client(i % 2)
-    for (const name of ['config', 'monmap', 'osdmap', ...MANAGER_SUBSCRIPTIONS]) client.subscribe(name, 0n)
-  },
-  elections: (quorum) => {
-    quorum.crash(1)
-    quorum.start(1)
-    quorum.until(() => quorum.isQuorum(0, 1))
-  },
-}
-
-/** Without their stores, which a simulation has in memory. */
-const statesAfter = (operation: Operation, count: number): MonitorState[] => {
-  const quorum = new SimulatedQuorum({
-    size: 2,
-    seed: 1,
-    writeMsMax: [4, 4],
-    options: { mon_allow_pool_delete: 'true' },
-  })
-  startWithMap(quorum, largeMap(OSDS, 0))
-  quorum.until(() => quorum.isQuorum(0, 1) && quorum.mon(0).state.areServicesActive)
-  for (let i = 0; i < count; i++) {
-    operation(quorum, i)
-    leaveAll(quorum)
-  }
-  quorum.wait(10_000)
-  return quorum.mons.map((mon) => {
-    const { state } = mon
-    return { ...state, store: StoreView.empty }
-  })
-}
-
-/** `bytes` is what is freed with the states, so it includes the caches whose keys are parts of them. */
-const measure = async (operation: Operation, count: number) => {
-  const states = statesAfter(operation, count)
-  const answers = states.reduce((sum, state) => sum + state.answers.byId.size, 0)
-  const views = pinningViews(states)
-  // Caches of the last result must not refer to these states.
-  statesAfter(operation, 1)
-  const before = await liveBytes()
-  states.length = 0
-  return { bytes: before - (await liveBytes()), answers, views }
-}
+/** Less than this would mean that the states were not freed. */
+const STATE_BYTES_MIN = 100_000
+/** Optimized code holds objects, and the collector drops unused code, both at times that a test cannot know. */
+const STEADY_HEAP = [
+  '--single-threaded',
+  '--max-optimized-bytecode-size=0',
+  '--no-maglev',
+  '--no-flush-bytecode',
+]
 
 describe(`a leader and a peon keep no more after ${10 * N} operations than after ${N}`, function () {
   this.timeout(300_000)
-  for (const [name, operation] of Object.entries(OPERATIONS))
+  let child: ChildProcess
+
+  before(() => {
+    child = fork(join(import.meta.dirname, 'kept-bytes.ts'), { execArgv: ['--import=tsx', ...STEADY_HEAP] })
+  })
+  after(() => child.kill())
+
+  const measure = (name: string, count: number): Promise<Measured> =>
+    new Promise((resolve, reject) => {
+      child
+        .removeAllListeners('exit')
+        .once('exit', () => reject(new Error('the measuring process has ended')))
+      child.once('message', resolve).send([name, count])
+    })
+
+  for (const name of Object.keys(OPERATIONS))
     it(name, async () => {
-      const few = await measure(operation, N)
-      const many = await measure(operation, 10 * N)
+      const few = await measure(name, N)
+      const many = await measure(name, 10 * N)
       const allowed = FILLING_BYTES_MAX + ANSWER_BYTES_MAX * (many.answers - few.answers)
-      assert.ok(many.bytes - few.bytes <= allowed, `${few.bytes} bytes, then ${many.bytes}`)
+      assert.ok(
+        many.bytes > STATE_BYTES_MIN && many.bytes - few.bytes <= allowed,
+        `${few.bytes} bytes, then ${many.bytes}`,
+      )
       assert.deepEqual(
         many.views.filter((path) => !SINGLE_VIEWS.test(path)),
         [],

@@ -19,9 +19,8 @@ const ROUNDS_PATIENCE = 3
 const LATENCY_WEIGHT_OLD = 0.8
 const STEP_MS_MIN = 1000
 
-/** Starts the first round on a leader, when there are other monitors to compare clocks with. */
+/** Every member counts rounds anew. A leader starts the first, when there are other monitors to compare clocks with. */
 export const startTimecheck = (turn: Turn<'quorum'>): void => {
-  if (turn.state.phase !== 'leader') return
   turn.update({ timecheck: NO_TIMECHECK })
   if (turn.state.monmap.ranks.length > 1) timecheckRound(turn)
 }

@@ -26,16 +26,23 @@ const LEFT_MS = 'left_quorum_at'
 const LEFT_VERSION = 'left_quorum_version'
 const CONFIRMED_MS = 'left_quorum_confirmed_at'
 
+/** The time of day of an instant of the steady clock. */
+const timeOfDay = (turn: Turn, steadyMs: number): number =>
+  new Date(turn.now - (turn.steadyMs - steadyMs)).getTime()
+
 /**
  * Any newer quorum has a member of this one. So there was none when a ping was sent that all members have answered in this epoch.
  * The time of arrival proves nothing: a monitor that was paused reads old messages. Source: spec Answer.
  */
 export const noteAnswer = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
-  if (m.op !== MON_PING_OP.PING_REPLY) return
+  if (m.op !== MON_PING_OP.PING_REPLY || m.stamp.sec === 0) return
   const { backup, quorum } = turn.state
   const peer = decodeFrom(decodeConnectionTracker, m.tracker)
   if (E.isLeft(peer) || peer.right.epoch !== quorum.epoch) return
-  const answeredMs = new Map(backup.answeredMs).set(rankOfConnection(turn, connection), msOfUtime(m.stamp))
+  const answeredMs = new Map(backup.answeredMs).set(
+    rankOfConnection(turn, connection),
+    timeOfDay(turn, msOfUtime(m.stamp)),
+  )
   turn.update({ backup: { ...backup, answeredMs } })
 }
 
@@ -47,7 +54,7 @@ export const noteLeaving = (turn: Turn): void => {
   if (quorum.ranks.length < 2 || paxos.mode === 'electing' || paxos.mode.endsWith('.recovering')) return
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
   // A new member has answered no ping yet, but it has voted.
-  const formedMs = new Date(turn.now - (turn.steadyMs - quorum.sinceMs)).getTime()
+  const formedMs = timeOfDay(turn, quorum.sinceMs)
   const answers = quorum.ranks
     .filter((other) => other !== rank)
     .map((other) => backup.answeredMs?.get(other) ?? formedMs)

@@ -12,6 +12,8 @@ interface Benchmark {
   readonly title: string
   readonly command: string
   readonly about: string
+  /** A file in docs/. */
+  readonly plot?: string
 }
 
 export const BENCHMARKS: readonly Benchmark[] = [
@@ -22,6 +24,18 @@ export const BENCHMARKS: readonly Benchmark[] = [
     about:
       'Clients use librados. A write is a `config-key set`, acknowledged when a quorum has it on disk. Three monitors share one ' +
       'machine and its disk.',
+  },
+  {
+    name: 'soak',
+    title: 'An hour under load',
+    command: 'make bench-soak',
+    about:
+      'Both quorums run at the same time. Each gets 5 writes a second, to keys, options, the log, health mutes and the maps; a tenth ' +
+      'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
+      "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. The plot is " +
+      '`.cache/bench/soak.svg`, converted with `rsvg-convert`. Other programs overloaded the machine in the first half of this ' +
+      'run, and twice a peon found its leader silent and called further elections.',
+    plot: 'soak.png',
   },
   {
     name: 'map',
@@ -99,9 +113,10 @@ const markdownOf = ([head = [], ...rows]: Table): string => {
   )
 }
 
-const section = ({ name, title, command, about }: Benchmark): string => {
+const section = ({ name, title, command, about, plot }: Benchmark): string => {
+  const picture = plot === undefined ? '' : `\n\n![${title}](${plot})`
   const figures = figuresOf(name)
-  return `## ${title}\n\n${wrapped(about)}\n\n\`${command}\`. ${measured(figures)}\n\n${figures.tables.map(markdownOf).join('\n\n')}`
+  return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${figures.tables.map(markdownOf).join('\n\n')}`
 }
 
 export const figuresPage = (): string => `# Benchmarks
@@ -112,18 +127,18 @@ ratio is Monclave's value divided by Ceph's. \`make pages\` updates this page fr
 ${BENCHMARKS.map(section).join('\n\n')}
 `
 
-/** Rows of `make bench` that the README shows: the table, the row's title, and its title in the README. */
+/** Rows of `make bench` and `make bench-soak` that the README shows: the table, the row's title, and its title in the README. */
 const SHOWN: readonly (readonly [heading: string, title: string, words: string])[] = [
   ['no write is acknowledged for', 'leader killed', 'leader killed: no write for'],
   ['a quorum of 3', 'writes, 128 clients', 'writes, 128 clients'],
   ['one monitor', 'reads (mon stat), 1 client', 'reads, 1 client'],
-  ['a quorum of 3', 'memory after the load, each', 'memory, each'],
+  ['the leader and two peons', 'private memory (MiB), minutes 45 to 60', 'private MiB after an hour'],
 ]
 
 export const figureLines = (): string => {
-  const figures = figuresOf('quorum')
+  const [figures, soak] = [figuresOf('quorum'), figuresOf('soak')]
   const rowOf = (heading: string, title: string): readonly string[] => {
-    const rows = figures.tables.find(([head]) => head?.[0] === heading)
+    const rows = [...figures.tables, ...soak.tables].find(([head]) => head?.[0] === heading)
     return known(
       rows?.find(([first]) => first === title),
       `a row '${title}' of '${heading}'`,
@@ -133,5 +148,5 @@ export const figureLines = (): string => {
     const [, ours = '', real = ''] = rowOf(heading, title)
     return [words, ours, real]
   })
-  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)}`
+  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)} Memory: [an hour under load](docs/figures.md#an-hour-under-load);\nafter a short burst of writes, Monclave [needs more](docs/operating.md#memory-and-disk-to-plan-for) than Ceph.`
 }

@@ -14,9 +14,9 @@ export const clientThrottle = (isOn: () => boolean, monotonicMs: () => number): 
   let busyUntilMs = 0
   return (bytes) => {
     if (!isOn()) return 0
-    const now = monotonicMs()
+    const atMs = monotonicMs()
     const costMs = Math.max(bytes, CHUNK_BYTES_MIN) / BYTES_PER_MS
-    busyUntilMs = Math.min(Math.max(busyUntilMs, now) + costMs, now + PAUSE_MS_MAX)
-    return busyUntilMs - now
+    busyUntilMs = Math.min(Math.max(busyUntilMs, atMs) + costMs, atMs + PAUSE_MS_MAX)
+    return busyUntilMs - atMs
   }
 }

@@ -88,7 +88,11 @@ describe('a monitor of ours with only a v1 address', function () {
     const damaged = await LegacySession.open(PORT)
     damaged.send({ ...whole, front: whole.front.subarray(0, 20) })
     await damaged.closed()
-    assert.match(cluster.log('a'), /message of type 17 cannot be decoded/)
+    await until(
+      'the reason is logged',
+      () => cluster.log('a').includes('message of type 17 cannot be decoded'),
+      () => cluster.log('a'),
+    )
 
     const patient = await LegacySession.open(PORT)
     // Before login, a client cannot make the leader propose, and learns nothing but the monitor's status.

@@ -17,7 +17,9 @@ describe('a write to a quorum', () => {
 
   before(async function () {
     if (!haveCeph() || spawnSync('strace', ['-V']).status !== 0) this.skip()
-    cluster = startQuorum(firstPort(import.meta.filename), ['ours', 'ours', 'ours'])
+    // Otherwise the monitor with the slow disk leaves the quorum.
+    const settings = ['monclave_silence = 10']
+    cluster = startQuorum(firstPort(import.meta.filename), ['ours', 'ours', 'ours'], settings)
     await waitForQuorum(cluster)
     cluster.ok(['config-key', 'set', 'first', 'x'])
   })

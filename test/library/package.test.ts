@@ -161,7 +161,10 @@ describe('the package', function () {
       'test',
     ])
     const unpacked = readdirSync(join(project, 'node_modules/monclave'), { recursive: true }).map(String)
-    const sizes = unpacked.map((path) => statSync(join(project, 'node_modules/monclave', path)).size)
+    // Monitors that have run leave their compiled code there.
+    const sizes = unpacked
+      .filter((path) => !/\.cjs\.\d/.test(path))
+      .map((path) => statSync(join(project, 'node_modules/monclave', path)).size)
     const [size, unpackedSize] = [statSync(packed).size, sizes.reduce((sum, one) => sum + one, 0)]
     console.log(`      ${megabytes(size)}, unpacked ${megabytes(unpackedSize)}`)
     assert.ok(size < PACKED_BYTES_MAX && unpackedSize < UNPACKED_BYTES_MAX)

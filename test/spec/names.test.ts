@@ -56,7 +56,9 @@ describe('names', () => {
 
   it('of invariants and properties in the configurations are defined in the specification', () => {
     for (const file of readdirSync(join(ROOT, 'spec')).filter((name) => name.endsWith('.cfg'))) {
-      const module = read('spec', file.replace(/cfg$/, 'tla'))
+      const own = read('spec', file.replace(/cfg$/, 'tla'))
+      const extended = /^EXTENDS .*$/m.exec(own)?.[0].match(/\w*Mon\w+/g) ?? []
+      const module = [own, ...extended.map((name) => read('spec', `${name}.tla`))].join('\n')
       const named = (read('spec', file).split(/^INVARIANTS$/m)[1] ?? '').match(/^ {2}\w+$/gm) ?? []
       ok(named.length > 0, file)
       for (const name of named)

@@ -21,7 +21,7 @@ COPY --from=build /var/cache/monclave /var/cache/monclave
 COPY docs/deploy/monitor docs/deploy/in-quorum /usr/local/bin/
 # The user has the same id as in Ceph's own images, so that data folders can be moved between the two.
 RUN useradd --system --uid 167 --home-dir /var/lib/ceph ceph \
- && install --directory --owner ceph --group ceph /etc/ceph /run/ceph /var/lib/ceph/mon /var/log/ceph
+ && install --directory --owner ceph --group ceph /etc/ceph /run/ceph /var/lib/ceph/mon /var/log/ceph /var/backups/ceph/mon
 USER ceph
 EXPOSE 3300 6789
 # The first start of a cluster has no quorum until a majority of its monitors is there.

@@ -31,20 +31,20 @@ services:
   a:
     <<: *monitor
     command: monitor a
-    volumes: ['conf:/etc/ceph:ro', 'a:/var/lib/ceph/mon']
+    volumes: ['conf:/etc/ceph:ro', 'a:/var/lib/ceph/mon', 'backups:/var/backups/ceph/mon']
     networks: { ceph: { ipv4_address: 172.31.33.11 } }
   b:
     <<: *monitor
     command: monitor b
-    volumes: ['conf:/etc/ceph:ro', 'b:/var/lib/ceph/mon']
+    volumes: ['conf:/etc/ceph:ro', 'b:/var/lib/ceph/mon', 'backups:/var/backups/ceph/mon']
     networks: { ceph: { ipv4_address: 172.31.33.12 } }
   c:
     <<: *monitor
     command: monitor c
-    volumes: ['conf:/etc/ceph:ro', 'c:/var/lib/ceph/mon']
+    volumes: ['conf:/etc/ceph:ro', 'c:/var/lib/ceph/mon', 'backups:/var/backups/ceph/mon']
     networks: { ceph: { ipv4_address: 172.31.33.13 } }
 
-volumes: { conf, a, b, c }
+volumes: { conf, a, b, c, backups }
 
 # The monmap contains the monitors' addresses, so they must stay the same.
 networks:

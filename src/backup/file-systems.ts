@@ -112,12 +112,13 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
   ]
 }
 
-/** The mended map, and what to tell the operator. */
+/** The mended map, and what to tell the operator. `others` are of further stores: an earlier restore may have found more ranks. */
 export const reconcile = (
   old: FsMap,
   osdmap: OsdMap,
   running: readonly RunningMds[],
   givenRanks: readonly string[],
+  others: readonly FsMap[] = [],
 ): { readonly map: FsMap; readonly notes: readonly string[] } => {
   const given = parseRanks(old, givenRanks)
   const strays = strayPools(old, osdmap, 'metadata').length
@@ -141,7 +142,10 @@ export const reconcile = (
     const seen = ranked
       .filter(({ fs_name: name }) => isOnly || name === fsName)
       .map(({ whoami }) => whoami + 1)
-    const count = Math.max(mdsMap.in.size, given.get(fsName) ?? 0, ...seen)
+    const later = others
+      .flatMap(({ epoch, filesystems }) => (epoch > old.epoch ? [...filesystems.values()] : []))
+      .flatMap((one) => (one.mdsMap.metadataPool === metadataPool ? [one.mdsMap.in.size] : []))
+    const count = Math.max(given.get(fsName) ?? Math.max(mdsMap.in.size, ...later), ...seen)
     const hasMore = count > mdsMap.in.size
     map = hasMore ? withRanks(map, fs, count) : { ...map, filesystems: withEntry(map.filesystems, fscid, fs) }
     notes.push(

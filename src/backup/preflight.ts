@@ -19,16 +19,17 @@ import {
   type OsdMap,
   osdOf,
 } from '../map/osd-map/osd-map.ts'
-import { UNCONFIRMED } from '../service/osdmap/restored.ts'
+import { KV_PREFIX } from '../service/kv/state.ts'
+import { ABSENT, UNCONFIRMED } from '../service/osdmap/restored.ts'
 import type { StoreView } from '../store/view.ts'
 import { isListening } from './alive.ts'
-import type { Contents } from './contents.ts'
+import { type Contents, contentsOf } from './contents.ts'
 import { daemonAsker } from './daemon-link.ts'
 import { rightOf, type Say } from './errors.ts'
 import { askMdss, reconcile } from './file-systems.ts'
 import { conflictOf, type History, historyOf, type Maps, mapsIn } from './history.ts'
 import { readOsd } from './osd-folder.ts'
-import { askOsds, printSurvey, type Survey } from './running-osds.ts'
+import { askOsds, listeningOsds, printSurvey, type Survey } from './running-osds.ts'
 import type { Scope } from './scope.ts'
 import { listed, osdNames, type Row } from './text.ts'
 
@@ -108,6 +109,8 @@ export interface Findings {
   readonly history: History
   /** OSDs that must report before an osdmap is made. */
   readonly awaited: readonly number[]
+  /** OSDs that must report before they get a map → the last epoch that they may have. */
+  readonly absent: ReadonlyMap<number, number>
   /** OSDs that need epochs before the history. */
   readonly held: readonly number[]
   readonly fsMap: FsMap | undefined
@@ -117,6 +120,7 @@ export interface Findings {
 export const examine = async (
   { order, options, scope, say }: Setting,
   origin: Origin,
+  later: readonly StoreView[] = [],
 ): Promise<Findings & { readonly osdsEpoch: number; readonly rows: readonly Row[] }> => {
   const { osdmap, monmap, fsMap } = origin.contents
   const ask = daemonAsker(origin.contents, options)
@@ -127,11 +131,15 @@ export const examine = async (
   const osds = [...survey.answers]
   for (const directory of order.osd ?? []) osds.push(await readOsd(scope, directory, monmap.fsid, say))
   const history = joinHistories(origin, osds, order.acceptLoss)
-  const mended = fsMap && reconcile(fsMap, history.newest, mdss, order.ranks ?? [])
-  const held = new Set(heldOf(history))
-  // An OSD that is held back cannot report.
-  const awaited = awaitedOf(history.newest, survey, osds).filter((osd) => !held.has(osd))
-  const findings = { history, awaited, held: [...held], fsMap: mended?.map }
+  const ahead = osds.find(({ last }) => last > history.newest.epoch)
+  if (ahead !== undefined && !order.acceptLoss)
+    throw new Error(
+      `${ahead.name} has osdmap ${ahead.last}, and does not give those after ${history.newest.epoch}. ${BETTER}. To go on without them, add --accept-loss`,
+    )
+  const fsMaps = later.flatMap((store) => contentsOf(store).fsMap ?? [])
+  const mended = fsMap && reconcile(fsMap, history.newest, mdss, order.ranks ?? [], fsMaps)
+  const listening = hasHalf(survey) ? await listeningOsds(history.newest) : undefined
+  const findings = { history, ...guardsOf(origin.store, history, osds, listening), fsMap: mended?.map }
   const rows: readonly Row[] = [
     ['OSDs', printSurvey(survey)],
     ['osdmap', osdmapText(osdmap, history)],
@@ -171,19 +179,32 @@ export const joinHistories = (
 const withData = (map: OsdMap): readonly number[] =>
   osdIds(map).filter((osd) => osdExists(map, osd) && !osdIsDestroyed(map, osd))
 
+const hasHalf = ({ asked, answers }: Survey): boolean => answers.length > 0 && 2 * answers.length >= asked
+
 /**
- * Running OSDs pass new maps on within seconds, so half of them speak for all. One that was stopped speaks only for itself: the
- * others may have gone on without it.
+ * Each OSD that was read speaks only for itself. `listening` is given if half of those that were asked have answered: the cluster
+ * is in service then, and does not wait for OSDs that are not running. Source: spec/MonRestore.tla Restore.
  */
-export const awaitedOf = (
-  map: OsdMap,
-  { asked, answers }: Pick<Survey, 'asked' | 'answers'>,
+export const guardsOf = (
+  store: StoreView,
+  history: History,
   read: Survey['answers'],
-): readonly number[] => {
-  const confirmed = new Set(read.filter(({ last }) => last <= map.epoch).map(({ osd }) => osd))
-  if (answers.length > 0 && 2 * answers.length >= asked && read.every(({ osd }) => confirmed.has(osd)))
-    return []
-  return withData(map).filter((osd) => (osdIsUp(map, osd) || osdIsIn(map, osd)) && !confirmed.has(osd))
+  listening: ReadonlySet<number> | undefined,
+): Pick<Findings, 'awaited' | 'absent' | 'held'> => {
+  const map = history.newest
+  const held = heldOf(history)
+  // An OSD that is held back cannot report.
+  const settled = new Set([...held, ...read.filter(({ last }) => last <= map.epoch).map(({ osd }) => osd)])
+  const awaited: number[] = []
+  const absent = new Map<number, number>()
+  for (const osd of withData(map).filter((one) => !settled.has(one))) {
+    const earlier = store.get(KV_PREFIX, `${ABSENT}${osd}`)
+    const isExpected = listening?.has(osd) ?? (osdIsUp(map, osd) || osdIsIn(map, osd))
+    if (earlier !== undefined) absent.set(osd, Number(earlier.toString()))
+    else if (isExpected || read.some((one) => one.osd === osd)) awaited.push(osd)
+    else if (osdOf(map, osd).info.upFrom > 0) absent.set(osd, map.epoch)
+  }
+  return { awaited, absent, held }
 }
 
 export const heldOf = ({ isWhole, first, newest }: History): readonly number[] =>
@@ -202,7 +223,7 @@ const osdmapText = (own: OsdMap, { newest, first, sources }: History): string =>
 
 const BETTER = 'Better stop an OSD that was up until the end, and add --osd /var/lib/ceph/osd/ceph-ID'
 
-const osdRows = ({ keys }: Contents, { history, awaited, held }: Findings): readonly Row[] => {
+const osdRows = ({ keys }: Contents, { history, awaited, absent, held }: Findings): readonly Row[] => {
   const rowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
     osds.length === 0 ? [] : [[subject, `${osdNames(osds)}: ${text}`]]
   const keyless = withData(history.newest).filter(
@@ -211,6 +232,11 @@ const osdRows = ({ keys }: Contents, { history, awaited, held }: Findings): read
   const waiting = `no osdmap is made until they have reported that they have no newer one, or until ceph config-key rm ${UNCONFIRMED}`
   return [
     ...rowOf('awaited', awaited, history.sources.length > 1 ? waiting : `${waiting}. ${BETTER}`),
+    ...rowOf(
+      'absent',
+      [...absent.keys()],
+      'not waited for. One that returns with a newer osdmap stays down, and what only it has is lost to the cluster',
+    ),
     ...rowOf(
       'held back',
       held,

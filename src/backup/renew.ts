@@ -23,7 +23,7 @@ import { lostMonitorsOp } from '../monitor/quorum/lost-majority.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 import { deltaBytes } from '../service/kv/delta.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
-import { AWAITED, HELD, RESTORED_EPOCH_MIN, UNCONFIRMED } from '../service/osdmap/restored.ts'
+import { ABSENT, AWAITED, HELD, RESTORED_EPOCH_MIN, UNCONFIRMED } from '../service/osdmap/restored.ts'
 import { describeStoreError, type Kv } from '../store/kv.ts'
 import { encodeCreatingPgs, NO_CREATING_PGS } from '../service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import {
@@ -118,14 +118,15 @@ export const renewal = (store: StoreView, order: Renewal): readonly Op[] => {
   ]
 }
 
-const marks = (store: StoreView, { history, awaited, held, isOfVault }: Renewal): readonly Op[] => {
+const marks = (store: StoreView, { history, awaited, absent, held, isOfVault }: Renewal): readonly Op[] => {
   const mark = (key: string, value: number | bigint): Op => put(KV_PREFIX, key, Buffer.from(String(value)))
   const waiting = awaited.length === 0 ? [] : [UNCONFIRMED, ...awaited.map((osd) => `${AWAITED}${osd}`)]
   return [
-    ...[UNCONFIRMED, HELD, FORK_KEY]
+    ...[UNCONFIRMED, ABSENT, HELD, FORK_KEY]
       .flatMap((start) => [...store.keys(KV_PREFIX, start)])
       .map((key) => erase(KV_PREFIX, key)),
     ...waiting.map((key) => mark(key, history.newest.epoch)),
+    ...[...absent].map(([osd, epoch]) => mark(`${ABSENT}${osd}`, epoch)),
     ...held.map((osd) => mark(`${HELD}${osd}`, history.first)),
     ...(isOfVault ? [] : [mark(FORK_KEY, store.u64(PAXOS_PREFIX, 'last_committed'))]),
   ]

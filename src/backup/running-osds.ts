@@ -1,6 +1,6 @@
 /**
  * The osdmaps of running OSDs. An OSD answers a request for a placement group that it does not have with the maps after the
- * sender's epoch, but at most with the last osd_map_share_max_epochs; for epoch 0, with a full one.
+ * sender's epoch, but at most with the last osd_map_share_max_epochs; for epoch 0, one of 16.2.15 sends a full one.
  *
  * Source: ceph src/osd/OSD.cc OSD::ShardedOpWQ::_process, OSDService::send_incremental_map; src/messages/MOSDOp.h.
  */
@@ -16,7 +16,7 @@ import type { AskDaemon } from './daemon-link.ts'
 import type { Maps } from './history.ts'
 import { osdNames } from './text.ts'
 
-/** OSDs pass new maps on to each other within seconds, so a sample is enough. */
+/** OSDs pass new maps on to each other within seconds, so a sample is likely to have the newest. The others report to the monitor. */
 const ASKED_MAX = 32
 
 export interface Survey {
@@ -78,6 +78,22 @@ export const askOsds = async (osdmap: OsdMap, ask: AskDaemon): Promise<Survey> =
     unreachable: found.filter(({ isThere }) => !isThere).map(({ osd }) => osd),
     listening: found.filter(({ reply, isThere }) => isThere && reply === undefined).map(({ osd }) => osd),
   }
+}
+
+const CONNECTIONS_MAX = 500
+
+/** Those that are up, and at whose addresses connections are accepted. */
+export const listeningOsds = async (osdmap: OsdMap): Promise<ReadonlySet<number>> => {
+  const listening = new Set<number>()
+  const queue = osdIds(osdmap)
+    .filter((osd) => osdIsUp(osdmap, osd))
+    .values()
+  const probe = async (): Promise<void> => {
+    for (const osd of queue)
+      if (await isListening(unpackAddrs(osdOf(osdmap, osd).clientAddrs).slice(0, 1))) listening.add(osd)
+  }
+  await Promise.all(Array.from({ length: CONNECTIONS_MAX }, probe))
+  return listening
 }
 
 const OSD_OP = { type: 42, version: 8, compat: 3 }

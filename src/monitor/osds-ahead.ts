@@ -14,7 +14,14 @@ import { osdExists } from '../map/osd-map/osd-map.ts'
 import type { Request, ServicePendings } from '../service/contract.ts'
 import { olderOsdmap, type OsdsAhead } from '../service/health/older-osdmap.ts'
 import { withChanges } from '../service/kv/state.ts'
-import { acceptedOsds, AWAITED, isMarked, NOT_CONFIRMED, UNCONFIRMED } from '../service/osdmap/restored.ts'
+import {
+  acceptedOsds,
+  AWAITED,
+  forkOf,
+  isMarked,
+  NOT_CONFIRMED,
+  UNCONFIRMED,
+} from '../service/osdmap/restored.ts'
 import type { MonitorState } from './state.ts'
 import type { Turn } from './turn.ts'
 
@@ -30,16 +37,17 @@ export const noteNewerMap = (turn: Turn<'request'>, { session }: Request, epoch:
 }
 
 /**
- * The change for an awaited OSD that reports its epoch. The request must have been readable, so that the store has that epoch.
+ * The change for an awaited or absent OSD that reports its epoch. The request must have been readable, so that the store has that epoch.
  * Source: spec/MonRestore.tla Confirm.
  */
 export const confirmationIn = (
   state: MonitorState,
   { message, session }: Request,
 ): Pick<ServicePendings, 'kv'> | undefined => {
-  if ((message._tag !== 'MOSDBoot' && message._tag !== 'MOSDBeacon') || !isMarked(state, UNCONFIRMED))
-    return undefined
-  const key = `${AWAITED}${session.num}`
+  if (message._tag !== 'MOSDBoot' && message._tag !== 'MOSDBeacon') return undefined
+  const fork = forkOf(state, session.num)
+  if (fork !== undefined && message.version > fork.epoch) return undefined
+  const key = fork?.key ?? `${AWAITED}${session.num}`
   return state.pendings !== undefined && isMarked(state, key)
     ? { kv: withChanges(state.pendings.kv, [[key, undefined]]) }
     : undefined

@@ -50,7 +50,8 @@ const getOnce = async (url: URL, headers: Headers, signal: AbortSignal): Promise
   const proxy = proxyFor(url, process.env)
   if (typeof proxy === 'string') return Promise.reject(new Error(proxy))
   const path = `${url.pathname}${url.search}`
-  const options = { headers: { ...headers, host: url.host }, signal, agent: false }
+  // Maven Central has refused requests without a User-Agent (github.com/clearlydefined/crawler/pull/453).
+  const options = { headers: { 'user-agent': 'monclave', ...headers, host: url.host }, signal, agent: false }
   if (proxy === undefined) return answerOf(url, { ...placeOf(url), ...options, path })
   const proxyLogin = loginHeader('proxy-authorization', basicOf(proxy))
   if (url.protocol === 'http:')

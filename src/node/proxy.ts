@@ -2,6 +2,8 @@
  * The proxy for a URL, from the variables that curl and other programs use: HTTPS_PROXY or HTTP_PROXY, by the protocol of
  * the URL, else ALL_PROXY; each also in lower case, which wins. NO_PROXY lists the hosts that need none.
  */
+import { BlockList, isIP } from 'node:net'
+
 type Environment = Readonly<Record<string, string | undefined>>
 
 const valueOf = (env: Environment, name: string): string | undefined =>
@@ -27,6 +29,17 @@ export const proxyFor = (url: URL, env: Environment): URL | string | undefined =
     : `${name} is not the address of an HTTP proxy, such as http://proxy:3128`
 }
 
+/** `entry` is an address or a network: `::1`, `10.0.0.0/8`. Names are not resolved. Source: curl(1), NO_PROXY. */
+const isInNetwork = ({ hostname }: URL, entry: string): boolean => {
+  const host = hostname.replace(/^\[|\]$/g, '')
+  const [, address = '', bits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(entry) ?? []
+  const [family, width] = isIP(host) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
+  if (isIP(host) === 0 || isIP(address) !== isIP(host) || Number(bits) > width) return false
+  const network = new BlockList()
+  network.addSubnet(address, Number(bits ?? width), family)
+  return network.check(host, family)
+}
+
 /** Whether NO_PROXY lists the URL's host or a domain that it is in: `example.org`, `.example.org`, `host:8080`, `*`. */
 const isDirect = (url: URL, list: string): boolean =>
   list
@@ -34,7 +47,7 @@ const isDirect = (url: URL, list: string): boolean =>
     .split(/[\s,]/)
     .filter((one) => one !== '')
     .some((one) => {
-      if (one === '*') return true
+      if (one === '*' || isInNetwork(url, one)) return true
       const [, name = '', port] = /^\*?\.?(\[[^\]]*\]|[^:]*)(?::(\d+))?$/.exec(one) ?? []
       const isPort = port === undefined || port === portOfUrl(url)
       return isPort && name !== '' && (url.hostname === name || url.hostname.endsWith(`.${name}`))

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { contentsOf } from '../../src/backup/contents.ts'
 import { reconcile } from '../../src/backup/file-systems.ts'
 import { epochOps, type History, historyOf, type Maps, mapsIn } from '../../src/backup/history.ts'
-import { awaitedOf, type Findings, heldOf, joinHistories } from '../../src/backup/preflight.ts'
+import { type Findings, guardsOf, heldOf, joinHistories } from '../../src/backup/preflight.ts'
 import { renewal } from '../../src/backup/renew.ts'
 import { Essence } from '../../src/backup/vault/essence.ts'
 import { known } from '../../src/base/assert.ts'
@@ -58,6 +58,7 @@ describe('after a restore', () => {
       ...order,
       history,
       awaited: [],
+      absent: new Map(),
       held: heldOf(history),
       fsMap: undefined,
       ...findings,
@@ -167,12 +168,47 @@ describe('after a restore', () => {
       assert.doesNotMatch(ok('config-key ls'), /unconfirmed/)
     })
 
-  it('a stopped OSD speaks for itself, and half of the running ones for all', () => {
+  it('an OSD speaks only for itself, and a cluster in service waits only for running ones (HalfSpeaksForAll)', () => {
     const read = [{ ...mapsIn(end, 'osd.0'), osd: 0 }]
-    assert.deepEqual(awaitedOf(map(), { asked: 2, answers: [] }, read), [1])
-    assert.deepEqual(awaitedOf(map(), { asked: 3, answers: read }, read), [1])
-    assert.deepEqual(awaitedOf(map(), { asked: 2, answers: read }, read), [])
-    assert.deepEqual(awaitedOf(contentsOf(backup).osdmap, { asked: 2, answers: read }, read), [0, 1])
+    const guards = (history: History, listening?: ReadonlySet<number>) => {
+      const { awaited, absent } = guardsOf(backup, history, read, listening)
+      return [awaited, [...absent]]
+    }
+    assert.deepEqual(guards(join(read)), [[1], []])
+    assert.deepEqual(guards(join(read), new Set([0, 1])), [[1], []])
+    assert.deepEqual(guards(join(read), new Set([0])), [[], [[1, map().epoch]]])
+    assert.deepEqual(guards(join([]), new Set([1])), [[0, 1], []])
+  })
+
+  it('an override lets no OSD of the abandoned timeline boot, although the epochs are equal (OverrideForgets)', () => {
+    const abandoned = map().epoch
+    restore(join([]), { awaited: [0, 1] })
+    const fork = map().epoch
+    ok('config-key rm', { key: 'monclave/unconfirmed' })
+    ok('osd down', { ids: ['0', '1'] })
+    createPools('x', 'y')
+    assert.equal(map().epoch, abandoned)
+    const client = boot(0, abandoned)
+    client.send({
+      _tag: 'MMonSubscribe',
+      what: new Map([['osdmap', { start: 2n, onetime: false }]]),
+      hostname: '',
+    })
+    boot(1, fork)
+    assert.deepEqual([osdIsUp(map(), 0), client.received.length, osdIsUp(map(), 1)], [false, 0, true])
+    assert.match(health(), /MON_OSDMAP_FORKED.*\n +osd\.0\n/)
+    assert.deepEqual([...guardsOf(store(), join([], false, store()), [], undefined).absent], [[0, fork]])
+    ok('config-key rm', { key: 'monclave/absent/osd.0' })
+    boot(0, abandoned)
+    assert.ok(osdIsUp(map(), 0))
+  })
+
+  it('an absent OSD is forgotten when it is purged', () => {
+    restore(join([mapsIn(end, 'osd.0')]), { absent: new Map([[1, map().epoch]]) })
+    assert.match(health(), /MON_OSDMAP_FORKED/)
+    ok('osd rm', { ids: ['1'] })
+    quorum.wait(TICKS_MS)
+    assert.doesNotMatch(health(), /MON_OSDMAP/)
   })
 
   it('equal epochs of two timelines are told apart', () => {
@@ -205,9 +241,11 @@ describe('after a restore', () => {
     )
     const home = fsMapOf(store())
     assert.equal(reconcile(home, contentsOf(backup).osdmap, [], []).map.filesystems.size, 0)
+    const given = reconcile(home, map(), [], ['home=2'])
     for (const mended of [
       reconcile(home, map(), [{ gid: 7n, whoami: 1 }], []),
-      reconcile(home, map(), [], ['home=2']),
+      given,
+      reconcile(home, map(), [], [], [{ ...given.map, epoch: home.epoch + 1 }]),
     ])
       assert.deepEqual(
         [...mended.map.filesystems.values()].map(({ mdsMap }) => [mdsMap.maxMds, [...mdsMap.failed]]),

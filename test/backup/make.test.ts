@@ -114,6 +114,27 @@ describe('a backup', () => {
     assert.deepEqual(readdirSync(target()), [backupName('a', NOON)])
   })
 
+  it('is made although there is a recent one, if that has other ranks', async () => {
+    for (const [i, ranks] of ['home=1', 'home=1', 'home=2'].entries())
+      await run({ make: { unlessSinceMs: 0 }, ranks }, NOON + i)
+    assert.deepEqual(readdirSync(target()).sort(), [backupName('a', NOON), backupName('a', NOON + 2)])
+  })
+
+  it('whose checkpoint lacks the MANIFEST fails, and displaces no other', async () => {
+    await run({}, NOON - HOUR)
+    const { checkpoint } = kv
+    kv = {
+      ...kv,
+      checkpoint: (path) => () =>
+        checkpoint(path)().finally(() =>
+          rmSync(join(path, readFileSync(join(path, 'CURRENT'), 'utf8').trim())),
+        ),
+    }
+    const { failure } = await run({ keep: { last: 1, hourly: 0, daily: 0 } })
+    assert.match(failure ?? '', /MANIFEST/)
+    assert.deepEqual(readdirSync(target()), [backupName('a', NOON - HOUR)])
+  })
+
   it('is a whole data folder with every finished commit, and commits continue', async () => {
     await write('1')
     const running = run()

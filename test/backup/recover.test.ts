@@ -36,7 +36,7 @@ describe('the recovery of one of five monitors', () => {
 
   it('is left to the survivor with the newest data', () => {
     assert.match(refusal({ name: 'd', is: 'alive', version: 51n }), /recover with mon\.d$/)
-    assert.equal(refusal({ name: 'd', is: 'alive', version: 50n }), 'none')
+    assert.equal(refusal({ name: 'd', is: 'alive', version: 50n }, { lost: ['a', 'b', 'c'] }), 'none')
   })
 
   it('does not remove a monitor that answers', () => {

@@ -48,7 +48,13 @@ describe('the store of a restored backup', () => {
       transactionOf([put('paxos', next.toString(), undo), putU64('paxos', 'pending_v', next)]),
     )
     const { maxGlobalId } = services.auth
-    const findings = { history, awaited: [], held: [], fsMap: services.mdsmap.map }
+    const findings = {
+      history,
+      awaited: [],
+      absent: new Map<number, number>(),
+      held: [],
+      fsMap: services.mdsmap.map,
+    }
     const ops = renewal(interrupted, {
       ...findings,
       names: ['a'],

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { chainsOf } from '../../src/backup/vault/catalog.ts'
 import { Abandoned, ChainReader, ChainWriter } from '../../src/backup/vault/chain.ts'
+import { withLockObject } from '../../src/backup/vault/lock-object.ts'
 import type { Place } from '../../src/backup/vault/place.ts'
 import { FIRST_TIMELINE } from '../../src/backup/timeline.ts'
 import { known } from '../../src/base/assert.ts'
@@ -40,6 +41,22 @@ describe('the chains of a vault', () => {
     objects.clear()
     identity = await generateIdentity()
     recipient = await identityToRecipient(identity)
+  })
+
+  it('have one writer in a bucket: another name is refused, and a restart fences the earlier process', async () => {
+    const locked = (name: string): Place => withLockObject(place, name)
+    const first = locked('attic')
+    await first.write('o', Buffer.from('first'))
+    await assert.rejects(async () => locked('cellar').claim?.(), /another vault .* name attic/)
+    await locked('attic').write('o', Buffer.from('second'))
+    await assert.rejects(first.write('o', Buffer.from('late')), /another vault/)
+    await assert.rejects(first.remove('o'), /another vault/)
+    assert.equal(String(objects.get('o')), 'second')
+    objects.delete('.lock')
+    const racing = await Promise.allSettled(
+      ['x', 'y'].map((name) => locked(name).write(name, Buffer.alloc(0))),
+    )
+    assert.equal(racing.filter(({ status }) => status === 'fulfilled').length, 1)
   })
 
   it('are removed after a month, except those of other clusters, and the newest stays readable', async () => {

@@ -1,10 +1,13 @@
 /** Every request goes to the server of this test; test/interop/data.test.ts has a real gateway. */
 import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { placeAt } from '../../src/backup/vault/place.ts'
 
 type Reply = string | ((response: ServerResponse) => void)
@@ -78,6 +81,32 @@ describe('the place of a vault', function () {
     }
     await (await bucket(env)).write('o', Buffer.from('abc'))
     assert.deepEqual(paths(), [`http://bucket.localhost:${port}/x/o`])
+  })
+
+  it('is reached over HTTPS through a tunnel, only with a trusted certificate for its name', async () => {
+    const certificate = 'test/fixture/tls/localhost.crt'
+    const tls = { key: readFileSync('test/fixture/tls/localhost.key'), cert: readFileSync(certificate) }
+    const secure = createSecureServer(tls, (_request, response) => response.end(page(['a', 'b'])))
+    server.on('connect', (_request, socket) =>
+      socket.write('HTTP/1.1 200 OK\r\n\r\n', () => secure.emit('connection', socket)),
+    )
+    const env = {
+      AWS_ACCESS_KEY_ID: 'key',
+      AWS_SECRET_ACCESS_KEY: 'secret',
+      HTTPS_PROXY: `127.0.0.1:${port}`,
+      HOME: root,
+    }
+    const listed = async (host: string): Promise<string> => {
+      const args = ['--import=tsx', 'test/backup/list-one.ts', `https://${host}/bucket/x`]
+      return (
+        await promisify(execFile)(process.execPath, args, {
+          env: { ...env, NODE_EXTRA_CA_CERTS: certificate },
+        })
+      ).stdout
+    }
+    assert.equal(await listed('mirror.test'), 'a,b')
+    assert.match(await listed('other.test'), /does not match certificate/)
+    await assert.rejects((await bucket(env, 'https://mirror.test/bucket/x')).list(''), /self-signed/)
   })
 
   it('takes renewed credentials from a file, and is refused without any', async () => {

@@ -167,8 +167,8 @@ describe(`the commands of ${PAGE}`, function () {
       () => cluster.log('c'),
     )
     systemctl('stop', 'c')
-    assert.match(follow('monclave recover --id c'), /Nothing has been changed/)
-    follow('monclave recover --id c --yes')
+    assert.match(follow('monclave recover --id c --lost a b'), /Nothing has been changed/)
+    follow('monclave recover --id c --lost a b --yes')
     systemctl('start', 'c')
     assert.equal(ok('config-key get last').trim(), 'yes')
     await writers.finish()

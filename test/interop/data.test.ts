@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { DAEMON_SETTINGS, Daemons, until } from './daemons.ts'
-import { startVault } from './disaster-tools.ts'
+import { monclave, startVault } from './disaster-tools.ts'
 import { firstPort } from './ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
@@ -281,9 +281,12 @@ describe('storing data with a quorum of ours', function () {
   it('a bucket of the gateway keeps the vault of another cluster', async () => {
     const other = startQuorum(PORT + 70, ['ours'])
     const vault = startVault(other, `http://127.0.0.1:${GATEWAY_PORT}/bucket/vaults/other`)
-    await vault.catchUp().finally(() => {
+    try {
+      await vault.catchUp()
+      assert.match(monclave(1, ...vault.args, '--name', 'second'), /another vault writes to/)
+    } finally {
       vault.kill()
       other.stop()
-    })
+    }
   })
 })

@@ -150,6 +150,7 @@ describe('monitors in containers', function () {
     const mounts = Object.entries({
       conf: '/etc/ceph',
       [`${name}.mon`]: '/var/lib/ceph/mon',
+      backups: '/var/backups',
       [`${name}.run`]: '/run/ceph',
       [`${name}.log`]: '/var/log/ceph',
     }).map(([from, to]) => {
@@ -160,7 +161,7 @@ describe('monitors in containers', function () {
   }
 
   it('create a cluster at the first start, and form a quorum', async function () {
-    const wanted = ['/etc/ceph', '/var/lib/ceph/mon', '/run/ceph', '/var/log/ceph']
+    const wanted = ['/etc/ceph', '/var/lib/ceph/mon', '/run/ceph', '/var/log/ceph', '/var/backups']
     if (spawnSync('unshare', ['--mount', 'true']).status !== 0 || !wanted.every((path) => existsSync(path)))
       this.skip()
     const subnet = /subnet: ([\d.]+)\.0\/24/.exec(compose)?.[1] ?? ''
@@ -182,5 +183,13 @@ describe('monitors in containers', function () {
     assert.equal(isHealthy('d'), false)
     await until(() => members().length === names.length, 'a quorum of all', 40_000)
     assert.deepEqual(names.filter(isHealthy), names)
+    const backUp = 'monclave ceph config set mon mon_backup_min_avail 0; ceph daemon mon.a backup'
+    const [, backups = 'none'] =
+      /"path": "(.*)\/ceph-a\//.exec(String(execFileSync('unshare', inContainer('a', backUp)))) ?? []
+    assert.equal(compose.split(`'backups:${backups}'`).length - 1, names.length)
+    assert.match(
+      readFileSync(join(DEPLOY, 'Dockerfile'), 'utf8'),
+      new RegExp(`--owner ceph .* ${backups}\\s`),
+    )
   })
 })

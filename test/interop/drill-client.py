@@ -1,4 +1,6 @@
-"""drill-client.py CONF write|check TEXT PLACE...: ten objects in each pool, or ten files in each directory /RANK of CephFS."""
+"""drill-client.py CONF write|check TEXT PLACE...: ten objects in each pool, or ten files in each directory /RANK of CephFS.
+drill-client.py CONF epochs|flags COUNT: changes a flag of the osdmap so often; with `flags`, the monitor may refuse."""
+import json
 import sys
 import cephfs
 import rados
@@ -7,6 +9,11 @@ conf, verb, text, *places = sys.argv[1:]
 data = text.encode()
 cluster = rados.Rados(conffile=conf)
 cluster.connect()
+if verb in ('epochs', 'flags'):
+    for i in range(int(text)):
+        code, _, why = cluster.mon_command(json.dumps({'prefix': 'osd unset' if i % 2 else 'osd set', 'key': 'noout'}), b'')
+        assert code == 0 or verb == 'flags', why
+    sys.exit()
 names = [f'o{i}' for i in range(10)]
 for place in places:
     if place.startswith('/'):

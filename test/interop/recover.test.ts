@@ -1,5 +1,6 @@
 /** Two monitors of three are lost, and `monclave recover` lets the third go on. */
 import assert from 'node:assert/strict'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from './daemons.ts'
 import { judgeTimes, monclave, ROUNDS } from './disaster-tools.ts'
 import { staleReads } from './history.ts'
@@ -50,13 +51,23 @@ describe('monclave recover with one of three monitors', () => {
 
   it('refuses a monitor that died before the last quorum ended', () => {
     cluster.kill('c')
-    assert.match(recover(1, 'a', '--yes'), /did not see its last quorum end.*--accept-loss/)
+    assert.match(
+      recover(1, 'a', '--yes', '--lost', 'b', 'c'),
+      /did not see its last quorum end.*--accept-loss/,
+    )
+  })
+
+  it('does not take a stopped monitor for lost', () => {
+    assert.match(recover(1, 'c', '--accept-loss'), /perhaps not lost.*--lost a b/)
   })
 
   it('says its plan first, and then makes a quorum of one with every acknowledged write', () => {
     // mon.b hung, and how long mon.c waited for it depends on the machine's load.
-    assert.match(recover(0, 'c', '--accept-loss'), /only mon\.c\.[^]*Nothing has been changed/)
-    recover(0, 'c', '--accept-loss', '--yes')
+    assert.match(
+      recover(0, 'c', '--accept-loss', '--lost', 'a', 'b'),
+      /only mon\.c\.[^]*Nothing has been changed/,
+    )
+    recover(0, 'c', '--accept-loss', '--yes', '--lost', 'a', 'b')
     cluster.start('c')
     assert.equal(cluster.ok(['config-key', 'get', 'last']).trim(), 'acknowledged')
     assert.match(cluster.ok(['mon', 'stat']), / 1 mons /)
@@ -87,13 +98,14 @@ describe('monclave recover after two of three monitors were killed under load', 
         () => `${load.progress()} bytes of history`,
       )
       const left = cluster.names[seed % 3] ?? ''
-      cluster.kill(cluster.names.filter((name) => name !== left))
+      const lost = cluster.names.filter((name) => name !== left)
+      cluster.kill(lost)
       const status = (): string =>
         cluster.ceph(['--admin-daemon', cluster.adminSocket(left), 'mon_status']).stdout
       await until('the end of the quorum', () => status().includes('"state": "probing"'), status)
       cluster.kill(left, 'SIGTERM')
       const began = performance.now()
-      monclave(0, 'recover', '--id', left, '-c', cluster.conf, '--yes')
+      monclave(0, 'recover', '--id', left, '-c', cluster.conf, '--yes', '--lost', ...lost)
       cluster.start(left)
       cluster.ok(['config-key', 'set', 'after', 'yes'])
       const ms = performance.now() - began
@@ -142,7 +154,20 @@ describe('monclave recover with two of five monitors', () => {
     cluster.kill(['a', 'b', 'c', 'e'])
     cluster.start('d')
     assert.match(
-      monclave(0, 'recover', '--id', 'e', '-c', cluster.conf, '--accept-loss', '--yes'),
+      monclave(
+        0,
+        'recover',
+        '--id',
+        'e',
+        '-c',
+        cluster.conf,
+        '--accept-loss',
+        '--yes',
+        '--lost',
+        'a',
+        'b',
+        'c',
+      ),
       /only mon\.e, mon\.d\./,
     )
     cluster.start('e')
@@ -151,14 +176,31 @@ describe('monclave recover with two of five monitors', () => {
   })
 })
 
-describe('monclave recover after `quorum exit`', () => {
+describe('monclave recover with a monitor that the others went on without', () => {
   let cluster: QuorumCluster
-  before(async function () {
+  const refusal = (): string =>
+    monclave(1, 'recover', '--id', 'c', '-c', cluster.conf, '--yes', '--lost', 'a', 'b')
+  beforeEach(async function () {
     if (!haveCeph()) this.skip()
     cluster = startQuorum(PORT + 20, ['ours', 'ours', 'ours'])
     await waitForQuorum(cluster)
   })
-  after(() => cluster.stop())
+  afterEach(() => cluster.stop())
+
+  it('refuses the monitor that was paused', async () => {
+    cluster.ok(['config-key', 'set', 'key', 'old'])
+    cluster.kill('c', 'SIGSTOP')
+    const pause = sleep(10_000)
+    cluster.ok(['config-key', 'set', 'key', 'new'])
+    await pause
+    cluster.kill(['a', 'b'])
+    cluster.kill('c', 'SIGCONT')
+    const status = (): string =>
+      cluster.ceph(['--admin-daemon', cluster.adminSocket('c'), 'mon_status']).stdout
+    await until('the end of the quorum', () => /"state": "(?:probing|electing)"/.test(status()), status)
+    cluster.kill('c', 'SIGTERM')
+    assert.match(refusal(), /on without it\. .*add --accept-loss/)
+  })
 
   it('refuses the monitor that has left, which lacks later writes', () => {
     cluster.ok(['config-key', 'set', 'earlier', 'yes'])
@@ -166,6 +208,6 @@ describe('monclave recover after `quorum exit`', () => {
     cluster.kill('c')
     cluster.ok(['config-key', 'set', 'later', 'yes'])
     cluster.kill(['a', 'b'])
-    assert.match(monclave(1, 'recover', '--id', 'c', '-c', cluster.conf), /add --accept-loss/)
+    assert.match(refusal(), /add --accept-loss/)
   })
 })

@@ -3,10 +3,11 @@
  * what the operator types, and the order of the starts. The operator does what the plan and the health checks say, and then every
  * acknowledged object and file must be there.
  *
- * DRILL_SEEDS="1 2 3" runs these seeds with the oldest and the newest installed release of Ceph.
+ * DRILL_SEEDS="1 2 3" runs these seeds with the oldest and the newest installed release of Ceph. DRILL_EPOCHS is the number
+ * of osdmaps for `many epochs`.
  */
 import assert from 'node:assert/strict'
-import { execFileSync, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -24,7 +25,9 @@ const SETTINGS = [
   'bluestore block size = 3G',
   'mon backup path = $run_dir/backups',
   'mon backup min avail = 0',
-  'paxos propose interval = 0.05',
+  'paxos propose interval = 0.01',
+  'paxos min wait = 0.005',
+  'osd mclock skip benchmark = true',
   'osd mon shutdown timeout = 1',
 ]
 const CHOICES = [
@@ -36,8 +39,12 @@ const CHOICES = [
   '--osd',
   'flags',
   'osd.1 first',
+  'many epochs',
+  'late return',
 ] as const
 type Choice = (typeof CHOICES)[number]
+/** More than running OSDs give, and than an OSD may lag when it boots. */
+const MANY = '50'
 const OSDS = ['0', '1']
 const MDSS = ['x', 'y']
 
@@ -49,10 +56,12 @@ class Drill {
   private readonly daemons: Daemons
   private readonly has: (choice: Choice) => boolean
   private readonly places = ['old', '/0']
+  private withOsd: boolean
   private vault: Vault | undefined
 
   constructor(release: CephRelease, choices: readonly Choice[]) {
     this.has = (choice) => choices.includes(choice)
+    this.withOsd = this.has('--osd')
     this.cluster = startQuorum(
       firstPort(import.meta.filename),
       ['ours'],
@@ -111,6 +120,7 @@ class Drill {
       this.places.push('/1')
     }
     this.client('write', 'new')
+    if (this.has('many epochs')) this.client('epochs', process.env['DRILL_EPOCHS'] ?? MANY)
     await this.vault?.catchUp()
     this.vault?.kill()
   }
@@ -121,17 +131,21 @@ class Drill {
     if (this.has('all down')) {
       for (const id of MDSS) this.daemons.kill('mds', id)
       await this.stopOsds(OSDS)
-    } else if (this.has('--osd')) await this.stopOsds(['0'])
-    const plan = this.restore(this.has('--osd'))
-    if (!this.has('all down') && !this.has('--osd')) assert.match(plan, /^OSDs +[12] of/m)
-    // The monitor may refuse them.
-    if (this.has('flags'))
-      for (let i = 0; i < 10; i++)
-        for (const verb of ['set', 'unset']) this.cluster.ceph(['osd', verb, 'noout'])
+    } else {
+      if (this.has('many epochs')) this.withOsd ||= this.plan(false).includes('add --osd')
+      if (this.withOsd) await this.stopOsds(['0'])
+    }
+    const plan = this.restore(this.withOsd)
+    if (!this.has('all down') && !this.withOsd) assert.match(plan, /^OSDs +[12] of/m)
+    if (this.has('flags')) this.client('flags', '20')
   }
 
   private async startAll(): Promise<void> {
-    const stopped = OSDS.filter((id) => this.has('all down') || this.has(id === '0' ? '--osd' : 'stale OSD'))
+    const isLate = this.has('stale OSD') && this.has('late return')
+    const present = isLate ? ['0'] : OSDS
+    const stopped = present.filter(
+      (id) => this.has('all down') || (id === '0' ? this.withOsd : this.has('stale OSD')),
+    )
     const state = (id: string): string =>
       this.cluster.ceph(['--admin-daemon', this.at(`ceph-osd.${id}.asok`), 'status']).stdout
     const health = (): string => this.ok('health detail')
@@ -144,27 +158,41 @@ class Drill {
       assert.notEqual(spawnSync('rados', args, { encoding: 'utf8', timeout: 5000 }).stdout, 'old')
     }
     const isBehind = (): boolean => health().includes('MON_OSDMAP_OLDER_THAN_OSD')
-    await until('a verdict', () => isBehind() || OSDS.every((id) => state(id).includes('"active"')), health)
+    const areActive = (ids: readonly string[]): boolean => ids.every((id) => state(id).includes('"active"'))
+    const awaitsOnlyLate = (): boolean => isLate && /UNCONFIRMED.*\n +osd\.1\n/.test(health())
+    await until('a verdict', () => isBehind() || awaitsOnlyLate() || areActive(present), health)
     if (isBehind()) {
       this.cluster.kill('a')
       await this.stopOsds(['0'])
       this.restore(true)
       this.daemons.start('osd', '0')
     }
+    if (isLate) {
+      this.ok('config-key rm monclave/unconfirmed')
+      this.client('epochs', MANY)
+      this.daemons.start('osd', '1')
+    }
+    await until('both OSDs', () => areActive(OSDS), health)
     if (this.has('all down')) for (const id of MDSS) this.daemons.start('mds', id)
   }
 
   private restore(withOsd: boolean): string {
+    const plan = this.plan(withOsd, '--yes')
+    assert.match(plan, /is restored/)
+    this.cluster.start('a')
+    return plan
+  }
+
+  private plan(withOsd: boolean, ...flags: readonly string[]): string {
     const args = [
-      ...['restore', '--id', 'a', '-c', this.cluster.conf, '--yes'],
+      ...['restore', '--id', 'a', '-c', this.cluster.conf, ...flags],
       ...(this.vault === undefined ? [] : [this.at('vault'), '--key', this.vault.key]),
       ...(withOsd ? ['--osd', this.at('osd.0')] : []),
       ...(this.has('second rank') && this.has('all down') ? ['--ranks', 'home=2'] : []),
     ]
     const env = { ...process.env, PATH: `${this.cluster.folder}:${process.env['PATH'] ?? ''}` }
-    const plan = execFileSync(MONCLAVE, args, { encoding: 'utf8', env })
-    this.cluster.start('a')
-    return plan
+    const { stdout, stderr } = spawnSync(MONCLAVE, args, { encoding: 'utf8', env })
+    return stdout + stderr
   }
 
   private async stopOsds(ids: readonly string[]): Promise<void> {

@@ -1,11 +1,13 @@
 /** `monclave restore` one step beside the documented path, with the backup and the vault of an earlier release. */
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import { createServer } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { contentsOf } from '../../src/backup/contents.ts'
+import { rightOf } from '../../src/backup/errors.ts'
+import { readManifest, sha256Of } from '../../src/backup/make/manifest.ts'
 import { inScope } from '../../src/backup/scope.ts'
 import { KV_PREFIX } from '../../src/service/kv/state.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
@@ -18,6 +20,38 @@ import { firstPort } from './ports.ts'
 
 const PORT = firstPort(import.meta.filename)
 const OTHER = '11111111-2222-4333-8444-555555555555'
+
+const filesOf = (path: string): readonly string[] =>
+  fs.readdirSync(path, { recursive: true, encoding: 'utf8' }).sort()
+
+/** The system calls of a command, as `sync PATH` and `rename FROM TO`; writes as strace prints them. */
+const syncsOf = (log: string, command: readonly string[]): readonly string[] => {
+  execFileSync('strace', [
+    '-fy',
+    '--seccomp-bpf',
+    '-o',
+    log,
+    '-e',
+    'trace=/^(f(data)?sync|rename.*|writev?)$',
+    ...command,
+  ])
+  return fs
+    .readFileSync(log, 'utf8')
+    .replace(/^\d+ +f\w*sync\(\d+<(.*?)>.*/gm, 'sync $1')
+    .replace(/^\d+ +rename.*?"(.*?)".*?"(.*?)".*/gm, 'rename $1 $2')
+    .split('\n')
+}
+
+const assertDurable = (calls: readonly string[], path: string): void => {
+  const renamed = calls.findIndex((call) => call.startsWith('rename') && call.endsWith(` ${path}`))
+  const from = calls[renamed]?.split(' ')[1] ?? assert.fail(`nothing was renamed to ${path}`)
+  const names = ['', ...(fs.statSync(path).isDirectory() ? filesOf(path) : [])]
+  assert.deepEqual(
+    names.filter((name) => !calls.slice(0, renamed).includes(`sync ${join(from, name)}`)),
+    [],
+  )
+  assert.ok(calls.includes(`sync ${dirname(path)}`, renamed))
+}
 
 describe('monclave restore', () => {
   let root: string
@@ -37,8 +71,6 @@ describe('monclave restore', () => {
       const values = new Map([...store.range(KV_PREFIX)].map(([key, value]) => [key, value.toString()]))
       return { ...contentsOf(store), values, osdmaps: [...store.keys('osdmap', 'full_')].join() }
     })
-  const filesOf = (path: string): readonly string[] =>
-    fs.readdirSync(path, { recursive: true, encoding: 'utf8' }).sort()
   /** Commits to the write-ahead log of a store. */
   const append = (store: string): Promise<void> =>
     inScope(async ({ open }) => {
@@ -111,7 +143,7 @@ describe('monclave restore', () => {
   it('gives no number twice, and warns of the newer store in place', async () => {
     restore(0, backup)
     const first = await restored()
-    const said = restore(0, backup)
+    const said = restore(0, backup, '--accept-loss')
     const second = await restored()
     assert.ok(second.maxGlobalId >= first.maxGlobalId + 1_000_000n)
     assert.ok((second.fsMap?.epoch ?? 0) >= (first.fsMap?.epoch ?? Infinity) + 10_000)
@@ -141,6 +173,38 @@ describe('monclave restore', () => {
       assert.match(restore(1, backup), /write-ahead log is damaged.*--accept-loss/)
     }
     assert.match(restore(0, backup, '--accept-loss'), /made 2026-12-28T18:05:2/)
+  })
+
+  it('takes a log that ends within a commit if the manifest proves that it was copied so', async () => {
+    await append(join(backup, 'store.db'))
+    const log = filesOf(backup).findLast((name) => name.endsWith('.log')) ?? ''
+    fs.truncateSync(join(backup, log), 200)
+    const proof = { files: { [log]: 200 }, sha256: { [log]: await sha256Of(join(backup, log)) } }
+    fs.writeFileSync(
+      join(backup, 'backup.json'),
+      JSON.stringify({ ...rightOf(await readManifest(backup)), ...proof }),
+    )
+    restore(0, backup)
+    fs.writeFileSync(join(backup, log), Buffer.alloc(200))
+    assert.match(restore(1, backup), /its checksum differs/)
+  })
+
+  it('syncs every file before it renames the directory, and the parent before it reports success', function () {
+    if (spawnSync('strace', ['-V']).status !== 0) this.skip()
+    const calls = syncsOf(at('calls'), [MONCLAVE, ...command(), backup])
+    assertDurable(calls, at('mon/a'))
+    assert.ok(
+      calls.lastIndexOf(`sync ${at('mon')}`) < calls.findIndex((call) => call.includes('is restored')),
+    )
+  })
+
+  it('has backups and vaults that were synced likewise', function () {
+    if (spawnSync('strace', ['-V']).status !== 0) this.skip()
+    const writer = join(import.meta.dirname, '../backup/write-once.ts')
+    const calls = syncsOf(at('calls'), [process.execPath, '--import=tsx', writer, backup, at('new')])
+    for (const name of ['backups/a-1970-01-01T00-00-00.000Z', 'vault/object'])
+      assertDurable(calls, at(`new/${name}`))
+    for (const parent of [root, at('new')]) assert.ok(calls.includes(`sync ${parent}`), parent)
   })
 
   it('gives the directory to the owner of its parent, also if root has fetched the backup', () => {

@@ -12,6 +12,8 @@ const PORT = firstPort(import.meta.filename)
 const MONCLAVE = resolve(import.meta.dirname, '../../bin/monclave')
 const GROUPS = 4
 const SETTINGS = [
+  'paxos propose interval = 0.01',
+  'paxos min wait = 0.005',
   ...DAEMON_SETTINGS,
   'mon backup path = $run_dir/backups',
   'osd pool default pg autoscale mode = off',
@@ -72,7 +74,7 @@ describe('a cluster that loses its only monitor', function () {
     assert.equal(plan.status, 0, plan.text)
     assert.match(plan.text, /these newer pools: newer\n/)
     assert.match(plan.text, /Nothing has been changed/)
-    const { status, text } = restore(...osd, '--yes')
+    const { status, text } = restore(...osd, '--yes', '--accept-loss')
     assert.equal(status, 0, text)
     assert.equal(
       readdirSync(cluster.folder).filter((name) => name.startsWith(`${basename(folder)}.before-`)).length,
@@ -88,7 +90,7 @@ describe('a cluster that loses its only monitor', function () {
   it('changes no osdmap if no OSD was read, so that the newer pools stay', async () => {
     cluster.kill('a')
     daemons.kill('osd', '0', 'SIGSTOP')
-    const { status, text } = restore('--yes')
+    const { status, text } = restore('--yes', '--accept-loss')
     daemons.kill('osd', '0', 'SIGCONT')
     assert.equal(status, 0, text)
     cluster.start('a')
@@ -99,6 +101,25 @@ describe('a cluster that loses its only monitor', function () {
     const socket = join(cluster.folder, 'ceph-osd.0.asok')
     const status0 = execFileSync('ceph', ['--admin-daemon', socket, 'status'], { encoding: 'utf8' })
     assert.equal((JSON.parse(status0) as { num_pgs: number }).num_pgs, 2 * GROUPS)
+  })
+
+  it('keeps that OSD down after an override, when its epoch has been overtaken', async () => {
+    cluster.kill('a')
+    daemons.kill('osd', '0', 'SIGTERM')
+    await daemons.ended('osd', '0')
+    cluster.start('a')
+    cluster.ok(['config-key', 'rm', 'monclave/unconfirmed'])
+    execFileSync('/usr/bin/python3', [
+      join(import.meta.dirname, 'drill-client.py'),
+      cluster.conf,
+      'epochs',
+      '80',
+    ])
+    daemons.start('osd', '0')
+    const log = (): string => cluster.ok(['log', 'last'])
+    await until('the refusal', () => log().includes('osd.0 may not boot'), log, 40_000)
+    const status = cluster.ok(['--admin-daemon', join(cluster.folder, 'ceph-osd.0.asok'), 'status'])
+    assert.match(status, new RegExp(`"booting"[^]*"num_pgs": ${2 * GROUPS}`))
   })
 
   it('can start Ceph’s own monitor from a copy of the backup', async () => {

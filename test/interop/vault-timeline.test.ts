@@ -39,7 +39,8 @@ describe('a vault of a cluster that is set back by a restore', () => {
     await vault.catchUp()
     cluster.kill('a')
     cpSync(cluster.dataFolder('a'), `${place}.abandoned`, { recursive: true })
-    plan = restore(0, '--yes')
+    plan = restore(1, '--yes')
+    restore(0, '--yes', '--accept-loss')
     cluster.start('a')
     ok('auth add client.other')
     await vault.catchUp()
@@ -50,8 +51,8 @@ describe('a vault of a cluster that is set back by a restore', () => {
     cluster.stop()
   })
 
-  it('had a newer store in place, as the plan said', () => {
-    assert.match(plan, /^WARNING .* is \d+ commits newer than the backup/m)
+  it('needed consent to replace the newer store', () => {
+    assert.match(plan, /^WARNING .* is \d+ commits newer than the backup[^]*add --accept-loss/m)
   })
 
   it('lets no second vault into its directory', () => {
@@ -77,7 +78,7 @@ describe('a vault of a cluster that is set back by a restore', () => {
   })
 
   it('brings back the timeline before the mistake, and follows the one that begins there', async () => {
-    restore(0, place, '--key', vault.key, '--timeline', '1', '--yes')
+    restore(0, place, '--key', vault.key, '--timeline', '1', '--yes', '--accept-loss')
     cluster.start('a')
     assert.deepEqual(ok('auth ls').match(/client\.(?:late|revoked|other)/g), ['client.late'])
     ok('auth add client.newest')

@@ -29,8 +29,15 @@ const turnAt = (
   backup: BackupState,
   changes: Readonly<Record<string, string>> = {},
   phase = 'leader',
+  filesystems = new Map<bigint, unknown>(),
 ): BackupTurn => {
-  const state = { backup, phase, monmap: EMPTY_MON_MAP, config: { options: optionsWith(changes) } }
+  const state = {
+    backup,
+    phase,
+    services: { mdsmap: { map: { filesystems } } },
+    monmap: EMPTY_MON_MAP,
+    config: { options: optionsWith(changes) },
+  }
   return new Turn(state as unknown as MonitorState, stampAt(now))
 }
 
@@ -54,6 +61,15 @@ describe('scheduled backups', () => {
     assert.deepEqual(scheduled(START + HOUR - 1, made), [])
     assert.deepEqual(scheduled(START + HOUR, made), ['one, clean'])
     assert.deepEqual(scheduled(START, NO_BACKUPS, { mon_backup_interval: '0' }), [])
+  })
+
+  it('are made once when the ranks of a file system change', () => {
+    const filesystems = new Map([[1n, { mdsMap: { fsName: 'home', in: new Set([0, 1]) } }]])
+    const turn = turnAt(START, { ...NO_BACKUPS, newestMs: START, ranks: 'home=1' }, {}, 'peon', filesystems)
+    scheduleBackups(turn)
+    backupEnded(turn, OUTCOME)
+    scheduleBackups(turn)
+    assert.deepEqual([orders(turn), turn.state.backup.ranks], [['one, clean'], 'home=2'])
   })
 
   it('are made after the clock was set back', () => {
@@ -100,7 +116,13 @@ describe('commands for backups', () => {
       [1, 0, '{\n    "path": "/b/1",\n    "bytes": 5\n}\n'],
       [2, -5, '/b: gone'],
     ])
-    assert.deepEqual(turn.state.backup, { ...NO_BACKUPS, newestMs: START, triedMs: START, cleanedMs: START })
+    assert.deepEqual(turn.state.backup, {
+      ...NO_BACKUPS,
+      newestMs: START,
+      triedMs: START,
+      cleanedMs: START,
+      ranks: '',
+    })
   })
 
   it('are refused when too many wait', () => {

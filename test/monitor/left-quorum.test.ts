@@ -34,7 +34,7 @@ describe('the survivor of three monitors', () => {
     const facts = { name: 'z', version: 1n, osdmapEpoch: 1, osdsEpoch: 0, left, others }
     return {
       confirmedMs: left?.confirmedMs ?? 0,
-      refusal: whyNot(facts, { lost: [], acceptLoss: false }) ?? 'none',
+      refusal: whyNot(facts, { lost: ['x', 'y'], acceptLoss: false }) ?? 'none',
     }
   }
 

@@ -66,6 +66,11 @@ describe('a download', function () {
     assert.deepEqual(await fetchUrl(`http://127.0.0.1:${direct}/`), E.right(Buffer.from('direct')))
   })
 
+  it('has a User-Agent', async () => {
+    const port = await serve(({ headers }, response) => response.end(headers['user-agent']))
+    assert.deepEqual(await fetchUrl(`http://127.0.0.1:${port}/`), E.right(Buffer.from('monclave')))
+  })
+
   it('over HTTPS goes through a tunnel of the proxy, and checks the certificate of the server', async () => {
     const tls = { key: readFileSync('test/fixture/tls/localhost.key'), cert: readFileSync(CERTIFICATE) }
     const mirror = await listen(createSecureServer(tls, (_request, response) => response.end('over TLS')))
@@ -196,7 +201,11 @@ describe('the proxy for a URL', () => {
       assert.ok(isDirect('https://repo.example.org/', list), list)
     for (const list of ['', 'ample.org', 'example.org:80', 'org.example', 'a.repo.example.org'])
       assert.ok(!isDirect('https://repo.example.org/', list), list)
-    assert.ok(isDirect('http://[::1]:8080/', '[::1]'))
+    for (const list of ['[::1]', '::1', '0:0::1', '::/64'])
+      assert.ok(isDirect('http://[::1]:8080/', list), list)
+    assert.ok(isDirect('http://192.0.2.200/', 'x,192.0.2.128/25'))
+    for (const list of ['192.0.2.0/25', '192.0.2.200/33', '::/0', '/8'])
+      assert.ok(!isDirect('http://192.0.2.200/', list), list)
   })
 })
 

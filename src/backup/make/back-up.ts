@@ -16,9 +16,10 @@ import { dirname, join } from 'node:path'
 import { printKeyring } from '../../auth/keyring.ts'
 import type { BackupOrder, BackupOutcome, KeepRules } from '../../monitor/backup/state.ts'
 import { describeStoreError } from '../../store/kv.ts'
+import { openKv } from '../../node/open-kv.ts'
 import type { MonitorSetup } from '../../node/setup.ts'
 import { describeSystemError } from '../../node/os/system-error.ts'
-import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync } from '../files.ts'
+import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, syncTree } from '../files.ts'
 import { backupName, backupsOf, keptOf } from './keep.ts'
 import { backupsIn, type Described, filesIn, MANIFEST, type Manifest, sha256Of } from './manifest.ts'
 
@@ -39,7 +40,7 @@ const NOTHING: BackupOutcome = {
 
 /** Never rejects: a failure is part of the outcome. */
 export const backUp = async (setup: Setup, order: BackupOrder, now: number): Promise<BackupOutcome> => {
-  const { folder, make, keep } = order
+  const { folder, make, keep, ranks = '' } = order
   const failedWith =
     (known: BackupOutcome) =>
     (why: string): BackupOutcome => ({ ...known, failure: `${folder}: ${why}` })
@@ -48,9 +49,11 @@ export const backUp = async (setup: Setup, order: BackupOrder, now: number): Pro
     return ownBackups(setup, folder)
   })()
   if (E.isLeft(before)) return failedWith(NOTHING)(before.left)
-  const newestMs = before.right.find(({ madeMs }) => madeMs <= now)?.madeMs
+  const newest = before.right.find(({ madeMs }) => madeMs <= now)
+  const newestMs = newest?.madeMs
+  const hasOtherRanks = (newest?.manifest.ranks ?? '') !== ranks
   let outcome: BackupOutcome = { ...NOTHING, newestMs }
-  if (make !== undefined && (newestMs === undefined || newestMs <= make.unlessSinceMs)) {
+  if (make !== undefined && (newestMs === undefined || newestMs <= make.unlessSinceMs || hasOtherRanks)) {
     const made = await makeBackup(setup, order, now)()
     if (E.isLeft(made)) return failedWith(outcome)(made.left)
     outcome = { ...outcome, made: made.right, newestMs: now }
@@ -70,7 +73,7 @@ const disk = <A>(run: () => Promise<A>): TE.TaskEither<string, A> => TE.tryCatch
 
 const makeBackup = (
   setup: Setup,
-  { folder, availMin }: BackupOrder,
+  { folder, availMin, ranks = '' }: BackupOrder,
   now: number,
 ): TE.TaskEither<string, Made> => {
   const monitor = setup.options.identity.id
@@ -82,7 +85,8 @@ const makeBackup = (
     TE.flatMapEither(enoughOf(availMin)),
     TE.flatMap(() => disk(() => fs.mkdir(unfinished, { mode: DIRECTORY_MODE }))),
     TE.flatMap(() => TE.mapLeft(describeStoreError)(setup.kv.checkpoint(join(unfinished, 'store.db')))),
-    TE.flatMap(() => disk(() => finish(setup, unfinished, path, now))),
+    TE.flatMap(() => checkOpens(join(unfinished, 'store.db'))),
+    TE.flatMap(() => disk(() => finish(setup, unfinished, path, now, ranks))),
     TE.orElse((why) =>
       pipe(
         disk(() => fs.rm(unfinished, { recursive: true, force: true })),
@@ -91,6 +95,14 @@ const makeBackup = (
     ),
   )
 }
+
+/** A checkpoint that lacks its MANIFEST or a table must not displace a good backup. */
+const checkOpens = (store: string): TE.TaskEither<string, void> =>
+  pipe(
+    openKv(store, { create: false, readOnly: true }),
+    TE.flatMap((kv) => kv.close),
+    TE.mapLeft(describeStoreError),
+  )
 
 type Made = NonNullable<BackupOutcome['made']>
 
@@ -114,7 +126,13 @@ const enoughOf =
   }
 
 /** Adds the files beside the store, and gives the folder its name. */
-const finish = async (setup: Setup, unfinished: string, path: string, now: number): Promise<Made> => {
+const finish = async (
+  setup: Setup,
+  unfinished: string,
+  path: string,
+  now: number,
+  ranks: string,
+): Promise<Made> => {
   await copyFiles(setup, unfinished)
   const files: Manifest['files'] = {}
   const sha256: Manifest['sha256'] = {}
@@ -128,11 +146,13 @@ const finish = async (setup: Setup, unfinished: string, path: string, now: numbe
     fsid: setup.monmap.fsid,
     made: new Date(now).toISOString(),
     sequence: (newest?.manifest.sequence ?? 0) + 1,
+    ranks,
     files,
     sha256,
   }
   await write(join(unfinished, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
-  await sync(unfinished)
+  // RocksDB before 9.4 may link a log that is not synced (github.com/facebook/rocksdb/pull/12731).
+  await syncTree(unfinished)
   await fs.rename(unfinished, path)
   await sync(dirname(path))
   return { path, bytes: Object.values(files).reduce((sum, bytes) => sum + bytes, 0) }

@@ -26,7 +26,7 @@ import { StoreView } from '../../store/view.ts'
 import { isListening } from '../alive.ts'
 import { checkedContents } from '../contents.ts'
 import { rightOf, type Say } from '../errors.ts'
-import { asideName, giveTo, sync } from '../files.ts'
+import { asideName, giveTo, sync, syncTree } from '../files.ts'
 import { checkCluster, examine, type Order, type Setting, settingOf } from '../preflight.ts'
 import { renew } from '../renew.ts'
 import { inScope } from '../scope.ts'
@@ -104,6 +104,7 @@ const withStore = async (kv: Kv, setting: Setting, order: RecoverOrder): Promise
   )
   if (!order.yes) return NOT_AGREED
   rightOf(await kv.checkpoint(copy)(), describeStoreError)
+  await syncTree(copy)
   await sync(dirname(copy))
   // Its osdmap must not overwrite one of a history that replaces the store's.
   const first = accepted.filter(({ prefix }) => prefix !== 'osdmap' || findings.history.keptTo !== undefined)

@@ -20,6 +20,8 @@ import { now } from '../../node/os/clock.ts'
 import { closeFolder } from '../../node/os/private-folder.ts'
 import { systemError } from '../../node/os/system-error.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
+import { KV_PREFIX } from '../../service/kv/state.ts'
+import { UNCONFIRMED } from '../../service/osdmap/restored.ts'
 import { StoreView } from '../../store/view.ts'
 import { livingOf } from '../alive.ts'
 import { contentsOf, contentsText } from '../contents.ts'
@@ -28,7 +30,7 @@ import { asideName, DIRECTORY_MODE, giveTo, makeDirectory, type Owner, sync, syn
 import { checkCluster, examine, type Order, type Origin, type Setting, settingOf } from '../preflight.ts'
 import { renew, type Renewal } from '../renew.ts'
 import { inScope } from '../scope.ts'
-import { NOT_AGREED, printRows, type Row, timeOf } from '../text.ts'
+import { NOT_AGREED, printRows, timeOf } from '../text.ts'
 import { lineageOf } from '../timeline.ts'
 import { extractBackup, isOfEngine } from './engine-backup.ts'
 import { directorySource, findBackup, type Source, vaultSource } from './source.ts'
@@ -59,7 +61,9 @@ export const restore = (given: string | undefined, order: RestoreOrder, say: Say
     const present = await readPresent(setting, target)
     const further = await checkCluster(setting, source, present?.contents.monmap)
     await checkTarget(setting, target, monmap, present)
-    const findings = await examine(setting, source)
+    const later = [...source.later, ...(present === undefined ? [] : [present.store])]
+    const findings = await examine(setting, source, later)
+    const newer = present && newerText(present, source)
     const aside = existsSync(target) ? asideName(target) : undefined
     const owner = ownerOf(target, source)
     const age = `${timeOf(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
@@ -69,7 +73,7 @@ export const restore = (given: string | undefined, order: RestoreOrder, say: Say
         ['contents', contentsText(source.contents)],
         ...findings.rows,
         ['lost', `changes to keys, settings and file systems since ${timeOf(source.madeMs)}`],
-        ...(present === undefined ? [] : newerRows(present, source)),
+        ...(newer === undefined ? [] : [['WARNING', newer] as const]),
         ['monitors', monitorsText(order.id, monmap)],
         [
           'directory',
@@ -79,7 +83,10 @@ export const restore = (given: string | undefined, order: RestoreOrder, say: Say
       ]),
     )
     if (!order.yes) return NOT_AGREED
-    const later = [...source.later, ...(present === undefined ? [] : [present.store])]
+    if (newer !== undefined && !order.acceptLoss && !isUnconfirmed(present))
+      throw new Error(
+        `${target} has a newer store, and nothing has been changed. To replace it, add --accept-loss`,
+      )
     const renewal = {
       ...findings,
       names: [order.id],
@@ -163,19 +170,18 @@ const checkTarget = async (
   if (existsSync(lock) && !scope.lock(lock)) throw new Error(`a monitor runs in ${target}: stop it first`)
 }
 
-const newerRows = (present: Origin, { store }: Source): readonly Row[] => {
+/** The result of a restore that has not come into service, and that is repeated with --osd. */
+const isUnconfirmed = (present: Origin | undefined): boolean =>
+  present?.store.has(KV_PREFIX, UNCONFIRMED) === true
+
+const newerText = (present: Origin, { store }: Source): string | undefined => {
   const ahead = present.store.u64(PAXOS_PREFIX, 'last_committed') - store.u64(PAXOS_PREFIX, 'last_committed')
-  if (ahead <= 0n) return []
+  if (ahead <= 0n) return undefined
   const how =
     lineageOf(present.store).join() === lineageOf(store).join()
       ? `${ahead} commits newer than the backup`
       : 'of a newer timeline than the backup'
-  return [
-    [
-      'WARNING',
-      `the store in ${present.name} is ${how}. To keep its changes, start it, or use \`monclave recover\``,
-    ],
-  ]
+  return `the store in ${present.name} is ${how}. To keep its changes, start it, or use \`monclave recover\``
 }
 
 const monitorsText = (monitor: string, monmap: MonMap): string => {

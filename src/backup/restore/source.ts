@@ -76,8 +76,8 @@ const checkKeyring = async ({ options }: Setting, path: string): Promise<void> =
     throw new Error(`${own} is missing or damaged: put a keyring with the key of mon. there`)
 }
 
-const openStore = ({ scope, order, say }: Setting, store: string) =>
-  scope.open(store, { isStrict: true }).catch(async (error: unknown) => {
+const openStore = ({ scope, order, say }: Setting, store: string, isStrict: boolean) =>
+  scope.open(store, { isStrict }).catch(async (error: unknown) => {
     const kv = await scope.open(store)
     const why = `the write-ahead log is damaged, and the commits after that point are lost: ${messageOf(error)}`
     if (!order.acceptLoss) throw new Error(`${why}. To go on without them, add --accept-loss`)
@@ -91,7 +91,9 @@ export const directorySource = async (setting: Setting, given: string): Promise<
   const manifest = existsSync(join(path, MANIFEST)) ? rightOf(await readManifest(path)) : undefined
   if (manifest !== undefined) await checkFiles(path, manifest)
   await checkKeyring(setting, path)
-  const store = StoreView.over((await openStore(setting, join(path, STORE))).disk)
+  // The log of a checkpoint may end within a commit that began after it (github.com/facebook/rocksdb/pull/12671).
+  const isStrict = manifest?.sha256 === undefined
+  const store = StoreView.over((await openStore(setting, join(path, STORE), isStrict)).disk)
   const contents = checkedContents(store, path)
   // The times of files are those of the last copy. A store is at least as new as its maps.
   const mappedMs = Math.max(msOfUtime(contents.osdmap.modified), msOfUtime(contents.monmap.lastChanged))

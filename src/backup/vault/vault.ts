@@ -2,6 +2,7 @@
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import * as E from 'fp-ts/lib/Either.js'
 import { readFile, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { entryOf, keyMapOf } from '../../auth/entity-auth.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
 import { parseKeyring, printKeyring } from '../../auth/keyring.ts'
@@ -12,9 +13,11 @@ import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { now } from '../../node/os/clock.ts'
 import { contentsOf, contentsText } from '../contents.ts'
 import { rightOf, type Say } from '../errors.ts'
+import { sync } from '../files.ts'
 import { timeOf } from '../text.ts'
 import { ChainWriter } from './chain.ts'
 import { Follower } from './follow.ts'
+import { withLockObject } from './lock-object.ts'
 import { isBucket, placeAt } from './place.ts'
 import { type Opening, readVault } from './read.ts'
 
@@ -23,6 +26,7 @@ export const makeKey = async (file: string): Promise<string> => {
   const identity = await generateX25519Identity()
   const recipient = await identityToRecipient(identity)
   await writeFile(file, `# public key: ${recipient}\n${identity}\n`, { flag: 'wx', mode: 0o600, flush: true })
+  await sync(dirname(file))
   return recipient
 }
 
@@ -38,7 +42,8 @@ export const runVault = async (
   { recipient, keyring: file, name, ...config }: RunOrder,
   say: Say,
 ): Promise<never> => {
-  const place = await placeAt(where, process.env)
+  const found = await placeAt(where, process.env)
+  const place = isBucket(where) ? withLockObject(found, name) : found
   const writer = new ChainWriter(place, recipient)
   const { options, conf } = rightOf(
     loadOptions({ ...config, id: 'admin', settings: [], problems: [] }, process.env, 'client'),

@@ -42,11 +42,21 @@ export const scheduleBackups = (turn: Turn<'backup'>): void => {
   const { backupMs, cleanupMs } = intervalsOf(turn.state)
   // A monitor outside the quorum may lack the newest writes.
   const isMember = phase === 'leader' || phase === 'peon'
-  if (isMember && backupMs > 0 && isDue(backup, turn.now, backupMs))
+  if (
+    isMember &&
+    backupMs > 0 &&
+    (isDue(backup, turn.now, backupMs) || ranksOf(turn.state) !== (backup.ranks ?? ''))
+  )
     add(turn, { work: 'scheduled', asker: undefined })
   else if (cleanupMs > 0 && turn.now >= (backup.cleanedMs ?? 0) + cleanupMs)
     add(turn, { work: 'cleanup', asker: undefined })
 }
+
+/** OSDs cannot tell a restore of these, and an fsmap that lacks a rank loses its files. */
+const ranksOf = ({ services }: MonitorState): string =>
+  [...services.mdsmap.map.filesystems.values()]
+    .map(({ mdsMap }) => `${mdsMap.fsName}=${mdsMap.in.size}`)
+    .join(' ')
 
 const isDue = ({ newestMs, triedMs, failure }: BackupState, now: number, intervalMs: number): boolean => {
   const ageMs = now - ((failure === undefined ? newestMs : triedMs) ?? 0)
@@ -62,7 +72,8 @@ const add = (turn: Turn<'backup'>, job: BackupJob): void => {
 
 const begin = (turn: Turn<'backup'>, { work }: BackupJob): void => {
   const { backup } = turn.state
-  if (work !== 'cleanup') turn.update({ backup: { ...backup, triedMs: turn.now } })
+  if (work !== 'cleanup')
+    turn.update({ backup: { ...backup, triedMs: turn.now, ranks: ranksOf(turn.state) } })
   turn.emit({ _tag: 'Maintain', chore: orderOf(turn, work) })
 }
 
@@ -78,6 +89,7 @@ const orderOf = ({ state, now }: Turn, work: BackupWork): BackupOrder => {
     folder: options.string('mon_backup_path'),
     make:
       work === 'cleanup' ? undefined : { unlessSinceMs: work === 'scheduled' ? now - backupMs : Infinity },
+    ranks: ranksOf(state),
     availMin: options.int('mon_backup_min_avail'),
     keep: work === 'cleanup' || (work === 'scheduled' && cleanupMs === 0) ? keep : undefined,
   }

@@ -18,6 +18,8 @@ export interface BackupJob {
 export interface BackupState extends BackupHealth {
   /** For `monclave recover`: rank → when the last ping was sent that it answered in this monitor's election epoch. */
   readonly answeredMs?: ReadonlyMap<number, number>
+  /** Those of the last order that makes a backup. */
+  readonly ranks?: string
   /** The first one is under way. */
   readonly jobs: readonly BackupJob[]
   /** When old backups were last removed, in ms since 1970. */
@@ -44,6 +46,8 @@ export interface BackupOrder {
   readonly folder: string
   /** Makes a backup, unless there is one from after this time; in ms since 1970. */
   readonly make: { readonly unlessSinceMs: number } | undefined
+  /** The file systems and their numbers of ranks, as `home=2`. A backup with others does not count as recent. */
+  readonly ranks?: string
   /** No backup is made if only so many percent of the disk are free. */
   readonly availMin: number
   /** Removes the other backups afterwards. */

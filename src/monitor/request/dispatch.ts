@@ -11,6 +11,7 @@ import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import { SYNC_OP } from '../../message/mon-sync.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
 import { MESSAGE_RULES, messageRefusal } from '../../service/message-access.ts'
+import { epochsShownTo } from '../../service/osdmap/restored.ts'
 import { handleProbe } from '../quorum/bootstrap.ts'
 import { handleCommand, resumeCommand } from '../command/command.ts'
 import { handleElection } from '../quorum/election-message.ts'
@@ -122,7 +123,9 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
     return
   }
   if (waitsToRead(turn, request, readableFor(request, service))) return
-  const { lastCommitted, firstCommitted } = turn.state.services[service]
+  const epochs = turn.state.services[service]
+  const { lastCommitted, firstCommitted } =
+    service === 'osdmap' ? epochsShownTo(turn.state, session, epochs) : epochs
   turn.send(
     session.id,
     {

@@ -106,7 +106,7 @@ const grow = (progress: Progress, fs: Filesystem): Progress => {
   if (standby === undefined) return progress
   const text =
     `daemon mds.${standby.name} assigned to filesystem ${mdsMap.fsName} as rank ${rank}` +
-    ` (steadyMs has ${mdsMap.in.size + 1} ranks)`
+    ` (now has ${mdsMap.in.size + 1} ranks)`
   return said(progress, withFsMap(progress.pendings, promote(map, standby.gid, fscid, rank)), text)
 }
 

@@ -3,6 +3,8 @@
  *
  *   monclave/unconfirmed          no osdmap is made: it could get the epoch of another one that only OSDs have
  *   monclave/unconfirmed/osd.N    this OSD has not yet reported an epoch that the store has
+ *   monclave/absent/osd.N         nor has this one, and osdmaps are made without it; the value is the last epoch of the old timeline.
+ *                                 It gets no maps until it reports that epoch or an earlier one: a later one is not this store's.
  *   monclave/held/osd.N           this OSD gets no maps, and so does not boot; the value is the first epoch after the gap
  *
  * An OSD that skips epochs assumes that all PGs were clean in them, as monitors trim no others. After a gap that a restore has
@@ -11,16 +13,19 @@
  * Source: spec/MonRestore.tla; ceph src/osd/OSD.cc OSD::_preboot, OSD::handle_osd_map.
  */
 import { listOf } from '../../base/text.ts'
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { OptionsView } from '../../config/view.ts'
-import { osdExists, osdIsDestroyed } from '../../map/osd-map/osd-map.ts'
+import { osdExists, osdIsDestroyed, osdOf } from '../../map/osd-map/osd-map.ts'
 import type { StoreView } from '../../store/view.ts'
-import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
+import type { Committed } from '../committed.ts'
+import type { Context, ServicePendings, Session, UpdateResult } from '../contract.ts'
 import { KV_PREFIX, withChanges } from '../kv/state.ts'
 import { parseOsdId } from './osd/osd-id.ts'
 
 export const UNCONFIRMED = 'monclave/unconfirmed'
 export const AWAITED = `${UNCONFIRMED}/osd.`
+export const ABSENT = 'monclave/absent/osd.'
 export const HELD = 'monclave/held/osd.'
 
 /** A restore raises the epoch of the monmap by at least this, so other clusters need not look for the keys. */
@@ -33,6 +38,32 @@ type Stored = Pick<Context, 'store' | 'monmap'>
 export const isMarked = ({ store, monmap }: Stored, key: string): boolean =>
   monmap.epoch >= RESTORED_EPOCH_MIN && store.has(KV_PREFIX, key)
 
+const epochAt = (store: StoreView, key: string): number => Number(store.get(KV_PREFIX, key)?.toString())
+
+/** The mark of an OSD that may have maps of the abandoned timeline, and the last epoch that both timelines share. */
+export const forkOf = (
+  stored: Stored,
+  osd: number | bigint,
+): { readonly key: string; readonly epoch: number } | undefined => {
+  if (stored.monmap.epoch < RESTORED_EPOCH_MIN) return undefined
+  // After an override, it takes a tick until the awaited OSDs are marked as absent.
+  const kinds = isMarked(stored, UNCONFIRMED) ? [ABSENT] : [ABSENT, AWAITED]
+  const key = kinds.map((kind) => `${kind}${osd}`).find((one) => isMarked(stored, one))
+  return key === undefined ? undefined : { key, epoch: epochAt(stored.store, key) }
+}
+
+type Peer = Pick<Session, 'peerType' | 'num'>
+
+const isAbsent = (stored: Stored, { peerType, num }: Peer): boolean =>
+  peerType === ENTITY_TYPE.osd && forkOf(stored, num) !== undefined
+
+export const getsNoMaps = (stored: Stored, peer: Peer): boolean =>
+  isAbsent(stored, peer) || (peer.peerType === ENTITY_TYPE.osd && isMarked(stored, `${HELD}${peer.num}`))
+
+/** An OSD that is far behind asks for maps before it boots. An absent one must report its own epoch first, so it is told of none. */
+export const epochsShownTo = (stored: Stored, peer: Peer, epochs: Committed): Committed =>
+  isAbsent(stored, peer) ? { firstCommitted: 1n, lastCommitted: 1n } : epochs
+
 /** The first `max` OSDs that have a key of this kind. */
 export const markedOsds = (store: StoreView, kind: string, max: number): readonly number[] => {
   const osds: number[] = []
@@ -44,7 +75,7 @@ export const markedOsds = (store: StoreView, kind: string, max: number): readonl
 export const acceptedOsds = (options: OptionsView): ReadonlySet<ReturnType<typeof parseOsdId>> =>
   new Set(listOf(options.string('monclave_accept_older_osdmap')).map(parseOsdId))
 
-/** On the leader, at each tick: removes the keys that are no longer needed. */
+/** On the leader, at each tick: removes the keys that are no longer needed. Source: spec/MonRestore.tla Override. */
 export const releaseMarks = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { store, monmap, committed, options } = context
   if (monmap.epoch < RESTORED_EPOCH_MIN) return undefined
@@ -52,23 +83,32 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
   const isWaiting = isMarked(context, UNCONFIRMED)
   const accepted = acceptedOsds(options)
   const awaited = markedOsds(store, AWAITED, PER_TICK_MAX)
+  const isGone = (osd: number): boolean => !osdExists(map, osd) || osdIsDestroyed(map, osd)
   // Maps are trimmed only after all PGs were clean.
-  const isFree = (osd: number): boolean =>
-    !osdExists(map, osd) ||
-    osdIsDestroyed(map, osd) ||
-    firstCommitted > Number(store.get(KV_PREFIX, `${HELD}${osd}`)?.toString())
+  const isFree = (osd: number): boolean => isGone(osd) || firstCommitted > epochAt(store, `${HELD}${osd}`)
+  // An OSD that was never up has no map, and reports nothing before it gets one.
+  const absent = (isWaiting ? [] : awaited).filter(
+    (osd) =>
+      !isGone(osd) &&
+      !accepted.has(osd) &&
+      osdOf(map, osd).info.upFrom > 0 &&
+      !isMarked(context, `${ABSENT}${osd}`),
+  )
   const keys = [
     ...(isWaiting && awaited.length === 0 ? [UNCONFIRMED] : []),
     ...awaited.filter((osd) => !isWaiting || accepted.has(osd)).map((osd) => `${AWAITED}${osd}`),
+    ...[...accepted, ...markedOsds(store, ABSENT, PER_TICK_MAX).filter(isGone)].flatMap((osd) =>
+      typeof osd === 'number' ? [`${ABSENT}${osd}`] : [],
+    ),
     ...markedOsds(store, HELD, PER_TICK_MAX)
       .filter(isFree)
       .map((osd) => `${HELD}${osd}`),
   ].filter((key) => store.has(KV_PREFIX, key))
   if (keys.length === 0) return undefined
-  const kv = withChanges(
-    pendings.kv,
-    keys.map((key) => [key, undefined]),
-  )
+  const kv = withChanges(pendings.kv, [
+    ...keys.map((key) => [key, undefined] as const),
+    ...absent.map((osd) => [`${ABSENT}${osd}`, store.get(KV_PREFIX, `${AWAITED}${osd}`)] as const),
+  ])
   return { _tag: 'Prepared', pendings: { kv }, effects: [], afterCommit: [] }
 }
 
@@ -89,13 +129,33 @@ export const restoredHealth = (context: Context): readonly Check[] => {
     const detail = [`osd.${osds.slice(0, LISTED_MAX).join(', osd.')}${more}`, ...advice]
     return osds.length === 0
       ? []
-      : [[code, { severity: HEALTH.ERR, summary, detail, count: BigInt(osds.length) }]]
+      : [
+          [
+            code,
+            {
+              severity: kind === ABSENT ? HEALTH.WARN : HEALTH.ERR,
+              summary,
+              detail,
+              count: BigInt(osds.length),
+            },
+          ],
+        ]
   }
   return [
     ...check('MON_OSDMAP_UNCONFIRMED', AWAITED, NOT_CONFIRMED, [
       'Start these OSDs, or restart them if they were held back. Until then the osdmap is not changed: they may have a newer one, and would delete the pools that this one lacks.',
       `To go on without them, and lose what only they know: ceph config-key rm ${UNCONFIRMED}`,
     ]),
+    ...check(
+      'MON_OSDMAP_FORKED',
+      ABSENT,
+      'OSDs may have osdmaps of the timeline that a restore has abandoned',
+      [
+        `Start these OSDs, or purge them if they are lost. Each boots unless newest_map of ceph daemon osd.N status is above ceph config-key get ${ABSENT}N.`,
+        'Otherwise it stays down, as it would delete the pools that only it knows. Export them with ceph-objectstore-tool.',
+        `To let it boot anyway, or if it waits in the state preboot: ceph config-key rm ${ABSENT}N, and restart it.`,
+      ],
+    ),
     ...check(
       'MON_OSDMAP_GAP',
       HELD,

@@ -14,7 +14,7 @@ import type { MOSDMap } from '../../message/osd-map.ts'
 import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
 import { osdOfRequest } from './message/sender.ts'
 import { fullWithout, incrementalWithout } from './reduced-map.ts'
-import { HELD, isMarked } from './restored.ts'
+import { getsNoMaps } from './restored.ts'
 import type { OsdmapState } from './state.ts'
 import { fullMapBytes, incrementalMapBytes, storedMap } from './version.ts'
 
@@ -27,7 +27,7 @@ export const subscribeOsdmap = (
   const { features } = session
   const { lastCommitted, map } = context.committed.osdmap
   if (lastCommitted === 0n || start > lastCommitted) return undefined
-  if (session.peerType === ENTITY_TYPE.osd && isMarked(context, `${HELD}${session.num}`)) return undefined
+  if (getsNoMaps(context, session)) return undefined
   // Old clients may skip epochs, so they get the newest full map. Ceph re-encodes incrementals for them, which saves little.
   if (readsOldMaps(features)) {
     const fulls = new Map([[map.epoch, oldOsdMapBytes(map)]])

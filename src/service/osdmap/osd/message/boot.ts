@@ -20,10 +20,11 @@ import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
 import type { MOSDBoot } from '../../../../message/osd-boot.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
 import { clusterLog, ignored, notBelieved } from '../../../effects.ts'
+import { withChanges } from '../../../kv/state.ts'
 import { canMarkIn, canMarkUp } from '../may-mark.ts'
 import { releaseOfMetadata } from '../metadata.ts'
 import { withInc } from '../../pending.ts'
-import { HELD, isMarked } from '../../restored.ts'
+import { forkOf, HELD, isMarked } from '../../restored.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
 import {
@@ -120,6 +121,11 @@ const whyDisallowed = (release: number, map: OsdMap, features: bigint): string |
 
 const nextEpoch = (m: MOSDBoot): number => m.superblock.currentEpoch + 1
 
+const diverged = (request: Request, { version }: MOSDBoot, fork: number): QueryResult => {
+  const text = `osd.${osdOfRequest(request)} may not boot: its osdmap ${version} is of a timeline that was abandoned at epoch ${fork}; see ceph health detail`
+  return { _tag: 'Answered', effects: [clusterLog('warn', text), { _tag: 'NoReply', request }] }
+}
+
 const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => {
   const { map } = context.committed.osdmap
   const osd = osdOfRequest(request)
@@ -128,6 +134,8 @@ const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => 
   if (m.superblock.whoami !== osd)
     return notBelieved(request, `osd.${osd} boots with the data of osd.${m.superblock.whoami}`)
   if (isMarked(context, `${HELD}${osd}`)) return ignored(request)
+  const fork = forkOf(context, osd)
+  if (fork !== undefined) return m.version > fork.epoch ? diverged(request, m, fork.epoch) : NEEDS_UPDATE
   if (addrs.length === 0 || addrs.every(isBlankAddr)) return ignored(request)
   const refusal = refusalOf(context, map, m, `osd.${osd} ${printAddrvec(addrs)}`)
   if (refusal !== undefined)
@@ -150,6 +158,9 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   const { map } = context.committed.osdmap
   const pending = pendings.osdmap
   const osd = osdOfRequest(request)
+  const fork = forkOf(context, osd)
+  if (fork !== undefined)
+    return { _tag: 'RetryAfterCommit', pendings: { kv: withChanges(pendings.kv, [[fork.key, undefined]]) } }
   // An OSD must be created before it boots, which raises max_osd.
   if (osd >= map.osds.length) return notBelieved(request, `osd.${osd} boots, but was never created`)
   if (isSameBoot(map, osd, request, m)) return answeredWithMaps(request, nextEpoch(m))

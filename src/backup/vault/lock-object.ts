@@ -1,0 +1,42 @@
+/**
+ * The lock of a vault in a bucket: an object with the name of the vault and a token of its process. It needs neither clocks nor
+ * conditional writes. A vault of another name is refused. One of the same name is taken for a restart, and fences the earlier
+ * process, which reads the lock before each change. A write that is under way then goes to that process's own chain.
+ */
+import { randomUUID } from 'node:crypto'
+import type { Place } from './place.ts'
+
+const LOCK = '.lock'
+
+class Locked extends Error {}
+
+export const withLockObject = (place: Place, name: string): Place => {
+  const own = `${name}\n${randomUUID()}\n`
+  let wasTaken = false
+  const read = (): Promise<string> => place.read(LOCK).then(String)
+  const find = async (): Promise<string | undefined> =>
+    (await place.list(LOCK)).includes(LOCK) ? read() : undefined
+  const hold = async (): Promise<void> => {
+    let text = await (wasTaken ? read().catch(find) : find())
+    if (text === undefined || (!wasTaken && text.startsWith(`${name}\n`))) {
+      await place.write(LOCK, Buffer.from(own))
+      wasTaken = true
+      text = await read()
+    }
+    if (text !== own)
+      throw new Locked(
+        `another vault writes to this place, with the name ${text.split('\n', 1).join()}: give each a path of its own. ` +
+          `If that one has ended, start this one with its --name, or delete the object ${LOCK}`,
+      )
+  }
+  return {
+    ...place,
+    // If the server is away, the first write tries again and reports it.
+    claim: () =>
+      hold().catch((error: unknown) => {
+        if (error instanceof Locked) throw error
+      }),
+    write: (object, bytes) => hold().then(() => place.write(object, bytes)),
+    remove: (object) => hold().then(() => place.remove(object)),
+  }
+}

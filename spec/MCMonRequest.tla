@@ -21,6 +21,20 @@ EffectOnce == \A request \in Requests : Cardinality(Places(request)) <= 1
 \* Every answer is that of the one effect.
 AnswerOfEffect == \A request \in Requests : \A v \in answers[request] : v <= Len(log) /\ In(log[v], request)
 
+\* The requests of the first versions, in their order.
+Order[v \in 0 .. MaxVersion] == IF v = 0 THEN <<>> ELSE Order[v - 1] \o log[v]
+\* The most general reply: all that the request has read.
+Read(request, earlier) == IF Conflicting THEN earlier ELSE <<>>
+
+Contract == INSTANCE MonContract WITH
+  Commands <- Requests, Subscribers <- Monitors, Result <- Read,
+  invoked <- { request \in Requests : sends[request] > 0 },
+  order <- Order[Len(log)],
+  replies <- [request \in Requests |-> { Read(request, Order[v - 1]) : v \in answers[request] }],
+  seen <- [m \in Monitors |-> Len(Order[mon[m].version])]
+
+KeepsContract == [][Contract!Next]_Contract!vars
+
 -----------------------------------------------------------------------------
 (* Reachability: a model that names one of these must violate it, which proves that it reaches the state *)
 

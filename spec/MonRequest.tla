@@ -13,6 +13,8 @@
 (* values that it has learned, the last `Kept` of them also after a        *)
 (* restart. A leader answers a request that it remembers, and does not     *)
 (* prepare a request that is already part of what it proposes.             *)
+(* This includes a write that fails or changes nothing. A write reads the  *)
+(* committed state, so it does not share a value with one that it reads.   *)
 (*                                                                         *)
 (* Abstractions. MonPaxos has the details of agreement; here an election   *)
 (* with its recovery is one step. A forwarded request takes no time: the   *)
@@ -25,6 +27,7 @@ CONSTANTS
   Monitors,
   Requests,    \* each is one write of one client
   Kept,        \* how many values a monitor remembers after a restart
+  Conflicting, \* whether each request reads what the others write
   MaxSends,    \* how often the client of a request may send it
   MaxVersion,
   MaxEpoch,
@@ -87,7 +90,7 @@ Answer(l, p, r) ==
   /\ mon[l].leads /\ mon[l].epoch = epoch
   /\ p \in mon[l].quorum /\ mon[p].epoch = epoch
   /\ r \in mon[p].held
-  /\ \E v \in Effects(l, r) :
+  /\ \E v \in Effects(l, r) \cup (IF Mutant("ReplyWithoutCommit") THEN {mon[l].version + 1} ELSE {}) :
        /\ \A w \in Effects(l, r) : v <= w
        /\ answers' = [answers EXCEPT ![r] = @ \cup {v}]
   /\ mon' = [mon EXCEPT ![p].held = @ \ {r}]
@@ -104,6 +107,7 @@ Prepare(l, p, r) ==
   /\ r \in mon[p].held
   /\ Effects(l, r) = {}
   /\ ~ In(mon[l].pending, r) \/ Mutant("PendingIgnored")
+  /\ Conflicting => mon[l].pending = <<>> \/ Mutant("ConflictIgnored")
   /\ Len(mon[l].pending) < Cardinality(Requests)
   /\ mon' = [mon EXCEPT ![l].pending = Append(@, r)]
   /\ UNCHANGED <<log, epoch, sends, answers, restarts>>
@@ -129,7 +133,7 @@ Commit(l) ==
   /\ mon' = [mon EXCEPT ![l].version = @ + 1, ![l].accepted = None]
   /\ UNCHANGED <<epoch, sends, answers, restarts>>
 
-\* A peon that joins its leader's version learns the values in between.
+\* A peon that joins its leader's version learns the values in between, or copies a store with their requests.
 Learn(l, p) ==
   /\ mon[l].leads /\ p \in mon[l].quorum \ {l} /\ mon[p].epoch = mon[l].epoch
   /\ mon[p].version < mon[l].version

@@ -50,6 +50,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   isEncoding: s.isEncoding,
   lateTick: s.lateTick,
   isAwaited: s.isAwaited,
+  locks: s.locks,
   proposeDueMs: s.proposeDueMs,
   lastCommitMs: s.lastCommitMs,
   areServicesActive: s.areServicesActive,

@@ -35,6 +35,7 @@ import { NO_PINGS } from './quorum/state.ts'
 import { enterPhase } from './quorum/phase.ts'
 import { NO_QUORUM } from './quorum/quorum.ts'
 import { SELF_SESSION } from './log/cluster-log.ts'
+import { NO_LOCKS } from './commit/conflict.ts'
 import { storedAnswers } from './commit/answer-memory.ts'
 import { NO_OP_HISTORY } from './request/op-history.ts'
 import type { RequestState } from './request/state.ts'
@@ -115,6 +116,7 @@ const NO_PROPOSALS: Pick<
   | 'isEncoding'
   | 'lateTick'
   | 'isAwaited'
+  | 'locks'
   | 'proposeDueMs'
 > = {
   pendings: undefined,
@@ -129,6 +131,7 @@ const NO_PROPOSALS: Pick<
   isEncoding: false,
   lateTick: 'none',
   isAwaited: false,
+  locks: NO_LOCKS,
   proposeDueMs: undefined,
 }
 

@@ -60,7 +60,7 @@ import { runServiceEffects } from './request/service-effect.ts'
 import { isBatchOpen, wakeWaiters } from './request/waiter.ts'
 import { whyNoOsdmap } from './osds-ahead.ts'
 import { scrubTimeout, startScrub } from './scrub/scrub.ts'
-import { expireSessions } from './session/expiry.ts'
+import { closeClients, expireSessions } from './session/expiry.ts'
 import { closeAttempt, handleAuthRequest, handleAuthRequestMore } from './session/handshake.ts'
 import { handleLoginMessage } from './session/login.ts'
 import { sendMgrDigests } from './session/mgr-digest.ts'
@@ -139,6 +139,8 @@ const wake = (turn: Whole): void => {
         return isReadable(turn, until)
       case 'Writeable':
         return writeable
+      case 'Unblocked':
+        return writeable && !turn.state.locks.blocked.has(until.service)
       case 'Committed':
         return writeable && paxos.stored.lastCommitted > until.version
       case 'OsdmapFree':
@@ -180,6 +182,7 @@ const runTask = (turn: Whole, task: Task): void => {
       bootstrap(turn, task.reason)
       return
     case 'SyncStart':
+      if (task.full) closeClients(turn)
       syncStart(turn, task.provider, task.full)
       return
     case 'StoreChanged':

@@ -9,7 +9,7 @@ import { instantOf } from './steady-clock.ts'
 import { append } from '../base/append.ts'
 import { transactionOf, type Op, type Transaction } from '../store/transaction.ts'
 import type { Message } from '../message/message.ts'
-import type { LogLevel } from '../service/contract.ts'
+import type { LogLevel, Request } from '../service/contract.ts'
 import { copyOfState } from './copy-state.ts'
 import type { LogSubsystem, LogText, MonitorEffect } from './effect.ts'
 import type { MonitorEvent, Stamp } from './event.ts'
@@ -52,8 +52,9 @@ export class Turn<O extends Owner = never> {
   /** What has been counted and measured so far; step.ts adds it to the counters. */
   readonly counted: CounterPath[] = []
   readonly amounts: (readonly [AveragePath, number])[] = []
-  /** How many waiting requests this turn has handled again. */
-  wokenCount = 0
+  /** The waiting requests that this turn handles again, with their positions in the queue, and the highest of these. */
+  woken: Map<Request, number> | undefined
+  lastPosition = 0
   /** See `isBrief` in event.ts. */
   readonly isBrief: boolean
   /** Whether it has begun something that a brief turn leaves to a timer. */

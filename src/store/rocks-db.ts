@@ -3,6 +3,8 @@
  *
  * This module frees what the C interface allocates. After `close`, no operation may begin; those in the pool it ends itself.
  */
+import { closeSync, openSync } from 'node:fs'
+import { devNull } from 'node:os'
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import koffi from 'koffi'
@@ -13,6 +15,15 @@ import { checked, later, outcome } from './rocksdb-call.ts'
 import type { ErrorOut, Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
 import { SharedLoads } from './shared-loads.ts'
 import { StoreMeasures } from './store-measures.ts'
+
+/** For a new log, a table and a compaction. After a flush that cannot open a file, RocksDB refuses all writes. */
+const FLUSH_FILES = 8
+
+const canOpen = (count: number): boolean => {
+  const opened = Array.from({ length: count }, () => E.tryCatch(() => openSync(devNull, 'r'), E.toError))
+  opened.forEach(E.map(closeSync))
+  return opened.every(E.isRight)
+}
 
 /** Size of the cache for blocks of tables. It has one shard, so that a value of many megabytes fits too. */
 const BLOCK_CACHE_BYTES = 64 << 20
@@ -230,6 +241,7 @@ export class RocksDb {
       this.dropSpareBatch()
       library.cacheSetCapacity(cache, 0)
       library.cacheSetCapacity(cache, BLOCK_CACHE_BYTES)
+      if (!canOpen(FLUSH_FILES)) return Promise.resolve(E.left(new Error('no file descriptors for a flush')))
       return later(library, (error, done) => {
         library.flush.async(db, library.backgroundFlush, error, done)
       })

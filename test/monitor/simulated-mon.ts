@@ -32,6 +32,8 @@ export interface SimulatedMon {
   readonly machine: SimulatedMachine
   /** Options of its next start, beside those of all monitors. */
   options: Readonly<Record<string, string>>
+  /** Where its machine is from its next start on, whatever the monmap says. */
+  movedTo?: EntityAddrvec
   up: boolean
   /** While its process is stopped: what to run when it resumes, in this order. */
   backlog: (() => void)[] | undefined
@@ -137,6 +139,7 @@ export const monitorOf = (
   settings: Pick<SimulationOptions, 'options' | 'hosts' | 'haveMoved' | 'followsMonmap'> & {
     readonly startedMs: number
     readonly awakeOriginMs?: number
+    readonly movedTo?: EntityAddrvec | undefined
   },
 ): MonitorState => {
   const monmap = loadMonmap(store)
@@ -145,11 +148,12 @@ export const monitorOf = (
   const { options, errors } = Options.of(identity).withAll('override', Object.entries(settings.options ?? {}))
   assert.deepEqual(errors, [])
   const listed = monmap.right.mons.get(name)?.publicAddrs ?? addrsOf(index)
+  const addrs = settings.movedTo ?? (settings.followsMonmap === true ? listed : addrsOf(index))
   const config = {
     name,
     fsid: monmap.right.fsid,
-    addrs: settings.followsMonmap === true ? listed : addrsOf(index),
-    movedFrom: settings.haveMoved === true && !sameAddrvec(listed, addrsOf(index)) ? listed : undefined,
+    addrs,
+    movedFrom: settings.haveMoved === true && !sameAddrvec(listed, addrs) ? listed : undefined,
     hosts: (settings.hosts ?? []).map(addrsOf),
     location: undefined,
     options,

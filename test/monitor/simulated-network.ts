@@ -73,9 +73,10 @@ export abstract class SimulatedNetwork {
   }
 
   /** Ends a partition, and delivers the messages that it has delayed. */
-  heal(): void {
+  heal(among: readonly number[] = [...this.mons.keys()]): void {
     for (const [from, to] of this.wires.heal())
-      for (let i = this.wires.count(from, to); i > 0; i--) this.deliverSoon(this.mon(from), this.mon(to))
+      if (!among.includes(from) || !among.includes(to)) this.wires.cut(from, to)
+      else for (let i = this.wires.count(from, to); i > 0; i--) this.deliverSoon(this.mon(from), this.mon(to))
   }
 
   /** The last `count` messages of a wire arrive again, as after a reset of the connection. */

@@ -235,7 +235,12 @@ export class SimulatedQuorum extends SimulatedNetwork {
   ): MonitorState {
     const options = { ...this.settings.options, ...mon.options }
     const clocks = mon.machine?.startOfClocks(this.now) ?? { startedMs: this.now }
-    return monitorOf(mon.name, mon.index, store, { ...this.settings, options, ...clocks })
+    return monitorOf(mon.name, mon.index, store, {
+      ...this.settings,
+      options,
+      movedTo: mon.movedTo,
+      ...clocks,
+    })
   }
 
   private run(mon: SimulatedMon, effect: MonitorEffect): void {

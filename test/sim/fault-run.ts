@@ -16,6 +16,7 @@ import type { SimulatedMon } from '../monitor/simulated-mon.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
 import { Random } from '../paxos/random.ts'
 import { assertAsInStore, assertPendingIsCurrent } from '../service/from-scratch.ts'
+import { ContractClients } from './contract-clients.ts'
 import { FAULTS } from './fault.ts'
 import { PatientClients } from './patient-clients.ts'
 import { DiskRules } from './rule/disk.ts'
@@ -29,6 +30,8 @@ import type { World } from './world.ts'
 const TURN_MS = 10
 /** The longest write of a disk when the faults have ended. */
 const SOUND_WRITE_MS = 60
+/** A healthy majority must answer so many writes, one after another, in this time. */
+const LIVE = { writes: 10, ms: 180_000 }
 
 interface Pending {
   readonly client: SimulatedClient
@@ -48,11 +51,12 @@ export class FaultRun {
   private reads: Pending[] = []
   readonly acknowledged: string[] = []
   private readonly patient: PatientClients
+  readonly contract: ContractClients | undefined
   private nextKey = 1
   answers = 0
 
   constructor(world: World) {
-    const { simulation, lateness } = world
+    const { simulation, lateness, workload, setup = [] } = world
     const quorum = new SimulatedQuorum(simulation)
     this.world = world
     this.random = new Random(simulation.seed * 7919)
@@ -60,6 +64,8 @@ export class FaultRun {
     this.stores = new StoreRules(quorum)
     this.leases = new LeaseRules(quorum)
     this.patient = new PatientClients(quorum, new Random(simulation.seed * 104_729), this.leases)
+    this.contract =
+      workload && new ContractClients(quorum, new Random(simulation.seed * 613), this.leases, workload)
     quorum.watchers.push(
       this.leases,
       new DiskRules(quorum),
@@ -70,6 +76,11 @@ export class FaultRun {
     // A line that is seldom written must not fail when it is.
     quorum.onEffect = (_mon, effect) => void (effect._tag === 'Log' && printLogText(effect.text))
     for (const { index } of quorum.mons.slice(0, simulation.founders)) quorum.start(index)
+    for (const fields of setup) {
+      quorum.until(() => this.isWhole())
+      const { code, text } = quorum.ask(0, fields)
+      assert.equal(code, 0, text)
+    }
     // Half of the runs meet their first fault before the cluster has its first maps.
     if (this.random.chance(0.5)) quorum.until(() => this.isWhole())
     else this.fault(this.random.below(300))
@@ -149,6 +160,29 @@ export class FaultRun {
       this.quorum.waitFor(() => this.quorum.leader()?.state.paxos.mode === 'leader.active', 20_000)
   }
 
+  /** Ends the faults within a random majority, and no others. Changes of the monmap that were waiting may need a larger one. */
+  demandProgress(): void {
+    const { quorum, random } = this
+    const contract = known(this.contract, 'clients')
+    const core: number[] = []
+    const [goal, endMs] = [contract.writes + LIVE.writes, quorum.now + LIVE.ms]
+    const { length: answered } = contract.history
+    quorum.lateness = { chance: 0, msMax: 0 }
+    while (contract.writes < goal || contract.history.length < answered + LIVE.writes) {
+      assert.ok(quorum.now < endMs, `Answered: no progress with the healthy majority ${core.join()}`)
+      const outside = this.members.filter(({ index }) => !core.includes(index))
+      if (2 * outside.length >= this.members.length) core.push(random.pick(outside).index)
+      quorum.heal(core)
+      for (const mon of this.members.filter(({ index }) => core.includes(index))) {
+        mon.writeMsMax = Math.min(mon.writeMsMax, SOUND_WRITE_MS)
+        mon.disk.syncMs = 0
+        quorum.resume(mon.index)
+        this.start(mon)
+      }
+      this.pass(200)
+    }
+  }
+
   /** Ends all faults. Then all monitors must agree again and have everything that was acknowledged. */
   settle(): void {
     const { quorum } = this
@@ -169,6 +203,7 @@ export class FaultRun {
       this.patient.answers > 10,
       `only ${this.patient.answers} requests of patient clients were answered`,
     )
+    this.contract?.check(`sim-${this.world.simulation.seed}`)
     // These checks read whole stores, which would never succeed on a disk that misses some reads.
     for (const { disk } of this.members) disk.wait = true
     this.checkServices()
@@ -207,6 +242,7 @@ export class FaultRun {
     while (this.quorum.now < endMs) {
       this.quorum.wait(Math.min(TURN_MS, endMs - this.quorum.now))
       this.patient.turn()
+      this.contract?.turn()
     }
   }
 
@@ -268,6 +304,7 @@ export const endure = (world: World, rounds: number): FaultRun => {
   const run = new FaultRun(world)
   try {
     for (let i = 0; i < rounds; i++) run.round()
+    if (world.checksLiveness === true) run.demandProgress()
     run.settle()
     return run
   } catch (error) {

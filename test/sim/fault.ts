@@ -4,6 +4,7 @@ import { known } from '../../src/base/assert.ts'
 import { rank as toRank } from '../../src/base/brand.ts'
 import type { SimulatedMon } from '../monitor/simulated-mon.ts'
 import { addrsOf } from '../monitor/simulated-peer.ts'
+import { sessionOf } from '../service/osdmap/osds.ts'
 import type { FaultRun } from './fault-run.ts'
 import { secondPlace } from './world.ts'
 
@@ -76,6 +77,7 @@ export const FAULTS = {
   /** Two monitors are lost within one lease, so that the waits for them end at different times; then in the other order. */
   oneAfterAnother: (run, victim) => {
     const { quorum } = run
+    if (run.members.length < FEWEST) return
     const pair = [victim, run.random.pick(run.members.filter((mon) => mon !== victim))]
     for (const order of [pair, pair.toReversed()]) {
       run.startAll()
@@ -183,6 +185,33 @@ export const FAULTS = {
     move(run, victim)
     run.pass(2000)
     run.start(victim)
+  },
+
+  /** The victim's machine comes back with another address, and nobody tells the cluster. */
+  relocate: (run, victim) => {
+    const { index, addrs } = victim
+    victim.movedTo = addrsOf(sameAddrvec(addrs, addrsOf(index)) ? secondPlace(index) : index)
+    restart(run, victim)
+  },
+
+  /** Hundreds of requests of OSDs at every monitor, and more writes at one than a step takes. */
+  overload: (run, victim) => {
+    const { peerType: type, num, identity } = sessionOf(0)
+    for (const { index } of run.members.filter(({ up }) => up)) {
+      const osd = run.quorum.client(index, { type, num, identity })
+      for (let i = 0; i < 300; i++) osd.send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })
+    }
+    const writer = victim.up ? run.quorum.client(victim.index) : undefined
+    for (let i = 0; i < 300; i++) writer?.setKey('load', String(i))
+  },
+
+  /** The victim keeps its clients' requests while the others go on without it. */
+  isolate: (run, victim) => {
+    run.startAll()
+    run.quorum.partition((run.random.chance(0.5) ? (run.quorum.leader() ?? victim) : victim).index)
+    run.pass(2000 + run.random.below(6000))
+    run.quorum.heal()
+    run.pass(2000)
   },
 
   rank: (run, { name }) =>

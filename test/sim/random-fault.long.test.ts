@@ -36,6 +36,8 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
     reaches: [/fault: oneAfterAnother/, /fault: restartUnderLongLease/, /fault: repeat/],
   },
   slow: { seeds: 3, reaches: [/fault: far/, /has left the quorum until/, /fast disk again/] },
+  all: { seeds: 3, rounds: 15, reaches: [/has taken effect before/, /store sync/] },
+  live: { seeds: 3, rounds: 8, reaches: [/is silent/] },
   move: { seeds: 2, rounds: 12, reaches: [/fault: moveWhileDown/, /has monmap epoch/] },
 }
 

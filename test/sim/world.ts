@@ -1,10 +1,12 @@
 /**
  * The worlds of random runs. A kind of world leans on one subject, and its seed draws the rest: a run with a few kinds of faults
- * goes deeper than one with all of them.
+ * goes deeper than one with all of them. In `all` and `live` the seed draws from everything.
  */
 import { ELECTION_STRATEGY } from '../../src/map/mon-map/mon-map.ts'
 import type { SimulationOptions } from '../monitor/simulation-options.ts'
 import { Random } from '../paxos/random.ts'
+import { ALL_TOPICS, type Fields, OPTIONS, usesOsdmap } from '../contract/workload.ts'
+import type { Workload } from './contract-clients.ts'
 import type { FaultName } from './fault.ts'
 
 export interface World {
@@ -13,6 +15,11 @@ export interface World {
   readonly faults: readonly FaultName[]
   /** Writes, and reads, in a round. */
   readonly requests: number
+  readonly workload?: Workload
+  /** Commands for the whole quorum, before the first fault. */
+  readonly setup?: readonly Fields[]
+  /** After the last round only a majority is healed, and it must serve. */
+  readonly checksLiveness?: boolean
   readonly lateness?: { readonly chance: number; readonly msMax: number }
 }
 
@@ -26,6 +33,8 @@ export const WORLD_KINDS = [
   'overlap',
   'move',
   'slow',
+  'all',
+  'live',
 ] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
@@ -87,9 +96,88 @@ const movable = (random: Random, seed: number, founders: number): SimulationOpti
   followsMonmap: true,
 })
 
+/** Two sites, and the last monitor as their tiebreaker. */
+const stretchSetup = (size: number): readonly Fields[] => {
+  const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
+  return [
+    ...[0, 1].flatMap((id) => [
+      { prefix: 'osd create' },
+      { prefix: 'osd crush add', id, weight: 1, args: ['root=default', `datacenter=s${id}`, `host=h${id}`] },
+    ]),
+    { prefix: 'mon set election_strategy', strategy: 'connectivity' },
+    ...names.map((name, i) => ({
+      prefix: 'mon set_location',
+      name,
+      args: [`datacenter=s${i === size - 1 ? 2 : i % 2}`],
+    })),
+    {
+      prefix: 'mon enable_stretch_mode',
+      tiebreaker_mon: names.at(-1),
+      new_crush_rule: 'replicated_rule',
+      dividing_bucket: 'datacenter',
+    },
+  ]
+}
+
+const OF_ANY: readonly FaultName[] = [
+  ...OUTAGES,
+  ...CUTS,
+  ...OF_LEASES,
+  'oneAfterAnother',
+  'fallBehind',
+  'isolate',
+  'isolate',
+  'slowDisk',
+  'slowSyncs',
+  'far',
+  'overload',
+]
+
+/** Options are the defaults, except that half of the seeds keep few versions, so that full copies occur. */
+const everything = (random: Random, seed: number, size: number): World => {
+  const shape = random.pick(['fixed', 'fixed', 'changing', 'relocating', 'stretched', 'mixed'] as const)
+  const own: Partial<Record<typeof shape, readonly FaultName[]>> = {
+    changing: OF_MONMAPS,
+    relocating: ['relocate', 'relocate', 'rank'],
+    stretched: ['rank'],
+    mixed: ['otherRule', 'otherRule'],
+  }
+  // Ceph's rule needs clocks that agree. The oracle is mon.a alone, and cannot be stretched.
+  const faults = OF_ANY.filter((name) => random.chance(0.5) && !(shape === 'mixed' && name === 'setClock'))
+  const topics = ALL_TOPICS.filter(
+    (topic) => !(shape === 'changing' && topic === 'monmap') && !(shape === 'stretched' && usesOsdmap(topic)),
+  )
+  const simulation = movable(random, seed, size)
+  return {
+    simulation: {
+      ...simulation,
+      options: { ...OPTIONS, ...(random.chance(0.5) && small(random.pick([50, 2000]))) },
+      haveMoved: true,
+      missChance: random.pick([0, 0, 0, 0.02]),
+      clockRates: Array.from({ length: MACHINES }, () => random.pick([0.99, 1.01])),
+    },
+    faults: [...faults, ...(own[shape] ?? []), 'startAll', 'heal'],
+    requests: 1,
+    lateness: { chance: random.pick([0, 0.005]), msMax: random.pick([300, 2000]) },
+    workload: { topics: [1, 2, 3].map(() => random.pick(topics)), pauseMs: random.pick([50, 300, 1000]) },
+    setup: shape === 'stretched' ? stretchSetup(size) : [],
+  }
+}
+
 export const worldOf = (kind: WorldKind, seed: number): World => {
   const random = new Random(seed * 31 + WORLD_KINDS.indexOf(kind))
   const size = random.pick([3, 3, 5])
+  if (kind === 'all' || kind === 'live')
+    return { ...everything(random, seed, size), checksLiveness: kind === 'live' }
+  return focused(kind, random, seed, size)
+}
+
+const focused = (
+  kind: Exclude<WorldKind, 'all' | 'live'>,
+  random: Random,
+  seed: number,
+  size: number,
+): World => {
   const faults = [...OUTAGES, ...CUTS]
   switch (kind) {
     case 'plain':

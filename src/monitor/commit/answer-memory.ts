@@ -2,11 +2,10 @@
  * The answers to clients' writes that this monitor remembers, from the values that it has committed or learned. The value that
  * carries the effect of a write also puts its answer under REQUEST_PREFIX, with the value's version as key.
  *
- * Ceph's programs neither read, copy nor compare this prefix. Nor does a full copy of the store contain it, which would take longer by
- * thousands of keys: a monitor that was so far behind keeps what it had, and the others remember the rest.
+ * Ceph's programs neither read, copy nor compare this prefix. A full copy from a monitor of ours contains it.
  *
- * Limits: ANSWERS_MAX answers with ANSWER_BYTES_MAX bytes in memory; the store has those of the last VERSIONS_KEPT versions.
- * Older ones expire after REMEMBERED_MS in a quorum.
+ * Limits: ANSWERS_MAX answers with ANSWER_BYTES_MAX bytes. They expire after REMEMBERED_MS in a quorum, unless they are of the last
+ * VERSIONS_KEPT versions. The store has what the leader remembers, and a start reads all of it.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { EMPTY_FIFO, type Fifo, pushed, taken } from '../../base/fifo.ts'
@@ -17,11 +16,11 @@ import { encoded } from '../../codec/writer.ts'
 import { eraseRange, put, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 
-const REQUEST_PREFIX = 'monclave_request'
+export const REQUEST_PREFIX = 'monclave_request'
 
 const ANSWERS_MAX = 100_000
 const ANSWER_BYTES_MAX = 32 * 1024 * 1024
-/** For requests whose answers were lost when all monitors were killed. A start reads them all. */
+/** More than Paxos keeps by default: a monitor that is further behind drops its requests with its store. */
 const VERSIONS_KEPT = 1000n
 /** Old versions are erased together, because an erased range costs every later read a little. */
 const VERSIONS_ERASED_MIN = 200n
@@ -60,7 +59,7 @@ const keyOf = (version: bigint): string => version.toString().padStart(KEY_LENGT
 
 /** The operations with which the value of `version` carries `answers`. */
 export const answerOps = (
-  { storedFrom }: AnswerMemory,
+  { storedFrom, versions }: AnswerMemory,
   version: bigint,
   answers: readonly KeptAnswer[],
 ): readonly Op[] => {
@@ -70,7 +69,7 @@ export const answerOps = (
     keyOf(version),
     encoded((w) => encodeKeptAnswers(w, answers)),
   )
-  const until = version - VERSIONS_KEPT
+  const until = versions.entries().next().value?.[0] ?? 0n
   return storedFrom > 0n && storedFrom + VERSIONS_ERASED_MIN <= until
     ? [eraseRange(REQUEST_PREFIX, '', keyOf(until)), kept]
     : [kept]

@@ -27,6 +27,7 @@ import { passMiss } from '../../store/unread.ts'
 import { writeClockMs } from '../lease/lease.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { isImpatient, proposeDelayMs } from './pace.ts'
+import { NO_LOCKS } from './conflict.ts'
 import { answerOps } from './answer-memory.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
@@ -68,8 +69,8 @@ const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.late
  */
 export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
-  if ((state.dirty.size === 0 && !state.mustPropose) || !mayPropose(turn) || !isProposable(state.paxos))
-    return
+  const isEmpty = state.dirty.size === 0 && state.afterCommit.length === 0 && !state.mustPropose
+  if (isEmpty || !mayPropose(turn) || !isProposable(state.paxos)) return
   if (state.proposeDueMs !== undefined && state.proposeDueMs <= turn.awakeMs) return
   const delayMs = proposeDelayMs(turn)
   if (delayMs <= 0 && !turn.isBusy) propose(turn)
@@ -109,7 +110,7 @@ const propose = (turn: Turn<'commit'>): void => {
     encodedOps = encodeServices(turn, services)
   } catch (error) {
     passMiss(error)
-    turn.update({ dirty: new Set(), afterCommit: EMPTY_FIFO, prepared: Table.empty() })
+    turn.update({ dirty: new Set(), locks: NO_LOCKS, afterCommit: EMPTY_FIFO, prepared: Table.empty() })
     createPendings(turn)
     const what = `encoding pending ${services.join(',')}`
     turn.defer({ _tag: 'ProposalFailed', what, error, effects: itemsOf(state.afterCommit) })
@@ -125,6 +126,7 @@ const propose = (turn: Turn<'commit'>): void => {
   turn.update({
     proposal: { services: new Set(services), afterCommit: itemsOf(state.afterCommit) },
     dirty: new Set(),
+    locks: NO_LOCKS,
     afterCommit: EMPTY_FIFO,
     extraOps: [],
     mustPropose: false,
@@ -185,6 +187,7 @@ export const endProposals = (turn: Turn<'commit'>): void => {
     afterCommit: EMPTY_FIFO,
     prepared: Table.empty(),
     dirty: new Set(),
+    locks: NO_LOCKS,
     extraOps: [],
     mustPropose: false,
     pendings: undefined,

@@ -9,6 +9,7 @@ import type { Changes } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
 import type { Task } from '../task.ts'
 import type { AnswerMemory } from './answer-memory.ts'
+import type { Locks } from './conflict.ts'
 
 interface Proposal {
   readonly services: ReadonlySet<ServiceName>
@@ -31,6 +32,7 @@ export interface CommitState {
   /** Services whose pending value has changed, and what to do once that is committed. */
   readonly dirty: ReadonlySet<ServiceName>
   readonly afterCommit: Fifo<ServiceEffect>
+  readonly locks: Locks
   /** Answers to clients' writes that are prepared or being proposed, by the identity of the request; see request/once.ts. */
   readonly prepared: Table<bigint, KeptAnswer>
   /** Those of committed writes. */

@@ -8,6 +8,7 @@
 import { refusal, RESULT } from '../../auth/refusal.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
+import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
 import { SYNC_OP } from '../../message/mon-sync.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
 import { MESSAGE_RULES, messageRefusal } from '../../service/message-access.ts'
@@ -138,12 +139,31 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
   )
 }
 
+/**
+ * A client asks each new monitor for these from version 0, and adopts whatever it gets.
+ * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/mgr/MgrClient.cc MgrClient::handle_mgr_map.
+ */
+const UNVERSIONED: readonly string[] = ['config', 'mgrmap']
+
+/** For a client that has had another session, these subscriptions are reads: it must not go back. */
+const subscribe = (turn: Turn<Owner>, request: Request, message: MMonSubscribe): void => {
+  const part = (isRead: boolean): MMonSubscribe => ({
+    ...message,
+    what: new Map([...message.what].filter(([what]) => UNVERSIONED.includes(what) === isRead)),
+  })
+  const waits =
+    request.session.identity.globalIdStatus.startsWith('RECLAIM') &&
+    UNVERSIONED.some((what) => message.what.has(what)) &&
+    waitsToRead(turn, { ...request, message: part(true) }, readableFor(request, 'config'))
+  handleSubscribe(turn, request.session.id, waits ? part(false) : message)
+}
+
 /** Handles messages that belong to no service. */
 const handleMessage = (turn: Turn<Owner>, request: Request): void => {
   const { session, message } = request
   switch (message._tag) {
     case 'MMonSubscribe':
-      handleSubscribe(turn, session.id, message)
+      subscribe(turn, request, message)
       return
     case 'MMonCommand':
       if (request.command === undefined) handleCommand(turn, request, message)

@@ -17,6 +17,7 @@ import { fingerprint } from '../../auth/fingerprint.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
+import { ERRNO } from '../../service/errno.ts'
 import { answersAfterTick } from '../commit/answer-memory.ts'
 import type { Turn } from '../turn.ts'
 
@@ -36,6 +37,16 @@ const identityOf = (request: Request): bigint | undefined => {
   identities.set(request, id)
   return id
 }
+
+export const isWrite = ({ message, definition }: Request): boolean =>
+  message._tag === 'MPoolOp' || definition?.update !== undefined
+
+/** Whether the reply to `request` is committed, even if nothing changes: a late copy of it might change something. */
+export const isRemembered = (request: Request): boolean => identityOf(request) !== undefined
+
+/** Whether `effects` refuse a request for lack of a capability. */
+export const isDenial = (effects: readonly ServiceEffect[]): boolean =>
+  effects.some((effect) => effect._tag === 'Reply' && outcomeOf(effect)?.answer.code === -ERRNO.EPERM)
 
 /** What a request asks to change; undefined when it changes nothing. */
 const writeIn = ({ message, definition }: Request): readonly (string | Buffer)[] | undefined => {

@@ -5,6 +5,8 @@
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::dispatch.
  */
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
+import { shareOf } from '../../service/sharing.ts'
 import { SERVICES } from '../../service/registry.ts'
 import type {
   QueryResult,
@@ -20,8 +22,9 @@ import { ERRNO } from '../../service/errno.ts'
 import { answer, answered, failed } from '../../service/reply.ts'
 import { forwardToLeader } from './forward.ts'
 import { confirmationIn, noteNewerMap } from '../osds-ahead.ts'
-import { earlierOutcome } from './once.ts'
-import { isWriteable, markDirty } from '../commit/proposal.ts'
+import { unlessConflicting, withBlocked } from '../commit/conflict.ts'
+import { earlierOutcome, isDenial, isRemembered, isWrite } from './once.ts'
+import { awaitProposal, isWriteable, markDirty } from '../commit/proposal.ts'
 import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
@@ -51,9 +54,9 @@ const updateOf = (
   return update ?? answered(request, failed(ERRNO.EINVAL, 'unrecognized command'))
 }
 
-/** As the commands that change the monmap do. */
-const repliesBeforeCommit = (update: UpdateResult): boolean =>
-  update._tag === 'Prepared' && update.effects.some((effect) => 'request' in effect)
+/** A starting OSD repeats its location and class, as a report. And who may not write must not cause a commit. */
+const needsCommit = (request: Request, effects: readonly ServiceEffect[]): boolean =>
+  request.session.peerType !== ENTITY_TYPE.osd && isRemembered(request) && !isDenial(effects)
 
 /** Version of the service that the sender has seen, from the message's Paxos prefix. */
 const versionSeen = (request: Request): bigint =>
@@ -129,7 +132,7 @@ const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: R
   const query = queryOf(contextOf(turn), service, request)
   const outcome = query._tag === 'Answered' ? 'is answered' : 'needs an update'
   turn.log(10, () => `preprocess ${service}: ${nameOf(request)} ${outcome}`)
-  if (query._tag === 'Answered') {
+  if (query._tag === 'Answered' && !needsCommit(request, query.effects)) {
     replyWithoutCommit(turn, request, readable, query.effects)
     return
   }
@@ -138,20 +141,41 @@ const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: R
     else forwardToLeader(turn, request)
     return
   }
-  const { pendings } = turn.state
+  prepare(turn, request, readable, query)
+}
+
+const prepare = (
+  turn: Turn<'request' | 'commit'>,
+  request: Request,
+  readable: Readable,
+  query: QueryResult,
+): void => {
+  const { service } = readable
+  const { pendings, locks } = turn.state
   if (pendings === undefined || !isWriteable(turn) || mustQueue(turn)) {
-    wait(turn, { _tag: 'Writeable' }, request)
+    wait(turn, isWrite(request) ? { _tag: 'Unblocked', service } : { _tag: 'Writeable' }, request)
     return
   }
-  if (!fitsIntoStep(turn, request)) return
-  const update = updateOf(contextOf(turn), service, pendings, request)
-  if (repliesBeforeCommit(update) && waitsToRead(turn, request, readable)) return
+  const isBlocked = isWrite(request) && locks.blocked.has(service)
+  if (!isBlocked && !fitsIntoStep(turn, request)) return
+  const run = (context: Context, open: ServicePendings): UpdateResult =>
+    query._tag === 'Answered' ? query : updateOf(context, service, open, request)
+  const update = isWrite(request)
+    ? unlessConflicting(locks, contextOf(turn), pendings, { service, share: shareOf(request), run })
+    : run(contextOf(turn), pendings)
+  if (update === undefined) {
+    if (!isBlocked) turn.update({ locks: withBlocked(locks, service) })
+    awaitProposal(turn, request)
+    wait(turn, { _tag: 'Unblocked', service }, request)
+    return
+  }
   turn.log(10, () => {
     const changed = update._tag === 'Prepared' ? Object.keys(update.pendings).join(',') : 'nothing'
     return `prepare ${service}: ${nameOf(request)} changes ${changed}`
   })
-  applyUpdate(turn, request, update._tag === 'Answered' ? { ...update, effects: [] } : update)
-  if (update._tag === 'Answered') replyWithoutCommit(turn, request, readable, update.effects)
+  const isRead = update._tag === 'Answered' && !isRemembered(request)
+  applyUpdate(turn, request, isRead ? { ...update, effects: [] } : update)
+  if (isRead) replyWithoutCommit(turn, request, readable, update.effects)
   const confirmation = confirmationIn(turn.state, request)
   if (confirmation !== undefined) markDirty(turn, confirmation, [])
 }

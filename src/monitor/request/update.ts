@@ -2,8 +2,10 @@
 import type { Request, ServiceEffect, ServicePendings, UpdateResult } from '../../service/contract.ts'
 import { mayBeLost } from '../../service/message-repeat.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { answer, failed } from '../../service/reply.ts'
-import { answersIn } from './once.ts'
+import { answered, failed } from '../../service/reply.ts'
+import { shareOf } from '../../service/sharing.ts'
+import { withLocks } from '../commit/conflict.ts'
+import { answersIn, isRemembered, isWrite } from './once.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
 import { runServiceEffects } from './service-effect.ts'
 import { wait } from './waiter.ts'
@@ -22,8 +24,8 @@ const changesOsdmap = (result: UpdateResult): boolean =>
   needsProposal(result) && result.pendings?.osdmap !== undefined
 
 /** A command is refused, a message waits, and a tick comes again. Nothing of the update is kept. */
-const holdBack = (turn: Turn<'request'>, request: Request | undefined, why: string): void => {
-  if (request?.command !== undefined) runServiceEffects(turn, [answer(request, failed(ERRNO.EBUSY, why))])
+const holdBack = (turn: Turn<'commit' | 'request'>, request: Request | undefined, why: string): void => {
+  if (request?.command !== undefined) applyUpdate(turn, request, answered(request, failed(ERRNO.EBUSY, why)))
   else if (request !== undefined) wait(turn, { _tag: 'OsdmapFree' }, request)
 }
 
@@ -39,10 +41,21 @@ export const applyUpdate = (
     return
   }
   if (needsProposal(result) && request !== undefined) awaitProposal(turn, request)
+  if (needsProposal(result) && result.pendings !== undefined) {
+    const by = request !== undefined && isWrite(request) ? shareOf(request) : 'daemon'
+    turn.update({ locks: withLocks(turn.state.locks, result.pendings, by) })
+  }
   switch (result._tag) {
     case 'Answered':
       keepPendings(turn, result.pendings)
-      runServiceEffects(turn, result.effects)
+      if (request === undefined || !isRemembered(request)) runServiceEffects(turn, result.effects)
+      else
+        applyUpdate(turn, request, {
+          _tag: 'Prepared',
+          pendings: {},
+          effects: result.effects,
+          afterCommit: [],
+        })
       return
     case 'Unfinished':
       keepPendings(turn, result.pendings)
@@ -64,8 +77,8 @@ export const applyUpdate = (
 }
 
 /**
- * A prepared message ends only with the commit: until then an election may undo the change, and then the message must be
- * handled again, because its sender may never repeat it (service/message-repeat.ts). Commands may answer earlier.
+ * A prepared request ends only with the commit: until then an election may undo the change, and then the message must be
+ * handled again, because its sender may never repeat it (service/message-repeat.ts).
  */
 const endedByCommit = (
   request: Request | undefined,
@@ -74,8 +87,13 @@ const endedByCommit = (
   if (request === undefined || mayBeLost(request.message._tag)) return { now: effects, later: afterCommit }
   const now = effects.filter((effect) => !ENDING.has(effect._tag))
   const later = [...afterCommit, ...effects.filter((effect) => ENDING.has(effect._tag))]
-  const isEnded = request.command !== undefined || later.some((effect) => ENDING.has(effect._tag))
+  const isEnded = later.some((effect) => ENDING.has(effect._tag))
   return { now, later: isEnded ? later : [...later, { _tag: 'NoReply', request }] }
 }
 
-const ENDING: ReadonlySet<ServiceEffect['_tag']> = new Set(['Reply', 'NoReply', 'SendOsdmaps'])
+const ENDING: ReadonlySet<ServiceEffect['_tag']> = new Set([
+  'CommandAnswer',
+  'Reply',
+  'NoReply',
+  'SendOsdmaps',
+])

@@ -71,10 +71,11 @@ export class WaiterTable {
     return this.parts.requests.bytesUnder(option)
   }
 
-  /** One more at the end. */
-  with(waiter: Waiter): WaiterTable {
+  /** One more: at `position` if that is free, else at the end and behind `after`. */
+  with(waiter: Waiter, after = 0, position?: number): WaiterTable {
     const { requests, groups } = this.parts
-    const number = (requests.lastKey ?? 0) + 1
+    const isFree = position !== undefined && requests.get(position) === undefined
+    const number = isFree ? position : Math.max(requests.lastKey ?? 0, after) + 1
     const key = keyOf(waiter.until)
     const { numbers } = groups.get(key) ?? { numbers: Table.empty<number, true>() }
     return new WaiterTable({
@@ -92,18 +93,18 @@ export class WaiterTable {
     holds: (until: Condition) => boolean,
     room: number,
     map: OsdMap,
-  ): readonly [taken: readonly Waiter[], rest: WaiterTable, work: number] {
+  ): readonly [taken: readonly (readonly [position: number, Waiter])[], rest: WaiterTable, work: number] {
     const { requests, groups } = this.parts
     const ready = [...groups.values()].filter(({ until }) => holds(until))
     if (ready.length === 0) return [[], this, 0]
     const countMax = Math.ceil(Math.max(0, room) / REQUEST_WORK)
     const numbers = ready.flatMap((group) => firstOf(group.numbers.keys(), countMax)).sort((a, b) => a - b)
-    const waiters: Waiter[] = []
+    const waiters: [number, Waiter][] = []
     let work = 0
     for (const number of numbers) {
       const waiter = requests.get(number)
       if (waiter === undefined || work >= room) break
-      waiters.push(waiter)
+      waiters.push([number, waiter])
       work += workOf(waiter, map)
     }
     const rest =

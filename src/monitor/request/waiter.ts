@@ -37,8 +37,11 @@ export const wakeWaiters = (turn: Turn<'request'>, holds: (until: Condition) => 
   const wakingCount = hasMore ? Math.max(1, before + work / REQUEST_WORK) : 0
   if (woken.length > 0 || wakingCount !== before) turn.update({ waiters, wakingCount })
   if (hasMore) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
-  turn.wokenCount += woken.length
-  for (const { request } of woken) turn.defer({ _tag: 'Dispatch', request })
+  for (const [position, { request }] of woken) {
+    turn.woken = (turn.woken ?? new Map<Request, number>()).set(request, position)
+    turn.lastPosition = Math.max(turn.lastPosition, position)
+    turn.defer({ _tag: 'Dispatch', request })
+  }
 }
 
 /** Whether this step may do the update of `request`. After heavy ones, another heavy one waits for the next step. */
@@ -58,7 +61,7 @@ export const putOff = (turn: Turn<'request'>, request: Request): void => {
 }
 
 /** Whether earlier requests that could be handled now still wait, so that a new one has to wait behind them. */
-export const mustQueue = (turn: Turn): boolean => turn.state.wakingCount > 0 && turn.wokenCount === 0
+export const mustQueue = (turn: Turn): boolean => turn.state.wakingCount > 0 && turn.woken === undefined
 
 /** Whether the next proposal should wait for requests that can be part of it. */
 export const isBatchOpen = ({ state }: Turn): boolean =>
@@ -80,7 +83,10 @@ export const wait = (turn: Turn<'request'>, until: Condition, request: Request):
     return
   }
   if (!makeRoom(turn, request)) return
-  turn.update({ waiters: turn.state.waiters.with({ until, request, sinceMs: turn.steadyMs }) })
+  // A write that conflicts keeps its position, so that a client's later ones do not overtake it.
+  const position = until._tag === 'Unblocked' ? turn.woken?.get(request) : undefined
+  const waiter = { until, request, sinceMs: turn.steadyMs }
+  turn.update({ waiters: turn.state.waiters.with(waiter, turn.lastPosition, position) })
 }
 
 const waiterForQuorum = ({ steadyMs }: Turn, request: Request): Waiter => ({

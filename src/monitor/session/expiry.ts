@@ -40,6 +40,13 @@ export const expireSessions = (turn: Turn<'session'>): void => {
   }
 }
 
+/** Before a full copy: their requests may have been answered elsewhere so long ago that nobody remembers it. */
+export const closeClients = (turn: Turn<'session'>): void => {
+  if (turn.state.paxos.stored.lastCommitted === 0n) return
+  for (const [connection, { peerType }] of turn.state.sessions)
+    if (peerType !== ENTITY_TYPE.mon) trimSession(turn, connection, 'the store is being replaced')
+}
+
 /** When the cluster enters stretch mode, OSDs move to their own site at once. */
 export const sendAwayOsds = (turn: Turn<'session'>, { before }: Refreshed): void => {
   const isStretched = ({ osdmap }: ServiceStates): boolean => osdmap.map.stretchMode.enabled

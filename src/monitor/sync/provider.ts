@@ -16,6 +16,7 @@ import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { put, transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
+import { REQUEST_PREFIX } from '../commit/answer-memory.ts'
 import type { Turn } from '../turn.ts'
 import { reportChunkAsked } from './back-pressure.ts'
 import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
@@ -159,7 +160,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   let more = false
   if (provider.full)
     for (const [prefix, key, value] of store.after(lastKey)) {
-      if (!SYNC_PREFIXES.includes(prefix)) continue
+      if (!SYNC_PREFIXES.includes(prefix) && prefix !== REQUEST_PREFIX) continue
       if (full()) {
         more = true
         break

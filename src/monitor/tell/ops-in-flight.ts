@@ -63,6 +63,7 @@ const eventOf = (until: Condition, request: Request): string => {
     case 'Readable':
       return `${until.service}:wait_for_readable`
     case 'Writeable':
+    case 'Unblocked':
       return `${serviceOf(request)}:wait_for_writeable`
     case 'Committed':
       return `${serviceOf(request)}:wait_for_finished_proposal`

@@ -1,12 +1,12 @@
 /**
- * Shared by the commands that change the monmap. They answer before the change is proposed, because with the new map there
- * may be no quorum that could send the answer.
+ * Shared by the commands that change the monmap. The old quorum commits the change and replies; then it ends.
  *
+ * Differs (safe): Ceph 16 acknowledges a change of the monmap before it is proposed, and may lose it.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult } from '../contract.ts'
-import { answer } from '../reply.ts'
+import { prepared } from '../reply.ts'
 import type { MonmapPending } from './state.ts'
 
 export const withMonmap = (pending: MonmapPending, change: (map: MonMap) => MonMap): MonmapPending => ({
@@ -14,18 +14,9 @@ export const withMonmap = (pending: MonmapPending, change: (map: MonMap) => MonM
   isChanged: true,
 })
 
-/** Proposes the changed map, and answers `reply` at once. */
 export const changeMonmap = (
   pendings: ServicePendings,
   request: Request,
   reply: CommandReply,
   change: (map: MonMap) => MonMap,
-): UpdateResult =>
-  pendings.monmap.isChanged
-    ? { _tag: 'RetryAfterCommit' }
-    : {
-        _tag: 'Prepared',
-        pendings: { monmap: withMonmap(pendings.monmap, change) },
-        effects: [answer(request, reply)],
-        afterCommit: [],
-      }
+): UpdateResult => prepared(request, { monmap: withMonmap(pendings.monmap, change) }, reply)

@@ -73,7 +73,9 @@ const stretch = (harness: Harness<'osdmap'>, words: Readonly<Record<string, unkn
     if (result.pendings.monmap !== undefined) useMonMap(harness, result.pendings.monmap.map)
     if (result.pendings.osdmap !== undefined) harness.propose(result.pendings.osdmap)
   }
-  const answer = result.effects.find((effect) => effect._tag === 'CommandAnswer')
+  const answer = (result._tag === 'Prepared' ? result.afterCommit : result.effects).find(
+    (effect) => effect._tag === 'CommandAnswer',
+  )
   assert.ok(answer !== undefined)
   return answer.reply
 }

@@ -8,7 +8,7 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { unstretched } from '../../osdmap/stretch/disable.ts'
-import { answer, answered, done, failed } from '../../reply.ts'
+import { answered, done, failed, prepared } from '../../reply.ts'
 import { withMonmap } from '../change.ts'
 
 export const monDisableStretchMode = serviceCommand({
@@ -32,7 +32,6 @@ export const monDisableStretchMode = serviceCommand({
             ' Pass --yes-i-really-mean-it if you really wish to continue.',
         ),
       )
-    if (pendings.monmap.isChanged) return { _tag: 'RetryAfterCommit' }
     const osdmap = unstretched(context, pendings.osdmap, rule)
     if (E.isLeft(osdmap)) return answered(request, osdmap.left)
     const monmap = withMonmap(pendings.monmap, (map) => ({
@@ -41,11 +40,6 @@ export const monDisableStretchMode = serviceCommand({
       disallowedLeaders: new Set<string>(),
       stretchModeEnabled: false,
     }))
-    return {
-      _tag: 'Prepared',
-      pendings: { osdmap: osdmap.right, monmap },
-      effects: [answer(request, done())],
-      afterCommit: [],
-    }
+    return prepared(request, { osdmap: osdmap.right, monmap }, done())
   },
 })

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { poolProblem, stretched } from '../../osdmap/stretch/enable.ts'
-import { answer, answered, done, failed } from '../../reply.ts'
+import { answered, done, failed, prepared } from '../../reply.ts'
 import { withMonmap } from '../change.ts'
 import { siteProblem, withTiebreaker } from '../stretch.ts'
 
@@ -19,7 +19,6 @@ export const monEnableStretchMode = serviceCommand({
     const { monmap } = context
     if (monmap.stretchModeEnabled)
       return answered(request, failed(ERRNO.EINVAL, 'stretch mode is already engaged'))
-    if (pendings.monmap.isChanged) return { _tag: 'RetryAfterCommit' }
     const problem = poolProblem(context, rule) ?? siteProblem(monmap, tiebreaker, divider)
     if (problem !== undefined) return answered(request, problem)
     const osdmap = stretched(context, pendings.osdmap, rule, divider)
@@ -28,11 +27,6 @@ export const monEnableStretchMode = serviceCommand({
       ...withTiebreaker(map, tiebreaker),
       stretchModeEnabled: true,
     }))
-    return {
-      _tag: 'Prepared',
-      pendings: { osdmap: osdmap.right, monmap: stretchedMonmap },
-      effects: [answer(request, done())],
-      afterCommit: [],
-    }
+    return prepared(request, { osdmap: osdmap.right, monmap: stretchedMonmap }, done())
   },
 })

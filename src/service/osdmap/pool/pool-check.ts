@@ -7,6 +7,8 @@ import { countInOsds, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import { failed } from '../../reply.ts'
+import type { Pool } from '../../../map/osd-map/pool.ts'
+import type { OsdmapPending } from '../state.ts'
 
 // A cluster is assumed to get at least this many OSDs.
 const OSDS_MIN = 3
@@ -27,6 +29,13 @@ interface PoolShape {
  */
 export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined =>
   context.release < RELEASE.reef ? checkOfAll(context, pool) : checkOfRule(context, pool)
+
+/** Whether a new pool is surely within that limit together with those of the open proposal. */
+export const fitsWithPending = (context: Context, { inc }: OsdmapPending, pool: Pool): boolean => {
+  if (inc.newPoolNames.size === 0) return true
+  const copies = [pool, ...inc.newPools.values()].reduce((sum, one) => sum + one.pgNumTarget * one.size, 0)
+  return checkPgNum(context, { ...pool, id: undefined, pgNum: copies, size: 1 }) === undefined
+}
 
 const checkOfRule = (
   { committed, options }: Context,

@@ -13,7 +13,7 @@ import type { CrushDraft } from '../../../../map/crush/draft.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed } from '../../../reply.ts'
-import { crushDraft, hasPendingCrush, proposeCrush } from '../crush-change.ts'
+import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { listedOsds, printOsds } from '../listed-osds.ts'
 
 export const crushSetDeviceClass = serviceCommand({
@@ -44,7 +44,7 @@ export const crushSetDeviceClass = serviceCommand({
     for (const osd of osds) {
       const outcome = bindClass(draft, bound, osd, name)
       if ('refusal' in outcome) return answered(request, failed(ERRNO.EBUSY, outcome.refusal))
-      if (outcome.changed || hasPendingCrush(pendings)) updated.add(osd)
+      if (outcome.changed) updated.add(osd)
       else {
         texts.push(alreadySet(osd, name))
         if (!isAll) texts.push(noChange(osd, name))

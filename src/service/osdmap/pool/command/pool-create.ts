@@ -15,6 +15,7 @@ import {
   poolTypeAsked,
   withNewPool,
 } from '../new-pool.ts'
+import { fitsWithPending } from '../pool-check.ts'
 import { optimizedByDefault } from '../pool-setter.ts'
 import { poolNamed, reservedName } from '../pool-name.ts'
 
@@ -41,6 +42,7 @@ export const poolCreate = serviceCommand({
     if (typeName === 'erasure') return createErasure(context, pendings, request, args)
     const pool = planNewPool(context, args)
     if (E.isLeft(pool)) return answered(request, pool.left)
+    if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
     const osdmap = withNewPool(pendings.osdmap, context, name, pool.right)
     return prepared(request, { osdmap }, done(`pool '${name}' created`))
   },
@@ -68,6 +70,7 @@ const createErasure = (
   }
   const pool = planErasure(context, args, counts.right, shape.right)
   if (E.isLeft(pool)) return answered(request, pool.left)
+  if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
   const osdmap = withNewPool(pendings.osdmap, context, args.pool, optimizedByDefault(pool.right, context))
   return prepared(request, { osdmap }, done(`pool '${args.pool}' created`))
 }

@@ -27,6 +27,7 @@ import { ignored } from '../../../effects.ts'
 import { keysOf } from '../../../auth/keys.ts'
 import { ERRNO } from '../../../errno.ts'
 import { planNewPool, withNewPool } from '../new-pool.ts'
+import { fitsWithPending } from '../pool-check.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import {
   addPoolSnap,
@@ -128,8 +129,8 @@ interface Change {
 
 const update = (context: Context, pendings: ServicePendings, request: Request, m: MPoolOp): UpdateResult => {
   if (m.op === POOL_OP.DELETE) return deletePool(context, pendings, request, m)
-  const change =
-    m.op === POOL_OP.CREATE ? createPool(context, pendings, m) : changeSnaps(context, pendings.osdmap, m)
+  if (m.op === POOL_OP.CREATE) return createPool(context, pendings, request, m)
+  const change = changeSnaps(context, pendings.osdmap, m)
   if (typeof change === 'number') return answered(context, request, change)
   return proposed(context, request, change)
 }
@@ -141,11 +142,16 @@ const proposed = (context: Context, request: Request, { pending, response }: Cha
   afterCommit: [reply(context, request, 0, pending.inc.epoch, response)],
 })
 
-const createPool = (context: Context, pendings: ServicePendings, m: MPoolOp): Change | number => {
+const createPool = (
+  context: Context,
+  pendings: ServicePendings,
+  request: Request,
+  m: MPoolOp,
+): UpdateResult => {
   const planned = planNewPool(context, { pool: m.name })
-  return E.isLeft(planned)
-    ? -planned.left.code
-    : { pending: withNewPool(pendings.osdmap, context, m.name, planned.right) }
+  if (E.isLeft(planned)) return answered(context, request, -planned.left.code)
+  if (!fitsWithPending(context, pendings.osdmap, planned.right)) return { _tag: 'RetryAfterCommit' }
+  return proposed(context, request, { pending: withNewPool(pendings.osdmap, context, m.name, planned.right) })
 }
 
 const deletePool = (

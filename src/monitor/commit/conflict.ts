@@ -1,0 +1,88 @@
+/**
+ * Keeps the clients' writes of one proposal serializable. Handlers read the committed state, so a write that reads a service which
+ * the open proposal has changed waits for the next proposal, and later writes to its service wait behind it. What a handler reads
+ * is observed, not declared. The exceptions are in service/sharing.ts.
+ *
+ * Differs (safe): In Ceph two commands of one proposal may both succeed although they exclude each other, as `osd pool rm` and
+ *          `fs new` do. Here the second one waits, and sees the result of the first.
+ * Source: spec/MonRequest.tla Prepare.
+ */
+import { withEntry } from '../../base/ordered.ts'
+import {
+  type Context,
+  SERVICE_ORDER,
+  type ServiceName,
+  type ServicePendings,
+} from '../../service/contract.ts'
+import type { Share } from '../../service/sharing.ts'
+
+/** What the open proposal has changed. */
+export interface Locks {
+  /** The group of writes that may change a service further. */
+  readonly groups: ReadonlyMap<ServiceName, string>
+  readonly keys: ReadonlyMap<string, true>
+  /** Services for which a write waits. */
+  readonly blocked: ReadonlySet<ServiceName>
+}
+
+export const NO_LOCKS: Locks = { groups: new Map(), keys: new Map(), blocked: new Set() }
+
+const NO_GROUP = 'none'
+const ANY_GROUP = 'any'
+
+/** Every handler reads these, through the options and the release. */
+const READ_BY_ALL: readonly ServiceName[] = ['monmap', 'config', 'kv']
+
+const keyOf = (share: Share | undefined): string | undefined =>
+  share?.key === undefined ? undefined : `${share.group} ${share.key}`
+
+/** The locks after a change by a client's write, or by a tick or a daemon's message. The cluster log is only appended to. */
+export const withLocks = (
+  locks: Locks,
+  changed: Partial<ServicePendings>,
+  by: Share | undefined | 'daemon',
+): Locks => {
+  let { groups } = locks
+  for (const service of SERVICE_ORDER) {
+    if (changed[service] === undefined || service === 'logm') continue
+    const ofDaemon = service === 'osdmap' ? (groups.get(service) ?? ANY_GROUP) : NO_GROUP
+    const group = by === 'daemon' ? ofDaemon : (by?.group ?? NO_GROUP)
+    if (groups.get(service) !== group) groups = withEntry(groups, service, group)
+  }
+  const key = by === 'daemon' ? undefined : keyOf(by)
+  return { ...locks, groups, keys: key === undefined ? locks.keys : withEntry(locks.keys, key, true) }
+}
+
+export const withBlocked = (locks: Locks, service: ServiceName): Locks => ({
+  ...locks,
+  blocked: new Set(locks.blocked).add(service),
+})
+
+interface Write<A> {
+  readonly service: ServiceName
+  readonly share: Share | undefined
+  readonly run: (context: Context, pendings: ServicePendings) => A
+}
+
+/** The result of a write; undefined if it has to wait for the next proposal. */
+export const unlessConflicting = <A>(
+  { groups, keys, blocked }: Locks,
+  context: Context,
+  pendings: ServicePendings,
+  { service, share, run }: Write<A>,
+): A | undefined => {
+  const locked = [...groups]
+    .filter(([, group]) => share === undefined || (group !== ANY_GROUP && group !== share.group))
+    .map(([name]) => name)
+  const key = keyOf(share)
+  if (blocked.has(service) || locked.includes(service) || (key !== undefined && keys.has(key)))
+    return undefined
+  if (READ_BY_ALL.some((name) => groups.get(name) === NO_GROUP)) return undefined
+  if (locked.length === 0) return run(context, pendings)
+  const read = new Set<string | symbol>()
+  const observed = <T extends object>(target: T): T =>
+    new Proxy(target, { get: (all, name) => (read.add(name), Reflect.get(all, name)) })
+  const result = run(observed({ ...context, committed: observed(context.committed) }), observed(pendings))
+  // The keys of kv are only in the store.
+  return locked.some((name) => read.has(name) || (name === 'kv' && read.has('store'))) ? undefined : result
+}

@@ -1,0 +1,102 @@
+/**
+ * The writes that come in great numbers, and may therefore change a service together in one proposal. Any other write has the
+ * services that it reads to itself (monitor/commit/conflict.ts), so its handler sees no pending change.
+ *
+ * The writes of a group must not depend on each other unless their keys are equal, or must read the pending value where they do.
+ * Those of the osdmap also share it with the messages of daemons. test/contract/proposal.long.test.ts checks the groups.
+ */
+import { addrKey } from '../codec/type/addr-key.ts'
+import { parseAddr } from '../codec/type/entity-addr.ts'
+import { parsePgKey } from '../codec/type/pg-key.ts'
+import { type MPoolOp, POOL_OP } from '../message/pool-op.ts'
+import type { Request } from './contract.ts'
+
+export interface Share {
+  readonly group: string
+  /** Absent if it conflicts with none of its group. */
+  readonly key?: string
+}
+
+/** `field` gives an argument as text, a list with commas. */
+type Rule = (field: (name: string) => string) => Share | undefined
+
+const ofOsd = (group: string, name: string): Share | undefined => {
+  const id = /^(?:osd\.)?(\d+)$/.exec(name)?.[1]
+  return id === undefined ? undefined : { group, key: String(Number(id)) }
+}
+
+const RULES: readonly (readonly [prefixes: readonly string[], Rule])[] = [
+  [
+    ['config-key set', 'config-key put', 'config-key rm', 'config-key del'],
+    (field) => (/^config(-history)?\//.test(field('key')) ? undefined : { group: 'key' }),
+  ],
+  [
+    ['config set', 'config rm'],
+    // The options of monitors may change the result of any command.
+    (field) =>
+      /^(osd|mds|mgr|client)(\.[^/]*)?$/.test(field('who'))
+        ? { group: 'key', key: `${field('who')}/${field('name')}` }
+        : undefined,
+  ],
+  [
+    [
+      'auth add',
+      'auth get-or-create',
+      'auth get-or-create-key',
+      'auth caps',
+      'auth rm',
+      'auth del',
+      'fs authorize',
+    ],
+    (field) => ({ group: 'entity', key: field('entity') }),
+  ],
+  [['osd pool create'], (field) => ({ group: 'new pool', key: field('pool') })],
+  [
+    ['osd pool set'],
+    (field) => (/^pgp?_num_actual$/.test(field('var')) ? { group: 'pg_num', key: field('pool') } : undefined),
+  ],
+  [['osd new', 'osd create'], () => ({ group: 'device' })],
+  [['osd crush create-or-move'], (field) => ofOsd('device', field('id'))],
+  [['osd crush set-device-class'], (field) => ofOsd('device', field('ids'))],
+  [['osd crush weight-set reweight-compat'], (field) => ofOsd('weight set', field('item'))],
+  [['osd reweight', 'osd primary-affinity'], (field) => ofOsd('weight', field('id'))],
+  [['osd in', 'osd out'], (field) => ofOsd('weight', field('ids'))],
+  [
+    [
+      'osd pg-upmap-items',
+      'osd rm-pg-upmap-items',
+      'osd pg-upmap-primary',
+      'osd rm-pg-upmap-primary',
+      'pg repeer',
+    ],
+    (field) => ({ group: 'pg', key: String(parsePgKey(field('pgid').toLowerCase())) }),
+  ],
+  [
+    ['osd blocklist', 'osd blacklist'],
+    (field) => {
+      const addr = parseAddr(field('addr'), 'any')
+      return addr && { group: 'blocklist', key: addrKey({ ...addr, type: 0 }) }
+    },
+  ],
+]
+
+export const SHARING: ReadonlyMap<string, Rule> = new Map(
+  RULES.flatMap(([prefixes, rule]) => prefixes.map((prefix) => [prefix, rule] as const)),
+)
+
+const ofPoolOp = ({ op, name, pool, snapId }: MPoolOp): Share | undefined => {
+  if (op === POOL_OP.CREATE) return { group: 'new pool', key: name }
+  if (op === POOL_OP.CREATE_UNMANAGED_SNAP) return { group: 'snapshot' }
+  return op === POOL_OP.DELETE_UNMANAGED_SNAP ? { group: 'snapshot', key: `${pool} ${snapId}` } : undefined
+}
+
+const textOf = (value: unknown): string =>
+  [value]
+    .flat()
+    .map((one) => (typeof one === 'string' || typeof one === 'number' ? one : '?'))
+    .join()
+
+export const shareOf = ({ message, command }: Request): Share | undefined =>
+  message._tag === 'MPoolOp'
+    ? ofPoolOp(message)
+    : command && SHARING.get(command.prefix)?.((name) => textOf(command.fields.get(name)))

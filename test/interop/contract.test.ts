@@ -1,0 +1,91 @@
+/**
+ * Conflicting commands of every service through librados, while monitors are killed, stopped, cut off and have to copy stores.
+ * CONTRACT_FAULTS is the number of faults, CONTRACT_SEED chooses them and the commands.
+ */
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { setTimeout as sleep } from 'node:timers/promises'
+import * as t from 'io-ts'
+import { known } from '../../src/base/assert.ts'
+import { assertLinearizable } from '../contract/history.ts'
+import { outcomeOf } from '../contract/message.ts'
+import type { Operation } from '../contract/violation.ts'
+import { ALL_TOPICS, CLIENTS, type Fields, OPTIONS, readsOf, roundsOf } from '../contract/workload.ts'
+import { Random } from '../paxos/random.ts'
+import { FAULTS } from './faults.ts'
+import { Links, linkSettings } from './links.ts'
+import { wholeQuorum } from './mon-status.ts'
+import { firstPort } from './ports.ts'
+import { makeQuorum } from './quorum-cluster.ts'
+import { haveCeph } from './real-mon.ts'
+
+const SEED = Number(process.env['CONTRACT_SEED'] ?? 1)
+const FAULT_COUNT = Number(process.env['CONTRACT_FAULTS'] ?? 5)
+const ROUNDS_PER_FAULT = 50
+const PORT = firstPort(import.meta.filename)
+const NAMES = ['a', 'b', 'c']
+/** librados checks pool operations against its own osdmap, and does not send them all. */
+const TOPICS = ALL_TOPICS.filter((topic) => topic !== 'librados')
+
+const SETTINGS = [
+  ...Object.entries({ ...OPTIONS, paxos_min: 20, paxos_trim_min: 10 }).map((entry) => entry.join(' = ')),
+  ...[
+    '[client]',
+    'admin socket =',
+    'mon client hunt interval = 0.5',
+    'mon client ping interval = 1',
+    'mon client ping timeout = 2',
+  ],
+  ...linkSettings(PORT, NAMES),
+]
+
+const Replies = t.array(
+  t.type({ fromMs: t.number, toMs: t.number, code: t.number, text: t.string, data: t.string }),
+)
+
+describe('a quorum of processes under faults', () => {
+  it(`gives librados a linearizable history, seed ${SEED}`, async function () {
+    if (!haveCeph()) this.skip()
+    const cluster = makeQuorum(PORT, ['ours', 'ours', 'ours'], SETTINGS)
+    const links = await Links.open(cluster)
+    NAMES.forEach(cluster.start)
+    const args = ['-B', join(import.meta.dirname, 'contract-client.py'), cluster.conf, String(CLIENTS)]
+    const client = spawn('/usr/bin/python3', args, { stdio: ['pipe', 'pipe', 'inherit'] })
+    const lines = createInterface(client.stdout)[Symbol.asyncIterator]()
+    const history: Operation[] = []
+    const ask = async (round: readonly Fields[]): Promise<void> => {
+      client.stdin.write(`${JSON.stringify(round)}\n`)
+      const replies: unknown = JSON.parse(String((await lines.next()).value))
+      assert.ok(Replies.is(replies))
+      for (const [i, { fromMs, toMs, code, text, data }] of replies.entries()) {
+        const fields = known(round[i], 'a command')
+        history.push({ fields, fromMs, toMs, outcome: outcomeOf(fields, code, text, data) })
+      }
+    }
+    const [random, rounds] = [new Random(SEED), roundsOf(new Random(SEED), TOPICS)]
+    const work = async (): Promise<void> => {
+      for (let i = 0; i < ROUNDS_PER_FAULT; i++) await ask(rounds.next().value)
+    }
+    const strike = async (leader: string): Promise<void> => {
+      const scene = { cluster, links, leader, follower: random.pick(NAMES.filter((name) => name !== leader)) }
+      const fault = random.pick(FAULTS)
+      await sleep(random.below(300))
+      fault.begin(scene)
+      await sleep(1000 + random.below(5000))
+      fault.end(scene)
+    }
+    const whole = (): Promise<string> => wholeQuorum(cluster.adminSocket, NAMES, 60_000)
+    try {
+      for (let i = 0; i < FAULT_COUNT; i++) await Promise.all([strike(await whole()), work()])
+      await whole()
+      for (const read of readsOf(TOPICS)) await ask([read])
+    } finally {
+      client.kill()
+      links.close()
+      cluster.stop()
+    }
+    assertLinearizable(history, TOPICS, `librados-${SEED}`)
+  }).timeout(60_000 * (FAULT_COUNT + 1))
+})

@@ -15,6 +15,7 @@ import {
   findCluster,
   portsOf,
   settleCluster,
+  TEMPORARY_OPTIONS,
   type ClusterKind,
   type LocalCluster,
   type LocalMonitor,
@@ -22,6 +23,8 @@ import {
 import { plannedDaemons, type DaemonCounts, type LocalDaemon } from '../launch/local-daemons.ts'
 import type { OsdStore } from '../launch/make-daemons.ts'
 import { freePorts, statusOf } from '../launch/monitor-process.ts'
+import { hasGateway } from '../launch/gateway.ts'
+import { saveSettings } from '../launch/settings.ts'
 import { runnerOf } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
 import { supervise, type Supervision } from './supervise.ts'
@@ -32,7 +35,7 @@ interface RunOptions {
   /** Undefined: as many as exist, or three in a new cluster. */
   readonly monitors: number | undefined
   readonly port: number | undefined
-  /** Of a new cluster. */
+  /** Of a new cluster; an existing one takes only the settings. */
   readonly kind: ClusterKind
   readonly daemons: DaemonCounts
   /** Root folder of another system whose Ceph daemons are used; undefined: the same as last time. */
@@ -44,6 +47,8 @@ interface RunOptions {
   /** The same for monclave_recorder. */
   readonly recorderFolder: string | undefined
   readonly screen: Screen
+  readonly isTemporary: boolean
+  readonly pools: Supervision['pools']
   readonly command: Supervision['command']
   readonly needsAll: Supervision['needsAll']
   readonly onReady: Supervision['onReady']
@@ -87,6 +92,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
     pages,
     optionsOf: ({ name }) => [
       ...creationOptions(cluster.right),
+      ...(options.isTemporary ? TEMPORARY_OPTIONS : []),
       ...['--monclave-metrics-addr', pages.get(name) ?? ''],
       ...(traceFolder === undefined ? [] : ['--monclave-trace', join(traceFolder, `${name}.trace.ndjson`)]),
       ...(recorderFolder === undefined ? [] : ['--monclave-recorder', recorderFolder]),
@@ -96,7 +102,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
 
 /** Undefined when no daemons are planned; a sentence when their programs are missing. */
 const planOf = async (
-  { cephRoot, store }: RunOptions,
+  { cephRoot, store, daemons: counts }: RunOptions,
   cluster: LocalCluster,
   daemons: readonly LocalDaemon[],
 ): Promise<DaemonPlan | string | undefined> => {
@@ -106,8 +112,9 @@ const planOf = async (
   if (E.isLeft(kept)) return `${rootFile}: ${kept.left}`
   const root = existsSync(rootFile) ? readFileSync(rootFile, 'utf8') : undefined
   const kinds = [...new Set(daemons.map(({ kind }) => kind))]
-  const programs = await findPrograms(root, kinds)
-  return E.isLeft(programs) ? programs.left : { programs: programs.right, daemons, store }
+  const rgw = counts.rgw === true || hasGateway(cluster)
+  const programs = await findPrograms(root, kinds, rgw)
+  return E.isLeft(programs) ? programs.left : { programs: programs.right, daemons, store, rgw }
 }
 
 const readyCluster = async (options: RunOptions): Promise<E.Either<string, LocalCluster>> => {
@@ -137,7 +144,7 @@ const newCluster = async ({
 }
 
 const existingCluster = async (
-  { monitors, port, folder, screen }: RunOptions,
+  { monitors, port, folder, screen, kind }: RunOptions,
   cluster: LocalCluster,
 ): Promise<E.Either<string, LocalCluster>> => {
   const first = cluster.monitors[0]?.port
@@ -160,7 +167,7 @@ const existingCluster = async (
   if (E.isLeft(former)) return former
   if (former.right !== undefined)
     screen.say(`this cluster was moved from ${former.right}; its ceph.conf now uses ${folder}`)
-  return E.right(cluster)
+  return E.as(saveSettings(cluster.conf, kind.settings ?? []), cluster)
 }
 
 const runningMonitor = async (cluster: LocalCluster): Promise<LocalMonitor | undefined> => {

@@ -13,6 +13,8 @@ import { DEFAULT_FOLDER } from '../client/ceph-command.ts'
 import { freePort } from '../launch/cluster-place.ts'
 import { MONITORS_MAX, type ClusterKind } from '../launch/local-cluster.ts'
 import type { OsdStore } from '../launch/make-daemons.ts'
+import { poolsProblem } from '../launch/pools.ts'
+import { parseSettings } from '../launch/settings.ts'
 import { runCluster } from './run-cluster.ts'
 import { screenOn } from '../launch/screen.ts'
 
@@ -29,6 +31,9 @@ interface RunArguments {
   readonly osds?: string
   readonly managers?: string
   readonly metadataServers?: string
+  readonly rgw?: boolean
+  readonly set?: readonly string[]
+  readonly pool?: readonly string[]
   readonly osdStore: OsdStore['kind']
   readonly osdSize: string
   readonly cephRoot?: string
@@ -38,6 +43,8 @@ interface RunArguments {
   /** Set in the process that --detach starts. */
   readonly detached?: boolean
 }
+
+const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value]
 
 /** The command; it gives its exit code to `finish`. */
 export const runCommand = (finish: (code: number) => void): Command =>
@@ -59,6 +66,9 @@ export const runCommand = (finish: (code: number) => void): Command =>
         'key type of a new cluster; programs older than 20.2.4 support only aes (default: that of the release)',
       ).choices(KEY_TYPES),
     )
+    .option('--set <name=value>', 'an option for the cluster’s ceph.conf; may be repeated', collect)
+    .option('--pool <name[:application]>', 'a pool to create; may be repeated', collect)
+    .option('--rgw', 'start Ceph’s S3 gateway, and set AWS_ENDPOINT_URL and the keys for the command')
     .option('--osds <number>', 'number of Ceph’s own OSDs')
     .option('--managers <number>', 'number of managers (default: one if there are OSDs)')
     .option(
@@ -98,13 +108,13 @@ const runTemporary = async (args: RunArguments, words: readonly string[]): Promi
   const dir = mkdtempSync(join(tmpdir(), 'monclave-'))
   try {
     const port = args.port ?? String(await freePort(numberOf(args.monitors) ?? MONITORS_MAX))
-    return await run({ ...args, dir, port }, words)
+    return await run({ ...args, dir, port }, words, true)
   } finally {
     rmSync(dir, { recursive: true, force: true })
   }
 }
 
-const run = async (args: RunArguments, words?: readonly string[]): Promise<number> => {
+const run = async (args: RunArguments, words?: readonly string[], isTemporary = false): Promise<number> => {
   const folder = resolve(args.dir)
   // The output of the user's command stays free of other lines.
   const terminal = screenOn(words === undefined ? STDOUT : STDERR, () => process.stdout.columns)
@@ -116,29 +126,35 @@ const run = async (args: RunArguments, words?: readonly string[]): Promise<numbe
     )
   const { screen, onReady } =
     args.detached === true ? backgroundScreen(folder) : { screen: terminal, onReady: () => undefined }
+  const refuse = (why: string): number => {
+    screen.say(why)
+    return 1
+  }
   const size = parseSize(args.osdSize)
-  if (E.isLeft(size)) {
-    screen.say(`--osd-size ${args.osdSize}: ${size.left}`)
-    return 1
-  }
+  if (E.isLeft(size)) return refuse(`--osd-size ${args.osdSize}: ${size.left}`)
   const kind = kindOf(args)
-  if (kind === undefined) {
-    screen.say('--key-type aes256k needs --release tentacle')
-    return 1
-  }
+  if (kind === undefined) return refuse('--key-type aes256k needs --release tentacle')
+  const { set = [], pool: pools = [] } = args
+  const settings = parseSettings(set)
+  if (E.isLeft(settings)) return refuse(settings.left)
+  const problem = poolsProblem(pools)
+  if (problem !== undefined) return refuse(problem)
   return runCluster({
+    isTemporary,
+    pools,
     folder,
     command: words,
     needsAll: words !== undefined || args.detached === true,
     onReady,
     howToStop: args.detached === true ? `monclave stop --dir ${folder}` : 'Ctrl-C',
-    kind,
+    kind: { ...kind, settings: settings.right },
     monitors: numberOf(args.monitors),
     port: numberOf(args.port),
     daemons: {
       mgr: numberOf(args.managers),
       osd: numberOf(args.osds),
       mds: numberOf(args.metadataServers),
+      rgw: args.rgw === true,
     },
     cephRoot: absolute(args.cephRoot),
     store: { kind: args.osdStore, bytes: size.right },

@@ -9,6 +9,8 @@ import { awakeMs } from '../node/os/clock.ts'
 import { bringUpDaemons, type DaemonPlan } from '../launch/bring-up.ts'
 import { cephCommand, type Said } from '../client/ceph-command.ts'
 import { isInstalled } from '../launch/ceph-programs.ts'
+import { clientVariables, gatewayFile, hasGateway } from '../launch/gateway.ts'
+import { makePools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { startMonitorProcess, statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
 import { waitingShellEnded } from './parent.ts'
@@ -35,6 +37,8 @@ export interface Supervision {
   readonly began: number
   /** Undefined for monitors alone; a sentence when the daemons' programs are missing. */
   readonly plan: DaemonPlan | string | undefined
+  /** As NAME[:APPLICATION]. */
+  readonly pools: readonly string[]
   /** Address of each monitor's live page and metrics, by the monitor's name. */
   readonly pages: ReadonlyMap<string, string>
   /** Options of `ceph-mon` for one monitor. */
@@ -104,7 +108,7 @@ const runBeside = async (
   group: ProcessGroup,
   stopped: Promise<void>,
 ): Promise<number> => {
-  const { child, ended } = startUserCommand(command, cluster.conf, screen.say)
+  const { child, ended } = startUserCommand(command, clientVariables(cluster), screen.say)
   // In the group, so that a repeated signal kills it too.
   void group.run({ name: 'command', log: '', child })
   void stopped.then(() => child.kill('SIGTERM'))
@@ -151,16 +155,18 @@ const terminalClosed = async (signal: AbortSignal): Promise<void> => {
 
 /** Gives what is missing, in a text for the user; undefined when the cluster can be used. */
 const bringUp = async (supervision: Supervision, group: ProcessGroup): Promise<string | undefined> => {
-  const { cluster, screen, plan, needsAll } = supervision
+  const { cluster, screen, plan, pools, needsAll } = supervision
   const hasDaemons = typeof plan === 'object'
-  const bringUpRest = hasDaemons ? bringUpDaemons({ ...supervision, group }, plan) : undefined
+  const bringUpRest = hasDaemons
+    ? bringUpDaemons({ ...supervision, group }, { ...plan, pools })
+    : () => makePools(cluster, pools)
   const hasQuorum = await awaitQuorum(supervision, group)
   if (group.running('mon').length === 0) return STOPPED
   if (!hasQuorum && needsAll) return 'the monitors have no quorum'
   let status = hasQuorum ? await statusText(cluster) : ''
   let missing = typeof plan === 'string' ? `only monitors are running: ${plan}` : undefined
-  if (hasQuorum && bringUpRest !== undefined) {
-    const rest = await bringUpRest()
+  if (hasQuorum && (hasDaemons || pools.length > 0)) {
+    const rest: E.Either<string, unknown> = await bringUpRest()
     if (E.isLeft(rest)) missing = rest.left
     status = await statusText(cluster)
   }
@@ -181,7 +187,7 @@ ${status.trimEnd()}
 
 To use it from another terminal:
 
-  export CEPH_CONF=${quoted(cluster.conf)}
+  export CEPH_CONF=${quoted(cluster.conf)}${hasGateway(cluster) ? `\n  . ${quoted(gatewayFile(cluster))}` : ''}
   ${isInstalled('ceph') ? 'ceph' : `${quoted(process.argv[1] ?? 'monclave')} ceph`} -s
 
 To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics there):

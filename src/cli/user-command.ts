@@ -20,13 +20,13 @@ const isInPath = (program: string): boolean =>
   program.includes('/') ||
   (process.env['PATH'] ?? '').split(delimiter).some((folder) => existsSync(join(folder, program)))
 
-/** Starts it in this terminal, with CEPH_CONF as `conf`. */
+/** Starts it in this terminal, with further environment variables. */
 export const startUserCommand = (
   [program = '', ...args]: readonly string[],
-  conf: string,
+  variables: Readonly<Record<string, string>>,
   say: (text: string) => void,
 ): UserCommand => {
-  const child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, CEPH_CONF: conf } })
+  const child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...variables } })
   const ended = new Promise<number>((resolve) => {
     child.once('error', (error: NodeJS.ErrnoException) => {
       // Also the error for a program that does not exist, when PATH names a folder that this user may not read.

@@ -5,7 +5,8 @@ import { awakeMs } from '../node/os/clock.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
 import { describeStep, HEALTHY, isDone, stateOf, stepsOf } from './cluster-state.ts'
-import type { ClusterFiles } from './local-cluster.ts'
+import { startGateway } from './gateway.ts'
+import { type ClusterFiles, disabledModules } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import {
   isComplete,
@@ -15,6 +16,7 @@ import {
   setPoolSize,
   type OsdStore,
 } from './make-daemons.ts'
+import { makePools } from './pools.ts'
 import type { ProcessGroup } from './process-group.ts'
 import type { Screen } from './screen.ts'
 
@@ -24,6 +26,9 @@ export interface DaemonPlan {
   readonly daemons: readonly LocalDaemon[]
   /** Of new OSDs. */
   readonly store: OsdStore
+  /** As NAME[:APPLICATION]. */
+  readonly pools?: readonly string[]
+  readonly rgw?: boolean
 }
 
 interface BringUp {
@@ -34,7 +39,7 @@ interface BringUp {
   readonly began: number
 }
 
-const POLL_MS = 300
+const POLL_MS = 150
 /** After this time the wait ends with a report of what is missing. */
 const WAIT_MS = 180_000
 /** Warnings that remain this long after everything else is done may be permanent. */
@@ -42,13 +47,15 @@ const WARNING_WAIT_MS = 30_000
 const FILE_SYSTEM = 'cephfs'
 const PGS = '16'
 
+const secondsSince = (began: number): string => `${((awakeMs() - began) / 1000).toFixed(1)} s`
+
 /**
  * Starts with the work that needs no monitors. The returned function does the rest, once there is a quorum.
  * Errors: what is missing, in a text for the user.
  */
 export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.Either<string, void>>) => {
   const { cluster, group, screen } = up
-  const { programs, daemons, store } = plan
+  const { programs, daemons, store, pools = [], rgw = false } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
   const stores = new Map(osds.map((osd) => [osd, makeStore(programs, cluster, group, osd, store)]))
   const start = async (daemon: LocalDaemon): Promise<E.Either<string, void>> => {
@@ -60,14 +67,24 @@ export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.
     group.add({ name: daemon.name, log: daemon.log, child })
     return registered
   }
+  const serveS3 = async (): Promise<E.Either<string, void>> =>
+    E.map((url: string) => screen.say(`S3 at ${url} after ${secondsSince(up.began)}`))(
+      await startGateway(programs, cluster, group),
+    )
   return async () => {
+    const modules = daemons.some(({ kind }) => kind === 'mgr') ? disabledModules(cluster) : ''
+    if (modules !== '')
+      screen.say(`manager modules that are left out (--set mgr_disabled_modules= loads all): ${modules}`)
     screen.show('making and starting the daemons')
     const isNew = osds.some((osd) => !isComplete(osd))
     const sized = isNew ? await setPoolSize(cluster, osds.length) : E.right(undefined)
-    const started = E.isLeft(sized) ? [sized] : await Promise.all(daemons.map(start))
-    const served = started.find(E.isLeft) ?? (await makeFileSystem(cluster, daemons))
+    if (E.isLeft(sized)) return sized
+    const started = await Promise.all([...daemons.map(start), makePools(cluster, pools)])
+    const failure =
+      started.find(E.isLeft) ??
+      (await Promise.all([makeFileSystem(cluster, daemons), ...(rgw ? [serveS3()] : [])])).find(E.isLeft)
     if (group.isStopping()) return E.right(undefined)
-    return E.isLeft(served) ? served : awaitHealth(up, daemons)
+    return failure ?? awaitHealth(up, daemons)
   }
 }
 
@@ -91,7 +108,7 @@ const awaitHealth = async (
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
   const counts = { mgr: countOf('mgr'), osd: countOf('osd'), mds: countOf('mds') }
   const said = new Set<string>()
-  const seconds = (): string => `${((awakeMs() - began) / 1000).toFixed(1)} s`
+  const seconds = (): string => secondsSince(began)
   const end = awakeMs() + WAIT_MS
   let completeSince: number | undefined
   let missing = 'an answer of the monitors'
@@ -110,6 +127,8 @@ const awaitHealth = async (
         screen.say(`${HEALTHY} after ${seconds()}`)
         return E.right(undefined)
       }
+      // The lack of a manager is a lasting warning.
+      if (rest.length === 0 && counts.mgr === 0) return E.right(undefined)
       missing = rest.length === 0 ? state.health : rest.map(describeStep).join(', ')
       completeSince = rest.length === 0 ? (completeSince ?? awakeMs()) : undefined
       if (awakeMs() - (completeSince ?? awakeMs()) > WARNING_WAIT_MS) break

@@ -25,17 +25,18 @@ const WITH_OTHER_USR = 'mount --bind "$0/usr" /usr && exec "$@"'
 export const findPrograms = async (
   root: string | undefined,
   kinds: readonly DaemonKind[],
+  withGateway = false,
 ): Promise<E.Either<string, CephPrograms>> => {
+  const wanted = [...kinds.map((kind) => `ceph-${kind}`), ...(withGateway ? ['radosgw'] : [])]
   const answers = await Promise.all(
-    kinds.map((kind) => output(commandFrom(root, [`ceph-${kind}`, '--version']))),
+    wanted.map((program) => output(commandFrom(root, [program, '--version']))),
   )
-  const missing = kinds.filter((_, i) => E.isLeft(answers[i] ?? E.left('')))
-  if (missing.length === 0) {
+  const programs = wanted.filter((_, i) => E.isLeft(answers[i] ?? E.left('')))
+  if (programs.length === 0) {
     const [first = E.right('')] = answers
     const version = E.isRight(first) ? /version (\S+)/.exec(first.right)?.[1] : undefined
     return E.right({ root, release: version ?? 'of an unknown release' })
   }
-  const programs = missing.map((kind) => `ceph-${kind}`)
   if (root === undefined) return E.left(`${listed(programs)} not installed: ${installHint(programs)}`)
   const [why] = answers.filter(E.isLeft)
   return E.left(`${listed(programs)} not usable from ${root}: ${why?.left ?? ''}`)
@@ -50,7 +51,8 @@ const listed = (programs: readonly string[]): string =>
 
 const installHint = (programs: readonly string[]): string => {
   if (existsSync('/usr/bin/apt-get')) return `sudo apt-get install ${programs.join(' ')}`
-  if (existsSync('/usr/bin/dnf')) return `sudo dnf install ${programs.join(' ')}`
+  if (existsSync('/usr/bin/dnf'))
+    return `sudo dnf install ${programs.join(' ').replace('radosgw', 'ceph-radosgw')}`
   return 'https://docs.ceph.com/en/latest/install/'
 }
 
@@ -66,15 +68,19 @@ const output = ([program = '', ...args]: readonly string[]): Promise<E.Either<st
 
 /** Starts a daemon's program with `options`. Its output is appended to the daemon's log. */
 export const startDaemon = (
-  { root }: CephPrograms,
+  programs: CephPrograms,
   cluster: ClusterFiles,
   { kind, id, keyring, log }: LocalDaemon,
   options: readonly string[],
 ): ChildProcess => {
-  const fd = systemError(() => openSync(log, 'a'))
   // Errors would otherwise appear twice in the log.
   const common = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--err-to-stderr=false']
-  const command = commandFrom(root, [`ceph-${kind}`, ...common, ...options])
+  return startProgram(programs, [`ceph-${kind}`, ...common, ...options], log)
+}
+
+export const startProgram = ({ root }: CephPrograms, words: readonly string[], log: string): ChildProcess => {
+  const fd = systemError(() => openSync(log, 'a'))
+  const command = commandFrom(root, words)
   // Debian's daemons look for their plugins in lib/…, as seen from /.
   const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], '/')
   if (E.isRight(fd)) closeSync(fd.right)

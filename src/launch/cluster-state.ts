@@ -117,7 +117,8 @@ export const stepsOf = (state: ClusterState, counts: ClusterState['ready']): rea
     { what: 'metadata servers', count: ready.mds, wanted: counts.mds },
     { what: 'file systems active', count: hasFileSystem ? 1 : 0, wanted: Math.min(counts.mds, 1) },
   ].filter(({ wanted }) => wanted > 0)
-  if (counts.osd === 0) return steps
+  // Only a manager knows the states of PGs. Requests wait for them anyway.
+  if (counts.osd === 0 || counts.mgr === 0) return steps
   return [...steps, { what: `PGs ${CLEAN}`, count: pgs?.clean ?? 0, wanted: pgs?.total ?? 0 }]
 }
 

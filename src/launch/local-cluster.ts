@@ -24,6 +24,7 @@ import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { decodeMonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
 import { systemError } from '../node/os/system-error.ts'
+import { type Settings, withSettings } from './settings.ts'
 
 export interface LocalMonitor {
   readonly name: string
@@ -57,7 +58,7 @@ export interface ClusterKind {
   /** Type of its keys, one of CRYPTO_TYPE. */
   readonly keyType: number
   /** Further options by name, written to its ceph.conf. */
-  readonly settings?: ReadonlyMap<string, string>
+  readonly settings?: Settings
 }
 
 export const MONITORS_MAX = 9
@@ -66,7 +67,7 @@ export const PORT_END = 32_768
 
 const HOST = '127.0.0.1'
 const UNUSED_MODULES =
-  'alerts cephadm diskprediction_local influx insights k8sevents localpool mirroring restful rook selftest ' +
+  'alerts cephadm diskprediction_local influx insights k8sevents localpool restful rook selftest ' +
   'telegraf test_orchestrator zabbix'
 const SECRET_MODE = 0o600
 const FOLDER_MODE = 0o700
@@ -95,6 +96,9 @@ export const creationOptions = ({ monmap }: LocalCluster): readonly string[] => 
   '--monmap',
   monmap,
 ]
+
+/** For the monitors of a temporary cluster. As a default, `ceph config set` can change it. */
+export const TEMPORARY_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
 
 const clusterIn = (folder: string, fsid: string, monitors: readonly LocalMonitor[]): LocalCluster => ({
   folder,
@@ -187,7 +191,10 @@ const writeCluster = (cluster: LocalCluster, { release, keyType, settings }: Clu
   const infos = cluster.monitors.map(({ name, addrs }) => monInfo(name, addrs))
   mkdirSync(dirname(cluster.folder), { recursive: true })
   if (!existsSync(cluster.folder)) mkdirSync(cluster.folder, { mode: FOLDER_MODE })
-  writeFileSync(cluster.conf, confOf(cluster, [...releaseSetting(release), ...(settings ?? [])]))
+  writeFileSync(
+    cluster.conf,
+    withSettings(confOf(cluster), [...releaseSetting(release), ...(settings ?? [])]),
+  )
   writeFileSync(cluster.keyring, newKeyring(keyType), { mode: SECRET_MODE })
   // Written last: a folder with a monmap counts as a cluster.
   writeFileSync(cluster.monmap, monMapBytes(initialMonMap(cluster.fsid, infos, time)))
@@ -196,13 +203,11 @@ const writeCluster = (cluster: LocalCluster, { release, keyType, settings }: Clu
 const releaseSetting = (release: string | undefined): readonly (readonly [string, string])[] =>
   release === undefined ? [] : [['monclave release', release]]
 
-/** Escapes the characters that have a special meaning in a value. */
-const confValue = (text: string): string => text.replace(/[\\#;"']/g, '\\$&')
+/** As its ceph.conf lists them. */
+export const disabledModules = ({ conf }: ClusterFiles): string =>
+  /^mgr.disabled.modules = (.*)$/m.exec(readFileSync(conf, 'utf8'))?.[1] ?? ''
 
-const confOf = (
-  { folder, fsid, monitors }: LocalCluster,
-  settings: readonly (readonly [name: string, value: string])[],
-): string => `[global]
+const confOf = ({ folder, fsid, monitors }: LocalCluster): string => `[global]
 fsid = ${fsid}
 mon host = ${monitors.map(({ addrs }) => printAddrvec(addrs)).join(' ')}
 keyring = ${folder}/keyring
@@ -225,7 +230,11 @@ mds cache memory limit = 1G
 mon data avail warn = 10
 monclave data avail enough = 10G
 mgr initial modules = iostat nfs
-${settings.map(([name, value]) => `${name} = ${confValue(value)}\n`).join('')}
+rgw thread pool size = 32
+
+[client]
+# Clients of one name would compete for one socket.
+admin socket =
 [mgr]
 public addr = ${HOST}
 # A manager loads every module that it finds before it does anything. These serve systems that are not here, or tests.

@@ -30,6 +30,8 @@ export interface DaemonCounts {
   readonly mgr: number | undefined
   readonly osd: number | undefined
   readonly mds: number | undefined
+  /** An S3 gateway, which needs an OSD. */
+  readonly rgw?: boolean
 }
 
 interface Kind {
@@ -87,9 +89,10 @@ export const plannedIds = (names: readonly string[], counts: DaemonCounts): E.Ei
     return [...there, ...free.slice(0, count - there.length)]
   }
   const mds = planned('mds', 0)
-  const osd = planned('osd', Math.min(mds.length, 1))
+  const osd = planned('osd', mds.length > 0 || counts.rgw === true ? 1 : 0)
   const mgr = planned('mgr', Math.min(osd.length, 1))
   if (mds.length > 0 && osd.length === 0) return E.left('metadata servers need at least one OSD')
+  if (counts.rgw === true && osd.length === 0) return E.left('an S3 gateway needs at least one OSD')
   return E.right({ mgr, osd, mds })
 }
 

@@ -20,6 +20,7 @@ interface Member {
  * everything that it has acknowledged is in its journal.
  */
 const STOP_ORDER = [
+  ['rgw', 1000],
   ['mds', 3000],
   ['osd', 10_000],
   ['mgr', 10_000],

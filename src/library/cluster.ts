@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { known } from '../base/assert.ts'
+import { clientVariables } from '../launch/gateway.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { statusOf } from '../launch/monitor-process.ts'
 import { lastWords, ProcessGroup } from '../launch/process-group.ts'
@@ -21,6 +22,10 @@ export interface DaemonWishes {
   readonly managers?: number
   /** Number of metadata servers. One OSD and a file system called `cephfs` are created with them. */
   readonly metadataServers?: number
+  /** Starts an S3 gateway with one user, and one OSD; `env` of the cluster has its endpoint and keys. */
+  readonly rgw?: boolean
+  /** Pools to create, each as `NAME` or `NAME:APPLICATION`. */
+  readonly pools?: readonly string[]
   /** Root folder of another system that has these daemons. */
   readonly cephRoot?: string
 }
@@ -36,6 +41,8 @@ export interface ClusterWishes extends DaemonWishes {
 export interface Cluster extends AsyncDisposable {
   /** Path of its `ceph.conf`, which is all that clients need. */
   readonly conf: string
+  /** Environment variables for its clients: `CEPH_CONF` and, with `rgw`, `AWS_ENDPOINT_URL`, `AWS_ACCESS_KEY_ID` and others. */
+  readonly env: Readonly<Record<string, string>>
   /** Path of the file with the keys of `client.admin` and the monitors. */
   readonly keyring: string
   readonly fsid: string
@@ -128,15 +135,16 @@ const startDaemons = async (
   group: ProcessGroup,
   isTemporary: boolean,
   wishes: DaemonWishes,
-): Promise<E.Either<string, void>> => {
-  const { osds = 0, managers = 0, metadataServers = 0 } = wishes
-  if (isTemporary && osds + managers + metadataServers === 0) return E.right(undefined)
+): Promise<E.Either<string, unknown>> => {
+  const { osds = 0, managers = 0, metadataServers = 0, pools = [], rgw = false } = wishes
+  if (isTemporary && !rgw && osds + managers + metadataServers + pools.length === 0) return E.right(undefined)
   const { bringUpWished } = await import('./daemons.ts')
   return bringUpWished(files, group, wishes)
 }
 
 class RunningCluster implements Cluster {
   readonly conf: string
+  readonly env: Cluster['env']
   readonly keyring: string
   readonly fsid: string
   readonly monHost: string
@@ -149,6 +157,7 @@ class RunningCluster implements Cluster {
     const { files, client } = parts
     this.parts = parts
     this.conf = files.conf
+    this.env = clientVariables(files)
     this.keyring = files.keyring
     this.fsid = files.fsid
     this.monHost = files.monitors.map(({ addrs }) => printAddrvec(addrs)).join(' ')

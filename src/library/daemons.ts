@@ -2,6 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { bringUpDaemons } from '../launch/bring-up.ts'
 import { findPrograms } from '../launch/ceph-programs.ts'
+import { hasGateway } from '../launch/gateway.ts'
+import { makePools } from '../launch/pools.ts'
 import type { LocalCluster } from '../launch/local-cluster.ts'
 import { plannedDaemons } from '../launch/local-daemons.ts'
 import type { ProcessGroup } from '../launch/process-group.ts'
@@ -16,14 +18,22 @@ const SILENT = { say: () => undefined, show: () => undefined }
 export const bringUpWished = async (
   cluster: LocalCluster,
   group: ProcessGroup,
-  { osds: osd, managers: mgr, metadataServers: mds, cephRoot }: DaemonWishes,
-): Promise<E.Either<string, void>> => {
-  const daemons = plannedDaemons(cluster, { osd, mgr, mds })
+  {
+    osds: osd,
+    managers: mgr,
+    metadataServers: mds,
+    cephRoot,
+    pools = [],
+    rgw: wantsGateway = false,
+  }: DaemonWishes,
+): Promise<E.Either<string, unknown>> => {
+  const rgw = wantsGateway || hasGateway(cluster)
+  const daemons = plannedDaemons(cluster, { osd, mgr, mds, rgw })
   if (E.isLeft(daemons)) return daemons
-  if (daemons.right.length === 0) return E.right(undefined)
+  if (daemons.right.length === 0) return makePools(cluster, pools)
   const kinds = [...new Set(daemons.right.map(({ kind }) => kind))]
-  const programs = await findPrograms(cephRoot, kinds)
+  const programs = await findPrograms(cephRoot, kinds, rgw)
   if (E.isLeft(programs)) return programs
   const up = { cluster, group, screen: SILENT, began: awakeMs() }
-  return bringUpDaemons(up, { programs: programs.right, daemons: daemons.right, store: STORE })()
+  return bringUpDaemons(up, { programs: programs.right, daemons: daemons.right, store: STORE, pools, rgw })()
 }

@@ -5,7 +5,12 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { askAdminSocket } from '../admin/client.ts'
 import { hasEnded, type Child } from '../launch/child-process.ts'
-import { creationOptions, type LocalCluster, type LocalMonitor } from '../launch/local-cluster.ts'
+import {
+  creationOptions,
+  TEMPORARY_OPTIONS,
+  type LocalCluster,
+  type LocalMonitor,
+} from '../launch/local-cluster.ts'
 import { MonitorThread } from '../launch/monitor-thread.ts'
 import type { ProcessGroup } from '../launch/process-group.ts'
 import { ReusedProcess } from '../launch/reused-process.ts'
@@ -50,7 +55,7 @@ export class Member {
   start(): void {
     const { cluster, group, isTemporary, inProcess } = this.setup
     const { name, log } = this.monitor
-    const options = [...OPTIONS, ...creationOptions(cluster)]
+    const options = [...OPTIONS, ...creationOptions(cluster), ...(isTemporary ? TEMPORARY_OPTIONS : [])]
     const order = { name, folder: cluster.folder, isTemporary, log, options }
     this.child = inProcess ? new MonitorThread(order) : new ReusedProcess(order)
     this.isPaused = false

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { badPlace, freePort, PORT_MIN, takenPort } from '../launch/cluster-place.ts'
-import { loadOptions } from '../client/load-options.ts'
 import { createCluster, findCluster, logsOf, portsOf, type LocalCluster } from '../launch/local-cluster.ts'
 import { prepareThreads } from '../launch/monitor-thread.ts'
 import { prepareProcesses } from '../launch/reused-process.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
-import { OPTIONS, optionNameOf } from '../config/option.ts'
+import { poolsProblem } from '../launch/pools.ts'
+import { saveSettings, settingsProblem } from '../launch/settings.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
 import { runCluster, type Cluster, type ClusterWishes } from './cluster.ts'
 
@@ -69,30 +69,17 @@ const filesIn = async (folder: string, wishes: ClusterOptions): Promise<E.Either
     const library = await rocksdbLibrary()
     if (E.isLeft(library)) return E.left(library.left.message)
   }
+  const settings = Object.entries(options).map(([name, value]) => [name, String(value)] as const)
+  const problem = settingsProblem(settings) ?? poolsProblem(wishes.pools ?? [])
+  if (problem !== undefined) return E.left(problem)
   const found = findCluster(folder)
   if (E.isLeft(found)) return found
-  if (found.right !== undefined) return E.right(found.right)
-  const unknown = Object.keys(options).find((name) => !OPTIONS.has(optionNameOf(name)))
-  if (unknown !== undefined) return E.left(`there is no option ${unknown}`)
+  if (found.right !== undefined) return E.as(saveSettings(found.right.conf, settings), found.right)
   const wrong = badPlace(folder, monitors, portBase ?? PORT_MIN)
   if (wrong !== undefined) return E.left(wrong)
   if (wishes.folder === undefined) prepare(folder, wishes)
   const port = portBase ?? (await freePort(monitors))
   const taken = portBase === undefined ? undefined : await takenPort(portsOf(monitors, port).flat())
   if (taken !== undefined) return E.left(taken)
-  const settings = new Map(Object.entries(options).map(([name, value]) => [name, String(value)]))
-  const made = createCluster(folder, monitors, port, {
-    release: undefined,
-    keyType: CRYPTO_TYPE.aes,
-    settings,
-  })
-  return E.flatMap(made, (cluster) => (settings.size === 0 ? E.right(cluster) : checked(cluster)))
-}
-
-/** Rejects invalid settings here, as a daemon reports them only in its log. */
-const checked = (cluster: LocalCluster): E.Either<string, LocalCluster> => {
-  const loaded = loadOptions({ conf: cluster.conf, settings: [], problems: [] }, {})
-  if (E.isLeft(loaded)) return loaded
-  const [problem] = loaded.right.warnings
-  return problem === undefined ? E.right(cluster) : E.left(problem.trim())
+  return createCluster(folder, monitors, port, { release: undefined, keyType: CRYPTO_TYPE.aes, settings })
 }

@@ -41,6 +41,34 @@ describe('monclave run for scripts', function () {
     assert.deepEqual(readdirSync(temporary), [])
   })
 
+  it('creates pools and sets options, also at a later start, and only a temporary cluster allows deletion', () => {
+    const script =
+      'c="$0 bin/monclave ceph"; $c osd pool ls detail; $c osd pool rm p p --yes-i-really-really-mean-it'
+    const run = (...args: readonly string[]) =>
+      monclave(['run', ...ONE, ...args, '--', 'sh', '-c', script, process.execPath])
+    const kept = ['--dir', join(folder, 'kept'), '--port', String(PORT)]
+    assert.match(run('--pool', 'p').stderr, /pool 'p' removed/)
+    assert.match(run(...kept, '--pool', 'p:rbd', '--set', 'osd_pool_default_size=4').stderr, /EPERM/)
+    const again = run(...kept, '--pool', 'p', '--pool', 'q', '--set', 'osd pool default size=5')
+    assert.match(
+      again.stdout,
+      /'p' replicated size 4 .* application rbd\n.*'q' replicated size 5 .* application rados\n/,
+    )
+  })
+
+  it('refuses a wrong option or pool before it creates anything', () => {
+    for (const [flag, value, reason] of [
+      ['--set', 'mon_lease', /expected NAME=VALUE/],
+      ['--set', 'mon_leese=3', /there is no option mon_leese/],
+      ['--set', 'mon-lease=long', /parse error setting 'mon.lease'/],
+      ['--set', 'mon_data=x', /chooses mon_data itself/],
+      ['--pool', 'p:', /is not NAME or NAME:APPLICATION/],
+    ] as const) {
+      assert.match(monclave(['run', '--dir', join(folder, 'no'), flag, value, '--', 'true']).stderr, reason)
+      assert.ok(!existsSync(join(folder, 'no')))
+    }
+  })
+
   it('says that the command does not exist, as a shell does', () => {
     const { status, stderr } = monclave(['run', ...ONE, '--', 'no-such-command'])
     assert.equal(status, 127)

@@ -8,6 +8,7 @@ import { decodeOsdMap, placeOfObject } from '../../src/library/map.ts'
 import { startCluster, type Cluster } from '../../src/library/monclave.ts'
 import { firstPort } from './ports.ts'
 import { haveCeph } from './real-mon.ts'
+import { askS3 } from './s3-client.ts'
 
 const PORT = firstPort(import.meta.filename)
 
@@ -18,6 +19,15 @@ describe('startCluster with an OSD and a manager', function () {
 
   const rados = (...args: readonly string[]): string =>
     execFileSync('rados', ['-c', cluster!.conf, '-p', 'data', ...args], { encoding: 'utf8' })
+
+  const access = () => {
+    const {
+      AWS_ENDPOINT_URL: url = '',
+      AWS_ACCESS_KEY_ID: key = '',
+      AWS_SECRET_ACCESS_KEY: secret = '',
+    } = cluster!.env
+    return { url, key, secret }
+  }
 
   before(function () {
     if (!haveCeph()) this.skip()
@@ -30,10 +40,18 @@ describe('startCluster with an OSD and a manager', function () {
   })
 
   it('resolves when the OSD is up and the manager is available', async () => {
-    cluster = await startCluster({ monitors: 1, osds: 1, managers: 1, folder, portBase: PORT })
+    cluster = await startCluster({
+      monitors: 1,
+      osds: 1,
+      managers: 1,
+      rgw: true,
+      pools: ['data'],
+      folder,
+      portBase: PORT,
+    })
     const { osdmap, mgrmap } = await cluster.command('status')
     assert.deepEqual([osdmap.num_up_osds, osdmap.num_in_osds, mgrmap.available], [1, 1, true])
-    await cluster.command('osd pool create', { pool: 'data', pg_num: 8 })
+    await askS3(access(), 'PUT', '/bucket')
     rados('put', 'object', cluster.conf)
   })
 
@@ -48,5 +66,18 @@ describe('startCluster with an OSD and a manager', function () {
     await cluster!.stop()
     cluster = await startCluster({ folder, inProcess: true })
     assert.equal(rados('ls').trim(), 'object')
+    assert.match(await askS3(access(), 'GET', '/'), /<Name>bucket</)
+  })
+
+  it('can enable the manager module mirroring', async () => {
+    await cluster!.command('mgr module enable', { module: 'mirroring' })
+    await assert.rejects(cluster!.command('mgr module enable', { module: 'zabbix' }), /do not support module/)
+  })
+
+  it('stores objects without a manager, and lets a temporary cluster delete its pool', async () => {
+    await cluster!.stop()
+    cluster = await startCluster({ monitors: 1, osds: 1, managers: 0, pools: ['data'], portBase: PORT })
+    rados('put', 'object', cluster.conf)
+    await cluster.command('osd pool rm', { pool: 'data', pool2: 'data', yes_i_really_really_mean_it: true })
   })
 })

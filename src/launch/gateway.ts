@@ -1,0 +1,137 @@
+/** Ceph's S3 gateway in a local cluster, with one user. The file `s3.env` has what a client needs, as lines for a shell. */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomBytes } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { get } from 'node:http'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { askQuorum } from '../client/ceph-command.ts'
+import { awakeMs } from '../node/os/clock.ts'
+import { systemError } from '../node/os/system-error.ts'
+import { type CephPrograms, startProgram } from './ceph-programs.ts'
+import { hasEnded } from './child-process.ts'
+import { freePort, takenPort } from './cluster-place.ts'
+import type { ClusterFiles } from './local-cluster.ts'
+import { makePools } from './pools.ts'
+import { lastWords, type ProcessGroup } from './process-group.ts'
+
+const ENTITY = 'client.rgw'
+const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
+/** The gateway would create them one after another, with 32 PGs each. */
+const POOLS = [
+  '.rgw.root',
+  ...['log', 'control', 'meta', 'buckets.index', 'buckets.data', 'buckets.non-ec'].map(
+    (name) => `default.rgw.${name}`,
+  ),
+]
+const WAIT_MS = 180_000
+const POLL_MS = 100
+
+type Variables = Readonly<Record<string, string>>
+
+export const gatewayFile = ({ folder }: ClusterFiles): string => join(folder, 's3.env')
+
+/** A cluster keeps its gateway, like its other daemons. */
+export const hasGateway = (cluster: ClusterFiles): boolean => existsSync(gatewayFile(cluster))
+
+const gatewayVariables = (cluster: ClusterFiles): Variables => {
+  const text = hasGateway(cluster) ? readFileSync(gatewayFile(cluster), 'utf8') : ''
+  return Object.fromEntries(
+    [...text.matchAll(/^export (\w+)=(.*)$/gm)].map(([, name = '', value = '']) => [name, value]),
+  )
+}
+
+/** What a client of the cluster needs in its environment. */
+export const clientVariables = (cluster: ClusterFiles): Variables => ({
+  CEPH_CONF: cluster.conf,
+  ...gatewayVariables(cluster),
+})
+
+/** The keys of an earlier start stay, and so does its port if that is free. */
+const chooseVariables = async (cluster: ClusterFiles) => {
+  const former = gatewayVariables(cluster)
+  const port = Number(former['AWS_ENDPOINT_URL']?.split(':').at(-1))
+  const isFree = port > 0 && (await takenPort([port])) === undefined
+  const url = `http://127.0.0.1:${isFree ? port : await freePort(1)}`
+  return {
+    AWS_ACCESS_KEY_ID: former['AWS_ACCESS_KEY_ID'] ?? randomBytes(10).toString('hex'),
+    AWS_SECRET_ACCESS_KEY: former['AWS_SECRET_ACCESS_KEY'] ?? randomBytes(20).toString('hex'),
+    AWS_ENDPOINT_URL: url,
+    // The user's own values of these would take precedence.
+    AWS_ENDPOINT_URL_S3: url,
+    AWS_SESSION_TOKEN: '',
+    AWS_REGION: 'us-east-1',
+    AWS_DEFAULT_REGION: 'us-east-1',
+  }
+}
+
+const serves = (url: string): Promise<boolean> =>
+  new Promise((resolve) => {
+    get(url, { agent: false, signal: AbortSignal.timeout(WAIT_MS) }, (reply) =>
+      resolve(reply.resume().statusCode === 200),
+    ).on('error', () => resolve(false))
+  })
+
+/** Gives the URL once it serves. The OSDs may still be starting. Errors: a text for the user. */
+export const startGateway = async (
+  programs: CephPrograms,
+  cluster: ClusterFiles,
+  group: ProcessGroup,
+): Promise<E.Either<string, string>> => {
+  const [data, log] = [join(cluster.folder, 'rgw'), join(cluster.folder, `${ENTITY}.log`)]
+  const mayHaveUser = hasGateway(cluster)
+  const [variables, key, pools] = await Promise.all([
+    chooseVariables(cluster),
+    askQuorum(cluster.folder, ['auth', 'get-or-create', ENTITY, ...CAPS]),
+    makePools(
+      cluster,
+      POOLS.map((pool) => `${pool}:rgw`),
+      1,
+    ),
+  ])
+  if (E.isLeft(key)) return key
+  if (E.isLeft(pools)) return pools
+  const written = systemError(() => {
+    mkdirSync(data, { recursive: true })
+    writeFileSync(join(data, 'keyring'), key.right, { mode: 0o600 })
+    const lines = Object.entries(variables).map(([name, value]) => `export ${name}=${value}\n`)
+    writeFileSync(gatewayFile(cluster), lines.join(''), { mode: 0o600 })
+  })
+  if (E.isLeft(written)) return E.left(`${data}: ${written.left}`)
+  const start = (...command: readonly string[]) => ({
+    name: 'rgw',
+    log,
+    child: startProgram(
+      programs,
+      [...command, '-n', ENTITY, '-c', cluster.conf, '--keyring', join(data, 'keyring')],
+      log,
+    ),
+  })
+  const failure = () =>
+    E.left([`the S3 gateway has not started; from ${log}:`, ...lastWords(log)].join('\n  '))
+  const { AWS_ENDPOINT_URL: url, AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables
+  const end = awakeMs() + WAIT_MS
+  const user = ['--uid=test', '--display-name=test', `--access-key=${id}`, `--secret-key=${secret}`]
+  const admin = (verb: string): Promise<boolean> =>
+    Promise.race([
+      group.run(start('radosgw-admin', 'user', verb, ...user)),
+      sleep(WAIT_MS, false, { ref: false }),
+    ])
+  // Before the gateway, since each would create the default zone.
+  const [likely, other] = mayHaveUser ? (['modify', 'create'] as const) : (['create', 'modify'] as const)
+  if (!(await admin(likely)) && !(await admin(other))) return failure()
+  const gateway = start(
+    'radosgw',
+    '-f',
+    '--rgw-data',
+    data,
+    '--rgw-frontends',
+    `beast endpoint=${new URL(url).host}`,
+  )
+  group.add(gateway)
+  while (!hasEnded(gateway.child) && awakeMs() < end) {
+    if (await serves(url)) return E.right(url)
+    await sleep(POLL_MS)
+  }
+  return failure()
+}

@@ -1,0 +1,65 @@
+/** The user's options in the ceph.conf of a local cluster. */
+import * as E from 'fp-ts/lib/Either.js'
+import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { loadOptions } from '../client/load-options.ts'
+import { OPTIONS, optionNameOf } from '../config/option.ts'
+import { systemError } from '../node/os/system-error.ts'
+
+export type Settings = readonly (readonly [name: string, value: string])[]
+
+/** The cluster is found and started by these. */
+const RESERVED = /^(?:fsid|mon_host|keyring|admin_socket|(?:mon|mgr|osd|mds)_data)$/
+
+/** A daemon would report these only in its log. */
+export const settingsProblem = (settings: Settings): string | undefined => {
+  if (settings.length === 0) return undefined
+  for (const [name, value] of settings) {
+    if (!OPTIONS.has(optionNameOf(name))) return `there is no option ${name}`
+    if (/[\n\r]/.test(value)) return `the value of ${name} must be one line`
+  }
+  const loaded = loadOptions(
+    {
+      settings: [
+        ...settings.map(([name, value]) => [optionNameOf(name), value] as const),
+        ['no_config_file', 'true'],
+      ],
+      problems: [],
+    },
+    {},
+  )
+  return E.isLeft(loaded) ? loaded.left : loaded.right.warnings[0]?.trim()
+}
+
+/** The values of `--set`. */
+export const parseSettings = (texts: readonly string[]): E.Either<string, Settings> => {
+  const settings: Settings[number][] = []
+  for (const text of texts) {
+    const [, given, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
+    const name = given?.replaceAll('-', '_')
+    if (name === undefined) return E.left(`--set ${text}: expected NAME=VALUE`)
+    if (RESERVED.test(optionNameOf(name))) return E.left(`--set ${text}: monclave run chooses ${name} itself`)
+    settings.push([name, value])
+  }
+  const problem = settingsProblem(settings)
+  return problem === undefined ? E.right(settings) : E.left(problem)
+}
+
+/** Puts them under [global], in place of every line that sets the same option: one in another section would win. */
+export const withSettings = (conf: string, settings: Settings): string => {
+  const values = new Map(settings.map(([name, value]) => [optionNameOf(name), [name, value] as const]))
+  const added = [...values.values()].map(([name, value]) => `${name} = ${value.replace(/[\\#;"']/g, '\\$&')}`)
+  return conf
+    .split('\n')
+    .filter((line) => !values.has(optionNameOf(line.replace(/=.*/, '').trim())))
+    .flatMap((line) => (line.trim() === '[global]' ? [line, ...added] : [line]))
+    .join('\n')
+}
+
+export const saveSettings = (path: string, settings: Settings): E.Either<string, void> =>
+  E.mapLeft((why: string) => `${path}: ${why}`)(
+    systemError(() => {
+      if (settings.length === 0) return
+      writeFileSync(`${path}.new`, withSettings(readFileSync(path, 'utf8'), settings), { flush: true })
+      renameSync(`${path}.new`, path)
+    }),
+  )

@@ -143,8 +143,9 @@ conformance: build ## check traces of simulated and real quorums against the spe
 interop: build ## test our monitors with Ceph's own programs
 	mocha --config .mocharc.interop.json
 
-package: install ## create the npm package in .cache/
+package: install ## create the npm package, the executable and the .deb in .cache/
 	@node pack.mjs
+	@packaging/build.sh .cache
 
 clean: ## remove build results and caches; keep clusters
 	rm -rf dist .cache coverage

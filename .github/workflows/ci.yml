@@ -7,7 +7,10 @@ on:
 jobs:
   check:
     runs-on: ubuntu-latest
-    container: debian:bookworm
+    container:
+      image: debian:bookworm
+      # Tests make mount and network namespaces, and daemons that have ended must be reaped.
+      options: --init --privileged
     timeout-minutes: 60
     env:
       # The public corpus lacks the streams recorded between Ceph's programs, so their tests are skipped here.
@@ -23,6 +26,8 @@ jobs:
         with:
           repository: ceph/ceph-object-corpus
           path: .cache/ceph-object-corpus
+      # The checkout belongs to another user: github.com/actions/checkout/issues/1048.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
@@ -37,7 +42,9 @@ jobs:
 
   trace-conformance:
     runs-on: ubuntu-latest
-    container: debian:bookworm
+    container:
+      image: debian:bookworm
+      options: --init
     timeout-minutes: 60
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make maven default-jre-headless

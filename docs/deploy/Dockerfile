@@ -7,17 +7,11 @@ WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY . .
-# Installs the package as it is published, with its dependencies, and downloads the library of its store.
-RUN node prepare.mjs && npm pack --ignore-scripts \
- && npm install --global --prefix /out --omit=dev --ignore-scripts ./monclave-*.tgz \
- && /out/bin/monclave fetch
+RUN node build.mjs && packaging/build.sh /out && /out/monclave-*-linux-* --unpack /usr/lib/monclave
 
 FROM debian:12-slim
-# Node.js 25 and newer need libatomic1.
-RUN apt-get update && apt-get install --yes --no-install-recommends libatomic1 && rm -rf /var/lib/apt/lists/*
-COPY --from=build /usr/local/bin/node /usr/local/bin/
-COPY --from=build /out /usr/local
-COPY --from=build /var/cache/monclave /var/cache/monclave
+COPY --from=build /usr/lib/monclave /usr/lib/monclave
+RUN ln --symbolic /usr/lib/monclave/bin/* /usr/local/bin/ && ceph-mon --version
 COPY docs/deploy/monitor docs/deploy/in-quorum /usr/local/bin/
 # The user has the same id as in Ceph's own images, so that data folders can be moved between the two.
 RUN useradd --system --uid 167 --home-dir /var/lib/ceph ceph \

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { until } from '../net/loopback.ts'
 import { CephadmMachine, OURS, REAL } from './cephadm-machine.ts'
+import { haveNamespaces } from './namespaces.ts'
 
 describe('cephadm', function () {
   this.timeout(240_000)
@@ -13,6 +14,7 @@ describe('cephadm', function () {
       console.log('      needs cephadm: apt-get install cephadm')
       this.skip()
     }
+    if (!haveNamespaces()) this.skip()
     machine = await CephadmMachine.start(['cephadm'])
   })
   after(async () => {

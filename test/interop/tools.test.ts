@@ -3,12 +3,16 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { haveNamespaces } from './namespaces.ts'
 
 const MACHINE = join(import.meta.dirname, 'machine.sh')
 const NAMESPACES = ['--mount', '--net', '--pid', '--mount-proc', '--fork', '--kill-child']
 
 describe('a monitor is deployed as by', function () {
   this.timeout(60_000)
+  before(function () {
+    if (!haveNamespaces()) this.skip()
+  })
   for (const script of readdirSync(join(import.meta.dirname, 'tools')).filter((name) => name.endsWith('.sh')))
     it(script.replace('.sh', ''), () => {
       const command = [MACHINE, 'bash', `/mnt/test/interop/tools/${script}`]

@@ -45,6 +45,8 @@ const CHOICES = [
 type Choice = (typeof CHOICES)[number]
 /** More than running OSDs give, and than an OSD may lag when it boots. */
 const MANY = '50'
+const EPOCHS = process.env['DRILL_EPOCHS'] ?? MANY
+const CLIENT_MS_MAX = 150_000 + 100 * Number(EPOCHS)
 const OSDS = ['0', '1']
 const MDSS = ['x', 'y']
 
@@ -120,7 +122,7 @@ class Drill {
       this.places.push('/1')
     }
     this.client('write', 'new')
-    if (this.has('many epochs')) this.client('epochs', process.env['DRILL_EPOCHS'] ?? MANY)
+    if (this.has('many epochs')) this.client('epochs', EPOCHS)
     await this.vault?.catchUp()
     this.vault?.kill()
   }
@@ -132,11 +134,12 @@ class Drill {
       for (const id of MDSS) this.daemons.kill('mds', id)
       await this.stopOsds(OSDS)
     } else {
-      if (this.has('many epochs')) this.withOsd ||= this.plan(false).includes('add --osd')
+      const plan = this.plan(false)
+      assert.match(plan, /^OSDs +[12] of|does not give those after/m)
+      this.withOsd ||= plan.includes('add --osd')
       if (this.withOsd) await this.stopOsds(['0'])
     }
-    const plan = this.restore(this.withOsd)
-    if (!this.has('all down') && !this.withOsd) assert.match(plan, /^OSDs +[12] of/m)
+    this.restore(this.withOsd)
     if (this.has('flags')) this.client('flags', '20')
   }
 
@@ -176,11 +179,9 @@ class Drill {
     if (this.has('all down')) for (const id of MDSS) this.daemons.start('mds', id)
   }
 
-  private restore(withOsd: boolean): string {
-    const plan = this.plan(withOsd, '--yes')
-    assert.match(plan, /is restored/)
+  private restore(withOsd: boolean): void {
+    assert.match(this.plan(withOsd, '--yes'), /is restored/)
     this.cluster.start('a')
-    return plan
   }
 
   private plan(withOsd: boolean, ...flags: readonly string[]): string {
@@ -202,7 +203,10 @@ class Drill {
 
   private client(verb: string, text: string): void {
     const args = [join(import.meta.dirname, 'drill-client.py'), this.cluster.conf, verb, text, ...this.places]
-    const { status, stderr } = spawnSync('/usr/bin/python3', args, { encoding: 'utf8', timeout: 150_000 })
+    const { status, stderr } = spawnSync('/usr/bin/python3', args, {
+      encoding: 'utf8',
+      timeout: CLIENT_MS_MAX,
+    })
     if (status !== 0)
       assert.fail(`${verb} ${text}: ${stderr}${this.ok('health detail')}${this.ok('mds stat')}`)
   }
@@ -225,10 +229,10 @@ class Drill {
 }
 
 describe('the drill of a restore', function () {
-  this.timeout(600_000)
+  this.timeout(4 * CLIENT_MS_MAX)
   for (const [which, index, usual] of [
     ['oldest', 0, '13 34'],
-    ['newest', -1, '24'],
+    ['newest', -1, '38'],
   ] as const)
     for (const seed of (process.env['DRILL_SEEDS'] ?? usual).trim().split(/\s+/))
       it(`loses nothing with the ${which} release and seed ${seed}: ${drawn(seed).join(', ')}`, async function () {

@@ -25,6 +25,12 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return new Table(tree)
   }
 
+  withAll(entries: Iterable<readonly [K, V]>): Table<K, V> {
+    const tree = this.tree.clone()
+    for (const [key, value] of entries) tree.set(key, value)
+    return new Table(tree)
+  }
+
   get size(): number {
     return this.tree.size
   }

@@ -18,6 +18,7 @@ import { StoreMeasures } from './store-measures.ts'
 
 /** For a new log, a table and a compaction. After a flush that cannot open a file, RocksDB refuses all writes. */
 const FLUSH_FILES = 8
+const NO_FILES = E.left(new Error('too many open files for a flush: raise the limit, or try again later'))
 
 const canOpen = (count: number): boolean => {
   const opened = Array.from({ length: count }, () => E.tryCatch(() => openSync(devNull, 'r'), E.toError))
@@ -241,7 +242,7 @@ export class RocksDb {
       this.dropSpareBatch()
       library.cacheSetCapacity(cache, 0)
       library.cacheSetCapacity(cache, BLOCK_CACHE_BYTES)
-      if (!canOpen(FLUSH_FILES)) return Promise.resolve(E.left(new Error('no file descriptors for a flush')))
+      if (!canOpen(FLUSH_FILES)) return Promise.resolve(NO_FILES)
       return later(library, (error, done) => {
         library.flush.async(db, library.backgroundFlush, error, done)
       })
@@ -269,6 +270,7 @@ export class RocksDb {
     const { library, db } = this
     const [from, until] = range ?? [null, null]
     if (this.isClosing) return E.left(CLOSED)
+    if (!canOpen(FLUSH_FILES)) return NO_FILES
     const { measures } = this
     const began = performance.now()
     if (range === undefined) measures.wholeCompactions += 1

@@ -82,27 +82,33 @@ export const withAnswersIn = (memory: AnswerMemory, ops: readonly Op[]): AnswerM
   ops.reduce((all, op) => {
     if (op.prefix !== REQUEST_PREFIX) return all
     if (op.type === 'eraseRange') return { ...all, storedFrom: BigInt(op.endKey) }
-    return op.type === 'put' ? withVersion(all, op.key, op.value) : all
+    return op.type === 'put' ? withVersions(all, [[op.key, op.value]]) : all
   }, memory)
 
-const withVersion = (memory: AnswerMemory, key: string, value: Buffer): AnswerMemory => {
-  const answers = decodeWhole(decodeKeptAnswers, value)
-  const version = /^\d+$/.test(key) ? BigInt(key) : 0n
-  // Only a later release writes what cannot be read here: its answers are unknown, as those of Ceph's monitors are.
-  if (E.isLeft(answers) || version === 0n) return memory
-  let { byId, bytes } = memory
-  const ids: bigint[] = []
-  for (const answer of answers.right) {
-    const { id, code, text, data } = answer
-    if (byId.has(id)) continue
-    // A spread would make a larger object.
-    byId = byId.with(id, { id, code, text, data, version })
-    bytes += bytesOf(answer)
-    ids.push(id)
+/** The memory with these entries of the store, in ascending order. */
+const withVersions = (
+  memory: AnswerMemory,
+  entries: Iterable<readonly [key: string, value: Buffer]>,
+): AnswerMemory => {
+  const added: (readonly [bigint, Remembered])[] = []
+  const versions: (readonly [bigint, readonly bigint[]])[] = []
+  let { bytes, storedFrom } = memory
+  for (const [key, value] of entries) {
+    const answers = decodeWhole(decodeKeptAnswers, value)
+    const version = /^\d+$/.test(key) ? BigInt(key) : 0n
+    // Only a later release writes what cannot be read here: its answers are unknown, as those of Ceph's monitors are.
+    if (E.isLeft(answers) || version === 0n || memory.versions.has(version)) continue
+    const unknown = answers.right.filter(({ id }) => !memory.byId.has(id))
+    for (const { id, code, text, data } of unknown) {
+      // A spread would make a larger object.
+      added.push([id, { id, code, text, data, version }])
+      bytes += text.length + data.length
+    }
+    versions.push([version, unknown.map(({ id }) => id)])
+    if (storedFrom === 0n) storedFrom = version
   }
-  const storedFrom = memory.storedFrom === 0n ? version : memory.storedFrom
-  const versions = memory.versions.with(version, (memory.versions.get(version) ?? []).concat(ids))
-  return reduced({ ...memory, byId, bytes, versions, storedFrom }, ANSWERS_MAX, version)
+  const tables = { byId: memory.byId.withAll(added), versions: memory.versions.withAll(versions) }
+  return reduced({ ...memory, ...tables, bytes, storedFrom }, ANSWERS_MAX, tables.versions.lastKey ?? 0n)
 }
 
 /** The memory after one more tick in a quorum. Without a quorum no client can get its answer, so that time does not count. */
@@ -134,10 +140,7 @@ const reduced = (memory: AnswerMemory, countMax: number, last: bigint): AnswerMe
 
 /** The memory with the answers that the store has after `version`: the values in a store copy do not pass through Paxos. */
 export const withAnswersAfter = (memory: AnswerMemory, store: StoreView, version: bigint): AnswerMemory =>
-  [...store.range(REQUEST_PREFIX, keyOf(version + 1n))].reduce(
-    (all, [key, value]) => withVersion(all, key, value),
-    memory,
-  )
+  withVersions(memory, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
 
 /** What a monitor remembers when it starts. */
 export const storedAnswers = (store: StoreView): AnswerMemory => withAnswersAfter(NO_ANSWERS, store, 0n)

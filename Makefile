@@ -30,7 +30,7 @@ TSX := node --import=tsx
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
 .PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-soak bench-steps bench-store bench-trace bench-watch \
-  spec nightly sim mutants replay bench-recorder conformance interop package clean
+  spec nightly sim differential mutants replay bench-recorder conformance interop package clean
 
 help: ## print this list
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 14
@@ -130,6 +130,9 @@ nightly: install ## compare whole monitors with large models, then continue the 
 sim: install ## simulate quorums under random faults, with new seeds: make sim [ARGS="--minutes 480 --kinds lease,copy"]
 	esbuild test/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
 	node --enable-source-maps .cache/sim.mjs $(ARGS)
+
+differential: build ## send random commands to our monitor and to Ceph's, and compare: make differential [ARGS="--releases 20 --shrink"]
+	$(TSX) test/differential/main.ts $(ARGS)
 
 mutants: install ## put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember]
 	@$(TSX) test/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)

@@ -5,6 +5,7 @@
  *         src/msg/DispatchQueue.cc pre_dispatch; src/msg/async/AsyncConnection.cc send_message; `print` of MMonPaxos and
  *         MMonElection. Compared with logs of 16.2, 18.2 and 20.2.
  */
+import * as E from 'fp-ts/lib/Either.js'
 
 /** A line of a file, counted from 1. */
 export interface Place {
@@ -130,10 +131,20 @@ const parseEntry = (text: string, place: Place): Entry | undefined => {
   return body && Object.assign(body, { place, time, thread, level: Number(level) })
 }
 
-const MEMBER = /^(?:debug )?\d+: \S+ mon\./
+const MEMBER = /(?:^| )\d+: \S+ mon\.\S+(?:$|;? crush_location)/
+
+/** The text in a line of Docker's json-file driver or of `journalctl -o json`; undefined if it has none. */
+const unwrapped = (line: string): string | undefined => {
+  const quoted = /"(?:log|MESSAGE)" ?: ?("(?:[^"\\]|\\.)*")/.exec(line)?.[1] ?? ''
+  const text = E.tryCatch((): unknown => JSON.parse(quoted), String)
+  return E.isRight(text) ? String(text.right).trimEnd() : undefined
+}
 
 /** Reads the lines of one file. Release 20 prints a monmap on many lines; it gets the one line that it has in others. */
 export class EntryReader {
+  /** The first line of a JSON log that has no log text. */
+  unreadable: number | undefined
+  private isJson: boolean | undefined
   private readonly file: string
   private line = 0
   private monmap: { readonly entry: EntryOf<'Monitor'>; size: number } | undefined
@@ -145,7 +156,13 @@ export class EntryReader {
   /** The entries in the next lines. */
   read(lines: readonly string[]): readonly Entry[] {
     const entries: Entry[] = []
-    for (const text of lines) {
+    for (const line of lines) {
+      const isWrapped = (this.isJson ??= line.startsWith('{"'))
+      const text = isWrapped && line !== '' ? unwrapped(line) : line
+      if (text === undefined) {
+        this.unreadable ??= ++this.line
+        break
+      }
       const entry = parseEntry(text, { file: this.file, line: ++this.line })
       const { monmap } = this
       if (monmap !== undefined && MEMBER.test(text)) monmap.size++

@@ -7,11 +7,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { NO_ENTRIES, type KeyMap } from '../auth/entity-auth.ts'
-import { parseKeyring } from '../auth/keyring.ts'
+import { readKeyring } from '../client/keyring-file.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { decodeCompatSet, isWriteableBy, unsupportedFeatures } from '../codec/type/compat-set.ts'
 import { parseAddr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
@@ -202,8 +202,7 @@ export const ownKeyring = (options: Options): E.Either<StartProblem, KeyMap> => 
   if (path === undefined)
     return E.left(problem(`unable to load initial keyring ${options.string('keyring')}`))
   return pipe(
-    systemError(() => readFileSync(path)),
-    E.flatMap((bytes) => E.mapLeft(({ what }: { readonly what: string }) => what)(parseKeyring(bytes))),
-    E.mapLeft((why) => problem(`unable to load initial keyring ${path}: ${why}`)),
+    readKeyring(path),
+    E.mapLeft((why) => problem(`unable to load initial keyring ${why}`)),
   )
 }

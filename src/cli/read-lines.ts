@@ -44,7 +44,7 @@ const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
 }
 
 /**
- * The lines, in portions, without LF or CR LF and without a byte order mark. The file may be UTF-8 or UTF-16, and packed with gzip.
+ * The lines, in portions, without trailing white space and without a byte order mark. The file may be UTF-8 or UTF-16, and packed with gzip.
  * A last line without a newline is left out: a crash or a copy has cut it short.
  *
  * Errors: rejects with those of the system, and when the file cannot be unpacked.
@@ -58,7 +58,7 @@ export async function* linesOf(path: string): AsyncGenerator<readonly string[]> 
     const lines = text.split('\n')
     lines[0] = rest.length > LINE_CHARS_MAX ? rest : rest + (lines[0] ?? '')
     rest = lines.pop() ?? ''
-    yield lines.map((line) => (line.endsWith('\r') ? line.slice(0, -1) : line))
+    yield lines.map((line) => line.trimEnd())
   }
 }
 

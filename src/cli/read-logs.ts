@@ -37,6 +37,12 @@ async function* entriesOf(
     const reader = new EntryReader(file)
     for await (const lines of linesOf(file)) {
       const entries = reader.read(lines)
+      if (reader.unreadable !== undefined)
+        await Promise.reject(
+          new Error(
+            `line ${reader.unreadable} is not JSON with a field "log" or "MESSAGE"; save the log as plain text`,
+          ),
+        )
       const times = isWhole ? [] : entries.map(({ time }) => microsecondsOf(time))
       const begin: number = isWhole || hasBegun ? 0 : times.findIndex((time) => time >= since)
       const end = times.findIndex((time) => time > until)

@@ -122,7 +122,8 @@ export const clientMessenger = (
         randomBytes(ENTROPY_BYTES),
       ),
     onEvent,
-    limits,
+    // Whether monitors send checksums is their choice.
+    limits: { optionalCrcs: { data: true }, ...limits },
   })
 
 const answerIn = <A>(

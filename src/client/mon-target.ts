@@ -2,16 +2,14 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { readFileSync } from 'node:fs'
 import { entryOf } from '../auth/entity-auth.ts'
-import { parseKeyring } from '../auth/keyring.ts'
 import { msgr2Addr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import type { Options } from '../config/options.ts'
 import { now } from '../node/os/clock.ts'
-import { systemError } from '../node/os/system-error.ts'
 import { buildMonMap } from './initial-monmap.ts'
+import { readKeyring } from './keyring-file.ts'
 import type { LoadedOptions } from './load-options.ts'
 import { keyringPath } from './keyring-path.ts'
 import type { MonTarget } from './mon-client.ts'
@@ -51,10 +49,9 @@ const clientName = (options: Options): MonTarget['entityName'] => ({
 const ownKey = (options: Options): E.Either<string, MonTarget['key']> => {
   const path = keyringPath(options)
   if (path === undefined) return E.left(`unable to find a keyring on ${options.string('keyring')}`)
-  const bytes = systemError(() => readFileSync(path))
-  if (E.isLeft(bytes)) return E.left(`${path}: ${bytes.left}`)
-  const keyring = parseKeyring(bytes.right)
-  const entry = E.isRight(keyring) ? entryOf(keyring.right, clientName(options)) : undefined
+  const keyring = readKeyring(path)
+  if (E.isLeft(keyring)) return keyring
+  const entry = entryOf(keyring.right, clientName(options))
   return entry === undefined
     ? E.left(`${path} has no key for client.${options.identity.id}`)
     : E.right(entry.key)

@@ -50,6 +50,7 @@ export class PeerLink {
       // With fewer, an OSD would leave the newer fields out of its maps.
       featuresSupported: factsOfRelease(NEWEST_TRIED).connectionFeatures,
       featuresRequired: () => 0n,
+      limits: { optionalCrcs: { data: true } },
       clock: { awakeMs, now },
       random: { bytes: randomBytes },
       log: { debug: () => undefined, info: () => undefined, warn: () => undefined },

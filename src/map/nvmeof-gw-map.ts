@@ -2,7 +2,7 @@
  * The map of NVMe-oF gateways, which exists since release 20. The gateways in it are kept as bytes and not decoded.
  *
  * Grammar: versioned 3/1 { u32 epoch, gateways and their timers, u64 enabled features, u64 the same once more }
- * Source:  ceph src/mon/NVMeofGwMap.h; recorded from 20.2.4, of which only maps without gateways are known.
+ * Source:  ceph src/mon/NVMeofGwMap.h; recorded from 20.2.4.
  */
 import type { Reader } from '../codec/reader.ts'
 import { encoded } from '../codec/writer.ts'
@@ -30,7 +30,9 @@ const NO_GATEWAYS = encoded((w) => {
 
 export const EMPTY_NVMEOF_GW_MAP: NvmeofGwMap = { epoch: 0, gateways: NO_GATEWAYS, features: 0n }
 
-export const hasGateways = ({ gateways }: NvmeofGwMap): boolean => !gateways.equals(NO_GATEWAYS)
+/** The bytes begin with the number of groups. Other entries of a group remain when its last gateway is deleted. */
+export const hasGateways = ({ gateways }: NvmeofGwMap): boolean =>
+  gateways.subarray(0, 4).some((byte) => byte !== 0)
 
 export const decodeNvmeofGwMap = (r: Reader): NvmeofGwMap =>
   r.versioned(STRUCT_V, () => {

@@ -1,7 +1,6 @@
 /**
  * Differences between the Ceph releases that a cluster can have. The monmap stores the cluster's release (min_mon_release);
- * this program supports all of them. Differences that are not in this table are decided where they matter, by comparing
- * release numbers: search for `release >= RELEASE.`.
+ * this program supports all of them. The rules that differ are in release-rule.ts.
  *
  * Source: ceph src/mon/mon_types.h, src/mon/Monitor.cc apply_quorum_to_compatset_features; recorded from 16.2.15, 18.2.7
  * and 20.2.4. The rows of 17, 19 and 21 are from their source: no programs of these releases were tried.

@@ -90,3 +90,12 @@ export const WAITING_EVENTS_MAX = 1024
 export const WAITING_BYTES_MAX = 32 * 1024 * 1024
 /** Bytes of one client that wait unread then. Beyond that, its socket is paused. */
 export const UNREAD_BYTES_MAX = 64 * 1024
+
+/**
+ * Checksums for which a peer may send 0, as it does with ms_crc_data or ms_crc_header off. `header` concerns msgr v1 only. Other
+ * values are still checked, and ours are always sent. Source: ceph src/msg/Message.cc, src/msg/async/frames_v2.cc.
+ */
+export interface OptionalCrcs {
+  readonly data?: boolean
+  readonly header?: boolean
+}

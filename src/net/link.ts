@@ -18,7 +18,7 @@ export interface LinkHandler extends ChunkHandler {
 }
 
 export class Link extends SocketLink<LinkHandler> {
-  private readonly reader = new FrameReader()
+  private readonly reader: FrameReader
   private readonly writer = new FrameWriter()
   private revision: Revision = 1
   private bannerSeen = false
@@ -28,6 +28,7 @@ export class Link extends SocketLink<LinkHandler> {
   constructor(socket: Socket, options: LinkOptions<LinkHandler> & { readonly gcm?: Gcm }) {
     super(socket, 'msgr2', options)
     this.gcm = options.gcm ?? NODE_GCM
+    this.reader = new FrameReader(options.optionalCrcs?.data)
   }
 
   /** The connection is established: `handler` takes over, and messages are accepted. */

@@ -19,7 +19,6 @@ import {
   entityAddr,
   ipOf,
   isBlankAddr,
-  legacyAddr,
   portOf,
   printAddr,
   withPort,
@@ -44,7 +43,7 @@ import { NODE_GCM } from './msgr2/gcm.ts'
 import { peerKey } from './msgr2/session-table.ts'
 import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } from './net-context.ts'
 import { NetCounts } from './net-counts.ts'
-import { Ports } from './ports.ts'
+import { legacyAddrFor, Ports } from './ports.ts'
 import { NO_POST, Shifts } from './shifts.ts'
 
 /** How many times per idle timeout the messenger looks for idle connections. */
@@ -262,7 +261,7 @@ export class Messenger {
   }
 
   private accept(socket: Socket, addr: EntityAddr): void {
-    const known = this.ports.isFormer(addr) ? addr : (legacyAddr(this.ownAddrs) ?? addr)
+    const known = this.ports.isFormer(addr) ? addr : legacyAddrFor(this.ownAddrs, addr)
     const begin = (): void =>
       addr.type === ADDR_TYPE.legacy
         ? this.legacyAcceptor.accept(socket, known)
@@ -272,9 +271,9 @@ export class Messenger {
 
   private context(limits: NetContext['limits']): NetContext {
     const { clock, log, random, authClientFor, entityType, gcm = NODE_GCM } = this.options
-    const { unsentBytesMax, heldBytesMax } = limits
+    const { unsentBytesMax, heldBytesMax, optionalCrcs } = limits
     const [held, turns] = [new HeldBytes(heldBytesMax), new BulkTurns(clock.awakeMs)]
-    const socketOptions = { awakeMs: clock.awakeMs, unsentBytesMax, held, turns, gcm }
+    const socketOptions = { awakeMs: clock.awakeMs, unsentBytesMax, held, turns, gcm, optionalCrcs }
     return {
       clock,
       log,

@@ -12,6 +12,7 @@ import {
   HELD_BYTES_MAX,
   IDLE_TIMEOUT_MS,
   KEEPALIVE_MS,
+  type OptionalCrcs,
   READY_TIMEOUT_MS,
   UNSENT_BYTES_MAX,
 } from './limit.ts'
@@ -32,6 +33,7 @@ export interface NetLimits {
   readonly heldBytesMax: number
   readonly connectionsMax: number
   readonly handshakesMax: number
+  readonly optionalCrcs: OptionalCrcs
 }
 
 export const NET_LIMITS: NetLimits = {
@@ -43,6 +45,7 @@ export const NET_LIMITS: NetLimits = {
   heldBytesMax: HELD_BYTES_MAX,
   connectionsMax: CONNECTIONS_MAX,
   handshakesMax: HANDSHAKES_MAX,
+  optionalCrcs: {},
 }
 
 export interface MessengerOptions {

@@ -9,6 +9,7 @@ import {
   type EntityAddr,
   type EntityAddrvec,
   ipOf,
+  legacyAddr,
   portOf,
   printAddr,
   sameAddr,
@@ -92,3 +93,7 @@ export class Ports {
     return server
   }
 }
+
+/** The one of our public v1 addresses that a client has dialled if it arrives at `bound`. */
+export const legacyAddrFor = (own: EntityAddrvec, bound: EntityAddr): EntityAddr =>
+  own.find((addr) => sameAddr(addr, bound)) ?? legacyAddr(own) ?? bound

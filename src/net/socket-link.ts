@@ -8,7 +8,7 @@ import type { Socket } from 'node:net'
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkTurns, PIECE_BYTES } from './bulk-turns.ts'
 import type { HeldBytes } from './held-bytes.ts'
-import { LATE_MS, UNREAD_BYTES_MAX, UNSENT_BYTES_MAX } from './limit.ts'
+import { LATE_MS, type OptionalCrcs, UNREAD_BYTES_MAX, UNSENT_BYTES_MAX } from './limit.ts'
 import { Outbox } from './outbox.ts'
 import type { Outgoing } from './outgoing.ts'
 import type { Throttle } from './throttle.ts'
@@ -22,6 +22,7 @@ export interface ChunkHandler {
 }
 
 export interface LinkOptions<Handler extends ChunkHandler> {
+  readonly optionalCrcs?: OptionalCrcs
   readonly handler: Handler
   readonly awakeMs: () => number
   readonly peerAddr?: EntityAddr

@@ -30,7 +30,7 @@ export const listenOn = (
   if (v2 === undefined && (v1 === undefined || !isAlone))
     return TE.left(`no v2 address among ${printAddrvec(addrs)} to listen on`)
   return async () => {
-    const places = [v2, v1].filter((addr) => addr !== undefined)
+    const places = addrs.filter(({ type }) => type === v2?.type || type === v1?.type)
     for (const early of earlyPorts) if (!places.some(isAt(early))) await early.close()
     for (const addr of places) {
       const early = earlyPorts.find((one) => isAt(one)(addr))

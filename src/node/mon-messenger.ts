@@ -6,6 +6,7 @@ import { ownRelease } from '../monitor/release.ts'
 import { ownAuthorizer } from '../monitor/session/own-authorizer.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { NetEvent } from '../net/contract.ts'
+import { IDLE_TIMEOUT_MS, READY_TIMEOUT_MS } from '../net/limit.ts'
 import { Messenger } from '../net/messenger.ts'
 import { clientThrottle } from '../net/throttle.ts'
 import { isAnyLowOnMemory } from '../service/health/memory.ts'
@@ -30,6 +31,7 @@ export const monMessenger = (
     (message: string, fields: Readonly<Record<string, unknown>> = {}) => {
       if (logger.takes('ms', level)) logger.log('ms', level, `${message} ${printFields(fields)}`.trimEnd())
     }
+  const { options } = state().config
   return new Messenger({
     entityType: ENTITY_TYPE.mon,
     num: -1n,
@@ -44,6 +46,19 @@ export const monMessenger = (
     gcm: fastestGcm(),
     throttle: clientThrottle(() => isLowOnMemory(state()), awakeMs),
     post: () => postOf(state()),
-    limits: { keepaliveMs: state().config.options.ms('monclave_keepalive') },
+    limits: {
+      keepaliveMs: options.ms('monclave_keepalive'),
+      readyTimeoutMs: options.ms('ms_connection_ready_timeout') || READY_TIMEOUT_MS,
+      idleTimeoutMs: options.ms('ms_connection_idle_timeout') || IDLE_TIMEOUT_MS,
+      // Read for each new connection.
+      optionalCrcs: {
+        get data() {
+          return !state().config.options.bool('ms_crc_data')
+        },
+        get header() {
+          return !state().config.options.bool('ms_crc_header')
+        },
+      },
+    },
   })
 }

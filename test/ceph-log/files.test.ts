@@ -15,6 +15,12 @@ const ROTATED_AT = 300
 const textOf = (lines: readonly string[]): string => `${lines.join('\n')}\n`
 const wide = (text: string): Buffer => Buffer.from(text, 'utf16le')
 
+const asJson = (text: string, field: string): string =>
+  text.replace(
+    /.*\n/g,
+    (line) => `${JSON.stringify({ [field]: line, stream: 'stderr' }).replaceAll('>', '\\u003e')}\n`,
+  )
+
 const FORMS: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-8 with a byte order mark': (text) => Buffer.from(`\ufeff${text}`),
   'UTF-16 as PowerShell writes it': (text) => wide(`\ufeff${text.replaceAll('\n', '\r\n')}`),
@@ -22,6 +28,11 @@ const FORMS: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-16 without a byte order mark': wide,
   'UTF-16, big-endian, without a byte order mark': (text) => wide(text).swap16(),
   'gzip under a name without .gz': (text) => gzipSync(text),
+  'lines that end in blanks': (text) => Buffer.from(text.replaceAll('\n', ' \t\n')),
+  'the JSON of Docker': (text) => Buffer.from(asJson(text, 'log')),
+  'the JSON of journalctl': (text) => Buffer.from(asJson(text, 'MESSAGE')),
+  'the log of a Kubernetes container': (text) =>
+    Buffer.from(text.replace(/^(?=.)/gm, '2026-01-01T00:00:00.1Z stderr F ')),
   'UTF-16 in gzip': (text) => gzipSync(wide(`\ufeff${text}`)),
 }
 
@@ -55,6 +66,14 @@ describe('the files of check-logs', function () {
       const files = written({ 'a.log': encode(textOf(a)), 'b.log': encode(textOf(b)) })
       assert.equal(countsIn(await checkedFiles(files)), counts)
     })
+
+  it('get no verdict if they are JSON of an unknown form', async () => {
+    const { code, text } = await checkedFiles(
+      written({ 'a.log': asJson(textOf(a), 'line'), 'b.log': textOf(b) }),
+    )
+    assert.equal(code, undefined)
+    assert.match(text, /a\.log: .*line 1 is not JSON with a field "log"/)
+  })
 
   const rotated = (): readonly string[] =>
     written({

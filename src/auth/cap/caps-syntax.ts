@@ -11,7 +11,12 @@ import { parseMonCap } from './mon-cap-grammar.ts'
 import { checkOsdCap } from './osd-cap-grammar.ts'
 
 /** Undefined if `text` is a valid capability for `service`, else Ceph's error message. */
-export const capsProblem = (service: string, text: string, validatesAll = true): string | undefined => {
+export const capsProblem = (
+  service: string,
+  text: string,
+  validatesAll = true,
+  hasFreerMdsCaps = false,
+): string | undefined => {
   if (service === 'mon') {
     const parsed = parseMonCap(text)
     return E.isLeft(parsed) ? parsed.left : undefined
@@ -23,7 +28,7 @@ export const capsProblem = (service: string, text: string, validatesAll = true):
     case 'osd':
       return checkOsdCap(text)
     case 'mds':
-      return checkMdsCap(text)
+      return checkMdsCap(text, hasFreerMdsCaps)
     default:
       return `unknown cap type '${service}'`
   }

@@ -4,7 +4,8 @@
  * Grammar: cap   = "allow" | grant { ( "," | ";" ) grant }
  *          grant = "allow" spec [ match ] [ network ]
  *          spec  = * | all | r | rw followed by a subset of f, p, s in that order
- *          match = some of fsname=, path=, uid= with gids=, root_squash, in the combinations of `match` below
+ *          match = some of fsname=, path=, uid= with gids=, root_squash, in the combinations of `match` below;
+ *                  newer releases take any of fsname=, path=, root_squash, uid=, gids= in that order
  * Source:  ceph src/mds/MDSAuthCaps.cc MDSCapParser.
  */
 import { fsName, grantList, optionalNetwork, spaces } from './cap-grammar.ts'
@@ -39,12 +40,15 @@ const match = opt(
 const SPECS = ['*', 'all', 'rwfps', 'rwps', 'rwfp', 'rwfs', 'rwp', 'rws', 'rwf', 'rw', 'r']
 const spec = seq(spaces, alt(...SPECS.map(lit)))
 
-const cap = grantList(seq(lit('allow'), spec, match, optionalNetwork))
+const capWith = (restrictions: Parser<unknown>): Parser<unknown> =>
+  grantList(seq(lit('allow'), spec, restrictions, optionalNetwork))
+const strictCap = capWith(match)
+const freeCap = capWith(seq(fs, opt(path), opt(rootSquash), opt(uid), gids))
 
 /** Undefined for a valid capability, else Ceph's error message. */
-export const checkMdsCap = (text: string): string | undefined => {
+export const checkMdsCap = (text: string, combinesFreely = false): string | undefined => {
   if (text === 'allow') return undefined
-  const parsed = parsePhrase(cap, text)
+  const parsed = parsePhrase(combinesFreely ? freeCap : strictCap, text)
   return parsed._tag === 'Parsed'
     ? undefined
     : `mds capability parse failed, stopped at '${parsed.rest}' of '${text}'`

@@ -4,6 +4,8 @@
  * Differs (refuses): the bootstrap profiles for MDS, RGW and RBD refuse capabilities for services that the profile does not
  *          name, which Ceph allows. Clients with an RBD or RADOS client profile can blocklist only single client addresses; in
  *          Ceph, they can also blocklist a whole host.
+ * Differs (accepts): in every release, the profile `osd` may remove its recovery and mClock options, and the profile `mgr` may
+ *          run `heap` and `dump_mempools`, because daemons may be newer than the cluster. Ceph 16 refuses that.
  * Source:  ceph src/mon/MonCap.cc MonCapGrant::expand_profile.
  */
 import { type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
@@ -76,6 +78,7 @@ const PROFILES: ReadonlyMap<string, readonly MonCapGrant[]> = new Map([
       service('pg', r | w),
       service('log', w),
       command('config set', { name: regex('osd_mclock_max_capacity_iops_(hdd|ssd)') }),
+      command('config rm', { name: regex('osd_(max_backfills|recovery_max_active.*|mclock_scheduler_.*)') }),
     ],
   ],
   [
@@ -95,7 +98,9 @@ const PROFILES: ReadonlyMap<string, readonly MonCapGrant[]> = new Map([
       service('mgr', CAP_ALL),
       ...['log', 'mon', 'mds', 'fs', 'osd', 'config-key', 'config'].map((name) => service(name, r | w)),
       service('auth', r | w | x),
-      ...['auth get-or-create', 'auth caps', 'auth rm', 'smart'].map((name) => command(name)),
+      ...['auth get-or-create', 'auth caps', 'auth rm', 'smart', 'heap', 'dump_mempools'].map((name) =>
+        command(name),
+      ),
     ],
   ],
   ['bootstrap-osd', bootstrap(command('osd new'), command('osd purge-new'))],

@@ -29,9 +29,11 @@ const poolTag = seq(
 interface Match {
   readonly pool?: string | undefined
   readonly isAll: boolean
+  /** Only in pools with a tag. */
+  readonly isTagged?: boolean
 }
 
-const PART: Match = { isAll: false }
+const PART: Match = { isAll: false, isTagged: true }
 
 const match = alt<Match>(
   map(poolTag, () => PART),

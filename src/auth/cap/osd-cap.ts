@@ -6,17 +6,25 @@ import { parseOsdCap } from './osd-cap-grammar.ts'
 
 /**
  * Whether `cap` allows its owner to write to `pool` from `address`; for an undefined `pool`, whether to all pools.
+ * With `isPartEnough`, a grant for some objects of every pool counts too.
  *
  * Source: ceph src/mon/OSDMonitor.cc is_osd_writable.
  */
-export const mayWritePool = (cap: string, pool: string | undefined, address: EntityAddr): boolean => {
+export const mayWritePool = (
+  cap: string,
+  pool: string | undefined,
+  address: EntityAddr,
+  isPartEnough = false,
+): boolean => {
   const grants = parseOsdCap(cap)
   return (
     E.isRight(grants) &&
     grants.right.some(
       ({ writes, match, network }) =>
         writes &&
-        (match.isAll || (pool !== undefined && match.pool === pool)) &&
+        (match.isAll ||
+          (pool !== undefined &&
+            (match.pool === undefined ? isPartEnough && match.isTagged !== true : match.pool === pool))) &&
         (network === undefined || networkContains(network, address)),
     )
   )

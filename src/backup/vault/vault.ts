@@ -1,12 +1,12 @@
 /** What the commands for vaults do. All functions reject with an Error for people. */
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
-import * as E from 'fp-ts/lib/Either.js'
-import { readFile, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { entryOf, keyMapOf } from '../../auth/entity-auth.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
-import { parseKeyring, printKeyring } from '../../auth/keyring.ts'
+import { printKeyring } from '../../auth/keyring.ts'
 import { buildMonMap } from '../../client/initial-monmap.ts'
+import { readKeyring } from '../../client/keyring-file.ts'
 import { loadOptions } from '../../client/load-options.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
@@ -51,8 +51,7 @@ export const runVault = async (
   const hosts = [...rightOf(await buildMonMap(options, conf, utimeOfMs(now()))()).mons.values()].map(
     ({ publicAddrs }) => publicAddrs,
   )
-  const keys = parseKeyring(await readFile(file))
-  const auth = E.isRight(keys) ? entryOf(keys.right, MON_ENTITY) : undefined
+  const auth = entryOf(rightOf(readKeyring(file)), MON_ENTITY)
   if (auth === undefined) throw new Error(`${file} has no key of mon.: 'ceph auth get mon. -o FILE' saves it`)
   await place.claim?.()
   if (isBucket(where))

@@ -2,7 +2,7 @@
 import { type Json, jsonFloat, type JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { mapped, type Work } from '../../base/work.ts'
-import { RELEASE } from '../../codec/type/release.ts'
+import { SINCE } from '../release-rule.ts'
 import {
   type ChooseArg,
   type CrushBucket,
@@ -62,9 +62,9 @@ export const crushRulesJson = (map: CrushMap, release: number): readonly Json[] 
 export const crushRuleJson = (map: CrushMap, id: number, rule: CrushRule, release: number): JsonRecord => ({
   rule_id: id,
   rule_name: map.ruleNames.get(id),
-  ...(release < RELEASE.quincy ? { ruleset: rule.ruleset } : {}),
+  ...(release < SINCE.rulesForAnySize ? { ruleset: rule.ruleset } : {}),
   type: rule.type,
-  ...(release < RELEASE.quincy ? { min_size: rule.minSize, max_size: rule.maxSize } : {}),
+  ...(release < SINCE.rulesForAnySize ? { min_size: rule.minSize, max_size: rule.maxSize } : {}),
   steps: rule.steps.map((step) => stepJson(map, step)),
 })
 
@@ -101,7 +101,7 @@ const stepJson = (map: CrushMap, { op, arg1, arg2 }: CrushRule['steps'][number])
 }
 
 export const crushTunablesJson = (map: CrushMap, release: number): JsonRecord => {
-  const knowsMsr = release >= RELEASE.squid
+  const knowsMsr = release >= SINCE.msrRules
   const { tunables } = map
   const needs = crushRequirement(map)
   const profile = tunablesProfile(tunables)

@@ -49,7 +49,12 @@ const dropLastInstance = (draft: CrushDraft, item: number, unlinkOnly: boolean):
   return true
 }
 
-/** Like removeItem, but only below `ancestor`. */
+/**
+ * Like removeItem, but only below `ancestor`.
+ *
+ * Differs (output): `osd crush rm BUCKET ANCESTOR` works for an ancestor at any level. Unless it is the parent, Ceph replies with
+ *          success and removes nothing.
+ */
 export const removeItemUnder = (
   draft: CrushDraft,
   item: number,

@@ -1,7 +1,7 @@
 /** Features of the file system's formats, as MDS daemons and file systems declare them. Source: ceph src/mds/MDSMap.h. */
 import { withEntry } from '../../base/ordered.ts'
 import type { CompatFeatures, CompatSet } from '../../codec/type/compat-set.ts'
-import { RELEASE } from '../../codec/type/release.ts'
+import { SINCE } from '../release-rule.ts'
 
 const MDS_FEATURE_INCOMPAT = {
   base: 1n,
@@ -55,7 +55,7 @@ export const withInlineData = (set: CompatSet): CompatSet => {
 
 /** The default in a new cluster of `release`. */
 export const defaultCompatOf = (release: number): CompatSet =>
-  release < RELEASE.squid
+  release < SINCE.newerMdsFormats
     ? MDS_COMPAT_DEFAULT
     : {
         ...MDS_COMPAT_DEFAULT,

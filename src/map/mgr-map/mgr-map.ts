@@ -17,6 +17,7 @@ import { decodeStringMap, encodeStringMap, type StringMap } from '../../codec/ty
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import { encoded, type Writer } from '../../codec/writer.ts'
 import { RELEASE } from '../../codec/type/release.ts'
+import { SINCE } from '../release-rule.ts'
 import { decodeModuleInfo, encodeModuleInfo, type ModuleInfo } from './module-info.ts'
 
 export interface MgrStandby {
@@ -152,7 +153,7 @@ export const initialMgrMap = (
 
 /** `map` with all fields that a map of `release` has. */
 export const mgrMapOfRelease = (map: MgrMap, release: number): MgrMap =>
-  release >= RELEASE.tentacle && map.control === undefined ? { ...map, control: NO_MGR_CONTROL } : map
+  release >= SINCE.mgrControlStored && map.control === undefined ? { ...map, control: NO_MGR_CONTROL } : map
 
 const STANDBY_V = 4
 

@@ -41,23 +41,63 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
  * for a large part of its groups, and an OSD that goes down or up concerns none of them.
  */
 const doubtfulGroups = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<PgKey> => {
-  if (next.pgUpmap.size + next.pgUpmapItems.size === 0) return []
-  const all = (): readonly PgKey[] => [...next.pgUpmap.keys(), ...next.pgUpmapItems.keys()]
+  const kinds = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
+  if (kinds.every(({ size }) => size === 0)) return []
+  const all = (): readonly PgKey[] => [
+    ...next.pgUpmap.keys(),
+    ...next.pgUpmapItems.keys(),
+    ...next.pgUpmapPrimaries.keys(),
+  ]
   if (!choosesSame(old, next)) return all()
   const pools = new Set([...inc.newPools.keys(), ...inc.oldPools])
   return new Set([
     ...(pools.size === 0 ? [] : all().filter((pg) => pools.has(poolOfPgKey(pg)))),
-    ...[inc.newPgUpmap, inc.newPgUpmapItems, inc.oldPgUpmap, inc.oldPgUpmapItems]
+    ...[inc.newPgUpmap, inc.newPgUpmapItems, inc.newPgUpmapPrimaries, inc.oldPgUpmap, inc.oldPgUpmapItems]
       .flatMap((changed) => [...changed.keys()])
-      .filter((pg) => next.pgUpmap.has(pg) || next.pgUpmapItems.has(pg)),
+      .filter((pg) => kinds.some((kind) => kind.has(pg))),
   ])
+}
+
+/**
+ * `inc` without the upmap primaries that CRUSH does not choose or chooses first, or whose PG loses its other exceptions. A merge
+ * that concerns a PG with an exception removes all of its pool.
+ */
+export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
+  if (next.pgUpmapPrimaries.size === 0) return inc
+  const newPgUpmapPrimaries = new Map(inc.newPgUpmapPrimaries)
+  const oldPgUpmapPrimaries = new Set(inc.oldPgUpmapPrimaries)
+  const remove = (pg: PgKey): void => {
+    newPgUpmapPrimaries.delete(pg)
+    oldPgUpmapPrimaries.add(pg)
+  }
+  const merging = new Set<bigint>()
+  for (const pg of doubtfulGroups(old, next, inc)) {
+    const before = crushWork.done
+    const primary = next.pgUpmapPrimaries.get(pg)
+    if (isMerging(next, pg)) merging.add(poolOfPgKey(pg))
+    else if (
+      primary !== undefined &&
+      (judge(next, pg) === 'none' || mappedOsds(next, pg).raw.indexOf(primary) < 1)
+    )
+      remove(pg)
+    yield JUDGE_WORK + crushWork.done - before
+  }
+  if (merging.size > 0)
+    for (const pg of next.pgUpmapPrimaries.keys()) if (merging.has(poolOfPgKey(pg))) remove(pg)
+  return { ...inc, newPgUpmapPrimaries, oldPgUpmapPrimaries }
+}
+
+/** Whether the PG is gone, or takes part in a merge. */
+const isMerging = (map: OsdMap, pg: PgKey): boolean => {
+  const { pool: id, seed } = pgOfKey(pg)
+  const pool = map.pools.get(id)
+  return pool === undefined || seed >= pool.pgNumPending || isMergeTarget(pool, seed)
 }
 
 /** The group's pairs that still have an effect; `none` when the group must have no exception at all. */
 const judge = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
-  const { pool: poolId, seed } = pgOfKey(pg)
-  const pool = map.pools.get(poolId)
-  if (pool === undefined || seed >= pool.pgNumPending || isMergeTarget(pool, seed)) return 'none'
+  const pool = map.pools.get(poolOfPgKey(pg))
+  if (pool === undefined || isMerging(map, pg)) return 'none'
   const { raw, mapped } = mappedOsds(map, pg)
   const isOut = (osd: number): boolean => map.osds[osd]?.weight === OSD_WEIGHT_OUT
   if (mapped.some(isOut) || !allowsOsds(map.crush, pool.crushRule, pool.size, mapped)) return 'none'

@@ -4,6 +4,7 @@ import { byBigint, byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printSnapIntervals } from '../../codec/type/snap-intervals.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { printUtime } from '../../codec/type/utime.ts'
+import { SINCE } from '../release-rule.ts'
 import {
   autoscaleModeName,
   cacheModeName,
@@ -38,7 +39,7 @@ export const poolJson = (
   peering_crush_bucket_target: pool.peeringCrushBucketTarget,
   peering_crush_bucket_barrier: pool.peeringCrushBucketBarrier,
   peering_crush_bucket_mandatory_member: pool.peeringCrushMandatoryMember,
-  ...(release >= RELEASE.tentacle ? { is_stretch_pool: isStretchPool(pool) } : {}),
+  ...(release >= SINCE.newerPoolFields ? { is_stretch_pool: isStretchPool(pool) } : {}),
   object_hash: pool.objectHash,
   pg_autoscale_mode: autoscaleModeName(pool.pgAutoscaleMode),
   pg_num: pool.pgNum,
@@ -58,7 +59,7 @@ export const poolJson = (
   stripe_width: pool.stripeWidth,
   expected_num_objects: pool.expectedNumObjects,
   fast_read: pool.fastRead,
-  ...(release >= RELEASE.tentacle ? { nonprimary_shards: printShards(pool.nonprimaryShards) } : {}),
+  ...(release >= SINCE.newerPoolFields ? { nonprimary_shards: printShards(pool.nonprimaryShards) } : {}),
   options: poolOptionsJson(pool.options),
   application_metadata: applicationsJson(pool),
   ...(balance === undefined ? {} : { read_balance: readBalanceJson(balance, release) }),

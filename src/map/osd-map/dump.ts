@@ -11,6 +11,7 @@ import type { SnapIntervals } from '../../codec/type/snap-intervals.ts'
 import type { StringMap } from '../../codec/type/string-map.ts'
 import { printUtime, type Utime } from '../../codec/type/utime.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
+import { SINCE } from '../release-rule.ts'
 import { osdMapFlagNames, osdStateNames, OSD_WEIGHT_IN } from './constant.ts'
 import { poolJson } from './dump-pool.ts'
 import { minCompatClient } from './min-compat-client.ts'
@@ -45,7 +46,7 @@ export function* osdMapDump(map: OsdMap, release: number = RELEASE.pacific): Wor
     min_compat_client: releaseName(minCompatClient(map)),
     require_osd_release: releaseName(map.requireOsdRelease),
     // Crimson OSDs are never admitted.
-    ...(release >= RELEASE.reef ? { allow_crimson: false } : {}),
+    ...(release >= SINCE.readBalance ? { allow_crimson: false } : {}),
     pools: sortedEntries(map.pools, byBigint).map(([id, pool]) => ({
       pool: id,
       pool_name: map.poolNames.get(id) ?? '<unknown>',
@@ -124,7 +125,7 @@ function* placementJson(map: OsdMap, release: number): Work<JsonRecord> {
       pgid: printPgKey(pg),
       mappings: items.map(([from, to]) => ({ from, to })),
     })),
-    ...(release >= RELEASE.reef
+    ...(release >= SINCE.readBalance
       ? {
           pg_upmap_primaries: yield* mapped(sortedGroups(map.pgUpmapPrimaries), ENTRY_WORK, ([pg, osd]) => ({
             pgid: printPgKey(pg),

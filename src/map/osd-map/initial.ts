@@ -6,6 +6,7 @@ import type { Utime } from '../../codec/type/utime.ts'
 import { defaultCrushMap } from '../crush/default-map.ts'
 import { ANY_SIZE } from '../crush/rule-edit.ts'
 import { RELEASE } from '../../codec/type/release.ts'
+import { SINCE } from '../release-rule.ts'
 import { OSDMAP_FLAG } from './constant.ts'
 import { emptyOsdMap, type OsdMap } from './osd-map.ts'
 
@@ -45,7 +46,7 @@ export const initialOsdMap = (
 ): OsdMap => ({
   ...(seed ?? {
     ...emptyOsdMap(
-      defaultCrushMap(options.failureDomain, options.release >= RELEASE.quincy ? ANY_SIZE : undefined),
+      defaultCrushMap(options.failureDomain, options.release >= SINCE.rulesForAnySize ? ANY_SIZE : undefined),
     ),
     erasureCodeProfiles: new Map(
       options.erasureCodeProfile === undefined ? [] : [['default', options.erasureCodeProfile]],

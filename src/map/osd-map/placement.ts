@@ -11,6 +11,7 @@ import { hash2, hashBytes, hashBytesLinux } from '../crush/hash.ts'
 import { OSD_WEIGHT_OUT, POOL_FLAG, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import { osdExists, osdIsUp, type OsdMap } from './osd-map.ts'
 import type { Pool } from './pool.ts'
+import { actingOfPgTemp } from './shard-order.ts'
 
 export interface Placement {
   /** The OSDs from CRUSH and upmaps that are up; a shard without an OSD is CRUSH_ITEM_NONE. */
@@ -35,7 +36,7 @@ export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
   const [up, upPrimary] = withAffinity(map, pool, placementSeed, onlyUp(map, pool, mapped))
   const temp = onlyUp(map, pool, map.pgTemp.get(pg) ?? [])
   const tempPrimary = map.primaryTemp.get(pg) ?? firstOf(temp)
-  const acting = temp.length === 0 ? up : temp
+  const acting = temp.length === 0 ? up : actingOfPgTemp(pool, temp)
   const actingPrimary = temp.length === 0 && tempPrimary === NO_OSD_ID ? upPrimary : tempPrimary
   return { up, upPrimary, acting, actingPrimary }
 }

@@ -14,8 +14,8 @@
  */
 import { jsonFloat, type JsonRecord } from '../../base/json.ts'
 import { type PgKey, pgKey, printPgKey } from '../../codec/type/pg-key.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { ruleWeights } from '../crush/rule-weight.ts'
+import { SINCE } from '../release-rule.ts'
 import { OSD_WEIGHT_IN, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import type { OsdMap } from './osd-map.ts'
 import { placementOf } from './placement.ts'
@@ -45,7 +45,7 @@ const kept = new WeakMap<OsdMap, { readonly release: number; readonly balances: 
 
 /** The score of each pool that has one, as a cluster of `release` computes it; cached for each map. */
 export const readBalances = (map: OsdMap, release: number): Balances => {
-  if (release < RELEASE.reef) return new Map()
+  if (release < SINCE.readBalance) return new Map()
   const known = kept.get(map)
   if (known?.release === release) return known.balances
   const pools = [...map.pools].filter(([, { type }]) => type === POOL_TYPE.replicated)
@@ -92,7 +92,7 @@ const spreadOf = (map: OsdMap, pool: bigint, pgNum: number): Spread => {
     const { up, upPrimary, acting, actingPrimary } = placementOf(map, pg)
     for (const osd of up) count(groups, osd)
     count(primaries, upPrimary)
-    count(actingPrimaries, actingPrimary)
+    if (up.length > 0) count(actingPrimaries, actingPrimary)
     if (acting.every((osd) => affinityOf(map, osd) === 0)) unwanted ??= pg
   }
   return { groups, primaries, actingPrimaries, unwanted }
@@ -101,9 +101,9 @@ const spreadOf = (map: OsdMap, pool: bigint, pgNum: number): Spread => {
 const balanceOf = (map: OsdMap, id: bigint, pool: Pool, release: number): ReadBalance | undefined => {
   const spread = spreadOf(map, id, pool.pgNum)
   const readRatio = pool.options.get(poolOptionKey('read_ratio') ?? -1)
-  if (release >= RELEASE.tentacle && readRatio?.type === 'int')
+  if (release >= SINCE.readRatio && readRatio?.type === 'int')
     return balanceByLoad(map, id, pool, spread, Number(readRatio.value))
-  return spread.groups.size === 0 ? undefined : balanceByCount(map, id, pool, spread, release)
+  return spread.groups.size === 0 ? undefined : balanceByCount(map, id, pool, spread)
 }
 
 const unscored = (why: string): ReadBalance => ({ _tag: 'Unscored', why })
@@ -152,13 +152,7 @@ const totalsOf = (map: OsdMap, pool: Pool, { primaries, actingPrimaries }: Sprea
   return totals
 }
 
-const balanceByCount = (
-  map: OsdMap,
-  id: bigint,
-  pool: Pool,
-  spread: Spread,
-  release: number,
-): ReadBalance | undefined => {
+const balanceByCount = (map: OsdMap, id: bigint, pool: Pool, spread: Spread): ReadBalance | undefined => {
   const osds = spread.groups.size
   const totals = totalsOf(map, pool, spread)
   // No rule chooses OSDs without weight.
@@ -169,7 +163,7 @@ const balanceByCount = (
       `pool ${id} average primary affinity is lower than ${(1 / pool.size).toFixed(2)},` +
         ' read balance score is not reliable',
     )
-  if (spread.unwanted !== undefined && release >= RELEASE.squid)
+  if (spread.unwanted !== undefined)
     return unscored(
       `pool ${id} has some PGs where all OSDs are with primary_affinity 0` +
         ` (at least pg ${printPgKey(spread.unwanted)}), read balance score may not be reliable`,
@@ -267,7 +261,7 @@ export const readBalanceJson = (balance: ReadBalance, release: number): JsonReco
   if (balance._tag === 'Unscored') return { error_message: balance.why, score_acting: 0, score_stable: 0 }
   const { type, acting, stable, details, warning } = balance
   return {
-    ...(release >= RELEASE.squid ? { score_type: type } : {}),
+    ...(release >= SINCE.readBalanceTypes ? { score_type: type } : {}),
     score_acting: jsonFloat(acting),
     score_stable: jsonFloat(stable),
     ...details,

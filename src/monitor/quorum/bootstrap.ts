@@ -15,6 +15,7 @@ import { NEWEST } from '../../map/release.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import type { PeerInfo } from '../../election/state.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
+import { takeoverRefusal } from '../../service/nvmeofgw/group.ts'
 import { put } from '../../store/transaction.ts'
 import { isWithdrawn } from '../disk/state.ts'
 import { isHasty } from '../lease/presence.ts'
@@ -95,11 +96,14 @@ const noteRank = (turn: Turn<'quorum'>): boolean => {
 /** False when the process must end, because this monitor might lose data as the leader. */
 const knowsFormats = (turn: Turn<'quorum'>): boolean => {
   const unknown = unknownFormat(turn.state)
-  if (unknown === undefined) return true
+
   const { minMonRelease } = turn.state.monmap
   const reason =
-    `this cluster of release ${minMonRelease} has ${unknown} that this monitor does not know and would lose as` +
-    ` the leader; run a ceph-mon of release ${minMonRelease} in its place`
+    unknown === undefined
+      ? takeoverRefusal(turn.state.services, turn.state.config.name)
+      : `this cluster of release ${minMonRelease} has ${unknown} that this monitor does not know and would lose as` +
+        ` the leader; run a ceph-mon of release ${minMonRelease} in its place`
+  if (reason === undefined) return true
   turn.emit({ _tag: 'Exit', code: 1, reason })
   enterPhase(turn, 'Shutdown')
   return false

@@ -34,13 +34,14 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
   private readonly login: LoginHandler
   private readonly src: () => EntityNumber
   private accepting: Accepting = { phase: 'BANNER' }
-  private readonly nextUnit = unitReader()
+  private readonly nextUnit: ReturnType<typeof unitReader>
   private messageBytesMax = FRAME_BYTES_MAX_BEFORE_READY
 
   constructor(socket: Socket, options: LegacyLinkOptions) {
     super(socket, 'legacy', options)
     this.login = options.handler
     this.src = options.src
+    this.nextUnit = unitReader(options.optionalCrcs)
     this.server = { ...options.server, peerAddr: this.peerAddr }
     // Both sides send a banner at once; Ceph's clients learn their own address from ours before they continue.
     this.write(serverBanner(this.server))

@@ -26,6 +26,7 @@ import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
 import type { RawMessage } from '../../message/raw.ts'
 import type { ByteQueue } from '../byte-queue.ts'
+import type { OptionalCrcs } from '../limit.ts'
 import type { MessageFrame } from '../msgr2/message-frame.ts'
 import type { Outgoing } from '../outgoing.ts'
 import { messageFrame, type ReadyFrame } from '../ready-frame.ts'
@@ -58,7 +59,7 @@ const BODY_BYTES: ReadonlyMap<number, number> = new Map([
   [TAG.KEEPALIVE2_ACK, 8],
 ])
 
-export const unitReader = (): UnitReader => {
+export const unitReader = (optional: OptionalCrcs = {}): UnitReader => {
   let header: MessageHeader | undefined
   return (bytes, messageBytesMax) => {
     while (header === undefined) {
@@ -70,13 +71,13 @@ export const unitReader = (): UnitReader => {
       bytes.take(1)
       const body = bytes.take(bodyBytes)
       if (tag === TAG.MSG) {
-        const judged = readHeader(body, messageBytesMax)
+        const judged = readHeader(body, messageBytesMax, optional)
         if (E.isLeft(judged)) return judged
         header = judged.right
       } else if (tag !== TAG.KEEPALIVE) return E.right(shortUnit(tag, body))
     }
     if (bytes.length < partsBytes(header) + FOOTER_BYTES) return NOT_YET
-    const message = readParts(bytes, header)
+    const message = readParts(bytes, header, optional)
     header = undefined
     return message
   }
@@ -92,14 +93,23 @@ const shortUnit = (tag: number, body: Buffer): Unit => {
 const partsBytes = ({ frontBytes, middleBytes, dataBytes }: MessageHeader): number =>
   frontBytes + middleBytes + dataBytes
 
-const readHeader = (bytes: Buffer, bytesMax: number): E.Either<StreamError, MessageHeader> => {
-  if (!isHeaderIntact(bytes)) return E.left({ _tag: 'BadCrc', part: 'header' })
+const readHeader = (
+  bytes: Buffer,
+  bytesMax: number,
+  optional: OptionalCrcs,
+): E.Either<StreamError, MessageHeader> => {
+  const isOmitted = optional.header === true && bytes.readUInt32LE(bytes.length - 4) === 0
+  if (!isOmitted && !isHeaderIntact(bytes)) return E.left({ _tag: 'BadCrc', part: 'header' })
   const header = decodeMessageHeader(new Reader(bytes))
   const sum = partsBytes(header)
   return sum > bytesMax ? E.left({ _tag: 'MessageTooLarge', bytes: sum, bytesMax }) : E.right(header)
 }
 
-const readParts = (bytes: ByteQueue, header: MessageHeader): E.Either<StreamError, Unit> => {
+const readParts = (
+  bytes: ByteQueue,
+  header: MessageHeader,
+  optional: OptionalCrcs,
+): E.Either<StreamError, Unit> => {
   const { frontBytes, middleBytes, dataBytes, src, ...head } = header
   const parts = {
     front: bytes.take(frontBytes),
@@ -111,8 +121,9 @@ const readParts = (bytes: ByteQueue, header: MessageHeader): E.Either<StreamErro
   if ((flags & FLAG_COMPLETE) === 0) return E.left({ _tag: 'MessageAborted' })
   for (const [i, part] of (['front', 'middle', 'data'] as const).entries()) {
     if (part === 'data' && (flags & FLAG_NO_DATA_CRC) !== 0) continue
-    if (crc32c(MESSAGE_CRC_SEED, parts[part]) !== footer.readUInt32LE(4 * i))
-      return E.left({ _tag: 'BadCrc', part })
+    const crc = footer.readUInt32LE(4 * i)
+    if (crc === 0 && optional[part === 'data' ? 'data' : 'header'] === true) continue
+    if (crc32c(MESSAGE_CRC_SEED, parts[part]) !== crc) return E.left({ _tag: 'BadCrc', part })
   }
   return E.right({ ...messageFrame({ ...head, ...parts }, 0n), src })
 }

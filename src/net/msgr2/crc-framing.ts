@@ -39,7 +39,8 @@ const EPILOGUE_BYTES_REVISION_0 = 1 + SEGMENTS_MAX * CRC_BYTES
 export const crcFramer = (revision: Revision): Framer => (revision === 1 ? frameRevision1 : frameRevision0)
 
 /** Reads frames of one direction. Errors: those of the preamble, BadSegmentCrc, BadLateStatus. */
-export const crcDeframer = (revision: Revision): Deframer => {
+export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer => {
+  const fits: CrcCheck = (crc, segment) => (isCrcOptional && crc === 0) || crc === segmentCrc(segment)
   let preamble: Preamble | undefined
   const layout = revision === 1 ? revision1 : revision0
   return (bytes, frameBytesMax) => {
@@ -51,17 +52,23 @@ export const crcDeframer = (revision: Revision): Deframer => {
         preamble = read.right
       }
       if (bytes.length < layout.bodyBytes(preamble)) return E.right(undefined)
-      const body = layout.readBody(bytes, preamble)
+      const body = layout.readBody(bytes, preamble, fits)
       preamble = undefined
       if (E.isLeft(body) || body.right !== undefined) return body
     }
   }
 }
 
+type CrcCheck = (crc: number, segment: Buffer | undefined) => boolean
+
 interface Layout {
   readonly bodyBytes: (preamble: Preamble) => number
   /** Undefined for a frame that its sender aborted. */
-  readonly readBody: (bytes: ByteQueue, preamble: Preamble) => E.Either<FrameError, WireFrame | undefined>
+  readonly readBody: (
+    bytes: ByteQueue,
+    preamble: Preamble,
+    fits: CrcCheck,
+  ) => E.Either<FrameError, WireFrame | undefined>
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
@@ -73,9 +80,9 @@ const revision1: Layout = {
     sum(segmentBytes) +
     (segmentBytes[0] === 0 ? 0 : CRC_BYTES) +
     (segmentBytes.length > 1 ? EPILOGUE_BYTES : 0),
-  readBody: (bytes, { tag, segmentBytes }) => {
+  readBody: (bytes, { tag, segmentBytes }, fits) => {
     const segments = [bytes.take(segmentBytes[0] ?? 0)]
-    if (segmentBytes[0] !== 0 && bytes.take(CRC_BYTES).readUInt32LE(0) !== segmentCrc(segments[0]))
+    if (segmentBytes[0] !== 0 && !fits(bytes.take(CRC_BYTES).readUInt32LE(0), segments[0]))
       return E.left({ _tag: 'BadSegmentCrc', segment: 0 })
     if (segmentBytes.length === 1) return E.right({ tag, segments })
     for (const length of segmentBytes.slice(1)) segments.push(bytes.take(length))
@@ -85,7 +92,7 @@ const revision1: Layout = {
     if (judged === 'bad') return E.left({ _tag: 'BadLateStatus', status })
     if (judged === 'aborted') return SKIPPED
     for (let i = 1; i < segments.length; i++)
-      if (epilogue.readUInt32LE(1 + (i - 1) * CRC_BYTES) !== segmentCrc(segments[i]))
+      if (!fits(epilogue.readUInt32LE(1 + (i - 1) * CRC_BYTES), segments[i]))
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
     return E.right({ tag, segments })
   },
@@ -93,12 +100,12 @@ const revision1: Layout = {
 
 const revision0: Layout = {
   bodyBytes: ({ segmentBytes }) => sum(segmentBytes) + EPILOGUE_BYTES_REVISION_0,
-  readBody: (bytes, { tag, segmentBytes }) => {
+  readBody: (bytes, { tag, segmentBytes }, fits) => {
     const segments = segmentBytes.map((length) => bytes.take(length))
     const epilogue = bytes.take(EPILOGUE_BYTES_REVISION_0)
     if (isAbortedRevision0(epilogue.readUInt8(0))) return SKIPPED
     for (let i = 0; i < segments.length; i++)
-      if (epilogue.readUInt32LE(1 + i * CRC_BYTES) !== segmentCrc(segments[i]))
+      if (!fits(epilogue.readUInt32LE(1 + i * CRC_BYTES), segments[i]))
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
     return E.right({ tag, segments })
   },

@@ -18,7 +18,10 @@ export class FrameReader {
   private deframe: Deframer = crcDeframer(1)
   private frameBytesMax = FRAME_BYTES_MAX_BEFORE_READY
 
-  constructor() {
+  private readonly isCrcOptional: boolean
+
+  constructor(isCrcOptional = false) {
+    this.isCrcOptional = isCrcOptional
     this.bytes.startRecord()
   }
 
@@ -52,7 +55,7 @@ export class FrameReader {
 
   /** Sets the layout of frames. Must be called between the banner and the first frame. */
   useRevision(revision: Revision): void {
-    this.deframe = crcDeframer(revision)
+    this.deframe = crcDeframer(revision, this.isCrcOptional)
   }
 
   /** From the next frame on, frames are sealed with this key. */

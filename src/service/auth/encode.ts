@@ -8,7 +8,7 @@ import { authFullWork, authIncrementalsWork } from '../../auth/auth-version.ts'
 import { keyChangeIn, keyServerDataIn } from '../../auth/key-server-data.ts'
 import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { awaited, Job, mapped, type Work } from '../../base/work.ts'
-import { RELEASE } from '../../codec/type/release.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { type Op, putU64 } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { putFull, putHealth, putVersion, shouldStashFull } from '../encode.ts'
@@ -50,7 +50,7 @@ const LINE_WORK = 1 / 128
 function* proposalOf(context: Context, given: AuthPending, stash: boolean): Work<readonly Op[]> {
   const pending = yield* withFirstKeys(context, given)
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
-  const hasPendingKeys = context.release >= RELEASE.reef
+  const hasPendingKeys = context.release >= SINCE.pendingKeys
   const written = (change: AuthChange): AuthChange =>
     change._tag === 'Keys' ? { ...change, change: keyChangeIn(change.change, hasPendingKeys) } : change
   const full = stash

@@ -7,6 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { capsProblem } from '../../auth/cap/caps-syntax.ts'
 import type { CapsMap } from '../../auth/entity-auth.ts'
 import { type EntityName, parseEntityName } from '../../codec/type/entity-name.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { CommandReply, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { failed } from '../reply.ts'
@@ -60,7 +61,12 @@ export const entityNamed = (text: string): E.Either<CommandReply, EntityName> =>
 export const checkedCaps = (context: Context, pairs: readonly string[]): E.Either<CommandReply, CapsMap> => {
   const validatesAll = context.options.bool('mon_auth_validate_all_caps')
   for (let i = 0; i + 1 < pairs.length; i += 2) {
-    const problem = capsProblem(pairs[i] ?? '', pairs[i + 1] ?? '', validatesAll)
+    const problem = capsProblem(
+      pairs[i] ?? '',
+      pairs[i + 1] ?? '',
+      validatesAll,
+      context.release >= SINCE.freerMdsCaps,
+    )
     if (problem !== undefined) return E.left(failed(ERRNO.EINVAL, problem))
   }
   return E.right(capsOfPairs(pairs))

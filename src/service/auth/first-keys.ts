@@ -1,6 +1,9 @@
 /**
  * The first proposal of the auth service. The keyring of mkfs may have a key for each daemon, so it is read while the proposal is
  * encoded, in several steps.
+ *
+ * Differs (output): the bootstrap keys of a new cluster have the monmap's preferred cipher. Those of Ceph 20.2.4 are always of
+ *          type aes256k, which older clients cannot use.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { AUTH_METHOD } from '../../auth/contract.ts'

@@ -20,6 +20,7 @@ const grantsIn = (caps: string): readonly string[] =>
     .map((grant) => grant.trim())
     .filter((grant) => grant !== '')
 
+const SQUASH = ' root_squash'
 const MDS_GRANT = /^allow (\S+)(?: fsname=(\S+))?(?: path=(\S+))?(?: root_squash)?$/
 
 interface Place {
@@ -48,8 +49,12 @@ const replaced = (
 /** `existing` with the grants of `wanted`, which are all for one file system. */
 export const withFsCaps = (existing: FsCaps, wanted: FsCaps): FsCaps => {
   let mds = grantsIn(existing.mds)
-  for (const grant of grantsIn(wanted.mds))
-    mds = replaced(mds, grant, (other) => isSamePlace(placeOf(other), placeOf(grant)))
+  for (const grant of grantsIn(wanted.mds)) {
+    const isOlder = (other: string): boolean => isSamePlace(placeOf(other), placeOf(grant))
+    // Only `auth caps` lifts this restriction. Source: ceph src/mds/MDSAuthCaps.cc merge_one_cap_grant.
+    const isSquashed = mds.find(isOlder)?.endsWith(SQUASH) === true && !grant.endsWith(SQUASH)
+    mds = replaced(mds, isSquashed ? grant + SQUASH : grant, isOlder)
+  }
   const filesystem = placeOf(grantsIn(wanted.mds)[0] ?? '')?.filesystem
   const canWrite = mds
     .map(placeOf)

@@ -138,5 +138,5 @@ const weaknessOf = ({ name, auth: { key } }: KeyEntry): string | undefined =>
 
 const problemOf = (service: string, caps: Buffer, validatesAll: boolean): string | undefined => {
   const text = capsText(caps)
-  return text === undefined ? 'corrupt capability encoding' : capsProblem(service, text, validatesAll)
+  return text === undefined ? 'corrupt capability encoding' : capsProblem(service, text, validatesAll, true)
 }

@@ -14,8 +14,8 @@ import { printKeyring } from '../../auth/keyring.ts'
 import type { Json } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Command, CommandReply, Context } from '../contract.ts'
 import { formatted } from '../reply.ts'
 
@@ -26,7 +26,8 @@ export const keysOf = (context: Context): KeyServer => ({
 })
 
 /** Text that `auth` commands return beside their output; empty since release 18. */
-export const remark = ({ release }: Context, text: string): string => (release >= RELEASE.reef ? '' : text)
+export const remark = ({ release }: Context, text: string): string =>
+  release >= SINCE.quietAuthCommands ? '' : text
 
 /** Capabilities in service order: name and text. */
 export const capsTexts = (caps: CapsMap): readonly (readonly [service: string, text: string])[] =>

@@ -20,9 +20,9 @@ import { promotions, type UsedKeys } from '../../auth/used-key.ts'
 import { invariant } from '../../base/assert.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { encodeHealthCheckMap } from '../../codec/type/health.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { erase } from '../../store/transaction.ts'
 import type { PaxosService, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { ignored } from '../effects.ts'
@@ -132,7 +132,7 @@ const TICK_WORK = 400
  * several ticks to find out. Source: AuthMonitor::check_health (20).
  */
 const isHealthStale = (context: Context, pending: AuthPending): boolean => {
-  if (context.release < RELEASE.tentacle && context.monmap.ciphers === undefined) return false
+  if (context.release < SINCE.cipherChecks && context.monmap.ciphers === undefined) return false
   if (findingsJob(context, pending).advance(TICK_WORK) >= TICK_WORK) return false
   const health = encoded((w) => encodeHealthCheckMap(w, authHealth(context, pending)))
   return context.store.get('health', 'auth')?.equals(health) !== true

@@ -6,11 +6,11 @@
 import { printAddrvec, msgr2Addr } from '../../codec/type/entity-addr.ts'
 import { printGeneral } from '../../base/json.ts'
 import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { itemIdOfName } from '../../map/crush/location.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 import { restoredHealth } from '../osdmap/restored.ts'
 import { olderOsdmapCheck } from './older-osdmap.ts'
@@ -54,7 +54,7 @@ const mayStillCome = (
   { monmap, quorum, now, steadyMs, options, release }: Context,
   rank: number,
 ): boolean => {
-  if (release < RELEASE.reef) return false
+  if (release < SINCE.monDownGrace) return false
   const added = monmap.mons.get(monmap.ranks[rank] ?? '')?.timeAdded
   return (
     steadyMs - quorum.sinceMs < options.ms('mon_down_uptime_grace') ||
@@ -64,7 +64,7 @@ const mayStillCome = (
 
 /** In a stretch cluster each monitor has a location, which must exist in the CRUSH map. */
 const unknownLocations = ({ monmap, committed, release }: Context): readonly Check[] => {
-  if (release < RELEASE.tentacle || !monmap.stretchModeEnabled) return []
+  if (release < SINCE.monLocationCheck || !monmap.stretchModeEnabled) return []
   const { crush } = committed.osdmap.map
   const missing = sortedEntries(monmap.mons, byBytes)
     .map(([, { crushLoc }]) =>

@@ -5,8 +5,8 @@
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_netsplit; recorded from 20.2.4.
  */
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
 /** `RANK-RANK`, the lower first → when they were first seen disconnected, by `steadyMs`. */
@@ -27,7 +27,7 @@ export const netsplitsNow = (context: Context, before: Netsplits): Netsplits => 
 
 const cutPairs = ({ connections, monmap, quorum, release }: Context): readonly Pair[] => {
   const { ranks, strategy } = monmap
-  const isWatched = release >= RELEASE.tentacle && strategy === ELECTION_STRATEGY.connectivity
+  const isWatched = release >= SINCE.netsplitCheck && strategy === ELECTION_STRATEGY.connectivity
   // A monitor that is down is reported as MON_DOWN instead.
   if (!isWatched || ranks.length < MONITORS_MIN || quorum.ranks.length < ranks.length) return []
   const isCut = (from: number, to: number): boolean =>

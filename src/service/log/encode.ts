@@ -7,9 +7,9 @@
 import { itemsOf } from '../../base/fifo.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { encodeLogEntry, encodeLogSummary, type LogEntry } from '../../codec/type/log-entry.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { compareUtime } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { erase, put, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { putFull, putNoHealth, putVersion } from '../encode.ts'
@@ -20,7 +20,7 @@ import { logValueBytes } from './value.ts'
 
 export const encodePending = (context: Context, pending: LogPending): readonly Op[] => {
   const entries = itemsOf(pending.entries)
-  return context.release >= RELEASE.quincy
+  return context.release >= SINCE.logByChannel
     ? encodeLines(context, entries)
     : encodeWithSummary(context, entries)
 }

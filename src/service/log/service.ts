@@ -10,7 +10,7 @@
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { CLOG } from '../../codec/type/log-entry.ts'
-import { RELEASE } from '../../codec/type/release.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { PaxosService, Context } from '../contract.ts'
 import { ignored } from '../effects.ts'
 import { encodePending } from './encode.ts'
@@ -28,7 +28,7 @@ const createInitial = (context: Context): LogPending =>
     seq: 0n,
     prio: CLOG.info,
     msg: `mkfs ${context.fsid}`,
-    channel: context.release >= RELEASE.quincy ? 'cluster' : '',
+    channel: context.release >= SINCE.logByChannel ? 'cluster' : '',
   })
 
 const trimTo = ({ committed, options }: Context): bigint => {

@@ -63,6 +63,7 @@ export const prepareBeacon = (
 
 const hear = (heard: Heard, info: MdsInfo, next: MdsInfo): UpdateResult => {
   const { context, m, request } = heard
+  // Differs (timing): an MDS that shuts down gets only an empty map; Ceph 20 also acknowledges its last beacon before the commit.
   if (m.state === MDS_STATE.DNE) return evict(heard)
   if (info.stateSeq > m.seq) return ignored(request)
   const epoch = epochFor(context.committed.mdsmap.map, m.globalId)

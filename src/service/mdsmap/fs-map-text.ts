@@ -1,10 +1,10 @@
 /** The FSMap and its file systems as JSON and as text. Source: ceph src/mds/FSMap.cc dump, print. */
 import type { Json, JsonRecord } from '../../base/json.ts'
 import { byBigint, byBytes, sortedEntries } from '../../base/ordered.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { printUtimeColon, UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import type { MirrorInfo } from '../../map/fs-map/mirror-info.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { compatJson, printCompat } from './compat-text.ts'
 import { mdsInfoJson, mdsMapJson, printMdsInfo, printMdsMap } from './mds-map-text.ts'
 
@@ -28,7 +28,7 @@ export const filesystemJson = ({ fscid, mdsMap, mirrorInfo }: Filesystem, releas
 /** As a cluster of `release` shows it. */
 export const fsMapJson = (map: FsMap, release: number): JsonRecord => ({
   epoch: map.epoch,
-  ...(release >= RELEASE.squid ? { btime: printUtimeColon(map.btime ?? UTIME_ZERO) } : {}),
+  ...(release >= SINCE.btimeAndQuiesce ? { btime: printUtimeColon(map.btime ?? UTIME_ZERO) } : {}),
   default_fscid: map.legacyClientFscid,
   compat: compatJson(map.defaultCompat),
   feature_flags: {
@@ -63,7 +63,7 @@ export const printFsMap = (map: FsMap, release: number): string => {
   const standbys = sortedEntries(map.standbyDaemons, byBigint).map(([, info]) => `${printMdsInfo(info)}\n`)
   return (
     `e${map.epoch}\n` +
-    (release >= RELEASE.squid ? `btime ${printUtimeColon(map.btime ?? UTIME_ZERO)}\n` : '') +
+    (release >= SINCE.btimeAndQuiesce ? `btime ${printUtimeColon(map.btime ?? UTIME_ZERO)}\n` : '') +
     `enable_multiple, ever_enabled_multiple: ${flag(map.enableMultiple)},${flag(map.everEnabledMultiple)}\n` +
     `default compat: ${printCompat(map.defaultCompat)}\n` +
     `legacy client fscid: ${map.legacyClientFscid}\n` +

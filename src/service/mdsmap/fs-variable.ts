@@ -1,6 +1,7 @@
 /**
  * The variables of `fs set`: the values that each accepts, its effect and its answer.
  *
+ * Differs (output): `fs set` of `balancer` and `bal_rank_mask` replies with code 0; Ceph's code for their success is 1.
  * Source: ceph src/mon/FSCommands.cc SetHandler.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -11,6 +12,7 @@ import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
 import { MDSMAP_FLAG, type MdsMap, type MdsMapExtras, NO_MDS_EXTRAS } from '../../map/fs-map/mds-map.ts'
 import { hasFlag } from '../../map/fs-map/mds-map-query.ts'
 import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { ERRNO } from '../errno.ts'
 import { withDaemonsFailed } from './remove-daemon.ts'
 import { type Change, withFields } from './fs-command.ts'
@@ -74,9 +76,9 @@ const withFeature = (map: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> 
       }
     : { flags: map.flags & ~flag }
 
-const isUnwell = ({ context, fs }: VariableInput): boolean =>
-  context.release >= RELEASE.squid &&
-  [...fs.mdsMap.mdsInfo.keys()].some((gid) => (context.committed.mdsmap.health.get(gid) ?? []).length > 0)
+const isUnwell = ({ context }: VariableInput): boolean =>
+  context.release >= SINCE.confirmedMaxMds &&
+  [...context.committed.mdsmap.health.values()].some((metrics) => metrics.length > 0)
 
 const maxMds: Setter = (input) => {
   const { mdsMap } = input.fs
@@ -142,6 +144,7 @@ const allowMultimdsSnaps = bool((input, isOn) =>
 const down = bool((input, isDown) => {
   const { fsName, maxMds: max, oldMaxMds } = input.fs.mdsMap
   if (isDown) return set(input, max > 0 ? { maxMds: 0, oldMaxMds: max } : {}, `${fsName} marked down. `)
+  if (max > 0 && input.context.release >= SINCE.upKeepsMaxMds) return unchanged(`${fsName} is already online`)
   const restored = oldMaxMds === 0 ? 1 : oldMaxMds
   return set(input, { maxMds: restored }, `${fsName} marked up, max_mds = ${restored}`)
 })
@@ -225,9 +228,10 @@ const withExtras = ({ extras = NO_MDS_EXTRAS }: MdsMap, changes: Partial<MdsMapE
 const RANK_MASK = /^(0x)?[0-9a-f]{1,64}$/i
 
 const balRankMask: Setter = (input) => {
-  const { value, fs } = input
-  const mask = value === 'all' ? '-1' : value
-  if (mask !== '-1' && !RANK_MASK.test(mask)) return refused(ERRNO.EINVAL, 'invalid hex value ')
+  const { value: mask, fs } = input
+  if (!['all', '-1'].includes(mask) && !RANK_MASK.test(mask))
+    return refused(ERRNO.EINVAL, 'invalid hex value ')
+  if (/^(0x)?00+$/i.test(mask)) return refused(ERRNO.EINVAL, 'at least one rank must be set')
   return set(
     input,
     withExtras(fs.mdsMap, { balRankMask: mask }),
@@ -312,5 +316,5 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map([
 
 export const setVariable = (input: VariableInput): Outcome =>
   SETTERS.get(input.name)?.(input) ??
-  (input.context.release >= RELEASE.reef ? NEWER_SETTERS.get(input.name)?.(input) : undefined) ??
+  (input.context.release >= SINCE.mdsMapExtras ? NEWER_SETTERS.get(input.name)?.(input) : undefined) ??
   refused(ERRNO.EINVAL, `unknown variable ${input.name}`)

@@ -3,12 +3,12 @@ import type { JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { legacyAddr, printAddrNoType, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { printUtime } from '../../codec/type/utime.ts'
 import { clientFeaturesJson, printClientFeatures } from '../../map/fs-map/client-feature.ts'
 import { FSCID_NONE, type MdsInfo, mdsStateName } from '../../map/fs-map/mds-info.ts'
 import { type MdsMap, type MdsMapExtras, NO_MDS_EXTRAS, type QuiesceDb } from '../../map/fs-map/mds-map.ts'
 import { isFrozen, isLaggy } from '../../map/fs-map/mds-map-query.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { compatJson, printCompat, printCompatMasks } from './compat-text.ts'
 import { flagsState, printFlags } from './flag-text.ts'
 
@@ -40,7 +40,7 @@ const NO_QUIESCE_DB: QuiesceDb = { leader: 0n, members: new Set() }
 /** As a cluster of `release` shows it. */
 export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
   const { balRankMask, maxXattrSize, quiesceDb = NO_QUIESCE_DB } = extrasOf(map)
-  const [isReef, isSquid] = [release >= RELEASE.reef, release >= RELEASE.squid]
+  const [isReef, isSquid] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]
   return {
     epoch: map.epoch,
     flags: map.flags,
@@ -97,7 +97,7 @@ const byRank = (a: MdsInfo, b: MdsInfo): number =>
 /** As a cluster of `release` shows it. */
 export const printMdsMap = (map: MdsMap, release: number): string => {
   const { balRankMask, maxXattrSize, quiesceDb = NO_QUIESCE_DB } = extrasOf(map)
-  const [isReef, isSquid] = [release >= RELEASE.reef, release >= RELEASE.squid]
+  const [isReef, isSquid] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]
   const members = [...quiesceDb.members].sort(byBigint).join(',')
   const fields: readonly (readonly [string, string | number | bigint])[] = [
     ['fs_name', map.fsName],

@@ -6,11 +6,11 @@
  */
 import { known } from '../../base/assert.ts'
 import { withEntry } from '../../base/ordered.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { cacheModeName, POOL_FLAG, POOL_TYPE } from '../../map/osd-map/constant.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import { poolOptionKey, type PoolOptionValue } from '../../map/osd-map/pool-option.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { ServicePendings, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { nextPool, withPool } from '../osdmap/pending.ts'
@@ -22,9 +22,7 @@ const APPLICATION = 'cephfs'
 const AUTOSCALE_ON = 2
 
 /** Why a pool belongs to others already. Ceph has these checks since release 18. */
-const whyTaken = (id: bigint, pool: Pool, name: string, mayShare: boolean): Outcome | undefined => {
-  if (pool.snaps.size > 0)
-    return refused(ERRNO.ENOTSUP, `pool(${id}) already has mon-managed snaps; can't attach pool to fs`)
+const whyTaken = (pool: Pool, name: string, mayShare: boolean): Outcome | undefined => {
   if (mayShare || pool.applicationMetadata.size === 0) return undefined
   const tags = pool.applicationMetadata.get(APPLICATION)
   if (tags === undefined)
@@ -56,7 +54,11 @@ export const checkPool = (
   const pool = map.pools.get(id)
   if (pool === undefined) return { refusal: refused(ERRNO.ENOENT, `pool id '${id}' does not exist`) }
   const name = map.poolNames.get(id) ?? ''
-  const taken = release >= RELEASE.reef ? whyTaken(id, pool, name, force || overlay) : undefined
+  if (pool.snaps.size > 0)
+    return {
+      refusal: refused(ERRNO.ENOTSUP, `pool(${id}) already has mon-managed snaps; can't attach pool to fs`),
+    }
+  const taken = release >= SINCE.exclusiveFsPools ? whyTaken(pool, name, force || overlay) : undefined
   if (taken !== undefined) return { refusal: taken }
   const named = `pool '${name}' (id '${id}')`
   const problem =

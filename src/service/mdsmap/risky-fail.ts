@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/FSCommands.cc FailHandler, src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
-import { RELEASE } from '../../codec/type/release.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { type Outcome, refused } from './outcome.ts'
@@ -17,7 +17,7 @@ export const whyNotFailed = (
   gids: Iterable<bigint>,
   sure: boolean,
 ): Outcome | undefined => {
-  if (sure || release < RELEASE.reef) return undefined
+  if (sure || release < SINCE.confirmedMdsFail) return undefined
   const { health } = committed.mdsmap
   const isAtRisk = [...gids].some((gid) => (health.get(gid) ?? []).some(({ type }) => RISKY.has(type)))
   return isAtRisk

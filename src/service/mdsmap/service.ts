@@ -99,6 +99,8 @@ export const mdsmapService: PaxosService<'mdsmap'> = {
   trimTo: ({ committed, options }) => {
     const keep = BigInt(options.int('mon_max_mdsmap_epochs'))
     const { lastCommitted } = committed.mdsmap
-    return lastCommitted > keep ? lastCommitted - keep : 0n
+    const forced = BigInt(options.int('mon_mds_force_trim_to'))
+    const floor = forced > 0n && forced <= lastCommitted ? forced : 0n
+    return lastCommitted - keep > floor ? lastCommitted - keep : floor
   },
 }

@@ -4,11 +4,11 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::encode_pending, assign_quiesce_db_leader.
  */
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
 import { type MdsMap, NO_MDS_EXTRAS, type QuiesceDb } from '../../map/fs-map/mds-map.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
 /** File systems that have not changed in this epoch stay as they are. */
@@ -21,16 +21,16 @@ export const stampedMap = ({ now, release }: Context, map: FsMap): FsMap => {
   return {
     ...map,
     filesystems: new Map(filesystems),
-    ...(release >= RELEASE.squid ? { btime: modified } : {}),
+    ...(release >= SINCE.btimeAndQuiesce ? { btime: modified } : {}),
   }
 }
 
 const withExtras = (release: number, map: MdsMap): MdsMap => {
-  if (release < RELEASE.reef) return map
+  if (release < SINCE.mdsMapExtras) return map
   const extras = map.extras ?? NO_MDS_EXTRAS
   return {
     ...map,
-    extras: release >= RELEASE.squid ? { ...extras, quiesceDb: quiesceDbOf(map) } : extras,
+    extras: release >= SINCE.btimeAndQuiesce ? { ...extras, quiesceDb: quiesceDbOf(map) } : extras,
   }
 }
 

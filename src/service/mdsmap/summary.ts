@@ -5,11 +5,11 @@
  */
 import type { Json, JsonObject } from '../../base/json.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { printUtimeColon, UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import { MDS_STATE, type MdsInfo, mdsStateName } from '../../map/fs-map/mds-info.ts'
 import { countInState, isDegraded, isLaggy } from '../../map/fs-map/mds-map-query.ts'
+import { SINCE } from '../../map/release-rule.ts'
 
 /** File systems are named up to this number, and daemons below the next one. */
 const FILESYSTEMS_NAMED_MAX = 3
@@ -39,7 +39,9 @@ export const fsMapSummaryJson = (map: FsMap, release: number): JsonObject => {
   const damaged = countDamaged(map)
   return new Map<string, Json>([
     ['epoch', map.epoch],
-    ...(release >= RELEASE.squid ? [['btime', printUtimeColon(map.btime ?? UTIME_ZERO)] as const] : []),
+    ...(release >= SINCE.btimeAndQuiesce
+      ? [['btime', printUtimeColon(map.btime ?? UTIME_ZERO)] as const]
+      : []),
     ...(last === undefined ? [] : countsOf(last)),
     [
       'by_rank',

@@ -10,7 +10,8 @@ import {
   type ModuleInfo,
   type ModuleOption,
 } from '../../map/mgr-map/module-info.ts'
-import { RELEASE, releaseName } from '../../codec/type/release.ts'
+import { releaseName } from '../../codec/type/release.ts'
+import { SINCE } from '../../map/release-rule.ts'
 
 const optionJson = (option: ModuleOption): JsonRecord => ({
   name: option.name,
@@ -38,7 +39,7 @@ export const moduleJson = (module: ModuleInfo): JsonRecord => ({
 
 export const mgrMapJson = (map: MgrMap, release: number): JsonRecord => ({
   epoch: map.epoch,
-  ...(release < RELEASE.reef ? {} : { flags: map.control?.flags ?? 0 }),
+  ...(release < SINCE.mgrFlags ? {} : { flags: map.control?.flags ?? 0 }),
   active_gid: map.activeGid,
   active_name: map.activeName,
   active_addrs: addrvecJson(map.activeAddrs),
@@ -61,7 +62,7 @@ export const mgrMapJson = (map: MgrMap, release: number): JsonRecord => ({
       [...modules].sort(byBytes),
     ]),
   ),
-  ...(release < RELEASE.squid || map.control === undefined
+  ...(release < SINCE.forceDisabledModules || map.control === undefined
     ? {}
     : {
         // Ceph repeats the key for each module; JSON readers keep the last, so only the last is written here.

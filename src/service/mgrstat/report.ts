@@ -11,8 +11,8 @@ import { encoded } from '../../codec/writer.ts'
 import { encodeHealthCheckMap } from '../../codec/type/health.ts'
 import { decodePgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 import { encodeProgressEvents } from '../../codec/type/progress-event.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { decodeServiceMap } from '../../map/service-map.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import type { MMonMgrReport } from '../../message/mon-mgr-report.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { ignored, notBelieved } from '../effects.ts'
@@ -73,7 +73,7 @@ const withReport = (
     serviceMap: services.right,
     healthChecks: m.healthChecks,
     progressEvents: m.progressEvents,
-    ...(context.release >= RELEASE.tentacle
+    ...(context.release >= SINCE.poolAvailability
       ? { poolAvailability: followAvailability(context, pending.poolAvailability ?? new Map(), digest.right) }
       : {}),
   })

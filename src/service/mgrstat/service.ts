@@ -8,7 +8,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { decodeFrom } from '../../codec/reader.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
 import {
@@ -18,6 +17,7 @@ import {
 } from '../../map/pg-map-digest/pg-map-digest.ts'
 import { decodePoolAvailabilities, encodePoolAvailabilities } from '../../codec/type/pool-availability.ts'
 import { decodeProgressEvents, encodeProgressEvents } from '../../codec/type/progress-event.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { decodeServiceMap, encodeServiceMap } from '../../map/service-map.ts'
 import { poolIdOfName } from '../../map/osd-map/osd-map.ts'
 import { encodePoolStat } from '../../map/pg-map-digest/pool-stat.ts'
@@ -64,7 +64,7 @@ const createPending = ({ committed, store }: Context): MgrstatPending => {
 
 /** The digest with the fields of `release`; managers of other releases report more or fewer fields. */
 const digestOf = (release: number, { unavailablePgs, ...digest }: PgMapDigest): PgMapDigest =>
-  release >= RELEASE.tentacle ? { ...digest, unavailablePgs: unavailablePgs ?? new Map() } : digest
+  release >= SINCE.poolAvailability ? { ...digest, unavailablePgs: unavailablePgs ?? new Map() } : digest
 
 const encodePending = (context: Context, pending: MgrstatPending): readonly Op[] => {
   const { release } = context
@@ -72,7 +72,7 @@ const encodePending = (context: Context, pending: MgrstatPending): readonly Op[]
     encodePgMapDigest(w, digestOf(release, pending.digest))
     encodeServiceMap(w, pending.serviceMap)
     encodeProgressEvents(w, pending.progressEvents)
-    if (release >= RELEASE.tentacle) encodePoolAvailabilities(w, pending.poolAvailability ?? new Map())
+    if (release >= SINCE.poolAvailability) encodePoolAvailabilities(w, pending.poolAvailability ?? new Map())
   })
   return [
     ...putVersion(context, 'mgrstat', pending.version, bytes),

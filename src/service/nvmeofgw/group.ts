@@ -3,8 +3,9 @@
  *
  * Source: ceph src/mon/NVMeofGwMon.cc NVMeofGwMon::preprocess_command.
  */
+import { NEWEST_RELEASE_FIELD } from '../../codec/type/mon-metadata.ts'
 import { BEACON_DIFF, hasGateways } from '../../map/nvmeof-gw-map.ts'
-import type { Command, CommandReply, Context } from '../contract.ts'
+import type { Command, CommandReply, Context, ServiceStates } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { failed, prettyOutput } from '../reply.ts'
 
@@ -28,3 +29,13 @@ export const emptyGroup = (
 
 export const beaconDiff = ({ committed }: Context): boolean =>
   (committed.nvmeofgw.map.features & BEACON_DIFF) !== 0n
+
+/**
+ * Why this monitor must not take the place of one of Ceph's, or join them. One that was a member as Monclave's stays: the quorum
+ * may need it.
+ */
+export const takeoverRefusal = ({ nvmeofgw, monmap }: ServiceStates, name: string): string | undefined =>
+  hasGateways(nvmeofgw.map) &&
+  monmap.metadata.get(monmap.map.ranks.indexOf(name))?.has(NEWEST_RELEASE_FIELD) !== true
+    ? `the cluster has NVMe-oF gateways, and ${NOT_SERVED}; run Ceph's ceph-mon in its place, or remove them with 'ceph nvme-gw delete'`
+    : undefined

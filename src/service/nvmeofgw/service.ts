@@ -3,18 +3,19 @@
  * leaves the map as it was created, and keeps what another monitor has added to it.
  *
  * Keys:    nvmeofgw/N = NVMeofGwMap.
- * Differs (refuses): NVMe-oF gateways cannot be created, and their beacons have no effect.
+ * Differs (refuses): NVMe-oF gateways cannot be created, and their beacons have no effect. A monitor refuses to take over
+ *          the data directory of a cluster that has gateways, or to join it.
  * Source:  ceph src/mon/NVMeofGwMon.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeWhole } from '../../codec/reader.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import {
   BEACON_DIFF,
   decodeNvmeofGwMap,
   EMPTY_NVMEOF_GW_MAP,
   nvmeofGwMapBytes,
 } from '../../map/nvmeof-gw-map.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Context, PaxosService, ServicePendings, UpdateResult } from '../contract.ts'
 import { putNoHealth, putVersion } from '../encode.ts'
 import { NO_MESSAGES } from '../no-messages.ts'
@@ -40,7 +41,7 @@ const enableFeatures = (
   { committed, release }: Context,
   { nvmeofgw }: ServicePendings,
 ): UpdateResult | undefined =>
-  committed.nvmeofgw.lastCommitted === 1n && release >= RELEASE.tentacle
+  committed.nvmeofgw.lastCommitted === 1n && release >= SINCE.nvmeofMap
     ? {
         _tag: 'Prepared',
         pendings: { nvmeofgw: { map: { ...nvmeofgw.map, features: BEACON_DIFF } } },

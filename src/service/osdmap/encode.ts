@@ -14,7 +14,7 @@ import { finished, Job, type Work } from '../../base/work.ts'
 import { type Utime, utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
 import { crushMapBytes } from '../../map/crush/codec.ts'
-import { withCleanUpmaps } from '../../map/osd-map/clean-upmaps.ts'
+import { withCleanPrimaries, withCleanUpmaps } from '../../map/osd-map/clean-upmaps.ts'
 import { minCompatClient } from '../../map/osd-map/min-compat-client.ts'
 import { osdMapBytes, osdMapCrc } from '../../map/osd-map/codec.ts'
 import { OSD_STATE, POOL_FLAG } from '../../map/osd-map/constant.ts'
@@ -23,6 +23,7 @@ import { incrementalBytes } from '../../map/osd-map/incremental-codec.ts'
 import { mapFeaturesOf } from '../../map/osd-map/map-form.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import { RELEASE } from '../../codec/type/release.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { erase, eraseRange, put, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { putHealth, putVersion } from '../encode.ts'
@@ -98,7 +99,13 @@ function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
   const primed = context.options.bool('mon_osd_prime_pg_temp')
     ? yield* withPrimedTemps(map, wanted, cleaned)
     : cleaned
-  const stamped = stampChanges(map, yield* withCleanUpmaps(map, wanted, primed))
+  const upmapped = yield* withCleanUpmaps(map, wanted, primed)
+  const stamped = stampChanges(
+    map,
+    context.release >= SINCE.cleanUpmapPrimaries
+      ? yield* withCleanPrimaries(map, wanted, upmapped)
+      : upmapped,
+  )
   yield pass
   const draft = projectedMap(map, stamped)
   const creating = yield* updateCreatingPgs(context, {

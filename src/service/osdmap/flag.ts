@@ -1,6 +1,6 @@
 /** Flags of the whole osdmap. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_set_flag, prepare_unset_flag. */
-import { RELEASE } from '../../codec/type/release.ts'
 import { OSDMAP_FLAG, osdMapFlagNames } from '../../map/osd-map/constant.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Context, Request, ServicePendings, UpdateResult } from '../contract.ts'
 import { done, prepared } from '../reply.ts'
 import { withInc } from './pending.ts'
@@ -25,7 +25,7 @@ const FLAGS: ReadonlyMap<string, number> = new Map([
 
 /** Undefined for a name that is not a flag in this release. */
 export const flagNamed = (name: string, { release }: Context): number | undefined =>
-  name === 'noautoscale' && release >= RELEASE.quincy ? OSDMAP_FLAG.NOAUTOSCALE : FLAGS.get(name)
+  name === 'noautoscale' && release >= SINCE.noAutoscaleFlag ? OSDMAP_FLAG.NOAUTOSCALE : FLAGS.get(name)
 
 export const changeFlag = (
   context: Context,

@@ -1,13 +1,15 @@
 /**
  * Health checks for OSDs that are in but down, and for CRUSH buckets whose OSDs are all down.
  *
+ * Differs (output): the checks for buckets that are down count OSDs at any depth; Ceph counts the items of hosts. OSD_DOWN never
+ *          counts an OSD that has not booted yet; before 20.2.3, Ceph does beside another OSD that is down, and can abort then.
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health, subtree_type_is_down.
  */
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import { bucketOf, type CrushMap } from '../../map/crush/crush-map.ts'
 import { maxTypeOf, parentOf, printLocation, typeOfItem } from '../../map/crush/location.ts'
 import { OSD_STATE } from '../../map/osd-map/constant.ts'
-import { osdExists, osdIsDown, osdIsIn, osdIsOut, type OsdMap } from '../../map/osd-map/osd-map.ts'
+import { osdExists, osdIsDown, osdIsIn, osdIsOut, type OsdMap, osdOf } from '../../map/osd-map/osd-map.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
@@ -33,7 +35,8 @@ const findDown = (map: OsdMap, candidates: readonly number[]): Down => {
   const upBuckets = new Set<number>()
   const isDownBelow = (id: number): boolean => {
     if (id >= 0) {
-      if (osdIsDown(map, id) && !osdIsOut(map, id)) downOsds.add(id)
+      if (osdIsDown(map, id) && !osdIsOut(map, id) && (osdOf(map, id).state & OSD_STATE.NEW) === 0)
+        downOsds.add(id)
       return osdIsDown(map, id)
     }
     if (downBuckets.has(id)) return true

@@ -1,23 +1,32 @@
 /**
- * Health checks that releases after 16 add: all OSDs run a newer release than the map requires, and the sites of a stretch
- * cluster are not two, or differ in weight.
+ * Health checks that depend on the release: all OSDs run a newer release than the map requires, and the sites of a stretch
+ * cluster are not two, or differ in weight, and OSDs are outside public_network.
  *
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health; texts recorded from 18.2.7 and 20.2.4.
  */
+import { networkContains } from '../../auth/cap/cap-network.ts'
+import { type EntityAddr, ipOf } from '../../codec/type/entity-addr.ts'
 import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
 import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
+import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
-import { isShadowItem } from '../../map/crush/location.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import { bucketOf } from '../../map/crush/crush-map.ts'
+import { type Osd, osdIsUp, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import { upOsdFeatures } from '../../map/osd-map/up-features.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
+import { listOf } from '../../base/text.ts'
+import { areUneven, bucketsOfType, percentOf, weightDeltaMax } from './stretch/enable.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
 export const checkOfRelease = (context: Context, map: OsdMap): HealthCheckMap =>
   new Map([
-    ...(context.release >= RELEASE.quincy ? upgradeFinished(context.release, map) : []),
-    ...(context.release >= RELEASE.reef ? unevenSites(context, map) : []),
+    ...upgradeFinished(context.release, map),
+    ...unevenSites(context, map),
+    ...(context.release >= SINCE.unreachableOsdCheck
+      ? unreachableOsds(context.options.string('public_network'), map)
+      : []),
   ])
 
 /** Newest first. OSDs of release 16 appear to have the feature of release 18, but not that of 17, so 18 requires both. */
@@ -45,19 +54,46 @@ const warning = (code: string, summary: string): readonly Check[] => [
   [code, { severity: HEALTH.WARN, summary, detail: [], count: 0n }],
 ]
 
-const unevenSites = ({ release, options }: Context, { crush, stretchMode }: OsdMap): readonly Check[] => {
+const unevenSites = (context: Context, { crush, stretchMode }: OsdMap): readonly Check[] => {
   if (!stretchMode.enabled) return []
-  const weights = crush.buckets.flatMap((bucket) =>
-    bucket?.type === stretchMode.bucket && !isShadowItem(crush, bucket.id) ? [bucket.weight] : [],
-  )
+  const weights = bucketsOfType(crush, stretchMode.bucket).map((id) => bucketOf(crush, id)?.weight ?? 0)
   if (weights.length !== 2) return warning('INCORRECT_NUM_BUCKETS_STRETCH_MODE', 'Stretch mode buckets != 2')
-  const most = Math.max(...weights)
-  const delta = most - Math.min(...weights)
-  if (release < RELEASE.tentacle)
-    return delta === 0
-      ? []
-      : warning('UNEVEN_WEIGHTS_STRETCH_MODE', 'Stretch mode buckets have different weights!')
-  const shareMax = options.float('mon_stretch_max_bucket_weight_delta')
-  const summary = `Stretch mode buckets differ in weight by more than ${Math.round(shareMax * 100)}%`
-  return delta <= most * shareMax ? [] : warning('STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE', summary)
+  const [one = 0, other = 0] = weights
+  const delta = weightDeltaMax(context)
+  if (!areUneven(one, other, delta)) return []
+  return context.release < SINCE.stretchWeightDelta
+    ? warning('UNEVEN_WEIGHTS_STRETCH_MODE', 'Stretch mode buckets have different weights!')
+    : warning(
+        'STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE',
+        `Stretch mode buckets differ in weight by more than ${percentOf(delta)}`,
+      )
+}
+
+// An epoch shares most of its OSDs with the one before.
+const verdicts = new WeakMap<Osd, { readonly networks: string; readonly isOutside: boolean }>()
+
+const unreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
+  const list = listOf(networks)
+  if (list.length === 0) return []
+  const hosts = new Map<string, boolean>()
+  const isInside = (addr: EntityAddr): boolean => {
+    const verdict = hosts.get(ipOf(addr)) ?? list.some((network) => networkContains(network, addr))
+    hosts.set(ipOf(addr), verdict)
+    return verdict
+  }
+  const detail = map.osds.flatMap((osd, id) => {
+    if (!osdIsUp(map, id)) return []
+    let verdict = verdicts.get(osd)
+    if (verdict?.networks !== networks) {
+      // Ceph judges the first two addresses, and no OSD that has only one.
+      const addrs = unpackAddrs(osd.clientAddrs).slice(0, 2)
+      verdict = { networks, isOutside: addrs.length === 2 && !addrs.every(isInside) }
+      verdicts.set(osd, verdict)
+    }
+    return verdict.isOutside ? [`osd.${id}'s public address is not in '${networks}' subnet`] : []
+  })
+  const summary = `${detail.length} osds(s) ${detail.length === 1 ? 'is' : 'are'} not reachable`
+  return detail.length === 0
+    ? []
+    : [['OSD_UNREACHABLE', { severity: HEALTH.ERR, summary, detail, count: BigInt(detail.length) }]]
 }

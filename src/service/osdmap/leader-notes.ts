@@ -90,6 +90,8 @@ const notesUnderOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): Lead
     ...notes,
     failures: onlyKeys(notes.failures, (osd) => osdIsUp(map, osd)),
     beacons: onlyKeys(notes.beacons, (osd) => osdIsUp(map, osd)),
+    // Differs (timing): in every release, old osdmaps are kept for an OSD that is down and in. Since 17.2.8 and 18.2.4, Ceph trims
+    // them as soon as all PGs are clean.
     osdEpochs: onlyKeys(
       notes.osdEpochs,
       (osd) => osdIsUp(map, osd) || (osdExists(map, osd) && osdIsIn(map, osd)),

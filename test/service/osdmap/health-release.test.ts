@@ -18,9 +18,8 @@ const codesOf = (release: number, osds: number): readonly string[] => {
 }
 
 describe('the sites of a stretch cluster', () => {
-  it('must be two since release 18', () => {
-    assert.deepEqual(codesOf(17, 600), [])
-    for (const release of [18, 20])
+  it('must be two', () => {
+    for (const release of [16, 18, 20])
       assert.deepEqual(codesOf(release, 600), ['INCORRECT_NUM_BUCKETS_STRETCH_MODE'])
   })
 

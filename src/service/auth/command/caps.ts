@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { authOf } from '../../../auth/key-server.ts'
 import { printEntityName } from '../../../codec/type/entity-name.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
@@ -26,7 +26,7 @@ export const authCaps = serviceCommand({
     const caps = checkedCaps(context, capsPairs)
     if (E.isLeft(caps)) return answered(request, caps.left)
     const entry = { name, auth: { ...existing, caps: caps.right } }
-    const shown = context.release >= RELEASE.tentacle ? printEntityWithCaps(command, entry) : done()
+    const shown = context.release >= SINCE.printedCaps ? printEntityWithCaps(command, entry) : done()
     const reply = { ...shown, text: `updated caps for ${printEntityName(name)}` }
     return prepared(request, { auth: withEntity(pending, entry) }, reply)
   },

@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { CapsMap } from '../../../auth/entity-auth.ts'
 import { authOf } from '../../../auth/key-server.ts'
 import { type EntityName, printEntityName } from '../../../codec/type/entity-name.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -37,7 +37,8 @@ const grantsOf = (words: readonly string[]): readonly Grant[] => {
   return [{ path, flags, rootSquash }, ...grantsOf(words.slice(rootSquash ? 3 : 2))]
 }
 
-const flagsProblem = (flags: string): string | undefined => {
+const flagsProblem = (flags: string, release: number): string | undefined => {
+  if (flags === '*' && release >= SINCE.freerMdsCaps) return undefined
   if (flags !== 'r' && !flags.startsWith('rw')) return "Permission flags must start with 'r' or 'rw'."
   const unknown = /[^ps]/.exec(flags.slice(2))
   return unknown === null ? undefined : `Unknown permission flag '${unknown[0]}'.`
@@ -59,14 +60,17 @@ const wantedCaps = (
 ): E.Either<CommandReply, CapsMap> => {
   const fs = restriction(context, filesystem)
   if (E.isLeft(fs)) return fs
-  const problem = grants.map(({ flags }) => flagsProblem(flags)).find((text) => text !== undefined)
+  const problem = grants
+    .map(({ flags }) => flagsProblem(flags, context.release))
+    .find((text) => text !== undefined)
   if (problem !== undefined) return invalid(problem)
   const mds = grants.map(({ path, flags, rootSquash }) =>
     [`allow ${flags}${fs.right}`, path === '/' ? '' : ` path=${path}`, rootSquash ? ' root_squash' : ''].join(
       '',
     ),
   )
-  const bits = grants.some(({ flags }) => flags.startsWith('rw')) ? 'rw' : 'r'
+  const writing = context.release >= SINCE.starWritesObjects ? /^(rw|\*)/ : /^rw/
+  const bits = grants.some(({ flags }) => writing.test(flags)) ? 'rw' : 'r'
   return checkedCaps(context, [
     ...['mon', `allow r${fs.right}`],
     ...['osd', `allow ${bits} tag cephfs data=${filesystem}`],
@@ -108,7 +112,7 @@ export const fsAuthorize = serviceCommand({
     // The entity's capabilities may be about to change.
     if (isEntityPending(pending, name.right)) return { _tag: 'RetryAfterCommit' }
     const auth = authOf(keysOf(context), name.right)
-    if (auth !== undefined && context.release >= RELEASE.squid) {
+    if (auth !== undefined && context.release >= SINCE.mergedFsCaps) {
       const existing = new Map(capsTexts(auth.caps))
       const added = withFsCaps(fsCapsOf(existing), fsCapsOf(new Map(capsTexts(caps.right))))
       const all = checkedCaps(context, [...existing, ...Object.entries(added)].flat())
@@ -129,7 +133,7 @@ export const fsAuthorize = serviceCommand({
     }
     const key = freshKey(context, name.right, keyType.right)
     const entry = { name: name.right, auth: { key, caps: caps.right } }
-    const print = context.release >= RELEASE.tentacle ? printEntityWithCaps : printEntity
+    const print = context.release >= SINCE.printedCaps ? printEntityWithCaps : printEntity
     return prepared(request, { auth: withEntity(pending, entry) }, print(command, entry))
   },
 })

@@ -1,11 +1,15 @@
 /** `auth get-or-create-pending <entity>`: the entity's key and its pending key, which is created when missing. */
 import * as E from 'fp-ts/lib/Either.js'
-import { pendingKeyOf } from '../../../auth/entity-auth.ts'
+import { type KeyEntry, pendingKeyOf } from '../../../auth/entity-auth.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
+import type { Command, CommandReply } from '../../contract.ts'
 import { newKeyType } from '../key-type.ts'
 import { freshKey, printEntity } from '../keys.ts'
 import { changePendingKey } from '../pending-key.ts'
+
+const printKeys = (command: Command, { name, auth }: KeyEntry): CommandReply =>
+  printEntity(command, { name, auth: { ...auth, caps: new Map() } })
 
 export const authGetOrCreatePending = serviceCommand({
   service: 'auth',
@@ -16,10 +20,10 @@ export const authGetOrCreatePending = serviceCommand({
   since: RELEASE.reef,
   update: (context, pendings, request, command) =>
     changePendingKey(context, pendings, request, command.args.entity, (entry) => {
-      if (pendingKeyOf(entry.auth) !== undefined) return { reply: printEntity(command, entry) }
+      if (pendingKeyOf(entry.auth) !== undefined) return { reply: printKeys(command, entry) }
       const keyType = newKeyType(context)
       if (E.isLeft(keyType)) return { reply: keyType.left }
       const auth = { ...entry.auth, pendingKey: freshKey(context, entry.name, keyType.right) }
-      return { auth, reply: printEntity(command, { ...entry, auth }) }
+      return { auth, reply: printKeys(command, { ...entry, auth }) }
     }),
 })

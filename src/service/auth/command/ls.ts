@@ -1,4 +1,5 @@
 /** `auth ls`, `auth list`: all committed entities. Source: ceph src/auth/cephx/CephxKeyServer.cc encode_secrets. */
+import type { Json } from '../../../base/json.ts'
 import { printCryptoKey } from '../../../auth/crypto-key.ts'
 import type { KeyEntry } from '../../../auth/entity-auth.ts'
 import { entriesInOrder } from '../../../auth/key-server-data.ts'
@@ -19,6 +20,9 @@ const entryText = ({ name, auth }: KeyEntry): string =>
     .map((line) => `${line}\n`)
     .join('')
 
+const withoutPendingKey = ({ name, auth: { key, caps } }: KeyEntry): Json =>
+  entityJson({ name, auth: { key, caps } })
+
 export const authLs = serviceCommand({
   service: 'auth',
   signature: 'auth ls',
@@ -28,7 +32,7 @@ export const authLs = serviceCommand({
   query: (context, _request, command) => {
     const entries = entriesInOrder(context.committed.auth.keys.secrets)
     if (wantsJson(command)) {
-      const json = afterwards(mapped(entries, ENTRY_WORK, entityJson), (all) =>
+      const json = afterwards(mapped(entries, ENTRY_WORK, withoutPendingKey), (all) =>
         all.length === 0 ? {} : { auth_dump: all },
       )
       return longReply(longStructured(command, json))

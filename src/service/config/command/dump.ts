@@ -1,8 +1,8 @@
 /** `config dump`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
-import { RELEASE } from '../../../codec/type/release.ts'
 import type { JsonRecord } from '../../../base/json.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { mapped } from '../../../base/work.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { longFormatted } from '../../long-reply.ts'
@@ -21,7 +21,7 @@ export const configDump = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     const rows = rowsOf(context.committed.config.map)
-    const isIndented = context.release < RELEASE.reef
+    const isIndented = context.release < SINCE.flatConfigDump
     return longFormatted(
       command,
       mapped(rows, ROW_WORK, ([section, value]) => valueJson(context, section, value)),

@@ -13,9 +13,9 @@ import { filesystemNamed, replacementFor } from '../../../map/fs-map/fs-map-quer
 import { EMPTY_MDS_MAP, MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
 import { NO_MIRROR } from '../../../map/fs-map/mirror-info.ts'
 import { poolIdOfName } from '../../../map/osd-map/osd-map.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { ArgsOf } from '../../command-args.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
 import type { ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { type Change, withFsMap } from '../fs-command.ts'
@@ -112,7 +112,7 @@ const withVariables = (change: Change, made: Outcome, args: Args): Outcome => {
     const { pendings, reply, log = [] } = result
     const fs = filesystemNamed(pendings.mdsmap.map, fsName)
     if (fs === undefined) return result
-    const next = setVariable({ ...change, pendings, fs, name, value, isSure })
+    const next = setVariable({ ...change, pendings, fs, name, value, isSure, isConfirmed: true })
     if (next.reply.code < 0) return next
     result = changed(next.pendings ?? pendings, `${reply.text}; ${next.reply.text}`, log)
   }
@@ -142,7 +142,7 @@ const overlayRefusal = (
     ({ mdsMap }) => mdsMap.dataPools.includes(data) || mdsMap.metadataPool === metadata,
   )
     ? refused(
-        release < RELEASE.reef ? ERRNO.EEXIST : ERRNO.EINVAL,
+        release < SINCE.exclusiveFsPools ? ERRNO.EEXIST : ERRNO.EINVAL,
         `Filesystem '${name}' is already using one of the specified RADOS pools.` +
           ' This should ONLY be done in emergencies and after careful reading of the documentation.' +
           ' Pass --allow-dangerous-metadata-overlay to permit this.',

@@ -1,5 +1,5 @@
 /**
- * `fs rename`: the file system must be offline; keys that name it are not changed.
+ * `fs rename`: keys that name the file system are not changed.
  *
  * Source: ceph src/mon/FSCommands.cc RenameFilesystemHandler.
  */
@@ -7,6 +7,7 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { filesystemNamed } from '../../../map/fs-map/fs-map-query.ts'
 import { MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
 import { hasFlag } from '../../../map/fs-map/mds-map-query.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { ArgsOf } from '../../command-args.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
@@ -58,12 +59,13 @@ const rename = (
         ' file system and its pools with the new name.' +
         ' Add --yes-i-really-mean-it if you are sure you wish to continue.',
     )
-  if (fs.mdsMap.up.size > 0)
+  const mustBeOffline = context.release >= SINCE.offlineFsRename
+  if (mustBeOffline && fs.mdsMap.up.size > 0)
     return refused(
       ERRNO.EPERM,
       `CephFS '${name}' is not offline. Before renaming a CephFS, it must be marked as down. See \`ceph fs fail\`.`,
     )
-  if (context.release >= RELEASE.reef && !hasFlag(fs.mdsMap, MDSMAP_FLAG.REFUSE_CLIENT_SESSION))
+  if (mustBeOffline && !hasFlag(fs.mdsMap, MDSMAP_FLAG.REFUSE_CLIENT_SESSION))
     return refused(
       ERRNO.EPERM,
       `CephFS '${name}' doesn't refuse clients. Before renaming a CephFS, flag 'refuse_client_session' must be set.` +

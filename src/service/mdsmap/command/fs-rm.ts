@@ -1,6 +1,6 @@
 /** `fs rm NAME`; a missing file system is not an error. Source: ceph src/mon/FSCommands.cc RemoveFilesystemHandler. */
-import { RELEASE } from '../../../codec/type/release.ts'
 import { withoutFilesystem } from '../../../map/fs-map/fs-map-change.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { ERRNO } from '../../errno.ts'
 import { withDaemonsFailed } from '../remove-daemon.ts'
 import { filesystemCommand, withFsMap } from '../fs-command.ts'
@@ -29,7 +29,7 @@ export const fsRm = filesystemCommand({
           '  Add --yes-i-really-mean-it if you are sure you wish to continue.',
       )
     const left = withDaemonsFailed(context, pendings, fs.mdsMap.mdsInfo.keys())
-    const text = context.release >= RELEASE.tentacle ? SCHEDULES : ''
+    const text = context.release >= SINCE.snapScheduleRemark ? SCHEDULES : ''
     return changed(withFsMap(left, withoutFilesystem(left.mdsmap.map, fs.fscid)), text)
   },
   missing: (name) => unchanged(`filesystem '${name}' does not exist`),

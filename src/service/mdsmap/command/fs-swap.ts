@@ -36,6 +36,8 @@ export const fsSwap = serviceCommand({
 
 const swap = (change: Change, args: Args): Outcome => {
   const { context, pendings, session } = change
+  // The right to change some file systems is not enough.
+  if (!mayChangeFilesystem(session, '')) return refused(ERRNO.EPERM, "Permission denied: ''")
   if (args.yes_i_really_mean_it !== true)
     return refused(
       ERRNO.EPERM,
@@ -46,8 +48,7 @@ const swap = (change: Change, args: Args): Outcome => {
   const map = visibleFsMap(pendings.mdsmap.map, session)
   const [one, other] = [filesystemNamed(map, name1), filesystemNamed(map, name2)]
   if (one === undefined || other === undefined) return missing(name1, name2, one, other)
-  const forbidden = [name1, name2].find((name) => !mayChangeFilesystem(session, name))
-  if (forbidden !== undefined) return refused(ERRNO.EPERM, `Permission denied: '${forbidden}'`)
+
   const refusal = idProblem([one, other], args) ?? problem([one, other])
   if (refusal !== undefined) return refusal
   const renamed = withRenamed(context, withRenamed(context, pendings, one, name2), other, name1)

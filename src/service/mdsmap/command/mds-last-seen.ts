@@ -13,8 +13,9 @@ import { daemonNamed } from '../../../map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { failed, prettyOutput } from '../../reply.ts'
+import { failed, formatted } from '../../reply.ts'
 import { visibleFsMap } from '../fs-access.ts'
+import { mdsInfoJson } from '../mds-map-text.ts'
 
 const EPOCHS_MAX = 100
 
@@ -27,16 +28,19 @@ export const mdsLastSeen = serviceCommand({
   perms: 'r',
   query: (context, { session }, command) => {
     const { id: name } = command.args
+    // A daemon was last seen when the first map without it was made.
+    let seconds = 0
     for (const map of recentMaps(context)) {
       const info = daemonNamed(visibleFsMap(map, session), name)
-      if (info === undefined) continue
-      const seconds = map.btime === undefined ? 0 : (context.now - msOfUtime(map.btime)) / 1000
-      return prettyOutput(command, {
-        epoch: map.epoch,
-        'last-seen': `${Math.max(0, Math.round(seconds))}s`,
-        gid: info.gid,
-        name: info.name,
-      })
+      const text = `${seconds}s`
+      if (info !== undefined)
+        return formatted(
+          command,
+          () => ({ info: mdsInfoJson(info), 'last-seen': text, epoch: map.epoch }),
+          () => `${text}\n`,
+        )
+      if (map.btime !== undefined)
+        seconds = Math.max(0, Math.floor((context.now - msOfUtime(map.btime)) / 1000))
     }
     return failed(ERRNO.ENOENT, `mds ${name} not found in recent FSMaps`)
   },

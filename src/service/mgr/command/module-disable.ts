@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
@@ -23,7 +23,9 @@ export const mgrModuleDisable = serviceCommand({
       const hint = ", use 'ceph mgr module force disable' command to disable an always-on module"
       return answered(
         request,
-        context.release >= RELEASE.squid ? failed(ERRNO.EPERM, text + hint) : failed(ERRNO.EINVAL, text),
+        context.release >= SINCE.forceDisabledModules
+          ? failed(ERRNO.EPERM, text + hint)
+          : failed(ERRNO.EINVAL, text),
       )
     }
     if (!map.modules.has(module))

@@ -1,7 +1,7 @@
 /** `mgr module ls`. Source: ceph src/mon/MgrMonitor.cc preprocess_command. */
 import { byBytes } from '../../../base/ordered.ts'
 import { printTable } from '../../../base/text-table.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { output, prettyOutput, wantsJson } from '../../reply.ts'
 import { moduleJson } from '../mgr-map-json.ts'
@@ -24,7 +24,7 @@ export const mgrModuleLs = serviceCommand({
     const enabled = [...map.modules].filter((name) => !alwaysOn.has(name)).sort(byBytes)
     const disabled = map.availableModules.filter((m) => !map.modules.has(m.name) && !alwaysOn.has(m.name))
     const forcedOff = map.control?.forceDisabledModules ?? new Set<string>()
-    if (release >= RELEASE.reef && !wantsJson(command))
+    if (release >= SINCE.moduleTable && !wantsJson(command))
       return output(
         printTable(COLUMNS, [
           ...[...alwaysOn]
@@ -39,7 +39,9 @@ export const mgrModuleLs = serviceCommand({
       )
     return prettyOutput(command, {
       always_on_modules: [...alwaysOn].sort(byBytes),
-      ...(release >= RELEASE.squid ? { force_disabled_modules: [...forcedOff].sort(byBytes) } : {}),
+      ...(release >= SINCE.forceDisabledModules
+        ? { force_disabled_modules: [...forcedOff].sort(byBytes) }
+        : {}),
       enabled_modules: enabled,
       disabled_modules: disabled.map(moduleJson),
     })

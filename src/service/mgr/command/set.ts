@@ -15,8 +15,10 @@ import { dropActive, dropStandby, type Managers, withMap } from '../fail-over.ts
 const VALUES: ReadonlyMap<string, boolean> = new Map([
   ['true', true],
   ['1', true],
+  ['yes', true],
   ['false', false],
   ['0', false],
+  ['no', false],
 ])
 
 export const mgrSet = serviceCommand({

@@ -38,6 +38,7 @@ function* sections(command: Command, entries: Entries, ranges: Entries): Work<Co
   return yield* outputOf(command, pieces())
 }
 
+// Differs (output): Ceph lists the blocklist in the order of a hash table.
 export const blocklistLs = serviceCommand({
   service: 'osdmap',
   signature: 'osd blocklist ls',

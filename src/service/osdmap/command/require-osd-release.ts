@@ -10,6 +10,7 @@ import { FEATURE } from '../../../codec/type/feature.ts'
 import { countUpOsds } from '../../../map/osd-map/osd-map.ts'
 import { upOsdFeatures } from '../../../map/osd-map/up-features.ts'
 import { RELEASE, releaseName, releaseOfName } from '../../../codec/type/release.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -48,9 +49,9 @@ export const osdRequireOsdRelease = serviceCommand({
     if (release === undefined) return answered(request, failed(ERRNO.EINVAL, `unrecognized release ${name}`))
     if (release === context.committed.osdmap.map.requireOsdRelease && release >= oldestOf(context))
       return answered(request, done())
-    const refusal = (context.release >= RELEASE.quincy ? whyNot : whyNotReady)(context, release, sure)
+    const refusal = (context.release >= SINCE.osdReleaseWindow ? whyNot : whyNotReady)(context, release, sure)
     if (refusal !== undefined) return answered(request, failed(ERRNO.EPERM, refusal))
-    if (context.release >= RELEASE.quincy) {
+    if (context.release >= SINCE.osdReleaseWindow) {
       const { notes } = pendings.osdmap
       const { releases, isComplete } = releasesOfUpOsds(context, notes.releases)
       if (!isComplete)
@@ -70,7 +71,7 @@ export const osdRequireOsdRelease = serviceCommand({
 const OLDER_MAX = 2
 
 const oldestOf = ({ release }: Context): number =>
-  release >= RELEASE.quincy ? release - OLDER_MAX : RELEASE.unknown
+  release >= SINCE.osdReleaseWindow ? release - OLDER_MAX : RELEASE.unknown
 
 const whyNotReady = (context: Context, release: number, sure: boolean): string | undefined => {
   const { map } = context.committed.osdmap

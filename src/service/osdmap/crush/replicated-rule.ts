@@ -1,8 +1,8 @@
 /** Rules for replicated pools, which two commands create. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../codec/type/release.ts'
 import { addSimpleRule, ANY_SIZE } from '../../../map/crush/rule-edit.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { answered, done, prepared } from '../../reply.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
@@ -22,7 +22,7 @@ export const addReplicatedRule = (
   if (ruleIdOfName(draft, name) !== undefined) return prepared(request, { osdmap: pendings.osdmap }, exists)
   const start = ruleStart(draft, args)
   if (E.isLeft(start)) return answered(request, start.left)
-  const sizes = context.release >= RELEASE.quincy ? ANY_SIZE : undefined
+  const sizes = context.release >= SINCE.rulesForAnySize ? ANY_SIZE : undefined
   addSimpleRule(draft, { name, poolType: POOL_TYPE.replicated, sizes, ...start.right })
   return proposeCrush(request, pendings, draft)
 }

@@ -8,7 +8,6 @@ import * as E from 'fp-ts/lib/Either.js'
 import { classIdOfName } from '../../../map/crush/class-edit.ts'
 import { isMsrRule } from '../../../map/crush/crush-map.ts'
 import type { CrushDraft } from '../../../map/crush/draft.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
 import {
   addChoosingRule,
   addSimpleRule,
@@ -18,6 +17,7 @@ import {
   type RuleSizes,
 } from '../../../map/crush/rule-edit.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
@@ -79,7 +79,7 @@ export const erasureRule = (
   if (E.isLeft(code)) return code
   const { dataChunks, codingChunks } = code.right
   const sizes: RuleSizes =
-    context.release >= RELEASE.quincy ? ANY_SIZE : [INDEP_SIZE_MIN, dataChunks + codingChunks]
+    context.release >= SINCE.rulesForAnySize ? ANY_SIZE : [INDEP_SIZE_MIN, dataChunks + codingChunks]
   const id = addErasureRule(draft, name, code.right, sizes)
   return E.flatMap(id, (made): E.Either<Undecided, NewRule> => {
     const rule = draft.rules[made]

@@ -82,12 +82,20 @@ export const metadataOfOsds = (
     (osds) => new Map(osds.filter((osd): osd is readonly [number, StringMap] => osd[1] !== undefined)),
   )
 
-/** Value → how many OSDs have it as this property. */
+/** Value → how many OSDs that are up have it as this property. */
 export const countOsdMetadata = (
   context: Context,
   property: string,
 ): StoreWork<ReadonlyMap<string, number>> =>
-  afterwards(metadataOfOsds(context, property), (osds) => new Map(countMetadata(osds.values(), property)))
+  afterwards(metadataOfOsds(context, property), (osds) => {
+    const up = [...osds].filter(([osd]) => osdIsUp(context.committed.osdmap.map, osd))
+    return new Map(
+      countMetadata(
+        up.map(([, fields]) => fields),
+        property,
+      ),
+    )
+  })
 
 const RELEASES_PER_STEP = 1024
 

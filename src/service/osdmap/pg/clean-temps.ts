@@ -10,6 +10,12 @@ import { type PgKey, pgOfKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import { crushWork, placementOf } from '../../../map/osd-map/placement.ts'
+import {
+  actingOfPgTemp,
+  isOptimized,
+  mayBePrimary,
+  pgTempOfActing,
+} from '../../../map/osd-map/shard-order.ts'
 
 type Verdict = 'keep' | 'clear' | 'forget'
 
@@ -18,12 +24,14 @@ const redundant = (isOld: boolean): Verdict => (isOld ? 'clear' : 'forget')
 
 const judgePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): Verdict => {
   const pool = next.pools.get(poolOfPgKey(pg))
-  // Differs (output): Ceph keeps temporary mappings of placement groups that were merged away; this monitor clears them.
+
   if (pool === undefined || pgOfKey(pg).seed >= pool.pgNum || !osds.some((osd) => osdIsUp(next, osd)))
     return 'clear'
-  return osds.length > pool.size || sameNumbers(placementOf(next, pg).up, osds)
-    ? redundant(old.pgTemp.has(pg))
-    : 'keep'
+  const { up, upPrimary } = placementOf(next, pg)
+  const fits = isOptimized(pool) ? osds.length === pool.size : osds.length <= pool.size
+  // The same OSDs as CRUSH's still select another primary if CRUSH's has a shard that cannot be one.
+  const isNeeded = !sameNumbers(up, actingOfPgTemp(pool, osds)) || !mayBePrimary(pool, up.indexOf(upPrimary))
+  return fits && isNeeded ? 'keep' : redundant(old.pgTemp.has(pg))
 }
 
 const judgePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Verdict => {
@@ -72,11 +80,11 @@ export function* withCleanTemps(old: OsdMap, next: OsdMap, inc: Incremental): Wo
 /** The mapping of `pg` in `next`, in which an OSD of its old mapping is up again; undefined to leave it. */
 const primed = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undefined => {
   const served = placementOf(old, pg).acting
-  const minSize = next.pools.get(poolOfPgKey(pg))?.minSize ?? 0
+  const pool = next.pools.get(poolOfPgKey(pg))
   // A group that had too few OSDs to work needs the one that comes back.
-  if (served.filter((osd) => osdIsUp(old, osd)).length < minSize) return undefined
+  if (pool === undefined || served.filter((osd) => osdIsUp(old, osd)).length < pool.minSize) return undefined
   const { up, acting } = placementOf(next, pg)
-  return sameNumbers(up, acting) || sameNumbers(up, served) ? NOBODY : served
+  return sameNumbers(up, acting) || sameNumbers(up, served) ? NOBODY : pgTempOfActing(pool, served)
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Placement group ids in command arguments. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
 import { parsePgKey, type PgKey, pgOfKey, printPgKey } from '../../../codec/type/pg-key.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
@@ -29,7 +29,12 @@ export const readPg = (
   const pool = committed.osdmap.map.pools.get(id)
   const name = printPgKey(key)
   return pool === undefined || seed >= pool.pgNum
-    ? E.left(failed(ERRNO.ENOENT, release < RELEASE.reef ? unknown(name) : `pgid '${name}' does not exist`))
+    ? E.left(
+        failed(
+          ERRNO.ENOENT,
+          release < SINCE.uniformPgErrors ? unknown(name) : `pgid '${name}' does not exist`,
+        ),
+      )
     : E.right({ key, pool, name })
 }
 

@@ -5,12 +5,12 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../base/ordered.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
 import { utimeOfMs } from '../../../codec/type/utime.ts'
 import { parseInteger } from '../../../config/parse-number.ts'
 import { autoscaleModeName, AUTOSCALE_MODES, POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import { EMPTY_POOL, type Pool } from '../../../map/osd-map/pool.ts'
 import { poolOptionKey, type PoolOptions, type PoolOptionValue } from '../../../map/osd-map/pool-option.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
@@ -187,7 +187,7 @@ interface PgCounts {
 
 /** Since release 18, a pool that the manager scales begins with one placement group. */
 const defaultPgNum = (context: Context, { autoscale_mode: mode }: NewPoolRequest): number =>
-  context.release >= RELEASE.reef && autoscaleModeName(autoscaleMode(context, mode)) === 'on'
+  context.release >= SINCE.autoscaledFromOnePg && autoscaleModeName(autoscaleMode(context, mode)) === 'on'
     ? 1
     : context.options.int('osd_pool_default_pg_num')
 

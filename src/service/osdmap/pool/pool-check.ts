@@ -1,9 +1,9 @@
 /** Checks for both creating and changing a pool. */
 import type { OptionsView } from '../../../config/view.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
 import { poolTypeOfRule } from '../../../map/crush/crush-map.ts'
 import { devicesOfRule } from '../../../map/crush/location.ts'
 import { countInOsds, type OsdMap } from '../../../map/osd-map/osd-map.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import { failed } from '../../reply.ts'
@@ -28,7 +28,7 @@ interface PoolShape {
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_num.
  */
 export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined =>
-  context.release < RELEASE.reef ? checkOfAll(context, pool) : checkOfRule(context, pool)
+  context.release < SINCE.pgLimitByRule ? checkOfAll(context, pool) : checkOfRule(context, pool)
 
 /** Whether a new pool is surely within that limit together with those of the open proposal. */
 export const fitsWithPending = (context: Context, { inc }: OsdmapPending, pool: Pool): boolean => {

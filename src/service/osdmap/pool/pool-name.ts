@@ -1,9 +1,9 @@
 /** Pool names in command arguments. */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../../base/assert.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
 import { type OsdMap, poolIdOfName } from '../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { done, failed } from '../../reply.ts'
@@ -20,7 +20,7 @@ export interface NamedPool {
  * reply is not an error.
  */
 export const reservedName = (release: number, name: string, sure = false): CommandReply | undefined =>
-  release >= RELEASE.quincy && name.startsWith('.') && !sure
+  release >= SINCE.reservedPoolNames && name.startsWith('.') && !sure
     ? done('pool names beginning with . are not allowed')
     : undefined
 

@@ -7,12 +7,14 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { AUTOSCALE_MODES, cacheModeName, POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import { poolOptionKey } from '../../../map/osd-map/pool-option.ts'
-import type { Context } from '../../contract.ts'
+import { SINCE } from '../../../map/release-rule.ts'
+import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
+import type { Profile } from '../erasure/profile-reader.ts'
 import { otherObjectstore } from './objectstore.ts'
 import { checkPgNum, checkRuleFits, defaultMinSize } from './pool-check.ts'
 import { TIER_SETTERS } from '../tier/pool-setter-tier.ts'
-import { loadErasureCode } from '../erasure/erasure-code.ts'
+import { type ErasureCode, loadErasureCode, successorOf } from '../erasure/erasure-code.ts'
 import {
   invalid,
   type PoolSetter,
@@ -47,7 +49,9 @@ const size: PoolSetter = (pool, input) => {
       )
     const refused =
       checkRuleFits(committed.osdmap.map, pool.crushRule, pool.type, n) ??
-      checkPgNum(input.context, { ...pool, id: input.poolId, size: n })
+      (n > pool.size || input.context.release < SINCE.pgLimitByRule
+        ? checkPgNum(input.context, { ...pool, id: input.poolId, size: n })
+        : undefined)
     return refused === undefined
       ? E.right({ ...pool, size: n, minSize: defaultMinSize(options, n) })
       : E.left(refused)
@@ -68,14 +72,16 @@ const minSize: PoolSetter = (pool, input) => {
   )
 }
 
+const codeOfPool = (pool: Pool, { committed, options }: Context): E.Either<CommandReply, ErasureCode> =>
+  loadErasureCode(
+    committed.osdmap.map.erasureCodeProfiles.get(pool.erasureCodeProfile) ?? new Map<string, string>(),
+    options.string('erasure_code_dir'),
+  )
+
 // An erasure coded pool needs at least as many chunks as hold the data.
 const leastCopies = (pool: Pool, { context }: Pick<PoolVariableInput, 'context'>): number => {
   if (pool.type !== POOL_TYPE.erasure) return 1
-  const profile = context.committed.osdmap.map.erasureCodeProfiles.get(pool.erasureCodeProfile)
-  const code = loadErasureCode(
-    profile ?? new Map<string, string>(),
-    context.options.string('erasure_code_dir'),
-  )
+  const code = codeOfPool(pool, context)
   return E.isRight(code) ? code.right.dataChunks : 1
 }
 
@@ -104,11 +110,6 @@ const pgNum: PoolSetter = (pool, input) => {
     if (n === pool.pgNumTarget) return E.right(pool)
     const max = groupsMax(input)
     if (n <= 0 || n > max) return tooManyGroups(max)
-    const least = optionOf(pool, 'pg_num_min')
-    const most = optionOf(pool, 'pg_num_max')
-    if (least !== 0 && n < least) return invalid(`specified pg_num ${n} < pg_num_min ${least}`)
-    // Ceph's message has the wrong sign too.
-    if (most !== 0 && n > most) return invalid(`specified pg_num ${n} < pg_num_max ${most}`)
     if (n > pool.pgNumTarget) {
       const refused = checkPgNum(input.context, { ...pool, id: input.poolId, pgNum: n })
       if (refused !== undefined) return E.left(refused)
@@ -119,6 +120,11 @@ const pgNum: PoolSetter = (pool, input) => {
             '  use --yes-i-really-mean-it to force.',
         )
     }
+    const least = optionOf(pool, 'pg_num_min')
+    const most = optionOf(pool, 'pg_num_max')
+    if (least !== 0 && n < least) return invalid(`specified pg_num ${n} < pg_num_min ${least}`)
+    // Ceph's message has the wrong sign too.
+    if (most !== 0 && n > most) return invalid(`specified pg_num ${n} < pg_num_max ${most}`)
     const pgpNumTarget = pool.pgNumTarget === pool.pgpNumTarget ? n : pool.pgpNumTarget
     return E.right({ ...pool, pgNumTarget: n, pgpNumTarget })
   })
@@ -219,11 +225,20 @@ const allowEcOverwrites: PoolSetter = (pool, input) => {
   return withBool(input, (isSet) =>
     isSet
       ? E.right({ ...pool, flags: pool.flags | POOL_FLAG.EC_OVERWRITES })
-      : invalid('ec overwrites cannot be disabled once enabled'),
+      : context.release >= SINCE.overwritesStayOff && !hasFlag(pool, POOL_FLAG.EC_OVERWRITES)
+        ? E.right({ ...pool })
+        : invalid('ec overwrites cannot be disabled once enabled'),
   )
 }
 
-const OPTIMIZED_PLUGINS = ['isa', 'jerasure']
+const OPTIMIZED_CHUNK_BYTES = 4096
+
+// Source: ceph src/erasure-code, the uses of FLAG_EC_PLUGIN_OPTIMIZED_SUPPORTED.
+const supportsOptimizations = (profile: Profile): boolean => {
+  const name = profile.get('plugin') ?? ''
+  const plugin = successorOf(name) ?? name
+  return plugin === 'isa' || (plugin === 'jerasure' && profile.get('technique') === 'reed_sol_van')
+}
 
 const allowEcOptimizations: PoolSetter = (pool, input) =>
   withBool(input, (isSet) => {
@@ -239,11 +254,15 @@ const optimized = (pool: Pool, context: Context): ReturnType<PoolSetter> => {
   const { map } = context.committed.osdmap
   if (map.requireOsdRelease < RELEASE.tentacle)
     return invalid('All OSDs must be upgraded to tentacle or later before setting allow_ec_optimizations')
-  const plugin = map.erasureCodeProfiles.get(pool.erasureCodeProfile)?.get('plugin') ?? ''
-  if (!OPTIMIZED_PLUGINS.includes(plugin))
-    return invalid(`ec optimizations are not supported for plugin '${plugin}'`)
+  const code = codeOfPool(pool, context)
+  if (E.isLeft(code)) return invalid(`get_erasure_code failed: ${code.left.text}`)
+  const { profile, chunkBytes, dataChunks } = code.right
+  if (!supportsOptimizations(profile))
+    return invalid('ec optimizations not currently supported for pool profile.')
+  if (chunkBytes(pool.stripeWidth) % OPTIMIZED_CHUNK_BYTES !== 0)
+    return invalid(`stripe_unit must be divisible by ${OPTIMIZED_CHUNK_BYTES} to enable ec optimizations`)
   // All data shards except the first: they miss partial writes, so they can never be primary.
-  const nonprimaryShards = (1n << BigInt(leastCopies(pool, { context }))) - 2n
+  const nonprimaryShards = (1n << BigInt(dataChunks)) - 2n
   return E.right({ ...pool, flags: pool.flags | POOL_FLAG.EC_OPTIMIZATIONS, nonprimaryShards })
 }
 

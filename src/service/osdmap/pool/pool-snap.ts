@@ -6,6 +6,7 @@ import { withEntry, withoutEntry } from '../../../base/ordered.ts'
 import type { Utime } from '../../../codec/type/utime.ts'
 import { POOL_FLAG } from '../../../map/osd-map/constant.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 
 export const hasPoolSnaps = (pool: Pool): boolean => (pool.flags & POOL_FLAG.POOL_SNAPS) !== 0n
 export const hasUnmanagedSnaps = (pool: Pool): boolean => (pool.flags & POOL_FLAG.SELFMANAGED_SNAPS) !== 0n
@@ -27,11 +28,9 @@ export const addPoolSnap = (pool: Pool, name: string, stamp: Utime, epoch: numbe
   }
 }
 
-/** `pool` without a named snapshot. The removal uses up a snapshot id too. */
-export const removePoolSnap = (pool: Pool, snapId: bigint, epoch: number): Pool => ({
-  ...pool,
-  snapSeq: pool.snapSeq + 1n,
-  snapEpoch: epoch,
+/** `pool` without a named snapshot. */
+export const removePoolSnap = (pool: Pool, snapId: bigint, epoch: number, release: number): Pool => ({
+  ...afterSnapRemoval(pool, epoch, release),
   snaps: withoutEntry(pool.snaps, snapId),
 })
 
@@ -43,9 +42,9 @@ export const addUnmanagedSnap = (pool: Pool, epoch: number): Pool => ({
   snapEpoch: epoch,
 })
 
-/** `pool` after the removal of an unmanaged snapshot. The new snapSeq is not the id of a snapshot. */
-export const removeUnmanagedSnap = (pool: Pool, epoch: number): Pool => ({
+/** `pool` after the removal of a snapshot. If snapSeq grows, the new value is not the id of a snapshot. */
+export const afterSnapRemoval = (pool: Pool, epoch: number, release: number): Pool => ({
   ...pool,
-  snapSeq: pool.snapSeq + 1n,
+  snapSeq: pool.snapSeq + (release >= SINCE.snapRemovalKeepsSeq ? 0n : 1n),
   snapEpoch: epoch,
 })

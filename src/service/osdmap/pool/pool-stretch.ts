@@ -1,6 +1,7 @@
 /** CRUSH rule and sizes of a pool in the arguments of `osd pool stretch set` and `unset`. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { CrushMap } from '../../../map/crush/crush-map.ts'
+import { type CrushMap, poolTypeOfRule } from '../../../map/crush/crush-map.ts'
+import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -17,16 +18,19 @@ interface Words {
 
 export const poolShape = (
   crush: CrushMap,
-  { type }: Pool,
+  { type, size: shards }: Pool,
   { crush_rule: name, size, min_size: minSize }: Words,
 ): E.Either<CommandReply, Pick<Pool, 'crushRule' | 'size' | 'minSize'>> => {
   const invalid = (text: string) => E.left(failed(ERRNO.EINVAL, text))
   if (name === '') return invalid('crush_rule must be provided')
   const crushRule = ruleIdOfName(crush, name)
   if (crushRule === undefined) return E.left(failed(ERRNO.ENOENT, `crush rule ${name} does not exist`))
-  if (crush.rules[crushRule]?.type !== type)
+  const rule = crush.rules[crushRule]
+  if (rule === undefined || poolTypeOfRule(rule) !== type)
     return invalid(`crush rule ${crushRule} type does not match pool`)
   if (size < 1 || size > SIZE_MAX) return invalid(`pool size must be between 1 and ${SIZE_MAX}`)
+  if (type === POOL_TYPE.erasure && size !== shards)
+    return invalid(`pool size must be ${shards}, the number of its shards`)
   return minSize < 1 || minSize > size
     ? invalid(`pool min_size must be between 1 and size, which is set to ${size}`)
     : E.right({ crushRule, size, minSize })

@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { parseFloatValue, parseInteger, parseSi, parseSize } from '../../../config/parse-number.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
@@ -22,15 +23,16 @@ export interface PoolVariableInput {
   readonly float: E.Either<string, number>
 }
 
-const SINCE: ReadonlyMap<string, number> = new Map([
-  ['eio', RELEASE.quincy],
-  ['read_ratio', RELEASE.tentacle],
+const VARIABLES_SINCE: ReadonlyMap<string, number> = new Map([
+  ['eio', SINCE.poolEioFlag],
+  ['read_ratio', SINCE.readRatio],
   ['pct_update_delay', RELEASE.tentacle],
   ['allow_ec_optimizations', RELEASE.tentacle],
 ])
 
 /** Whether pools have a variable of this name in a release. */
-export const isVariableOf = (release: number, name: string): boolean => release >= (SINCE.get(name) ?? 0)
+export const isVariableOf = (release: number, name: string): boolean =>
+  release >= (VARIABLES_SINCE.get(name) ?? 0)
 
 export type PoolChange = E.Either<CommandReply, Pool>
 

@@ -2,8 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../base/ordered.ts'
 import { byPgKey, type PgKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
 import { CrushDraft } from '../../../map/crush/draft.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { withCrush } from '../crush/crush-change.ts'
 import { isPoolInUse } from '../../../map/fs-map/fs-map-query.ts'
 import { POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
@@ -105,7 +105,7 @@ const withoutRule = (
   { type, crushRule }: Pool,
 ): OsdmapPending => {
   const { map } = context.committed.osdmap
-  if (context.release < RELEASE.tentacle || type !== POOL_TYPE.erasure) return pending
+  if (context.release < SINCE.ruleRemovedWithPool || type !== POOL_TYPE.erasure) return pending
   const pools = [...map.pools, ...pending.inc.newPools]
   if (pools.some(([other, pool]) => other !== id && pool.crushRule === crushRule)) return pending
   const draft = new CrushDraft(nextCrush(map, pending))

@@ -4,10 +4,10 @@
  * application `trash`, which Ceph's monitors keep like any other.
  */
 import { withEntry } from '../../../base/ordered.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
 import type { StringMap } from '../../../codec/type/string-map.ts'
 import { AUTOSCALE_MODES, POOL_FLAG } from '../../../map/osd-map/constant.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { Context } from '../../contract.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
@@ -32,7 +32,7 @@ export const intoTrash = (
 ): OsdmapPending => {
   const pool = nextPool(context, pending, id)
   // Clients that have the pool open use its number. The flag makes their requests fail.
-  const flag = context.release >= RELEASE.quincy ? POOL_FLAG.EIO & ~pool.flags : 0n
+  const flag = context.release >= SINCE.poolEioFlag ? POOL_FLAG.EIO & ~pool.flags : 0n
   const notes: StringMap = new Map([
     ['until', new Date(context.now + context.options.ms('monclave_pool_trash')).toISOString()],
     ['pg_autoscale_mode', String(pool.pgAutoscaleMode)],

@@ -1,5 +1,5 @@
 /**
- * The osdmap changes of `mon enable_stretch_mode`: pools must have their default sizes, and both sites the same weight.
+ * The osdmap changes of `mon enable_stretch_mode`: pools must have their default sizes, and both sites similar weights.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::try_enable_stretch_mode_pools, try_enable_stretch_mode.
  */
@@ -8,6 +8,7 @@ import { byBigint, sortedEntries } from '../../../base/ordered.ts'
 import { bucketOf, CRUSH_ITEM_NONE, type CrushMap } from '../../../map/crush/crush-map.ts'
 import { isShadowItem, parentOf } from '../../../map/crush/location.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
@@ -42,6 +43,15 @@ export const poolProblem = ({ committed, options }: Context, rule: string): Comm
   return undefined
 }
 
+/** By how much the weights of the sites may differ, as a fraction of the smaller one. */
+export const weightDeltaMax = ({ release, options }: Context): number =>
+  release >= SINCE.stretchWeightDelta ? options.float('mon_stretch_max_bucket_weight_delta') : 0
+
+export const areUneven = (one: number, other: number, delta: number): boolean =>
+  Math.abs(one - other) > delta * Math.min(one, other)
+
+export const percentOf = (fraction: number): string => `${Number((fraction * 100).toPrecision(6))}%`
+
 /** Stretches all pools over the two buckets of type `divider` with the CRUSH rule `rule`. */
 export const stretched = (
   context: Context,
@@ -60,12 +70,17 @@ export const stretched = (
         `there are ${sites.length}${divider}'s in the cluster but stretch mode currently only works with 2!`,
       ),
     )
-  const [one, other] = sites.map((id) => bucketOf(crush, id)?.weight ?? 0)
-  if (one !== other)
+  const [one = 0, other = 0] = sites.map((id) => bucketOf(crush, id)?.weight ?? 0)
+  const delta = weightDeltaMax(context)
+  const demand =
+    context.release >= SINCE.stretchWeightDelta
+      ? `the difference to be no greater than ${percentOf(delta)}`
+      : 'they be the same!'
+  if (areUneven(one, other, delta))
     return E.left(
       refused(
         `the 2 ${divider}instances in the cluster have differing weights ${one} and ${other}` +
-          ' but stretch mode currently requires they be the same!',
+          ` but stretch mode currently requires ${demand}`,
       ),
     )
   const shape = {

@@ -1,5 +1,5 @@
 /** `osd crush rule rm <name>`: refused while a pool uses it. */
-import { RELEASE } from '../../../../codec/type/release.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
@@ -25,7 +25,7 @@ export const crushRuleRm = serviceCommand({
         request,
         failed(
           ERRNO.EBUSY,
-          context.release < RELEASE.reef
+          context.release < SINCE.ruleInUseText
             ? `crush ruleset ${name} ${ruleset} is in use`
             : `crush rule ${name} (${ruleset}) is in use`,
         ),

@@ -12,6 +12,13 @@ const PROFILE_ALIASES: ReadonlyMap<string, string> = new Map([
   ['default', 'jewel'],
 ])
 
+const STRAW_CALC_VERSIONS: ReadonlyMap<string, number> = new Map([
+  ['legacy', 0],
+  ['argonaut', 0],
+  ['optimal', 1],
+  ['default', 1],
+])
+
 export const crushTunables = serviceCommand({
   service: 'osdmap',
   signature:
@@ -24,9 +31,7 @@ export const crushTunables = serviceCommand({
     if (tunables === undefined)
       return answered(request, failed(ERRNO.EINVAL, `unrecognized profile '${profile}'`))
     const draft = crushDraft(context, pendings)
-    // `legacy` and `default` also set straw_calc_version.
-    const strawCalcVersion =
-      profile === 'legacy' ? 0 : profile === 'default' ? 1 : draft.tunables.strawCalcVersion
+    const strawCalcVersion = STRAW_CALC_VERSIONS.get(profile) ?? draft.tunables.strawCalcVersion
     draft.tunables = { ...draft.tunables, ...tunables, strawCalcVersion }
     const refusal = clientsTooOld(context, pendings, draft.done())
     if (refusal !== undefined) return answered(request, refusal)

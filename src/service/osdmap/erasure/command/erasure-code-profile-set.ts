@@ -3,8 +3,8 @@
  * normalize_profile, prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../../codec/type/release.ts'
 import { parseSize } from '../../../../config/parse-number.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply, Context, ServiceEffect } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
@@ -50,7 +50,7 @@ export const erasureCodeProfileSet = serviceCommand({
               `${printProfile(before.right)} is different from the proposed profile ${printProfile(profile.right)}`,
           ),
         )
-      if (context.release >= RELEASE.reef && !sure)
+      if (context.release >= SINCE.confirmedProfileOverride && !sure)
         return answered(
           request,
           failed(
@@ -91,7 +91,8 @@ const askedProfile = (context: Context, pairs: readonly string[]): E.Either<Comm
     )
   const plugin = given.get('plugin')
   const isOther = plugin !== undefined && plugin !== base.get('plugin')
-  const newer = context.release >= RELEASE.tentacle && plugin === 'jerasure' ? JERASURE_DEFAULTS : []
+  const newer =
+    context.release >= SINCE.newerProfileDefaults && plugin === 'jerasure' ? JERASURE_DEFAULTS : []
   const profile = new Map([...(isOther ? newer : base), ...given])
   const domain = profile.get('crush-failure-domain')
   if (domain !== undefined && ![...crush.typeNames.values()].includes(domain))
@@ -111,16 +112,27 @@ const normalised = (context: Context, profile: Profile, force: boolean): E.Eithe
 }
 
 const withDomainCounts = ({ release }: Context, profile: Profile): Profile =>
-  release < RELEASE.tentacle
+  release < SINCE.newerProfileDefaults
     ? profile
     : new Map([...profile, ...DOMAIN_COUNTS.map((name) => [name, profile.get(name) ?? '0'] as const)])
 
 /** Only for a new profile, so that one that was stored with a wrong count can be replaced. */
 const withCountsRead = ({ release }: Context, profile: Profile): E.Either<CommandReply, Profile> => {
-  if (release < RELEASE.squid) return E.right(profile)
+  if (release < SINCE.msrRules) return E.right(profile)
   const reader = new ProfileReader(profile)
+  if (release >= SINCE.shardLimits) reader.complain(...shardComplaints(profile))
   for (const name of DOMAIN_COUNTS.toReversed()) if (profile.has(name)) reader.int(name, '0')
   return reader.hasComplaints ? reader.refused() : E.right(reader.profile)
+}
+
+// A shard id is a signed byte. Source: ceph ErasureCode::sanity_check_k_m, ErasureCodeIsaDefault::parse.
+const SHARDS_MAX = 127
+const ISA_CODING_MAX = 32
+
+const shardComplaints = (profile: Profile): readonly string[] => {
+  const [k, m] = [Number(profile.get('k')), Number(profile.get('m'))]
+  if (k + m > SHARDS_MAX) return [`(k+m)=${k + m} must be <= ${SHARDS_MAX}`]
+  return profile.get('plugin') === 'isa' && m > ISA_CODING_MAX ? [`m=${m} must be <= ${ISA_CODING_MAX}`] : []
 }
 
 // Ceph makes the plugin read a new profile twice, and jerasure adds up the mapping's length, so no mapping fits.

@@ -4,6 +4,8 @@ import { osdIds, osdIsIn, osdIsOut, osdOf } from '../../../../map/osd-map/osd-ma
 import { serviceCommand } from '../../../command.ts'
 import { forEachOsd } from '../each-osd.ts'
 
+// Differs (refuses): `osd in` and `fs compat` need write permission. Ceph checks that of `osd info` and `fs compat show`, whose
+// names begin alike, so a read-only client can run them.
 export const osdIn = serviceCommand({
   service: 'osdmap',
   signature: 'osd in name=ids,type=CephString,n=N',

@@ -17,6 +17,7 @@ import { OSD_STATE, OSD_WEIGHT_IN, OSDMAP_FLAG } from '../../../../map/osd-map/c
 import type { OsdXinfo } from '../../../../map/osd-map/osd-info.ts'
 import { NO_OSD, osdExists, osdIsUp, osdOf, type OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import type { MOSDBoot } from '../../../../message/osd-boot.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
 import { clusterLog, ignored, notBelieved } from '../../../effects.ts'
@@ -61,13 +62,13 @@ const OLDER_MAX = 2
 
 /** The feature without which no OSD boots in a cluster of `release`. Before release 17 it is one of REQUIRED. */
 const requiredOf = (release: number): readonly FeatureName[] => {
-  const feature = release < RELEASE.quincy ? undefined : SERVER.get(release - OLDER_MAX)
+  const feature = release < SINCE.osdReleaseWindow ? undefined : SERVER.get(release - OLDER_MAX)
   return feature === undefined ? [] : [feature]
 }
 
 /** The first release of `release` and the one before it whose OSDs may not boot, because the map requires a much older one. */
 const tooNewFor = (release: number, { requireOsdRelease }: OsdMap, features: bigint): number | undefined =>
-  release < RELEASE.quincy
+  release < SINCE.osdReleaseWindow
     ? undefined
     : [release - 1, release].find((its) => {
         const feature = SERVER.get(its)
@@ -107,7 +108,7 @@ const whyDisallowed = (release: number, map: OsdMap, features: bigint): string |
   const missing = [...REQUIRED, ...requiredOf(release)].filter((name) => !has(features, name))
   if (missing.length > 0)
     return `because the osd lacks ${missing.map((name) => `CEPH_FEATURE_${name}`).join(';')}`
-  const isPacific = release < RELEASE.quincy
+  const isPacific = release < SINCE.osdReleaseWindow
   if (isPacific && has(features, 'SERVER_OCTOPUS') && map.requireOsdRelease < RELEASE.mimic)
     return 'because require_osd_release < mimic'
   if (isPacific && has(features, 'SERVER_PACIFIC') && map.requireOsdRelease < RELEASE.nautilus)

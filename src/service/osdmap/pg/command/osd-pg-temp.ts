@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
+import { isOptimized } from '../../../../map/osd-map/shard-order.ts'
 import { serviceCommand, type ServiceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
@@ -28,6 +29,13 @@ export const osdPgTemp = serviceCommand({
       return answered(request, failed(ERRNO.ENOENT, `osd.${stranger} does not exist`))
     const wrong = osds.length === 0 ? undefined : refusedCount(osds.length, pool)
     if (wrong !== undefined) return answered(request, failed(ERRNO.EINVAL, wrong))
+    // Differs (safe): in a pool with allow_ec_optimizations, `osd pg-temp` needs an OSD for each shard. Ceph accepts fewer,
+    // and its daemons abort.
+    if (isOptimized(pool) && osds.length > 0 && osds.length < pool.size)
+      return answered(
+        request,
+        failed(ERRNO.EINVAL, `${name} needs an osd for each of its ${pool.size} shards`),
+      )
     const osdmap = withInc(pendings.osdmap, { newPgTemp: withEntry(inc.newPgTemp, key, osds) })
     const text =
       osds.length === 0

@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand, type ServiceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
@@ -22,7 +23,7 @@ export const osdPrimaryTemp = serviceCommand({
     if (E.isLeft(pg)) return answered(request, pg.left)
     const { key, name } = pg.right
     // From release 18 on, `osd rm-primary-temp` ends it.
-    const isEnd = osd === -1 && context.release < RELEASE.reef
+    const isEnd = osd === -1 && context.release < SINCE.rmPrimaryTemp
     if (!isEnd && !osdExists(map, osd))
       return answered(request, failed(ERRNO.ENOENT, `osd.${osd} does not exist`))
     const oldest = map.requireMinCompatClient

@@ -1,7 +1,7 @@
 /** `pg map <pgid>`: the OSDs of a placement group. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import { parsePgKey, pgKey, pgOfKey, printPgKey } from '../../../../codec/type/pg-key.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
 import { placementOf, stableMod } from '../../../../map/osd-map/placement.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { failed } from '../../../reply.ts'
@@ -20,11 +20,12 @@ export const pgMap = serviceCommand({
     if (raw === undefined) return failed(ERRNO.EINVAL, `invalid pgid '${text}'`)
     const { pool: id, seed } = pgOfKey(raw)
     const pool = map.pools.get(id)
-    const isNewer = release >= RELEASE.reef
+    const isNewer = release >= SINCE.uniformPgErrors
     if (pool === undefined || (isNewer && seed >= pool.pgNum))
       return failed(ERRNO.ENOENT, `${isNewer ? 'pgid' : 'pg'} '${text}' does not exist`)
-    const pg = printPgKey(pgKey({ pool: id, seed: stableMod(seed, pool.pgNum) }))
-    const { up, acting } = placementOf(map, raw)
+    const key = pgKey({ pool: id, seed: stableMod(seed, pool.pgNum) })
+    const pg = printPgKey(key)
+    const { up, acting } = placementOf(map, key)
     return linesOrJson(
       command,
       () => ({ epoch: map.epoch, raw_pgid: text, pgid: pg, up, acting }),

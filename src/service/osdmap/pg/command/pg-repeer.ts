@@ -3,6 +3,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { osdIds, osdIsUp } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
+import { ofPoolSize } from '../../../../map/osd-map/shard-order.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
@@ -27,8 +29,9 @@ export const pgRepeer = serviceCommand({
     // A group that is mapped to its primary alone returns to CRUSH's choice. If the primary is already alone, add another OSD.
     const osds = acting.length > 1 ? [primary] : other === undefined ? undefined : [primary, other]
     if (osds === undefined) return retry('not enough up OSDs in the cluster to force repeer')
+    const temp = context.release >= SINCE.paddedRepeer ? ofPoolSize(pg.right.pool, osds) : osds
     const { newPgTemp } = pendings.osdmap.inc
-    const osdmap = withInc(pendings.osdmap, { newPgTemp: withEntry(newPgTemp, pg.right.key, osds) })
+    const osdmap = withInc(pendings.osdmap, { newPgTemp: withEntry(newPgTemp, pg.right.key, temp) })
     return prepared(request, { osdmap }, done())
   },
 })

@@ -2,14 +2,16 @@
  * A primary asks for other OSDs to serve a group temporarily.
  * Source: ceph src/mon/OSDMonitor.cc preprocess_pgtemp, prepare_pgtemp.
  */
+import { known } from '../../../../base/assert.ts'
 import { withEntry } from '../../../../base/ordered.ts'
 import { pgKey } from '../../../../codec/type/pg-key.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
+import { pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
 import type { MOSDPGTemp } from '../../../../message/osd-pg-temp.ts'
 import { ignored, notBelieved } from '../../../effects.ts'
-import { withInc } from '../../pending.ts'
+import { nextPool, withInc } from '../../pending.ts'
 import { withUpThru } from '../../osd/up-thru.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
 import { answeredWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
@@ -24,7 +26,8 @@ const changes = (map: OsdMap, [pg, osds]: Entry): boolean => {
   const key = pgKey(pg)
   const temp = map.pgTemp.get(key)
   if (osds.length === 0) return temp !== undefined || map.primaryTemp.has(key)
-  return temp?.join() !== osds.join() || map.primaryTemp.has(key)
+  const pool = known(map.pools.get(pg.pool), 'the pool of a current PG')
+  return temp?.join() !== pgTempOfActing(pool, osds).join() || map.primaryTemp.has(key)
 }
 
 const isKnown = (map: OsdMap, osd: number): boolean => osd === CRUSH_ITEM_NONE || map.osds[osd] !== undefined
@@ -53,7 +56,7 @@ export const osdPgTemp: MessageHandler = {
     for (const [pg, osds] of m.pgTemp) {
       if (inc.oldPools.has(pg.pool) || !map.pools.has(pg.pool)) continue
       const key = pgKey(pg)
-      newPgTemp = withEntry(newPgTemp, key, osds)
+      newPgTemp = withEntry(newPgTemp, key, pgTempOfActing(nextPool(context, pendings.osdmap, pg.pool), osds))
       if (map.primaryTemp.has(key) || newPrimaryTemp.has(key))
         newPrimaryTemp = withEntry(newPrimaryTemp, key, -1)
     }

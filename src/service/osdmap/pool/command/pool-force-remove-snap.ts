@@ -49,7 +49,7 @@ export const poolForceRemoveSnap = serviceCommand({
         purged.map((snap) => `snapids: ${snap} was already marked as purged. `).join('') +
         (removed.length === 0 ? 'no snapshots were removed' : `removed snapids: ${removed.join(',')}`),
     )
-    if (isDry) return answered(request, reply)
+    if (isDry || removed.length === 0) return answered(request, reply)
     const { osdmap } = pendings
     const next = { ...nextPool(context, osdmap, id), snapEpoch: osdmap.inc.epoch }
     const changed = withRemovedSnaps(withPool(osdmap, id, next), id, removed)

@@ -20,7 +20,7 @@ interface Shown {
 interface Variable {
   readonly name: string
   /** The variable applies only to cache tiers, or only to erasure coded pools. */
-  readonly only?: 'tier' | 'erasure'
+  readonly only?: 'tier' | 'erasure' | 'replicated'
   readonly show: (pool: Pool, map: OsdMap) => Shown
 }
 
@@ -173,14 +173,14 @@ const VARIABLES: readonly Variable[] = [
   option('pg_num_max'),
   flag('eio', POOL_FLAG.EIO),
   flag('bulk', POOL_FLAG.BULK),
-  option('read_ratio'),
+  { ...option('read_ratio'), only: 'replicated' },
 ]
 
 const isOption = (name: string): boolean => POOL_OPTIONS.some(([option]) => option === name)
 
 const applies = (variable: Variable, pool: Pool): boolean =>
   variable.only === undefined ||
-  (variable.only === 'tier' ? pool.tierOf >= 0n : pool.type === POOL_TYPE.erasure)
+  (variable.only === 'tier' ? pool.tierOf >= 0n : pool.type === POOL_TYPE[variable.only])
 
 export const poolGet = serviceCommand({
   service: 'osdmap',

@@ -1,6 +1,7 @@
 /** `osd pool mksnap`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
 import { utimeOfMs } from '../../../../codec/type/utime.ts'
+import { isPoolInUse } from '../../../../map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
@@ -25,6 +26,8 @@ export const poolMksnap = serviceCommand({
     if (committed.tierOf >= 0n) return answered(request, failed(ERRNO.EINVAL, `pool ${name} is a cache tier`))
     const pool = nextPool(context, pendings.osdmap, id)
     if (snapIdOfName(pool, snap) !== undefined) return prepared(request, { osdmap: pendings.osdmap }, exists)
+    if (isPoolInUse(pendings.mdsmap.map, id))
+      return answered(request, failed(ERRNO.EOPNOTSUPP, `pool ${name} is in use by CephFS`))
     const changed = addPoolSnap(pool, snap, utimeOfMs(context.now), pendings.osdmap.inc.epoch)
     const osdmap = withPool(pendings.osdmap, id, changed)
     return prepared(request, { osdmap }, done(`created pool ${name} snap ${snap}`))

@@ -1,11 +1,13 @@
 /** `osd pool rmsnap`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { poolNamed } from '../pool-name.ts'
 import { hasUnmanagedSnaps, removePoolSnap, snapIdOfName } from '../pool-snap.ts'
+import { withRemovedSnaps } from '../removed-snaps.ts'
 
 export const poolRmsnap = serviceCommand({
   service: 'osdmap',
@@ -26,7 +28,8 @@ export const poolRmsnap = serviceCommand({
     const snapId = snapIdOfName(pool, snap)
     if (snapId === undefined)
       return prepared(request, { osdmap }, done(`already removed pool ${name} snap ${snap}`))
-    const changed = withPool(osdmap, id, removePoolSnap(pool, snapId, osdmap.inc.epoch))
+    const removed = withPool(osdmap, id, removePoolSnap(pool, snapId, osdmap.inc.epoch, context.release))
+    const changed = context.release >= SINCE.rmsnapTrims ? withRemovedSnaps(removed, id, [snapId]) : removed
     return prepared(request, { osdmap: changed }, done(`removed pool ${name} snap ${snap}`))
   },
 })

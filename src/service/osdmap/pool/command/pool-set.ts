@@ -1,9 +1,13 @@
 /** `osd pool set`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_set. */
 import * as E from 'fp-ts/lib/Either.js'
+import { poolOfPgKey } from '../../../../codec/type/pg-key.ts'
+import type { Pool } from '../../../../map/osd-map/pool.ts'
+import { isOptimized, pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
 import { serviceCommand } from '../../../command.ts'
-import type { CommandReply } from '../../../contract.ts'
+import type { CommandReply, Context } from '../../../contract.ts'
 import { answered, done, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { nextPool, withInc, withPool } from '../../pending.ts'
+import type { OsdmapPending } from '../../state.ts'
 import { poolNamed } from '../pool-name.ts'
 import { POOL_SETTERS } from '../pool-setter.ts'
 import { isPoolOption, setPoolOption } from '../pool-setter-option.ts'
@@ -28,10 +32,27 @@ export const poolSet = serviceCommand({
     if (E.isLeft(changed)) return answered(request, changed.left)
     // Setting pg_num to its current value proposes an epoch without changes.
     if (changed.right === pool) return prepared(request, { osdmap: pendings.osdmap }, done())
-    const osdmap = withPool(pendings.osdmap, poolId, { ...changed.right, lastChange: epoch })
+    const pending =
+      isOptimized(changed.right) && !isOptimized(pool)
+        ? withReorderedTemps(context, pendings.osdmap, poolId, changed.right)
+        : pendings.osdmap
+    const osdmap = withPool(pending, poolId, { ...changed.right, lastChange: epoch })
     return prepared(request, { osdmap }, outcome(poolId, name, text))
   },
 })
+
+/** The pg_temps of a pool that becomes optimized keep their meaning. */
+const withReorderedTemps = (
+  { committed }: Context,
+  pending: OsdmapPending,
+  id: bigint,
+  pool: Pool,
+): OsdmapPending => {
+  const newPgTemp = new Map(pending.inc.newPgTemp)
+  for (const temps of [committed.osdmap.map.pgTemp, pending.inc.newPgTemp])
+    for (const [pg, osds] of temps) if (poolOfPgKey(pg) === id) newPgTemp.set(pg, pgTempOfActing(pool, osds))
+  return withInc(pending, { newPgTemp })
+}
 
 const setterOf = (name: string, release: number): PoolSetter => {
   const setter = POOL_SETTERS.get(name) ?? (isPoolOption(name) ? setPoolOption : undefined)

@@ -2,12 +2,12 @@
  * `osd pool stretch set`: placement groups of the pool need OSDs in a minimum number of buckets of a CRUSH type before they
  * become active, without stretch mode for the whole cluster.
  *
- * Differs (refuses): Ceph accepts any size for a stretched pool; this monitor accepts 1 to 10.
+ * Differs (refuses): Ceph accepts any size and min_size for a stretched pool. This monitor accepts a size of 1 to 10 and a
+ *          min_size of 1 to the size; an erasure-coded pool keeps its size.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_stretch_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../../codec/type/release.ts'
-import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
@@ -60,7 +60,7 @@ export const poolStretchSet = serviceCommand({
       peeringCrushBucketCount: args.peering_crush_bucket_count,
       peeringCrushBucketTarget: args.peering_crush_bucket_target,
       peeringCrushBucketBarrier: type,
-      peeringCrushMandatoryMember: CRUSH_ITEM_NONE,
+      lastChange: pendings.osdmap.inc.epoch,
     })
     return prepared(request, { osdmap }, done(`pool ${args.pool} stretch values are set successfully`))
   },

@@ -1,7 +1,6 @@
 /** `osd pool stretch unset`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_stretch_unset. */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../../codec/type/release.ts'
-import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import { isStretchPool } from '../../../../map/osd-map/pool.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
@@ -33,7 +32,7 @@ export const poolStretchUnset = serviceCommand({
       peeringCrushBucketCount: 0,
       peeringCrushBucketTarget: 0,
       peeringCrushBucketBarrier: 0,
-      peeringCrushMandatoryMember: CRUSH_ITEM_NONE,
+      lastChange: pendings.osdmap.inc.epoch,
     })
     const text = `pool ${args.pool} is no longer a stretch pool, all stretch values are unset successfully`
     return prepared(request, { osdmap }, done(text))

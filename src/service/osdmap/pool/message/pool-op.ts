@@ -10,8 +10,10 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { hasSnap, NO_SNAPS } from '../../../../codec/type/snap-intervals.ts'
 import { utimeOfMs } from '../../../../codec/type/utime.ts'
 import { encoded } from '../../../../codec/writer.ts'
+import { isPoolInUse } from '../../../../map/fs-map/fs-map-query.ts'
 import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { type MPoolOp, POOL_OP } from '../../../../message/pool-op.ts'
 import { mayDo } from '../../../access.ts'
 import type {
@@ -32,10 +34,10 @@ import { nextPool, withPool } from '../../pending.ts'
 import {
   addPoolSnap,
   addUnmanagedSnap,
+  afterSnapRemoval,
   hasPoolSnaps,
   hasUnmanagedSnaps,
   removePoolSnap,
-  removeUnmanagedSnap,
   snapIdOfName,
 } from '../pool-snap.ts'
 import { removePool } from '../remove-pool.ts'
@@ -84,7 +86,10 @@ const isAllowed = (
   if (mayDo(session, POOL_OP_NEEDS.unmanagedSnap, args)) return true
   const caps = capsOf(keysOf(context), session.identity.entityName, 'osd')
   const text = caps === undefined ? undefined : capsText(caps)
-  return text !== undefined && mayWritePool(text, poolName, session.socketAddr)
+  return (
+    text !== undefined &&
+    mayWritePool(text, poolName, session.socketAddr, context.release >= SINCE.namespaceSnaps)
+  )
 }
 
 const query = (context: Context, request: Request, m: MPoolOp): QueryResult => {
@@ -130,6 +135,10 @@ interface Change {
 const update = (context: Context, pendings: ServicePendings, request: Request, m: MPoolOp): UpdateResult => {
   if (m.op === POOL_OP.DELETE) return deletePool(context, pendings, request, m)
   if (m.op === POOL_OP.CREATE) return createPool(context, pendings, request, m)
+  // The metadata servers allocate the snapshot ids of their pools.
+  const isNewSnap = m.op === POOL_OP.CREATE_SNAP || m.op === POOL_OP.CREATE_UNMANAGED_SNAP
+  if (isNewSnap && isPoolInUse(pendings.mdsmap.map, BigInt(m.pool)))
+    return answered(context, request, ERRNO.EOPNOTSUPP)
   const change = changeSnaps(context, pendings.osdmap, m)
   if (typeof change === 'number') return answered(context, request, change)
   return proposed(context, request, change)
@@ -183,7 +192,11 @@ const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Chan
       const snap = snapIdOfName(pool, m.name)
       if (snap === undefined) return { pending }
       return {
-        pending: withRemovedSnaps(withPool(pending, id, removePoolSnap(pool, snap, epoch)), id, [snap]),
+        pending: withRemovedSnaps(
+          withPool(pending, id, removePoolSnap(pool, snap, epoch, context.release)),
+          id,
+          [snap],
+        ),
       }
     }
     case POOL_OP.CREATE_UNMANAGED_SNAP: {
@@ -195,19 +208,26 @@ const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Chan
       return { pending: withPool(pending, id, changed), response }
     }
     default:
-      return removeUnmanaged(pending, id, pool, m.snapId)
+      return removeUnmanaged(context, pending, id, pool, m.snapId)
   }
 }
 
-// The removal uses up an id that never named a snapshot; recording it as purged keeps the purged ids contiguous.
-const removeUnmanaged = (pending: OsdmapPending, id: bigint, pool: Pool, snap: bigint): Change | number => {
+// The removal may use up an id that never named a snapshot; recording it as purged keeps the purged ids contiguous.
+const removeUnmanaged = (
+  { release }: Context,
+  pending: OsdmapPending,
+  id: bigint,
+  pool: Pool,
+  snap: bigint,
+): Change | number => {
   if (!hasUnmanagedSnaps(pool)) return ERRNO.ENOTSUP
   const { inc } = pending
   if (inc.oldPools.has(id) || hasSnap(inc.newRemovedSnaps.get(id) ?? NO_SNAPS, snap)) return { pending }
   if (snap > pool.snapSeq) return ERRNO.ENOENT
-  const changed = removeUnmanagedSnap(pool, inc.epoch)
+  const changed = afterSnapRemoval(pool, inc.epoch, release)
   const spent = new Set(pending.pseudoPurgedSnaps.get(id)).add(changed.snapSeq)
   const removed = withRemovedSnaps(withPool(pending, id, changed), id, [snap])
+  if (changed.snapSeq === pool.snapSeq) return { pending: removed }
   return { pending: { ...removed, pseudoPurgedSnaps: withEntry(removed.pseudoPurgedSnaps, id, spent) } }
 }
 

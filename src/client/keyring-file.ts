@@ -1,0 +1,17 @@
+/** Reads keyring files. Errors: a sentence that names the file and says what is wrong with it. */
+import * as E from 'fp-ts/lib/Either.js'
+import { readFileSync } from 'node:fs'
+import type { KeyMap } from '../auth/entity-auth.ts'
+import { parseKeyring } from '../auth/keyring.ts'
+import { systemError } from '../node/os/system-error.ts'
+
+export const readKeyring = (path: string): E.Either<string, KeyMap> => {
+  const bytes = systemError(() => readFileSync(path))
+  if (E.isLeft(bytes)) return E.left(`${path}: ${bytes.left}`)
+  const keyring = parseKeyring(bytes.right)
+  if (E.isRight(keyring)) return keyring
+  const isUnended = E.isRight(parseKeyring(Buffer.concat([bytes.right, Buffer.from('\n')])))
+  return E.left(
+    `${path}: ${isUnended ? 'the last line has no line end; add one if the file is complete' : keyring.left.what}`,
+  )
+}

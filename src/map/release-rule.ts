@@ -1,0 +1,129 @@
+/**
+ * The rules of maps and services that depend on the cluster's release, each with the first release that has it. The commands
+ * and arguments of a release are marked in their definitions instead; see service/offered.ts.
+ *
+ * `make differential` checks releases 16, 18 and 20 against Ceph. A rule is listed under 17 or 19 only if Ceph's source or
+ * change log of that release is known to have it.
+ */
+import { RELEASE } from '../codec/type/release.ts'
+
+export const SINCE = {
+  // Quincy
+  /** `osd pool rmsnap` tells OSDs to trim the snapshot. */
+  rmsnapTrims: RELEASE.quincy,
+  /** Pools have the flag `eio`. */
+  poolEioFlag: RELEASE.quincy,
+  /** A pool name that begins with a dot needs confirmation. */
+  reservedPoolNames: RELEASE.quincy,
+  /** OSDs and require_osd_release may be at most two releases behind. */
+  osdReleaseWindow: RELEASE.quincy,
+
+  /** The osdmap has the flag `noautoscale`. */
+  noAutoscaleFlag: RELEASE.quincy,
+  /** CRUSH rules have no ruleset and no range of pool sizes. */
+  rulesForAnySize: RELEASE.quincy,
+  /** The cluster log is stored by channel, and its first line has one. */
+  logByChannel: RELEASE.quincy,
+
+  // Reef
+  /** The health check OSD_UNREACHABLE. */
+  unreachableOsdCheck: RELEASE.reef,
+  /** Write access to a namespace or prefix of all pools allows unmanaged snapshots. */
+  namespaceSnaps: RELEASE.reef,
+  /** MDS capabilities may combine all restrictions, and `fs authorize` takes the flag `*`. */
+  freerMdsCaps: RELEASE.reef,
+  /** `fs set down false` leaves a file system that is up as it is. */
+  upKeepsMaxMds: RELEASE.reef,
+  /** `osd dump` shows read balance scores, upmap primaries and `allow_crimson`. */
+  readBalance: RELEASE.reef,
+  /** The error for a rule in use says `rule`, not `ruleset`. */
+  ruleInUseText: RELEASE.reef,
+  /** An autoscaled pool begins with one PG. */
+  autoscaledFromOnePg: RELEASE.reef,
+  /** mon_max_pg_per_osd counts the OSDs and pools of one CRUSH rule. */
+  pgLimitByRule: RELEASE.reef,
+
+  /** `osd primary-temp` no longer takes -1. */
+  rmPrimaryTemp: RELEASE.reef,
+  /** All commands have the same errors for a bad PG id. */
+  uniformPgErrors: RELEASE.reef,
+  /** Overriding an erasure code profile needs confirmation. */
+  confirmedProfileOverride: RELEASE.reef,
+  /** MON_DOWN has a grace period after a start. */
+  monDownGrace: RELEASE.reef,
+  /** A pool with the tag of another file system is refused with EINVAL. */
+  exclusiveFsPools: RELEASE.reef,
+  /** File systems have `bal_rank_mask`, `max_xattr_size` and further flags. */
+  mdsMapExtras: RELEASE.reef,
+  /** Failing an MDS with a long journal or a large cache needs confirmation. */
+  confirmedMdsFail: RELEASE.reef,
+  /** `mgr dump` shows flags. */
+  mgrFlags: RELEASE.reef,
+  /** `mgr module ls` prints a table. */
+  moduleTable: RELEASE.reef,
+  /** Entities have a pending key. */
+  pendingKeys: RELEASE.reef,
+  /** `auth` commands print no remark on success. */
+  quietAuthCommands: RELEASE.reef,
+  /** `config dump` does not indent sections. */
+  flatConfigDump: RELEASE.reef,
+
+  // Squid
+  /** `fs rename` needs a file system that is offline and refuses clients. */
+  offlineFsRename: RELEASE.squid,
+  /** New file systems have further incompatible features. */
+  newerMdsFormats: RELEASE.squid,
+  /** Read balance scores have a type. */
+  readBalanceTypes: RELEASE.squid,
+  /** CRUSH has multi-step retry rules, and profiles can ask for them. */
+  msrRules: RELEASE.squid,
+  /** Changing max_mds during a health warning needs confirmation. */
+  confirmedMaxMds: RELEASE.squid,
+  /** The FSMap has a birth time, and file systems a quiesce leader. */
+  btimeAndQuiesce: RELEASE.squid,
+  /** Always-on modules can be disabled by force. */
+  forceDisabledModules: RELEASE.squid,
+  /** `fs authorize` adds to existing capabilities. */
+  mergedFsCaps: RELEASE.squid,
+
+  // Tentacle
+
+  /** `fs authorize` with the flag `*` lets the client write objects. */
+  starWritesObjects: RELEASE.tentacle,
+  /** An epoch removes the upmap primaries that no longer apply. */
+  cleanUpmapPrimaries: RELEASE.tentacle,
+  /** Removing a snapshot uses up no snapshot id. */
+  snapRemovalKeepsSeq: RELEASE.tentacle,
+  /** A profile has at most 127 chunks, and with the plugin isa at most 32 coding chunks. */
+  shardLimits: RELEASE.tentacle,
+  /** `allow_ec_overwrites false` succeeds while the flag is off. */
+  overwritesStayOff: RELEASE.tentacle,
+  /** The pg_temp of `pg repeer` has the pool's size. */
+  paddedRepeer: RELEASE.tentacle,
+  /** The weights of two sites may differ by mon_stretch_max_bucket_weight_delta. */
+  stretchWeightDelta: RELEASE.tentacle,
+  /** Pools show `is_stretch_pool` and `nonprimary_shards`. */
+  newerPoolFields: RELEASE.tentacle,
+  /** Pools have the option `read_ratio`. */
+  readRatio: RELEASE.tentacle,
+  /** The mgrmap always stores its flags and disabled modules. */
+  mgrControlStored: RELEASE.tentacle,
+  /** The availability of pools is tracked. */
+  poolAvailability: RELEASE.tentacle,
+  /** The last erasure-coded pool of a rule takes the rule with it. */
+  ruleRemovedWithPool: RELEASE.tentacle,
+  /** Profiles store their numbers of failure domains, and jerasure has a default technique. */
+  newerProfileDefaults: RELEASE.tentacle,
+  /** In stretch mode, a health check for monitors at an unknown location. */
+  monLocationCheck: RELEASE.tentacle,
+  /** The health check MON_NETSPLIT. */
+  netsplitCheck: RELEASE.tentacle,
+  /** `fs rm` warns of snapshot schedules. */
+  snapScheduleRemark: RELEASE.tentacle,
+  /** There is a map of NVMe-oF gateways. */
+  nvmeofMap: RELEASE.tentacle,
+  /** `auth caps` and `fs authorize` print the capabilities. */
+  printedCaps: RELEASE.tentacle,
+  /** Health checks for key types, also without a cipher policy. */
+  cipherChecks: RELEASE.tentacle,
+} as const

@@ -1,0 +1,116 @@
+/** Seeded steps from the command table of a release. Each is chosen with the cluster's state after the one before. */
+import fc from 'fast-check'
+import { known } from '../../src/base/assert.ts'
+import { COMMAND_FLAG } from '../../src/codec/type/mon-command.ts'
+import { POOL_OP } from '../../src/message/pool-op.ts'
+import { monCommands } from '../../src/monitor/command/registry.ts'
+import { parseSignature, type Signature } from '../../src/service/command-signature.ts'
+import { CLIENTS, type Model, type Step, uuidOf, type Value } from './step.ts'
+import { type Dice, newPool, valueOf } from './values.ts'
+
+const LEFT_OUT = [
+  // They describe the process or the machine.
+  /^(log|report|features|time-sync-status|quorum_status|status|tell|node ls|mon (metadata|scrub|stat)|config (ls|help|generate-minimal-conf))\b/,
+  // They change who is in the quorum or may log in, which other tests cover.
+  /^(mon (add|rm|remove|set|set_location|feature set|enable-msgr2)|auth wipe)\b/,
+  // Intended differences: service/nvmeofgw/service.ts, and the first version of service/config/first-options.ts.
+  /^(nvme-gw|config (log|reset))\b/,
+]
+
+const WEIGHTS: readonly (readonly [RegExp, number])[] = [
+  [/^osd pool set$/, 80],
+  [/^(fs set|osd pool create)$/, 24],
+  [
+    /^(fs new|osd pool (get|rm)|osd erasure-code-profile set|osd (in|unset|map|new)|pg map|config set|fs authorize|osd crush set)$/,
+    8,
+  ],
+]
+
+const INPUTS: Readonly<Record<string, string>> = {
+  'osd setcrushmap': 'crushmap',
+  'auth import': '[client.u0]\nkey = AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA==\ncaps mon = "allow r"\n',
+  'config assimilate-conf': '[osd]\nosd max backfills = 3\nnothing = 1\n',
+}
+
+interface Entry extends Signature {
+  readonly isWrite: boolean
+}
+
+export const commandsOf = (release: number): readonly Entry[] =>
+  monCommands(release)
+    .filter(({ flags }) => (flags & (COMMAND_FLAG.noforward | COMMAND_FLAG.obsolete)) === 0n)
+    .map(({ signature, perms }) => ({ ...parseSignature(signature), isWrite: perms.includes('w') }))
+    .filter(({ prefix }) => !LEFT_OUT.some((pattern) => pattern.test(prefix)))
+
+const diceOf = (seed: number): Dice => {
+  const numbers = known(
+    fc.sample(fc.noBias(fc.infiniteStream(fc.nat())), { seed, numRuns: 1 })[0],
+    'a stream',
+  )
+  const below = (limit: number): number => Number(numbers.next().value) % limit
+  return {
+    pick: (values) => known(values[below(values.length)], 'a value'),
+    chance: (percent) => below(100) < percent,
+  }
+}
+
+/** How often an optional argument is given, in percent. The epochs of the two clusters differ. */
+const frequency = (prefix: string, name: string): number => {
+  if (/^(epoch|prior_version)$/.test(name)) return 0
+  if (/^(yes_i|pool2|caps)/.test(name)) return 85
+  return /^(osd pool create|fs new)$/.test(prefix) && !/^(pool_type|pg_num|force|erasure.*)$/.test(name)
+    ? 10
+    : 50
+}
+
+const commandStep = ({ prefix, parameters }: Signature, dice: Dice, model: Model): Step => {
+  const args: Record<string, Value> = {}
+  for (const parameter of parameters) {
+    const name = parameter.get('name') ?? ''
+    if (parameter.get('req') !== 'false' || dice.chance(frequency(prefix, name)))
+      args[name] = valueOf(prefix, parameter, { ...dice, model, args })
+  }
+  const input = INPUTS[prefix]
+  return { prefix, ...args, ...(input === undefined ? {} : { input }) }
+}
+
+const poolOp = (dice: Dice, model: Model): Step => {
+  const op = dice.pick(Object.values(POOL_OP))
+  const pool = op === POOL_OP.CREATE ? 0 : dice.pick([99, ...model.osdmap.pools.map((each) => each.pool)])
+  const name = op === POOL_OP.CREATE ? newPool({ ...dice, model, args: {} }) : dice.pick(['a', 'b'])
+  return { prefix: 'pool-op', op, pool, name, snap: dice.pick([1, 2, 3, 9]) }
+}
+
+export const generator = (release: number, seed: number): ((model: Model) => Step) => {
+  const dice = diceOf(seed)
+  const commands = commandsOf(release).flatMap((entry) => {
+    const weight = WEIGHTS.find(([pattern]) => pattern.test(entry.prefix))?.[1] ?? (entry.isWrite ? 2 : 1)
+    return Array.from({ length: weight }, () => entry)
+  })
+  return (model) => {
+    const down = model.osdmap.osds.filter(({ up }) => up === 0)
+    if (down.length > 0 && dice.chance(1)) return { prefix: 'boot', id: dice.pick(down).osd }
+    if (dice.chance(3)) return { prefix: 'beacon', id: dice.pick([0, 1, 2]) }
+    const step = dice.chance(3) ? poolOp(dice, model) : commandStep(dice.pick(commands), dice, model)
+    return dice.chance(10) ? { ...step, as: dice.pick(Object.keys(CLIENTS)) } : step
+  }
+}
+
+/** Six OSDs that are up, on a host each, in two data centers. */
+export const OSD_STEPS: readonly Step[] = [0, 1, 2, 3, 4, 5].flatMap((id) => [
+  { prefix: 'osd new', uuid: uuidOf(id), id },
+  { prefix: 'osd crush add', id, weight: 1, args: [`host=h${id}`, `datacenter=d${id % 2}`, 'root=default'] },
+  { prefix: 'boot', id },
+])
+
+export const STRETCH_STEPS: readonly Step[] = [
+  ...['a', 'b', 'c'].map((name, i) => ({ prefix: 'mon set_location', name, args: [`datacenter=d${i}`] })),
+  { prefix: 'mon set election_strategy', strategy: 'connectivity' },
+  { prefix: 'osd pool create', pool: 'p0' },
+  {
+    prefix: 'mon enable_stretch_mode',
+    tiebreaker_mon: 'c',
+    new_crush_rule: 'replicated_rule',
+    dividing_bucket: 'datacenter',
+  },
+]

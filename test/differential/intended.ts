@@ -1,0 +1,55 @@
+/** The differences of docs/divergence.md that sequences reach. Each names the file of src/ that has its note. */
+
+export interface Intended {
+  readonly file: string
+  readonly pattern: RegExp
+}
+
+/** Matched with `prefix: text step` of our refusal. Ceph does not get the command, so that the clusters stay equal. */
+export const REFUSALS: readonly Intended[] = [
+  { file: 'service/mdsmap/command/mds-set-state.ts', pattern: /^mds set_state: (?!access)/ },
+  { file: 'service/osdmap/osd/command/osd-in.ts', pattern: /^(osd in|fs compat): access denied/ },
+  { file: 'service/mgr/command/set.ts', pattern: /^mgr set: .* is not true or false/ },
+  { file: 'map/crush/swap.ts', pattern: /^osd crush swap-bucket: failed.*"source":("\w+"),"dest":\1/ },
+  { file: 'auth/cap/mon-cap-profile.ts', pattern: /^osd bl.cklist: access denied.*"client.as-rbd/ },
+  { file: 'service/osdmap/pg/command/osd-pg-temp.ts', pattern: /^osd pg-temp: .* needs an osd for each/ },
+  {
+    file: 'service/osdmap/pool/command/pool-stretch-set.ts',
+    pattern: /^osd pool stretch \w+: pool (min_)?size must/,
+  },
+  { file: 'service/osdmap/tier/tier.ts', pattern: /cannot be a tier of itself/ },
+  {
+    file: 'service/osdmap/crush/command/crush-rename-bucket.ts',
+    pattern: /^osd crush rename-bucket: .*stretch/,
+  },
+]
+
+/** Matched with `kind: detail step` of a difference. */
+export const DIFFERENCES: readonly Intended[] = [
+  {
+    file: 'map/crush/weight-set.ts',
+    pattern: /^after osd (?!crush (weight-set|swap))[^:]*: osd crush dump .choose_args/,
+  },
+  {
+    file: 'service/osdmap/health-down.ts',
+    pattern: /checks.OSD_\w+_DOWN[^:]*message: ours ("[^"]*)\(\d+ osds\)[^"]*", Ceph \1\(/,
+  },
+  { file: 'service/osdmap/health-down.ts', pattern: /no reply from Ceph: .*num_down_in_osds/ },
+  { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.(osd|mon): .*/ },
+  {
+    file: 'service/osdmap/crush/command/crush-weight-set-create.ts',
+    pattern: /no reply from Ceph: CrushWrapper::adjust_item_weight_in_bucket/,
+  },
+  { file: 'map/crush/swap.ts', pattern: /^after osd crush swap-bucket: osd crush dump .choose_args/ },
+  {
+    file: 'map/crush/remove.ts',
+    pattern:
+      /^(after )?osd crush (rm|remove): (code -39, Ceph 0|osd crush dump).*"name":"(?!osd)\w+","ancestor"/,
+  },
+  { file: 'service/mdsmap/fs-variable.ts', pattern: /^fs set: code 0, Ceph 1:/ },
+  { file: 'service/mdsmap/command/mds-rm.ts', pattern: /^after mds rm: osd dump .blocklist/ },
+  {
+    file: 'auth/cap/mon-cap-profile.ts',
+    pattern: /^(after )?config rm: (code -?\d+, Ceph -13|config dump).*"client.as-osd"/,
+  },
+]

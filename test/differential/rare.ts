@@ -1,0 +1,97 @@
+/** Cases that need several particular commands in a row. They follow OSD_STEPS. */
+import { POOL_OP } from '../../src/message/pool-op.ts'
+import { commandsOf } from './generate.ts'
+import type { Step } from './step.ts'
+
+const SURE = { yes_i_really_mean_it: true }
+const poolSet = (pool: string, name: string, val: string): Step => ({
+  prefix: 'osd pool set',
+  pool,
+  var: name,
+  val,
+})
+const fsSet = (name: string, val: string): Step => ({ prefix: 'fs set', fs_name: 'f0', var: name, val })
+const poolOp = (op: number, pool: number): Step => ({ prefix: 'pool-op', op, pool, name: 'a', snap: 2 })
+const authorize = (entity: string, ...caps: string[]): Step => ({
+  prefix: 'fs authorize',
+  filesystem: 'f0',
+  entity,
+  caps,
+})
+
+const SNAPSHOTS: readonly Step[] = [
+  ...['p1', 'p2', 'p3', 'p4'].map((pool) => ({ prefix: 'osd pool create', pool, pg_num: 4 })),
+  { prefix: 'fs new', fs_name: 'f0', metadata: 'p1', data: 'p2' },
+  ...['p2', 'p3'].map((pool) => ({ prefix: 'osd pool mksnap', pool, snap: 'a' })),
+  poolOp(POOL_OP.CREATE_SNAP, 2),
+  poolOp(POOL_OP.CREATE_UNMANAGED_SNAP, 2),
+  { prefix: 'fs add_data_pool', fs_name: 'f0', pool: 'p3' },
+  { prefix: 'osd pool force-remove-snap', pool: 'p3' },
+  { prefix: 'osd pool rmsnap', pool: 'p3', snap: 'a' },
+  poolOp(POOL_OP.CREATE_UNMANAGED_SNAP, 4),
+  poolOp(POOL_OP.DELETE_UNMANAGED_SNAP, 4),
+  { prefix: 'auth caps', entity: 'client.r', caps: ['mon', 'allow r', 'osd', 'allow rw namespace=a'] },
+  { ...poolOp(POOL_OP.CREATE_UNMANAGED_SNAP, 4), as: 'client.r' },
+]
+
+const FILE_SYSTEMS: readonly Step[] = [
+  fsSet('max_mds', '2'),
+  fsSet('down', 'false'),
+  fsSet('bal_rank_mask', 'all'),
+  { prefix: 'beacon', id: 0 },
+  { prefix: 'mds last-seen', id: 'm0' },
+  authorize('client.u0', '/', 'r', 'root_squash'),
+  authorize('client.u0', '/', 'rw'),
+  authorize('client.u1', '/', '*'),
+  { prefix: 'auth add', entity: 'client.u2', caps: ['mds', 'allow r fsname=f0 path=/a root_squash uid=1'] },
+  { prefix: 'auth get-or-create-pending', entity: 'client.u0' },
+  { prefix: 'fs rename', fs_name: 'f0', new_fs_name: 'f1', ...SURE },
+]
+
+const ERASURE: readonly Step[] = [
+  ...[
+    'stripe_unit=4K',
+    'stripe_unit=6K',
+    'plugin=jerasure technique=blaum_roth',
+    'plugin=isa technique=cauchy',
+  ].flatMap((more, i) => [
+    {
+      prefix: 'osd erasure-code-profile set',
+      name: `e${i}`,
+      profile: `k=2 m=2 ${more}`.split(' '),
+      force: true,
+    },
+    {
+      prefix: 'osd pool create',
+      pool: `e${i}`,
+      pg_num: 2,
+      pool_type: 'erasure',
+      erasure_code_profile: `e${i}`,
+    },
+    { prefix: 'osd pg-temp', pgid: `${5 + i}.1`, id: [0, 1, 2, 3] },
+    poolSet(`e${i}`, 'allow_ec_optimizations', 'true'),
+  ]),
+  { prefix: 'pg repeer', pgid: '5.0' },
+  ...['5.0', '5.1', '5.40'].map((pgid) => ({ prefix: 'pg map', pgid })),
+  poolSet('e0', 'allow_ec_overwrites', 'false'),
+  { prefix: 'osd pool get', pool: 'e0', var: 'read_ratio' },
+  { prefix: 'osd erasure-code-profile set', name: 'wide', profile: ['plugin=jerasure', 'k=100', 'm=30'] },
+]
+
+const OTHERS: readonly Step[] = [
+  { prefix: 'config rm', who: 'osd.0', name: 'osd_max_backfills', as: 'client.as-osd' },
+  { prefix: 'mgr set', var: 'down', val: 'yes' },
+  { prefix: 'osd set-require-min-compat-client', version: 'reef', ...SURE },
+  ...[0, 1, 2].flatMap((id) =>
+    ['1.0', '1.1', '1.2'].map((pgid) => ({ prefix: 'osd pg-upmap-primary', pgid, id })),
+  ),
+  { prefix: 'osd out', ids: ['1', '2'] },
+  { prefix: 'osd down', ids: ['2'] },
+  { prefix: 'osd count-metadata', property: 'osd_objectstore' },
+  ...['argonaut', 'optimal'].map((profile) => ({ prefix: 'osd crush tunables', profile })),
+]
+
+export const rareSteps = (release: number): readonly Step[] => {
+  const offered = new Set(['pool-op', 'beacon', ...commandsOf(release).map(({ prefix }) => prefix)])
+  return [...SNAPSHOTS, ...FILE_SYSTEMS, ...ERASURE, ...OTHERS].filter(({ prefix }) => offered.has(prefix))
+}

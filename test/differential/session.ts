@@ -1,0 +1,99 @@
+/** One connection to a monitor, as a client or daemon of a given release. It repeats no request. */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomBytes } from 'node:crypto'
+import { entityClient } from '../../src/auth/cephx/client.ts'
+import { CON_MODE } from '../../src/auth/contract.ts'
+import type { CryptoKey } from '../../src/auth/crypto-key.ts'
+import { BLANK_ADDR, type EntityAddrvec, withNonce } from '../../src/codec/type/entity-addr.ts'
+import { ENTITY_TYPE, type EntityName } from '../../src/codec/type/entity-name.ts'
+import { decodeMessage, encodeMessage, type Message } from '../../src/message/message.ts'
+import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
+import { Messenger } from '../../src/net/messenger.ts'
+
+export interface Identity {
+  readonly entityName: EntityName
+  readonly key: CryptoKey
+  readonly features: bigint
+  /** The number and addresses of a daemon. */
+  readonly daemon?: { readonly num: bigint; readonly addrs: EntityAddrvec } | undefined
+}
+
+export interface Reply {
+  readonly code: number
+  readonly text: string
+  readonly data: Buffer
+}
+
+/** The code of a request whose connection was closed, or that timed out. */
+export const NO_REPLY = -9999
+export const NOTHING: Buffer = Buffer.alloc(0)
+const TIMEOUT_MS = 30_000
+
+export class Session {
+  isClosed = false
+  private readonly messenger: Messenger
+  private readonly connection: ConnectionId
+  private tid = 0n
+  private readonly waiting = new Map<bigint, (reply: Reply) => void>()
+
+  constructor(monitor: EntityAddrvec, { entityName, key, features, daemon }: Identity) {
+    const credentials = {
+      entityName,
+      key,
+      globalId: 0n,
+      oldTicket: undefined,
+      wantedServices: ENTITY_TYPE.auth,
+    }
+    this.messenger = new Messenger({
+      entityType: entityName.type,
+      num: daemon?.num ?? -1n,
+      addrs: daemon?.addrs ?? [withNonce(BLANK_ADDR, randomBytes(4).readUInt32LE())],
+      featuresSupported: features,
+      featuresRequired: () => 0n,
+      clock: { awakeMs: () => performance.now(), now: Date.now },
+      random: { bytes: randomBytes },
+      log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
+      authClientFor: () => entityClient(credentials, [CON_MODE.crc], randomBytes(32)),
+      onEvent: (event) => this.onEvent(event),
+    })
+    this.connection = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: monitor, lossy: true })
+  }
+
+  send(message: Message): void {
+    this.messenger.send(this.connection, encodeMessage(message, { tid: ++this.tid }))
+  }
+
+  /** Sends a command or a pool operation. */
+  ask(message: Message): Promise<Reply> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => resolve({ code: NO_REPLY, text: 'timeout', data: NOTHING }), TIMEOUT_MS)
+      this.send(message)
+      const { tid } = this
+      this.waiting.set(tid, (reply) => {
+        clearTimeout(timer)
+        this.waiting.delete(tid)
+        resolve(reply)
+      })
+    })
+  }
+
+  async close(): Promise<void> {
+    await this.messenger.shutdown()()
+  }
+
+  private onEvent(event: NetEvent): void {
+    if (event._tag === 'ConnectionClosed') {
+      this.isClosed = true
+      for (const finish of this.waiting.values())
+        finish({ code: NO_REPLY, text: event.reason, data: NOTHING })
+    }
+    if (event._tag !== 'MessageReceived') return
+    const finish = this.waiting.get(event.message.tid)
+    if (finish === undefined) return
+    const decoded = decodeMessage(event.message)
+    if (E.isLeft(decoded)) throw new Error(`a message of type ${event.message.type} cannot be decoded`)
+    const m = decoded.right
+    if (m._tag === 'MMonCommandAck') finish({ code: m.result, text: m.text, data: m.data })
+    if (m._tag === 'MPoolOpReply') finish({ code: m.code, text: '', data: m.response ?? NOTHING })
+  }
+}

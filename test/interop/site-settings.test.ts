@@ -1,0 +1,65 @@
+/** Configurations of existing clusters that a monitor meets when it replaces one of Ceph's. */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { rmSync } from 'node:fs'
+import { networkInterfaces } from 'node:os'
+import { join } from 'node:path'
+import { known } from '../../src/base/assert.ts'
+import { cephReleases, runProgram, systemPrograms } from './ceph-release.ts'
+import { firstPort } from './ports.ts'
+import { makeQuorum, monmapMaker, type QuorumCluster, startQuorum } from './quorum-cluster.ts'
+
+const port = firstPort(import.meta.filename)
+const releases = cephReleases()
+const newest = known(releases.at(-1), 'a release of Ceph')
+
+describe('a monitor in an existing configuration', () => {
+  let cluster: QuorumCluster
+  afterEach(() => cluster.stop())
+
+  const ceph = (...args: string[]): string =>
+    runProgram(newest.programs, 'ceph', ['-c', cluster.conf, '--connect-timeout', '30', ...args])
+
+  const hasIpv6 = Object.values(networkInterfaces())
+    .flat()
+    .some((each) => each?.address === '::1')
+  const second = hasIpv6 ? '[::1]' : '127.0.0.2'
+
+  it(`listens on 127.0.0.1 and ${second}, with both protocols`, () => {
+    cluster = makeQuorum(port, ['ours'], ['ms bind ipv6 = true'], [], 'both')
+    const addrs = ['127.0.0.1', second].flatMap((ip) => [`v2:${ip}:${port}`, `v1:${ip}:${port + 5}`])
+    const monmap = join(cluster.folder, 'monmap')
+    runProgram(systemPrograms, 'monmaptool', ['--rm', 'a', monmap])
+    runProgram(systemPrograms, 'monmaptool', ['--addv', 'a', `[${addrs.join()}]`, monmap])
+    rmSync(cluster.dataFolder('a'), { recursive: true })
+    const [program, args] = cluster.program('a')
+    runProgram(systemPrograms, program, [...args, '--mkfs', '--monmap', monmap])
+    cluster.start('a')
+    for (const addr of addrs) assert.match(ceph('-m', addr, 'mon', 'stat'), /quorum 0 a/)
+  })
+
+  it('serves clients with ms_crc_data and ms_crc_header off', () => {
+    cluster = startQuorum(port, ['ours'], ['ms crc data = false', 'ms crc header = false'], 'both')
+    for (const addr of [`v2:127.0.0.1:${port}`, `v1:127.0.0.1:${port + 5}`])
+      assert.match(ceph('-m', addr, 'mon', 'stat'), /quorum 0 a/)
+  })
+
+  for (const release of releases.filter(({ version }) => version.startsWith('20.')))
+    it(`refuses a data directory of ${release.version} with NVMe-oF gateways, and loses none`, () => {
+      cluster = startQuorum(
+        port,
+        [release.programs],
+        ['paxos propose interval = 0'],
+        'v2',
+        monmapMaker(release),
+      )
+      ceph('nvme-gw', 'create', 'one', 'pool', 'group')
+      cluster.kill('a')
+      const [program, args] = cluster.program('a', 'ours')
+      const refused = spawnSync(program, [...args, '-d'], { encoding: 'utf8', timeout: 30_000 })
+      assert.equal(refused.status, 1)
+      assert.match(refused.stderr, /the cluster has NVMe-oF gateways/)
+      cluster.start('a')
+      assert.match(ceph('nvme-gw', 'show', 'pool', 'group'), /"gw-id": "one"/)
+    })
+})

@@ -5,6 +5,13 @@ import type { Kv, StoreError } from '../store/kv.ts'
 import type { OpenOptions } from '../store/rocks-db.ts'
 import { openRocksKv } from '../store/rocks-kv.ts'
 import { rocksdbLibrary } from './rocksdb.ts'
+import { BY_NAME } from './rocksdb-file.ts'
+
+/** Ceph that is built with RocksDB 9 writes tables of format 6. */
+const withRemedy = (error: StoreError): StoreError =>
+  error._tag === 'StoreFailed' && error.cause.message.includes('unsupported format_version')
+    ? { ...error, cause: new Error(`${error.cause.message} If a newer RocksDB wrote it, name such a library: ${BY_NAME}`) }
+    : error
 
 /** Errors: those of openRocksKv; when there is no library, StoreFailed with the reason. */
 export const openKv = (path: string, options: OpenOptions): TE.TaskEither<StoreError, Kv> =>
@@ -12,4 +19,5 @@ export const openKv = (path: string, options: OpenOptions): TE.TaskEither<StoreE
     rocksdbLibrary,
     TE.mapLeft((cause): StoreError => ({ _tag: 'StoreFailed', path, cause })),
     TE.flatMap((library) => openRocksKv(library, path, options)),
+    TE.mapLeft(withRemedy),
   )

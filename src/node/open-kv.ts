@@ -10,7 +10,12 @@ import { BY_NAME } from './rocksdb-file.ts'
 /** Ceph that is built with RocksDB 9 writes tables of format 6. */
 const withRemedy = (error: StoreError): StoreError =>
   error._tag === 'StoreFailed' && error.cause.message.includes('unsupported format_version')
-    ? { ...error, cause: new Error(`${error.cause.message} If a newer RocksDB wrote it, name such a library: ${BY_NAME}`) }
+    ? {
+        ...error,
+        cause: new Error(
+          `${error.cause.message} If a newer RocksDB wrote it, name such a library: ${BY_NAME}`,
+        ),
+      }
     : error
 
 /** Errors: those of openRocksKv; when there is no library, StoreFailed with the reason. */

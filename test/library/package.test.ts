@@ -152,6 +152,7 @@ describe('the package', function () {
     assert.deepEqual(names, [
       '.github',
       'LICENSE',
+      'NOTICE',
       'README.md',
       'SECURITY.md',
       'bin',

@@ -75,7 +75,7 @@ const scripts = await build({
   outExtension: { '.js': '.cjs' },
   format: 'cjs',
   define: { 'import.meta.dirname': '__dirname', 'import.meta.url': 'PROGRAM_URL' },
-  banner: { js: "const PROGRAM_URL = require('node:url').pathToFileURL(__filename).href;" },
+  banner: { js: "'use strict'; const PROGRAM_URL = require('node:url').pathToFileURL(__filename).href;" },
 })
 // Source maps keep the text of this project's code. That of packages and tables would be an eighth of the package.
 for (const path of [parts, scripts].flatMap(({ metafile }) => Object.keys(metafile.outputs))) {

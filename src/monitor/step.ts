@@ -19,6 +19,7 @@ import type { Peer } from '../net/contract.ts'
 import type { Request } from '../service/contract.ts'
 import { markingMiss } from '../store/unread.ts'
 import { backupEnded } from './backup/backup.ts'
+import { isLockedByClient } from './commit/conflict.ts'
 import { packed } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
 import { isWriteable, maybePropose, proposeTimeout } from './commit/proposal.ts'
@@ -127,7 +128,7 @@ const settle = (turn: Whole, mayWake: boolean): void => {
 }
 
 const wake = (turn: Whole): void => {
-  const { phase, paxos } = turn.state
+  const { phase, paxos, locks } = turn.state
   const isInQuorum = phase === 'leader' || phase === 'peon'
   if (!isInQuorum || !(turn.mayWakeWaiters() || turn.state.wakingCount > 0)) return
   const writeable = isWriteable(turn)
@@ -140,7 +141,9 @@ const wake = (turn: Whole): void => {
       case 'Writeable':
         return writeable
       case 'Unblocked':
-        return writeable && !turn.state.locks.blocked.has(until.service)
+        return writeable && turn.state.lateTick !== 'next' && !locks.blocked.has(until.service)
+      case 'Unlocked':
+        return writeable && !isLockedByClient(locks, until.service)
       case 'Committed':
         return writeable && paxos.stored.lastCommitted > until.version
       case 'OsdmapFree':

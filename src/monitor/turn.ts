@@ -29,7 +29,7 @@ interface TurnMark {
 }
 
 /** The parts of the state that the conditions of waiters depend on. */
-const WAITED_FOR = ['phase', 'paxos', 'lease', 'proposal', 'pendings', 'services'] as const
+const WAITED_FOR = ['phase', 'paxos', 'lease', 'proposal', 'pendings', 'services', 'lateTick'] as const
 
 /**
  * What one step does when there is much to do, in units of about 50 µs; the rest follows in later steps, so that the monitor

@@ -98,6 +98,9 @@ export const outcomeLines = ({ before, after, effects }: ReplayedStep): readonly
   return [
     ...factLines(after).filter((line) => !earlier.includes(line)),
     ...effects.flatMap((effect) => effectLines(effect, after)),
+    ...[...after.prepared.values()]
+      .filter(({ id }) => before?.prepared.has(id) !== true)
+      .map(({ code, text }) => `reply after the commit: result=${code} text=${text}`),
   ].map((line) => oneLine(line, LINE_CHARS_MAX))
 }
 

@@ -9,6 +9,7 @@ import { SHARING } from '../../src/service/sharing.ts'
 import type { SimulatedClient } from '../monitor/simulated-client.ts'
 import { adminPeer } from '../monitor/simulated-peer.ts'
 import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
+import { bootOf, sessionOf } from '../service/osdmap/osds.ts'
 import { violationIn } from './history.ts'
 import { execute, singleMonitor } from './single-monitor.ts'
 import { type Fields, OPTIONS } from './workload.ts'
@@ -106,6 +107,20 @@ describe('writes that arrive together', function () {
       [...SHARING.keys()].filter((prefix) => !prefixes.includes(prefix)),
       [],
     )
+  })
+})
+
+describe('an OSD that boots while a command waits for its proposal', () => {
+  it('stays down after osd set noup', () => {
+    const quorum = formed({ monclave_propose_when_idle: 'false', paxos_min_wait: '0.5' }, 1)
+    quorum.ask(0, { prefix: 'osd create' })
+    quorum.wait(5000)
+    send(quorum, 0, { prefix: 'osd set', key: 'noup' })
+    quorum.wait(20)
+    const { peerType: type, num, identity, addrs } = sessionOf(0)
+    quorum.client(0, { type, num, identity, addrs }).send(bootOf(0))
+    quorum.wait(5000)
+    assert.match(quorum.ask(0, { prefix: 'osd dump' }).data, /^osd.0 down/m)
   })
 })
 

@@ -200,6 +200,18 @@ describe('a long input', () => {
       assert.equal(quorum.ask(1, { prefix: 'auth get-key', entity }).code, 0)
   })
 
+  it('is refused with its limit when it is too large for one commit', () => {
+    const quorum = started()
+    const file = (body: string): string =>
+      Array.from({ length: 20_001 }, (_, i) => `[osd.${i}]\n${body}\n`).join('')
+    const replies = [
+      give(quorum, IMPORT, file(KEYRING.split('\n', 3).slice(1).join('\n'))),
+      give(quorum, ASSIMILATE, file('osd_max_backfills = 2')),
+    ]
+    for (const { result, text } of replies)
+      assert.match(`${result} ${text}`, /^-7 the input has 20001 .* limit is 20000/)
+  })
+
   it('changes nothing when its last line is wrong', () => {
     const quorum = started()
     const { size } = secretsOf(quorum)

@@ -75,8 +75,8 @@ describe('a recording', function () {
   it('shows what an option would have changed, and that step by itself', () => {
     const { code, out } = replay('run', '--option', 'mon max pool pg num = 32')
     assert.equal(code, 1, out)
-    const [, step = ''] = /^ {2}step (\d+), .*\n {4}differs in its state/m.exec(out) ?? []
-    assert.match(out, /^ {4}\+ to .*(?:result=-34|MRoute)/m)
+    const [, step = ''] = /^ {2}step (\d+), .*\n {4}differs in its /m.exec(out) ?? []
+    assert.match(out, /^ {4}\+ reply after the commit: result=-34/m)
     assert.match(out, /page\.html#\d+: the last event of mon\.a/)
     const shown = replay('run', '--show', `a:${step}`)
     assert.match(shown.out, new RegExp(`^step ${step}, .*\\n(?: {2}.*\\n)+$`))

@@ -7,6 +7,8 @@ import { known } from '../../src/base/assert.ts'
 import { monMapBytes } from '../../src/map/mon-map/mon-map.ts'
 import { contextOf } from '../../src/monitor/context.ts'
 import { printLogText } from '../../src/monitor/effect.ts'
+import { electionScores } from '../../src/monitor/quorum/strategy.ts'
+import { MAY_NOT_LEAD } from '../../src/election/scores.ts'
 import { Turn } from '../../src/monitor/turn.ts'
 import { SERVICE_ORDER } from '../../src/service/contract.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
@@ -160,7 +162,7 @@ export class FaultRun {
       this.quorum.waitFor(() => this.quorum.leader()?.state.paxos.mode === 'leader.active', 20_000)
   }
 
-  /** Ends the faults within a random majority, and no others. Changes of the monmap that were waiting may need a larger one. */
+  /** Ends the faults within a random majority of which one may lead, and no others. A new monmap may need a larger one. */
   demandProgress(): void {
     const { quorum, random } = this
     const contract = known(this.contract, 'clients')
@@ -171,7 +173,12 @@ export class FaultRun {
     while (contract.writes < goal || contract.history.length < answered + LIVE.writes) {
       assert.ok(quorum.now < endMs, `Answered: no progress with the healthy majority ${core.join()}`)
       const outside = this.members.filter(({ index }) => !core.includes(index))
-      if (2 * outside.length >= this.members.length) core.push(random.pick(outside).index)
+      const mayLead = this.members.some(
+        ({ index, state: { monmap, tracker, rank } }) =>
+          core.includes(index) && electionScores(monmap, tracker)[rank] !== MAY_NOT_LEAD,
+      )
+      if (2 * outside.length >= this.members.length || (!mayLead && outside.length > 0))
+        core.push(random.pick(outside).index)
       quorum.heal(core)
       for (const mon of this.members.filter(({ index }) => core.includes(index))) {
         mon.writeMsMax = Math.min(mon.writeMsMax, SOUND_WRITE_MS)

@@ -27,8 +27,9 @@ export interface Locks {
 
 export const NO_LOCKS: Locks = { groups: new Map(), keys: new Map(), blocked: new Set() }
 
+/** Changed by a write that shares with none; changed only by daemons and ticks. */
 const NO_GROUP = 'none'
-const ANY_GROUP = 'any'
+const DAEMONS = 'daemons'
 
 /** Every handler reads these, through the options and the release. */
 const READ_BY_ALL: readonly ServiceName[] = ['monmap', 'config', 'kv']
@@ -45,12 +46,17 @@ export const withLocks = (
   let { groups } = locks
   for (const service of SERVICE_ORDER) {
     if (changed[service] === undefined || service === 'logm') continue
-    const ofDaemon = service === 'osdmap' ? (groups.get(service) ?? ANY_GROUP) : NO_GROUP
-    const group = by === 'daemon' ? ofDaemon : (by?.group ?? NO_GROUP)
+    const group = by === 'daemon' ? (groups.get(service) ?? DAEMONS) : (by?.group ?? NO_GROUP)
     if (groups.get(service) !== group) groups = withEntry(groups, service, group)
   }
   const key = by === 'daemon' ? undefined : keyOf(by)
   return { ...locks, groups, keys: key === undefined ? locks.keys : withEntry(locks.keys, key, true) }
+}
+
+/** Whether the messages of daemons to `service`, and ticks, wait for the next proposal. They too read the committed state. */
+export const isLockedByClient = ({ groups }: Locks, service: ServiceName): boolean => {
+  const group = groups.get(service) ?? DAEMONS
+  return service === 'osdmap' ? group === NO_GROUP : group !== DAEMONS
 }
 
 export const withBlocked = (locks: Locks, service: ServiceName): Locks => ({
@@ -72,12 +78,15 @@ export const unlessConflicting = <A>(
   { service, share, run }: Write<A>,
 ): A | undefined => {
   const locked = [...groups]
-    .filter(([, group]) => share === undefined || (group !== ANY_GROUP && group !== share.group))
+    .filter(
+      ([name, group]) =>
+        share === undefined || (group !== share.group && !(name === 'osdmap' && group === DAEMONS)),
+    )
     .map(([name]) => name)
   const key = keyOf(share)
   if (blocked.has(service) || locked.includes(service) || (key !== undefined && keys.has(key)))
     return undefined
-  if (READ_BY_ALL.some((name) => groups.get(name) === NO_GROUP)) return undefined
+  if (READ_BY_ALL.some((name) => [NO_GROUP, DAEMONS].includes(groups.get(name) ?? ''))) return undefined
   if (locked.length === 0) return run(context, pendings)
   const read = new Set<string | symbol>()
   const observed = <T extends object>(target: T): T =>

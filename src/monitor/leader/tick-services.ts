@@ -4,6 +4,7 @@ import { areVersionsDue, versionsNow } from '../../service/health/old-version.ts
 import { SERVICES } from '../../service/registry.ts'
 import { contextOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
+import { isLockedByClient } from '../commit/conflict.ts'
 import { isWriteable } from '../commit/proposal.ts'
 import { believedMoves } from '../quorum/move.ts'
 import { maybeTrim } from './trim.ts'
@@ -12,9 +13,12 @@ import { applyUpdate } from '../request/update.ts'
 /** How many OSDs a tick looks at in a unit of work; see WORK_MAX in turn.ts. */
 const OSDS_PER_WORK = 20
 
+const mayTick = (turn: Turn): boolean =>
+  isWriteable(turn) && !SERVICE_ORDER.some((service) => isLockedByClient(turn.state.locks, service))
+
 /** A busy leader nearly always has a proposal under way. Its tick waits until it is between two of them. */
 export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
-  if (!isWriteable(turn)) {
+  if (!mayTick(turn)) {
     if (turn.state.areServicesActive) turn.update({ lateTick: 'waits' })
     return
   }
@@ -51,7 +55,7 @@ const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void 
 export const catchUpServices = (turn: Turn<'commit' | 'request'>): void => {
   const { state } = turn
   const hasMoves = believedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false
-  if ((state.lateTick !== 'waits' && !hasMoves) || !state.areServicesActive || !isWriteable(turn)) return
+  if ((state.lateTick !== 'waits' && !hasMoves) || !state.areServicesActive || !mayTick(turn)) return
   if (state.lateTick === 'waits') {
     turn.update({ lateTick: 'next' })
     turn.emit({ _tag: 'StartTimer', timer: 'lateTick', ms: 0 })

@@ -22,7 +22,7 @@ import { ERRNO } from '../../service/errno.ts'
 import { answer, answered, failed } from '../../service/reply.ts'
 import { forwardToLeader } from './forward.ts'
 import { confirmationIn, noteNewerMap } from '../osds-ahead.ts'
-import { unlessConflicting, withBlocked } from '../commit/conflict.ts'
+import { isLockedByClient, unlessConflicting, withBlocked } from '../commit/conflict.ts'
 import { earlierOutcome, isDenial, isRemembered, isWrite } from './once.ts'
 import { awaitProposal, isWriteable, markDirty } from '../commit/proposal.ts'
 import { applyUpdate } from './update.ts'
@@ -151,9 +151,10 @@ const prepare = (
   query: QueryResult,
 ): void => {
   const { service } = readable
-  const { pendings, locks } = turn.state
-  if (pendings === undefined || !isWriteable(turn) || mustQueue(turn)) {
-    wait(turn, isWrite(request) ? { _tag: 'Unblocked', service } : { _tag: 'Writeable' }, request)
+  const { pendings, locks, lateTick } = turn.state
+  const mustWait = isWrite(request) ? lateTick === 'next' : isLockedByClient(locks, service)
+  if (pendings === undefined || !isWriteable(turn) || mustQueue(turn) || mustWait) {
+    wait(turn, { _tag: isWrite(request) ? 'Unblocked' : 'Unlocked', service }, request)
     return
   }
   const isBlocked = isWrite(request) && locks.blocked.has(service)

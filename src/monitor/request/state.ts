@@ -24,6 +24,8 @@ export type Condition =
   | { readonly _tag: 'Writeable' }
   /** The leader can write, and no write to this service conflicts with the open proposal. */
   | { readonly _tag: 'Unblocked'; readonly service: ServiceName }
+  /** The leader can write, and a daemon's message may change this service. */
+  | { readonly _tag: 'Unlocked'; readonly service: ServiceName }
   /** Paxos has committed more than this version, and the leader can write. */
   | { readonly _tag: 'Committed'; readonly version: bigint }
   /** The osdmap may change; see osds-ahead.ts. */

@@ -83,8 +83,9 @@ export const wait = (turn: Turn<'request'>, until: Condition, request: Request):
     return
   }
   if (!makeRoom(turn, request)) return
-  // A write that conflicts keeps its position, so that a client's later ones do not overtake it.
-  const position = until._tag === 'Unblocked' ? turn.woken?.get(request) : undefined
+  // A request that conflicts keeps its position, so that its sender's later ones do not overtake it.
+  const position =
+    until._tag === 'Unblocked' || until._tag === 'Unlocked' ? turn.woken?.get(request) : undefined
   const waiter = { until, request, sinceMs: turn.steadyMs }
   turn.update({ waiters: turn.state.waiters.with(waiter, turn.lastPosition, position) })
 }

@@ -64,6 +64,7 @@ const eventOf = (until: Condition, request: Request): string => {
       return `${until.service}:wait_for_readable`
     case 'Writeable':
     case 'Unblocked':
+    case 'Unlocked':
       return `${serviceOf(request)}:wait_for_writeable`
     case 'Committed':
       return `${serviceOf(request)}:wait_for_finished_proposal`

@@ -10,7 +10,7 @@ import type { KeyMap } from '../../../auth/entity-auth.ts'
 import { addEntity, entriesInOrder } from '../../../auth/key-server-data.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { LongInputs } from '../../long-input.ts'
+import { CHANGES_MAX, LongInputs, tooMany } from '../../long-input.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
 import { givenKeyring } from '../given-key.ts'
 import { remark } from '../keys.ts'
@@ -30,6 +30,7 @@ export const authImport = serviceCommand({
     if (input.length === 0) return refuse('auth import: no data supplied')
     return keyrings.read(input, givenKeyring(context, input), (keyring) => {
       if (E.isLeft(keyring)) return refuse(`error decoding keyring ${keyring.left}: Malformed input`)
+      if (keyring.right.size > CHANGES_MAX) return answered(request, tooMany(keyring.right.size, 'entities'))
       const entries = entriesInOrder(keyring.right)
       if (entries.some(({ auth }) => auth.caps.size === 0)) return refuse('auth import: no caps supplied')
       const imported = done(remark(context, 'imported keyring'))

@@ -13,7 +13,7 @@ import { parseOptionValue, printOptionValue } from '../../../config/option-value
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { LongInputs } from '../../long-input.ts'
+import { CHANGES_MAX, LongInputs, tooMany } from '../../long-input.ts'
 import { answered, failed, output } from '../../reply.ts'
 import { sectionNamed } from '../config-map.ts'
 import { findOption, hasFlag } from '../known-option.ts'
@@ -30,6 +30,7 @@ export const configAssimilateConf = serviceCommand({
     files.read(input, sectionsOf(context, input), (sections) => {
       if (E.isLeft(sections)) return answered(request, failed(ERRNO.EINVAL, sections.left))
       const { changes, rest } = assimilated(context, sections.right)
+      if (changes.size > CHANGES_MAX) return answered(request, tooMany(changes.size, 'new options'))
       return prepareChanges(context, pendings, request, changes, output(rest))
     }),
 })

@@ -34,7 +34,7 @@ const RULES: readonly (readonly [prefixes: readonly string[], Rule])[] = [
     ['config set', 'config rm'],
     // The options of monitors may change the result of any command.
     (field) =>
-      /^(osd|mds|mgr|client)(\.[^/]*)?$/.test(field('who'))
+      /^(osd|mds|mgr|client)(\.[^/]*|\/host:[^/]*)?$/.test(field('who'))
         ? { group: 'key', key: `${field('who')}/${field('name')}` }
         : undefined,
   ],
@@ -55,6 +55,8 @@ const RULES: readonly (readonly [prefixes: readonly string[], Rule])[] = [
     ['osd pool set'],
     (field) => (/^pgp?_num_actual$/.test(field('var')) ? { group: 'pg_num', key: field('pool') } : undefined),
   ],
+  [['osd pool rm', 'osd pool delete'], (field) => ({ group: 'old pool', key: field('pool') })],
+  [['osd pool mksnap'], (field) => ({ group: 'pool snapshot', key: `${field('pool')} ${field('snap')}` })],
   [['osd new', 'osd create'], () => ({ group: 'device' })],
   [['osd crush create-or-move'], (field) => ofOsd('device', field('id'))],
   [['osd crush set-device-class'], (field) => ofOsd('device', field('ids'))],

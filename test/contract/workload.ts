@@ -32,7 +32,7 @@ const hosts = ['h0', 'h1', 'new'].map((host) => [`host=${host}`, 'root=default']
 const uuid = [1, 2].map((n) => `00000000-0000-4000-8000-00000000000${n}`)
 const pgid = ['1.0', '1.1']
 const fs_name = 'f'
-const who = ['osd', 'osd.1', 'global']
+const who = ['osd', 'osd.1', 'osd/host:h', 'global']
 
 const POOLS: readonly Template[] = [
   ['osd pool create', { pool, pg_num: [1, 4, 8] }],
@@ -97,7 +97,7 @@ export const TOPICS = {
       ...POOLS,
       ['osd pool rename', { srcpool: pool, destpool: pool }],
       ['osd pool set', { pool, var: ['size', 'min_size', 'pgp_num_actual'], val: ['1', '2', '3'] }],
-      [['osd pool mksnap', 'osd pool rmsnap'], { pool, snap: 's' }],
+      [['osd pool mksnap', 'osd pool rmsnap'], { pool, snap: ['s', 't'] }],
       [['osd tier add', 'osd tier rm'], { pool, tierpool: pool }],
     ],
     reads: OSDMAP,

@@ -96,7 +96,6 @@ const isCramped = ({ flags }: Pool): boolean =>
 
 /**
  * An erasure-coded pool may have its own CRUSH rule. From release 20 on, the rule is removed with the last pool that uses it.
- * Pools that are removed in the same epoch still count as users of the rule.
  */
 const withoutRule = (
   context: Context,
@@ -106,7 +105,7 @@ const withoutRule = (
 ): OsdmapPending => {
   const { map } = context.committed.osdmap
   if (context.release < SINCE.ruleRemovedWithPool || type !== POOL_TYPE.erasure) return pending
-  const pools = [...map.pools, ...pending.inc.newPools]
+  const pools = [...map.pools, ...pending.inc.newPools].filter(([other]) => !pending.inc.oldPools.has(other))
   if (pools.some(([other, pool]) => other !== id && pool.crushRule === crushRule)) return pending
   const draft = new CrushDraft(nextCrush(map, pending))
   const rule = draft.rules.findIndex((one) => one?.ruleset === crushRule)

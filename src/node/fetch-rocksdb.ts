@@ -1,6 +1,6 @@
 /**
  * Fetches the RocksDB library from Maven Central, whose `rocksdbjni` has the official build for every platform. Of that
- * jar's 58 MB, only the file for this platform is kept, and only that file is downloaded if the server supports ranges: its
+ * jar's 68 MB, only the file for this platform is kept, and only that file is downloaded if the server supports ranges: its
  * position in the jar is as fixed as its hash.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs'
 import { cached, cacheFolders } from './cache-folder.ts'
 import type { Artifact, Part } from './download.ts'
 
-export const VERSION = '7.10.2'
+/** Tables of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md, 9.0.0. */
+export const VERSION = '8.11.4'
+/** What earlier versions of Monclave have downloaded. */
+const FORMER_VERSION = '7.10.2'
 export const JAR: Artifact = { group: 'org.rocksdb', name: 'rocksdbjni', version: VERSION }
 
 /** A file that is stored deflated in a jar; the hash is that of the inflated file. */
@@ -18,45 +21,45 @@ export const BY_NAME = 'MONCLAVE_ROCKSDB=FILE'
 export const FILES: Readonly<Record<string, JarFile>> = {
   'linux-x64': {
     name: 'librocksdbjni-linux64.so',
-    offset: 14_736_113,
-    length: 4_721_053,
-    sha256: 'bc0e7cf0904210fd9feff7780c51d4a572629e5b7ab5b134a62db7916d00947d',
+    offset: 16_015_171,
+    length: 5_097_654,
+    sha256: '017d24664871a22c544c6bc8f73a30befb61c94d5cbec546bdc47076b753e77f',
   },
   'linux-x64-musl': {
     name: 'librocksdbjni-linux64-musl.so',
-    offset: 10_032_652,
-    length: 4_703_391,
-    sha256: '1b18b396f25c8941f1fcd6623c78a39f6cd6f5267978dd629842313da4f3646c',
+    offset: 10_890_927,
+    length: 5_124_174,
+    sha256: '49938b51a1ea3f8b454e766f72a5109b193472213d51328da8baacec181db1b7',
   },
   'linux-arm64': {
     name: 'librocksdbjni-linux-aarch64.so',
-    offset: 36_798_616,
-    length: 4_649_454,
-    sha256: '613c4893fe616dbf9e663912cbddc9c5c95c1349bf9f73408ce3286aaae1bfa6',
+    offset: 39_827_770,
+    length: 4_991_106,
+    sha256: '42062500de675f7a7511abbe93e8e44b86eb5790bb567058611c621210753df8',
   },
   'linux-arm64-musl': {
     name: 'librocksdbjni-linux-aarch64-musl.so',
-    offset: 41_448_151,
-    length: 4_525_399,
-    sha256: 'f79030d9624f66ecc8b44925228f94bb47b39efd0af43ccced10a02198e3400f',
+    offset: 44_818_957,
+    length: 4_877_487,
+    sha256: '439eaca8fafd58bc07dc807c6746a26fb2a16b8a8a2e0bbf5ed014ec0493c980',
   },
   'darwin-x64': {
     name: 'librocksdbjni-osx-x86_64.jnilib',
-    offset: 22_675_702,
-    length: 3_690_668,
-    sha256: '1f4ba532258e3030aaac6e9e50bc6a09eb5a5ef2e450a41457d51af3f2b55906',
+    offset: 24_577_257,
+    length: 4_013_949,
+    sha256: '76b199fb8872cbd51525131bffdf2e0ef4baa755c337683ac6ae7cba2af7865b',
   },
   'darwin-arm64': {
     name: 'librocksdbjni-osx-arm64.jnilib',
-    offset: 19_457_242,
-    length: 3_218_383,
-    sha256: '0e0a1f66f7c675cf24e5819e727cbb68a2e2c109777b5dcd0fff375ad79cb98e',
+    offset: 21_112_901,
+    length: 3_464_279,
+    sha256: '1df88f521423e7d8924632079bdb22c9fb127e1589c2402e011b140c5290bbb9',
   },
   'win32-x64': {
     name: 'librocksdbjni-win64.dll',
-    offset: 55_292_894,
-    length: 3_041_624,
-    sha256: '0676d832b6fb9cc5ff4948d8f35252889f059b8aa5dc12b3391050bc724d312d',
+    offset: 65_129_703,
+    length: 3_336_130,
+    sha256: 'd47441b173ae118eea167d806e705798ac04e41fcc2053276999fb385acd4382',
   },
 }
 
@@ -66,6 +69,10 @@ export const hasRocksdb = (): boolean => {
   const isNamed = (process.env['MONCLAVE_ROCKSDB'] ?? '') !== ''
   return isNamed || (file !== undefined && cached(cacheFolders('rocksdb'), keptNameOf(file)) !== undefined)
 }
+
+/** The path of the former library, if it is in the cache. */
+export const formerLibrary = ({ name }: JarFile): string | undefined =>
+  cached(cacheFolders('rocksdb'), `${FORMER_VERSION}-${name}`)
 
 /** The file's name in the cache. */
 export const keptNameOf = ({ name }: JarFile): string => `${VERSION}-${name}`

@@ -7,14 +7,14 @@
  * dependency instead: `rocksdb-native` is the only one whose files export RocksDB's C interface, and it has a release 10 for
  * all platforms, in 60 MB.
  *
- * The system's own library is used only when it is named. A version after 7 may write files that Ceph cannot read, and
+ * The system's own library is used only when it is named. A later version may write files that Ceph cannot read, and
  * Debian's 7.8 is built with assertions, one of which aborts the process when the disk is full.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import { loadRocksdb, type RocksdbLibrary } from '../store/rocksdb-library.ts'
 import { cached, cacheFolders } from './cache-folder.ts'
-import { BY_NAME, FILES, keptNameOf, platformName, type JarFile } from './rocksdb-file.ts'
+import { BY_NAME, FILES, formerLibrary, type JarFile, keptNameOf, platformName } from './rocksdb-file.ts'
 
 type Fetch = (file: JarFile) => Promise<E.Either<Error, string>>
 
@@ -39,6 +39,9 @@ export const rocksdbFrom =
 
 /** The library of a program or a monitor; another process fetches it if necessary. */
 export const rocksdbLibrary = rocksdbFrom(async (file) => {
+  // An upgraded monitor must start without network access. `monclave fetch` gets the current version.
+  const former = formerLibrary(file)
+  if (former !== undefined && E.isRight(loadRocksdb(former))) return E.right(former)
   // Loaded only when needed: otherwise every start would wait for it.
   const { fetchElsewhere } = await import('./fetch-elsewhere.ts')
   return fetchElsewhere(file)

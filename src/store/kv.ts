@@ -61,8 +61,14 @@ export const describeStoreError = (error: StoreError): string => {
     case 'StoreLocked':
       return `the store at '${error.path}' is in use by another process`
     case 'StoreFailed':
-      return `the store at '${error.path}' failed: ${error.cause.message}`
+      return (
+        `the store at '${error.path}' failed: ${error.cause.message}` +
+        (/format.version/.test(error.cause.message) ? NEWER_FORMAT : '')
+      )
     case 'StoreClosed':
       return `the store at '${error.path}' is closed`
   }
 }
+
+const NEWER_FORMAT =
+  "; a newer RocksDB may have written it: run 'monclave fetch', or set MONCLAVE_ROCKSDB=FILE"

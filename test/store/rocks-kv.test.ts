@@ -34,6 +34,19 @@ describe('rocks-kv', () => {
   kvContract(() => open(folder()))
   viewContract(() => open(folder()))
 
+  it('reads a store of RocksDB 9.11.2, whose table has format_version 6', async () => {
+    const path = folder()
+    mkdirSync(path)
+    assert.equal(spawnSync('tar', ['xzf', 'test/fixture/rocksdb-9.tar.gz', '-C', path]).status, 0)
+    const kv = await open(path, false)
+    const store = StoreView.over(kv.disk)
+    assert.deepEqual(
+      ['table', 'log'].map((key) => store.get('p', key)?.toString()),
+      ['1', '2'],
+    )
+    await right(kv.close)
+  })
+
   it('has the committed entries after it is closed and opened again', async () => {
     const path = folder()
     const first = await open(path)

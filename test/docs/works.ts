@@ -49,6 +49,11 @@ const works = (): readonly Work[] => [
     shownBy: ['test/interop/cephx.test.ts', 'test/interop/releases.test.ts', 'test/interop/legacy.test.ts'],
   },
   {
+    part: 'kernel clients',
+    works: 'rbd and CephFS of Linux 6.1, with `ms_mode` legacy, crc and secure',
+    shownBy: ['test/interop/kernel.test.ts'],
+  },
+  {
     part: 'commands',
     works:
       `all ${commandCount(RELEASE.pacific)} of 16.2.15, all ${commandCount(RELEASE.tentacle)} of 20.2.4, ` +

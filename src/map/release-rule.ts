@@ -69,6 +69,10 @@ export const SINCE = {
   flatConfigDump: RELEASE.reef,
 
   // Squid
+  /** `node ls` omits destroyed OSDs. */
+  nodesWithoutDestroyed: RELEASE.squid,
+  /** Degraded objects do not change STORED and MAX AVAIL in `df`. */
+  unscaledPoolUsage: RELEASE.squid,
   /** `fs rename` needs a file system that is offline and refuses clients. */
   offlineFsRename: RELEASE.squid,
   /** New file systems have further incompatible features. */

@@ -39,5 +39,6 @@ export const mismatches = (ours: unknown, real: unknown, path = ''): readonly Mi
   for (const key of Object.keys(ours))
     if (ours[key] !== real[key] && !(key in real && VOLATILE_FIELD.test(key)))
       found.push(...mismatches(ours[key], real[key], Array.isArray(ours) ? `${path}[]` : `${path}.${key}`))
-  return found
+  // Its fields make sense only together.
+  return found.length > 0 && path.endsWith('.read_balance') ? [{ path, ours, real }] : found
 }

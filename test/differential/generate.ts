@@ -13,8 +13,8 @@ const LEFT_OUT = [
   /^(log|report|features|time-sync-status|quorum_status|status|tell|node ls|mon (metadata|scrub|stat)|config (ls|help|generate-minimal-conf))\b/,
   // They change who is in the quorum or may log in, which other tests cover.
   /^(mon (add|rm|remove|set|set_location|feature set|enable-msgr2)|auth wipe)\b/,
-  // Intended differences: service/nvmeofgw/service.ts, and the first version of service/config/first-options.ts.
-  /^(nvme-gw|config (log|reset))\b/,
+  // Intended differences: see service/nvmeofgw/service.ts, config/first-options.ts and mdsmap/command/mds-rmfailed.ts.
+  /^(nvme-gw|mds rmfailed|config (log|reset))\b/,
 ]
 
 const WEIGHTS: readonly (readonly [RegExp, number])[] = [
@@ -81,7 +81,8 @@ const poolOp = (dice: Dice, model: Model): Step => {
   return { prefix: 'pool-op', op, pool, name, snap: dice.pick([1, 2, 3, 9]) }
 }
 
-export const generator = (release: number, seed: number): ((model: Model) => Step) => {
+/** `mayBoot`: false in stretch mode, where a monitor disconnects the OSDs of other sites. */
+export const generator = (release: number, seed: number, mayBoot = true): ((model: Model) => Step) => {
   const dice = diceOf(seed)
   const commands = commandsOf(release).flatMap((entry) => {
     const weight = WEIGHTS.find(([pattern]) => pattern.test(entry.prefix))?.[1] ?? (entry.isWrite ? 2 : 1)
@@ -89,7 +90,7 @@ export const generator = (release: number, seed: number): ((model: Model) => Ste
   })
   return (model) => {
     const down = model.osdmap.osds.filter(({ up }) => up === 0)
-    if (down.length > 0 && dice.chance(1)) return { prefix: 'boot', id: dice.pick(down).osd }
+    if (mayBoot && down.length > 0 && dice.chance(1)) return { prefix: 'boot', id: dice.pick(down).osd }
     if (dice.chance(3)) return { prefix: 'beacon', id: dice.pick([0, 1, 2]) }
     const step = dice.chance(3) ? poolOp(dice, model) : commandStep(dice.pick(commands), dice, model)
     return dice.chance(10) ? { ...step, as: dice.pick(Object.keys(CLIENTS)) } : step

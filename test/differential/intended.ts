@@ -7,6 +7,7 @@ export interface Intended {
 
 /** Matched with `prefix: text step` of our refusal. Ceph does not get the command, so that the clusters stay equal. */
 export const REFUSALS: readonly Intended[] = [
+  { file: 'service/mdsmap/command/fs-new.ts', pattern: /^fs new: file system ID 0 / },
   { file: 'service/mdsmap/command/mds-set-state.ts', pattern: /^mds set_state: (?!access)/ },
   { file: 'service/osdmap/osd/command/osd-in.ts', pattern: /^(osd in|fs compat): access denied/ },
   { file: 'service/mgr/command/set.ts', pattern: /^mgr set: .* is not true or false/ },
@@ -26,20 +27,38 @@ export const REFUSALS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
+  { file: 'service/mdsmap/fs-command.ts', pattern: /^mds (stat|last-seen|\w+: code -1,).*"client.fs"/ },
+  { file: 'service/mdsmap/command/fs-reset.ts', pattern: /^after fs reset: fs dump \S*\.compat\./ },
+  {
+    file: 'service/osdmap/crush/command/crush-weight-set-create.ts',
+    pattern: /no reply from Ceph: .*weight_set_positions > 0/,
+  },
+  {
+    file: 'service/mdsmap/fs-command.ts',
+    pattern:
+      /^fs [^:]*: code (-2|0), Ceph -1: ours "(File ?system .*(not found|does not exist)|filesystem .* does not exist).*"client.fs"/,
+  },
+  { file: 'map/osd-map/read-balance.ts', pattern: /read_balance: .*, Ceph .*PG OSD legs/ },
+  {
+    file: 'service/osdmap/tier/tier-propagation.ts',
+    pattern: /^after (?!fs|osd tier|osd pool (app|create))[^:]*: osd dump .pools...application_metadata/,
+  },
+  {
+    file: 'service/auth/fs-caps.ts',
+    pattern:
+      /^fs authorize: code 0, Ceph -22: ours "updated|^after fs authorize: .*\.caps\.mds: .*Ceph nothing/,
+  },
   {
     file: 'map/crush/weight-set.ts',
     pattern: /^after osd (?!crush (weight-set|swap))[^:]*: osd crush dump .choose_args/,
   },
   {
     file: 'service/osdmap/health-down.ts',
-    pattern: /checks.OSD_\w+_DOWN[^:]*message: ours ("[^"]*)\(\d+ osds\)[^"]*", Ceph \1\(/,
+    pattern: /checks.OSD_\w+_DOWN.*inverted hierarchy/,
   },
   { file: 'service/osdmap/health-down.ts', pattern: /no reply from Ceph: .*num_down_in_osds/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.(osd|mon): .*/ },
-  {
-    file: 'service/osdmap/crush/command/crush-weight-set-create.ts',
-    pattern: /no reply from Ceph: CrushWrapper::adjust_item_weight_in_bucket/,
-  },
+
   { file: 'map/crush/swap.ts', pattern: /^after osd crush swap-bucket: osd crush dump .choose_args/ },
   {
     file: 'map/crush/remove.ts',

@@ -56,6 +56,11 @@ const outputDifferences = (what: string, ours: unknown, real: unknown): readonly
 /** Output that is computed from the maps, and does not influence later steps. */
 const isDerived = ({ kind }: Difference): boolean => /: health \.|read_balance/.test(kind)
 
+const isInverted = ({ buckets }: CrushDump): boolean =>
+  buckets.some(({ items, type_id: type }) =>
+    buckets.some((child) => child.type_id >= type && items.some(({ id }) => id === child.id)),
+  )
+
 export class Pair {
   /** The steps so far that may have changed something. */
   readonly writes: Step[] = []
@@ -128,7 +133,9 @@ export class Pair {
     const isWrite = !this.reads.has(step.prefix) && (code >= 0 || real.code >= 0)
     if (isWrite) this.writes.push(step)
     const state = isWrite && !isLost ? await this.compareState(step) : []
-    const all = [...this.compareReplies(step, ours, real), ...state]
+    const all = [...this.compareReplies(step, ours, real), ...state].map((each) =>
+      isInverted(this.model.crush) ? { ...each, detail: `${each.detail}, in an inverted hierarchy` } : each,
+    )
     const isEqual = state.every(isDerived) || (await this.realign(step, state))
     return {
       code,

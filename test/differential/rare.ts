@@ -46,12 +46,15 @@ const FILE_SYSTEMS: readonly Step[] = [
   { prefix: 'auth add', entity: 'client.u2', caps: ['mds', 'allow r fsname=f0 path=/a root_squash uid=1'] },
   { prefix: 'auth get-or-create-pending', entity: 'client.u0' },
   { prefix: 'fs rename', fs_name: 'f0', new_fs_name: 'f1', ...SURE },
+  ...[1, 2].map((id) => ({ prefix: 'beacon', id })),
+  { prefix: 'fs new', fs_name: 'f2', metadata: 'p4', data: 'p4', set: ['set', 'max_mds', '2'] },
 ]
 
 const ERASURE: readonly Step[] = [
   ...[
     'stripe_unit=4K',
     'stripe_unit=6K',
+    'crush-num-failure-domains=4',
     'plugin=jerasure technique=blaum_roth',
     'plugin=isa technique=cauchy',
   ].flatMap((more, i) => [
@@ -80,18 +83,38 @@ const ERASURE: readonly Step[] = [
 
 const OTHERS: readonly Step[] = [
   { prefix: 'config rm', who: 'osd.0', name: 'osd_max_backfills', as: 'client.as-osd' },
+  ...['base', 'cache'].map((pool) => ({ prefix: 'osd pool create', pool, pg_num: 1 })),
+  { prefix: 'osd tier add', pool: 'base', tierpool: 'cache' },
+  ...['min_read_recency_for_promote', 'cache_min_flush_age'].map((name) => poolSet('cache', name, '-1')),
   { prefix: 'mgr set', var: 'down', val: 'yes' },
   { prefix: 'osd set-require-min-compat-client', version: 'reef', ...SURE },
   ...[0, 1, 2].flatMap((id) =>
     ['1.0', '1.1', '1.2'].map((pgid) => ({ prefix: 'osd pg-upmap-primary', pgid, id })),
   ),
   { prefix: 'osd out', ids: ['1', '2'] },
-  { prefix: 'osd down', ids: ['2'] },
+  { prefix: 'osd down', ids: ['2', '3'] },
+  ...[0, 4, 5].flatMap((id) =>
+    [0, 1, 2, 3].map((seed) => ({ prefix: 'osd primary-temp', pgid: `2.${seed}`, id })),
+  ),
+  { prefix: 'osd crush class create', class: 'ssd' },
+  { prefix: 'osd pool rm', pool: 'e1', pool2: 'e1', yes_i_really_really_mean_it: true },
+  { prefix: 'osd crush rule create-erasure', name: 'r1' },
+  { prefix: 'osd crush class create', class: 'hdd' },
+  { prefix: 'osd crush rule rm', name: 'r1' },
+  { prefix: 'osd destroy-actual', id: 2, ...SURE },
+  { prefix: 'node ls', type: 'osd' },
+  { prefix: 'osd erasure-code-profile rm', name: 'default' },
+  { prefix: 'osd crush rule create-erasure', name: 'r0' },
   { prefix: 'osd count-metadata', property: 'osd_objectstore' },
   ...['argonaut', 'optimal'].map((profile) => ({ prefix: 'osd crush tunables', profile })),
 ]
 
 export const rareSteps = (release: number): readonly Step[] => {
-  const offered = new Set(['pool-op', 'beacon', ...commandsOf(release).map(({ prefix }) => prefix)])
+  const offered = new Set([
+    'pool-op',
+    'beacon',
+    'node ls',
+    ...commandsOf(release).map(({ prefix }) => prefix),
+  ])
   return [...SNAPSHOTS, ...FILE_SYSTEMS, ...ERASURE, ...OTHERS].filter(({ prefix }) => offered.has(prefix))
 }

@@ -55,7 +55,7 @@ export const runSeed = (
   onStep?: Listener,
 ): Promise<readonly Finding[]> => {
   const first = [...OSD_STEPS, ...(setting.isStretched ? STRETCH_STEPS : [])]
-  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed)
+  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed, !setting.isStretched)
   return run(
     setting,
     (index, model) => (index < length ? (first[index] ?? generate(model)) : undefined),

@@ -1,7 +1,7 @@
 /** One of the two clusters that are compared: its monitors, and the sessions through which steps reach them. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type CryptoKey, parseCryptoKey } from '../../src/auth/crypto-key.ts'
@@ -72,12 +72,17 @@ export class Side {
   private readonly adminKey: CryptoKey
   private readonly sessions = new Map<string, Session>()
   private serial = 0
+  /** Ceph's monitor removes its file when it aborts, and may hang afterwards. */
+  private readonly pidFiles: readonly (readonly [path: string, content: Buffer])[]
 
   constructor(port: number, ceph: CephRelease, monitors: readonly MonitorProgram[], settings = SETTINGS) {
     this.port = port
     this.release = Number.parseInt(ceph.version, 10)
     const release = `monclave release = ${releaseName(this.release)}`
     this.cluster = startQuorum(port, monitors, [...settings, release], 'v2', monmapMaker(ceph))
+    this.pidFiles = this.cluster.names
+      .map((name) => join(this.cluster.folder, `mon.${name}.pid`))
+      .map((path) => [path, readFileSync(path)])
     this.fsid = known(/fsid = (.*)/.exec(readFileSync(this.cluster.conf, 'utf8'))?.[1], 'an fsid')
     const keyring = parseKeyring(readFileSync(join(this.cluster.folder, 'keyring')))
     assert.ok(E.isRight(keyring))
@@ -135,6 +140,7 @@ export class Side {
 
   async stop(): Promise<void> {
     await Promise.all([...this.sessions.values()].map((session) => session.close()))
+    for (const [path, content] of this.pidFiles) writeFileSync(path, content)
     this.cluster.stop()
   }
 

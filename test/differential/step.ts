@@ -53,7 +53,12 @@ export interface OsdDump {
 }
 
 export interface CrushDump {
-  readonly buckets: readonly { readonly name: string; readonly type_name: string }[]
+  readonly buckets: readonly {
+    readonly id: number
+    readonly name: string
+    readonly type_id: number
+    readonly items: readonly { readonly id: number }[]
+  }[]
   readonly rules: readonly { readonly rule_name: string }[]
 }
 

@@ -154,6 +154,8 @@ const SOURCES: readonly (readonly [RegExp, Source])[] = [
     (d) => (VARIABLES.find(([name]) => name.test(String(d.args['var'])))?.[1] ?? count)(d),
   ],
   [/pool create:pool$|:destpool/, newPool],
+  // Positional sets can corrupt the heap of Ceph's monitor.
+  [/weight-set create:mode/, words('flat')],
   [/:pool2/, (d) => d.args['pool'] ?? ''],
   [/^fs new:(metadata|data)$|add_data_pool:pool/, unusedPool],
   [/tier (rm|remove|set-).*:pool$/, basePool],

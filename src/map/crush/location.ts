@@ -65,7 +65,7 @@ const printPath = (map: CrushMap, bucket: CrushBucket): string => {
 
 /** Type → name of the buckets above `id`, by type name. */
 export const locationMap = (map: CrushMap, id: number): ReadonlyMap<string, string> =>
-  new Map([...locationOf(map, id)].sort(([a], [b]) => byBytes(a, b)))
+  new Map([...locationOf(map, id)].reverse().sort(([a], [b]) => byBytes(a, b)))
 
 /** The name of the bucket of type `typeName` above `id`; of the highest one if there are several. */
 export const ancestorName = (map: CrushMap, id: number, typeName: string): string | undefined => {

@@ -31,7 +31,8 @@ export const daemonNamed = (map: FsMap, name: string): MdsInfo | undefined =>
 
 /** Whether a daemon that knows more formats may join: only when no other daemon has to read them. */
 const isUpgradeable = ({ mdsMap }: Filesystem): boolean =>
-  mdsMap.in.size <= (hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) ? 0 : 1)
+  // Differs (accepts): in every release, a newer MDS may join a file system whose ranks are all down; Ceph allows that since 17.2.7.
+  mdsMap.up.size === 0 || mdsMap.in.size <= (hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) ? 0 : 1)
 
 /**
  * A standby daemon that can serve `fs`: one that prefers it, else one without a preference, else any other if `fs` allows

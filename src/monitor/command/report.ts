@@ -35,7 +35,7 @@ const tagOf = (tags: readonly string[]): string => {
   return text.includes(' ') ? text.slice(0, text.lastIndexOf(' ')) : text
 }
 
-// Only a leader has notes; a peon shows empty lists, as in Ceph.
+// Differs (output): a peon answers `report` itself, with empty lists of clean epochs; Ceph's forwards it to the leader.
 const cleanEpochsJson = (notes: LeaderNotes | undefined, map: OsdMap): JsonRecord => ({
   min_last_epoch_clean: notes === undefined ? map.epoch : oldestNeededEpoch(notes, map),
   last_epoch_clean: {

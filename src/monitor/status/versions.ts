@@ -3,6 +3,9 @@ import type { Json, JsonRecord } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
+import { OSD_STATE } from '../../map/osd-map/constant.ts'
+import { osdOf } from '../../map/osd-map/osd-map.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../../service/contract.ts'
 import { countMetadata } from '../../service/count-metadata.ts'
 import { hasMdsMetadata } from '../../service/mdsmap/reports.ts'
@@ -63,8 +66,13 @@ const byHost = (
 export function* nodesJson(context: Context, type: string): StoreWork<Json | undefined> {
   const hasMds = hasMdsMetadata(context.store)
   const mon = byHost(monMetadataOf(context))
+  const isListed = (id: number): boolean =>
+    context.release < SINCE.nodesWithoutDestroyed ||
+    (osdOf(context.committed.osdmap.map, id).state & OSD_STATE.DESTROYED) === 0
   const osdNames = byHost(
-    [...(yield* metadataOfOsds(context, 'hostname'))].map(([id, fields]) => [String(id), fields] as const),
+    [...(yield* metadataOfOsds(context, 'hostname'))]
+      .filter(([id]) => isListed(id))
+      .map(([id, fields]) => [String(id), fields] as const),
   )
   const osd = new Map([...osdNames].map(([host, ids]) => [host, ids.map(Number)]))
   const mgr = byHost(context.committed.mgr.metadata)

@@ -50,6 +50,7 @@ const monDown = (context: Context): readonly Check[] => {
 }
 
 // From release 18 on all monitors get time while the quorum is new, and one also after it was added if the monmap says when.
+// Differs (timing): mon_down_uptime_grace counts from the last election; in Ceph, from the start of the leader.
 const mayStillCome = (
   { monmap, quorum, now, steadyMs, options, release }: Context,
   rank: number,

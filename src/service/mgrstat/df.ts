@@ -36,13 +36,21 @@ interface ReportedPool {
 }
 
 /** The pools that the manager has reported on. */
-const reportedPools = ({ committed }: Context): readonly ReportedPool[] => {
+const reportedPools = ({ committed, release }: Context): readonly ReportedPool[] => {
   const { map } = committed.osdmap
   const { digest } = committed.mgrstat
   return sortedEntries(map.pools, byBigint).flatMap(([id, pool]) => {
     const stat = digest.poolSums.get(Number(id))
     if (stat === undefined) return []
-    return [{ id, name: map.poolNames.get(id) ?? '', pool, stat, usage: poolUsage(map, digest, pool, stat) }]
+    return [
+      {
+        id,
+        name: map.poolNames.get(id) ?? '',
+        pool,
+        stat,
+        usage: poolUsage(map, digest, pool, stat, release),
+      },
+    ]
   })
 }
 

@@ -11,6 +11,7 @@ import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 import type { PoolStat } from '../../map/pg-map-digest/pool-stat.ts'
+import { SINCE } from '../../map/release-rule.ts'
 
 /** Bytes. */
 export interface PoolUsage {
@@ -52,12 +53,21 @@ const availRawOf = (map: OsdMap, digest: PgMapDigest, pool: Pool): bigint => {
 export const freeSpace = (map: OsdMap, digest: PgMapDigest, pool: Pool): bigint =>
   whole(f32(float(availRawOf(map, digest, pool)) / rawUsedRate(map, pool)))
 
-export const poolUsage = (map: OsdMap, digest: PgMapDigest, pool: Pool, stat: PoolStat): PoolUsage => {
+export const poolUsage = (
+  map: OsdMap,
+  digest: PgMapDigest,
+  pool: Pool,
+  stat: PoolStat,
+  release: number,
+): PoolUsage => {
   const { stats, storeStats } = stat
   const perPool = isPerPool(digest)
   const perPoolOmap = digest.osdSum.numOsds === digest.osdSum.numPerPoolOmapOsds
   const copies = stats.numObjectCopies
-  const present = copies > 0n ? f32(float(copies - stats.numObjectsDegraded) / float(copies)) : 1
+  const present =
+    copies > 0n && release < SINCE.unscaledPoolUsage
+      ? f32(float(copies - stats.numObjectsDegraded) / float(copies))
+      : 1
   const rate = f32(rawUsedRate(map, pool) * present)
   const byRate = (bytes: bigint): bigint => (rate === 0 ? 0n : whole(f32(float(bytes) / rate)))
   const counted = stats.numBytes + stats.numBytesHitSetArchive

@@ -1,5 +1,6 @@
 /** Rules of releases 18 and 20 that need messages of OSDs, or options; test/interop/differential.test.ts has the others. */
 import assert from 'node:assert/strict'
+import { known } from '../../../src/base/assert.ts'
 import { FEATURES_20 } from '../../../src/codec/type/feature.ts'
 import { packAddrs } from '../../../src/codec/type/packed-addrs.ts'
 import { pgKey } from '../../../src/codec/type/pg-key.ts'
@@ -7,7 +8,12 @@ import { RELEASE } from '../../../src/codec/type/release.ts'
 import { CRUSH_ITEM_NONE } from '../../../src/map/crush/crush-map.ts'
 import { osdOf } from '../../../src/map/osd-map/osd-map.ts'
 import { type Placement, placementOf } from '../../../src/map/osd-map/placement.ts'
+import { NO_OBJECTS } from '../../../src/map/pg-map-digest/object-stat-sum.ts'
+import { EMPTY_PG_MAP_DIGEST } from '../../../src/map/pg-map-digest/pg-map-digest.ts'
+import { NO_POOL_STAT } from '../../../src/map/pg-map-digest/pool-stat.ts'
+import { NO_STORE } from '../../../src/map/pg-map-digest/store-statfs.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
+import { poolUsage } from '../../../src/service/mgrstat/pool-usage.ts'
 import { checkOfRelease } from '../../../src/service/osdmap/health-release.ts'
 import { type Harness, testContext, testOptions } from '../context.ts'
 import { addrOf, bootOf, sessionOf } from './osds.ts'
@@ -85,5 +91,19 @@ describe('the health check OSD_UNREACHABLE', () => {
     }
     assert.deepEqual(detail('192.0.2.0/24'), ["osd.1's public address is not in '192.0.2.0/24' subnet"])
     assert.equal(detail('192.0.2.0/24, 127.0.0.0/8'), undefined)
+  })
+})
+
+describe('the usage of a pool', () => {
+  it('is scaled by its degraded objects only before release 19', () => {
+    const { map } = cluster().state
+    const stat = {
+      ...NO_POOL_STAT,
+      stats: { ...NO_OBJECTS, numObjectCopies: 4n, numObjectsDegraded: 2n },
+      storeStats: { ...NO_STORE, dataStored: 1000n },
+    }
+    const stored = (release: number): bigint =>
+      poolUsage(map, EMPTY_PG_MAP_DIGEST, known(map.pools.get(1n), 'a pool'), stat, release).storedData
+    assert.deepEqual([RELEASE.reef, RELEASE.squid].map(stored), [1000n, 500n])
   })
 })

@@ -1,11 +1,12 @@
 /**
- * `fs new NAME METADATA DATA`: creates a file system in two pools; a standby daemon, if there is one, gets its first rank.
+ * `fs new NAME METADATA DATA`: creates a file system in two pools; standby daemons, if there are any, get its ranks.
  *
  * Limits: FILESYSTEMS_MAX file systems.
- * Differs (refuses): a cluster can have at most 256 file systems (FILESYSTEMS_MAX); Ceph has no limit.
+ * Differs (refuses): a cluster can have at most 256 file systems (FILESYSTEMS_MAX), with ids from 1 to 2^30; Ceph has no limits.
  * Source: ceph src/mon/FSCommands.cc FsNewHandler; src/mds/FSMap.cc FSMap::create_filesystem.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../../base/assert.ts'
 import { utimeOfMs } from '../../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../../map/fs-map/fs-map.ts'
 import { promote, withFilesystem } from '../../../map/fs-map/fs-map-change.ts'
@@ -54,7 +55,8 @@ export const fsNew = serviceCommand({
     if (refusal !== undefined) return concluded(pendings, request, refusal)
     const change = { context, pendings, session: request.session }
     const made = create(context, pendings, wanted, args)
-    return concluded(pendings, request, withVariables(change, made, args))
+    const outcome = withVariables(change, made, args)
+    return concluded(pendings, request, recover ? outcome : withRanksAssigned(outcome, name))
   },
 })
 
@@ -186,20 +188,26 @@ const create = (
   )
   const made = withNewFilesystem(context, pendings.mdsmap.map, wanted)
   const text = `${advice}new fs with metadata pool ${metadata} and data pool ${data}`
-  const standby = wanted.recover ? undefined : replacementFor(made.map, made.fs, 0)
-  const map = standby === undefined ? made.map : promote(made.map, standby.gid, made.fs.fscid, 0)
-  return changed(
-    withFsMap(withMetadataOptions(context, tagged, metadata), map),
-    text,
-    standby === undefined ? [] : [`daemon mds.${standby.name} assigned to filesystem ${name} as rank 0`],
-  )
+  return changed(withFsMap(withMetadataOptions(context, tagged, metadata), made), text)
+}
+
+const withRanksAssigned = (outcome: Outcome, name: string, rank = 0): Outcome => {
+  const { pendings, reply, log = [] } = outcome
+  if (pendings === undefined) return outcome
+  const { map } = pendings.mdsmap
+  const fs = known(filesystemNamed(map, name), 'the new file system')
+  const standby = rank < fs.mdsMap.maxMds ? replacementFor(map, fs, rank) : undefined
+  if (standby === undefined) return outcome
+  const line = `daemon mds.${standby.name} assigned to filesystem ${name} as rank ${rank}`
+  const next = withFsMap(pendings, promote(map, standby.gid, fs.fscid, rank))
+  return withRanksAssigned(changed(next, reply.text, [...log, line]), name, rank + 1)
 }
 
 const withNewFilesystem = (
   { now }: Context,
   map: FsMap,
   { name, metadata, data, fscid = Number(map.nextFilesystemId), recover }: Wanted,
-): { readonly map: FsMap; readonly fs: Filesystem } => {
+): FsMap => {
   const fs: Filesystem = {
     fscid,
     mdsMap: {
@@ -221,12 +229,9 @@ const withNewFilesystem = (
   const next = BigInt(fscid) + 1n
   const withIt = withFilesystem(map, fs)
   return {
-    fs,
-    map: {
-      ...withIt,
-      nextFilesystemId: next > map.nextFilesystemId ? next : map.nextFilesystemId,
-      // The first one is the default for clients that name none.
-      legacyClientFscid: map.filesystems.size === 0 ? fscid : map.legacyClientFscid,
-    },
+    ...withIt,
+    nextFilesystemId: next > map.nextFilesystemId ? next : map.nextFilesystemId,
+    // The first one is the default for clients that name none.
+    legacyClientFscid: map.filesystems.size === 0 ? fscid : map.legacyClientFscid,
   }
 }

@@ -13,6 +13,7 @@ import { mayChangeFilesystem } from '../fs-access.ts'
 import { withFields } from '../fs-command.ts'
 import { changed, refused } from '../outcome.ts'
 
+// Differs (safe): after `mds rmfailed`, Ceph creates the rank anew when the file system grows; this monitor takes an unused rank.
 export const mdsRmfailed = daemonCommand({
   signature: 'mds rmfailed name=role,type=CephString name=yes_i_really_mean_it,type=CephBool,req=false',
   help: 'remove failed rank',

@@ -7,7 +7,7 @@ import { failed } from '../../reply.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { profileOfText } from './erasure-profile.ts'
-import { printProfile } from './profile-reader.ts'
+import { printProfile, type Profile } from './profile-reader.ts'
 
 export const DEFAULT_PROFILE = 'default'
 
@@ -27,13 +27,16 @@ export const defaultProfileFirst = (
   { committed, options }: Context,
   pending: OsdmapPending,
   name: string,
+  complete: (profile: Profile) => E.Either<CommandReply, Profile> = E.right,
 ): E.Either<CommandReply, Retry | undefined> => {
   const { newErasureCodeProfiles } = pending.inc
   if (name !== DEFAULT_PROFILE || committed.osdmap.map.erasureCodeProfiles.has(name))
     return E.right(undefined)
   if (newErasureCodeProfiles.has(name)) return E.right({ _tag: 'RetryAfterCommit' })
-  const profile = profileOfText(options.string(DEFAULT_PROFILE_OPTION))
-  if (E.isLeft(profile)) return E.left(failed(ERRNO.EINVAL, profile.left))
+  const given = profileOfText(options.string(DEFAULT_PROFILE_OPTION))
+  if (E.isLeft(given)) return E.left(failed(ERRNO.EINVAL, given.left))
+  const profile = complete(given.right)
+  if (E.isLeft(profile)) return profile
   const osdmap = withInc(pending, {
     newErasureCodeProfiles: new Map([...newErasureCodeProfiles, [name, profile.right]]),
   })

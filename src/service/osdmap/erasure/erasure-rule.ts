@@ -80,7 +80,7 @@ export const erasureRule = (
   const { dataChunks, codingChunks } = code.right
   const sizes: RuleSizes =
     context.release >= SINCE.rulesForAnySize ? ANY_SIZE : [INDEP_SIZE_MIN, dataChunks + codingChunks]
-  const id = addErasureRule(draft, name, code.right, sizes)
+  const id = addErasureRule(draft, name, code.right, sizes, context.release >= SINCE.msrRules)
   return E.flatMap(id, (made): E.Either<Undecided, NewRule> => {
     const rule = draft.rules[made]
     const refusal =
@@ -97,6 +97,7 @@ const addErasureRule = (
   name: string,
   { profile, ruleSteps }: ErasureCode,
   sizes: RuleSizes,
+  hasDomainCounts: boolean,
 ): E.Either<CommandReply, number> => {
   const words = { root: profile.get('crush-root') ?? '', class: profile.get('crush-device-class') ?? '' }
   const shape = { name, poolType: POOL_TYPE.erasure, sizes }
@@ -111,7 +112,9 @@ const addErasureRule = (
     return E.right(addChoosingRule(draft, { ...shape, root: root.right, choose }))
   }
   const type = profile.get('crush-failure-domain') ?? ''
-  const [domains = 0, devicesInEach = 0] = DOMAIN_COUNTS.map((count) => Number(profile.get(count) ?? 0))
+  const [domains = 0, devicesInEach = 0] = DOMAIN_COUNTS.map((count) =>
+    hasDomainCounts ? Number(profile.get(count) ?? 0) : 0,
+  )
   if (devicesInEach > 1 && domains < 1)
     return E.left(
       failed(ERRNO.EINVAL, `${DOMAIN_COUNTS[0]} ${domains} must be >= 1 if ${DOMAIN_COUNTS[1]} specified`),

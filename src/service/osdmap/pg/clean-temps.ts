@@ -7,9 +7,11 @@
 import { sameNumbers } from '../../../base/ordered.ts'
 import type { Work } from '../../../base/work.ts'
 import { type PgKey, pgOfKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
+import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
+import { PRIMARY_AFFINITY_DEFAULT } from '../../../map/osd-map/constant.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { crushWork, placementOf } from '../../../map/osd-map/placement.ts'
+import { crushWork, mappedOsds, placementOf } from '../../../map/osd-map/placement.ts'
 import {
   actingOfPgTemp,
   isOptimized,
@@ -36,8 +38,13 @@ const judgePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number
 
 const judgePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Verdict => {
   if (!osdIsUp(next, osd)) return 'clear'
-  const { upPrimary, actingPrimary } = placementOf(next, pg)
-  return upPrimary === actingPrimary ? redundant(old.primaryTemp.has(pg)) : 'keep'
+  const { up, upPrimary, actingPrimary } = placementOf(next, pg)
+  // Unless affinities decide, CRUSH's first OSD counts even while it is down. Source: ceph OSDMap::pg_to_raw_up.
+  const hasAffinity = up.some(
+    (id) => (next.osds[id]?.primaryAffinity ?? PRIMARY_AFFINITY_DEFAULT) !== PRIMARY_AFFINITY_DEFAULT,
+  )
+  const natural = hasAffinity ? upPrimary : mappedOsds(next, pg).mapped.find((id) => id !== CRUSH_ITEM_NONE)
+  return natural === actingPrimary ? redundant(old.primaryTemp.has(pg)) : 'keep'
 }
 
 /** Units of work to judge a group whose place is known. CRUSH counts its own. */

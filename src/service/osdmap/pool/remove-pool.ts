@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../base/ordered.ts'
 import { byPgKey, type PgKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
 import { CrushDraft } from '../../../map/crush/draft.ts'
+import { rebuildShadows } from '../../../map/crush/shadow.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import { withCrush } from '../crush/crush-change.ts'
 import { isPoolInUse } from '../../../map/fs-map/fs-map-query.ts'
@@ -111,6 +112,7 @@ const withoutRule = (
   const rule = draft.rules.findIndex((one) => one?.ruleset === crushRule)
   if (rule < 0) return pending
   draft.removeRule(rule)
+  rebuildShadows(draft)
   return withCrush(pending, draft)
 }
 

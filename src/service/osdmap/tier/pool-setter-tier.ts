@@ -1,5 +1,5 @@
 /**
- * Setters of the pool variables that apply only to cache tiers.
+ * Setters of the pool variables that apply only to cache tiers. As in Ceph, fields keep the low bits of a value that does not fit.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -42,7 +42,7 @@ const nonNegative =
   (set: (pool: Pool, n: number) => Pool): PoolSetter =>
   (pool, input) =>
     withInteger(input, (n) =>
-      n < 0 ? invalid(`${input.name} should be non-negative`) : E.right(set(pool, n)),
+      n < 0 ? invalid(`${input.name} should be non-negative`) : E.right(set(pool, n >>> 0)),
     )
 
 const withFloat = (
@@ -68,7 +68,7 @@ const useGmtHitset: PoolSetter = (pool, { text, integer }) =>
 const integer =
   (set: (pool: Pool, n: number) => Pool): PoolSetter =>
   (pool, input) =>
-    withInteger(input, (n) => E.right(set(pool, n)))
+    withInteger(input, (n) => E.right(set(pool, n >>> 0)))
 
 // Ceph's parse error for these says `int`, not `integer`.
 const shortInteger =
@@ -112,8 +112,8 @@ const SETTERS: readonly (readonly [string, PoolSetter])[] = [
   ['cache_target_dirty_ratio', ratio((pool, n) => ({ ...pool, cacheTargetDirtyRatioMicro: n }))],
   ['cache_target_dirty_high_ratio', ratio((pool, n) => ({ ...pool, cacheTargetDirtyHighRatioMicro: n }))],
   ['cache_target_full_ratio', ratio((pool, n) => ({ ...pool, cacheTargetFullRatioMicro: n }))],
-  ['cache_min_flush_age', shortInteger((pool, n) => ({ ...pool, cacheMinFlushAgeSec: Number(n) }))],
-  ['cache_min_evict_age', shortInteger((pool, n) => ({ ...pool, cacheMinEvictAgeSec: Number(n) }))],
+  ['cache_min_flush_age', shortInteger((pool, n) => ({ ...pool, cacheMinFlushAgeSec: Number(n) >>> 0 }))],
+  ['cache_min_evict_age', shortInteger((pool, n) => ({ ...pool, cacheMinEvictAgeSec: Number(n) >>> 0 }))],
   ['min_read_recency_for_promote', integer((pool, n) => ({ ...pool, minReadRecencyForPromote: n }))],
   ['min_write_recency_for_promote', integer((pool, n) => ({ ...pool, minWriteRecencyForPromote: n }))],
   [

@@ -1,6 +1,7 @@
 /**
  * Copies snapshots and applications of a pool to its tiers.
  *
+ * Differs (timing): a tier gets its base pool's applications when that pool changes. In Ceph some refused commands cause this too.
  * Source: ceph src/osd/OSDMap.cc OSDMap::Incremental::propagate_base_properties_to_tiers.
  */
 import { known } from '../../../base/assert.ts'

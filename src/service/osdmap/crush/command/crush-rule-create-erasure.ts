@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../../command.ts'
 import { answered, done, prepared } from '../../../reply.ts'
+import { normalised } from '../../erasure/command/erasure-code-profile-set.ts'
 import { defaultProfileFirst, profileNamed } from '../../erasure/default-profile.ts'
 import { erasureRule } from '../../erasure/erasure-rule.ts'
 
@@ -15,7 +16,9 @@ export const crushRuleCreateErasure = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { name } = args
     const profile = profileNamed(args.profile)
-    const first = defaultProfileFirst(context, pendings.osdmap, profile)
+    const first = defaultProfileFirst(context, pendings.osdmap, profile, (given) =>
+      normalised(context, given, true),
+    )
     if (E.isLeft(first)) return answered(request, first.left)
     if (first.right !== undefined) return first.right
     const rule = erasureRule(context, pendings, name, profile)

@@ -1,4 +1,5 @@
 /** `osd crush rule rm <name>`: refused while a pool uses it. */
+import { rebuildShadows } from '../../../../map/crush/shadow.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
@@ -31,6 +32,7 @@ export const crushRuleRm = serviceCommand({
         ),
       )
     draft.removeRule(id)
+    rebuildShadows(draft)
     return proposeCrush(request, pendings, draft)
   },
 })

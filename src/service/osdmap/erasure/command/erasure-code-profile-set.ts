@@ -104,7 +104,12 @@ const askedProfile = (context: Context, pairs: readonly string[]): E.Either<Comm
     : invalid(`erasure-code-profile ${printProfile(profile)} must contain a plugin entry`)
 }
 
-const normalised = (context: Context, profile: Profile, force: boolean): E.Either<CommandReply, Profile> => {
+/** `profile` with its plugin's defaults. */
+export const normalised = (
+  context: Context,
+  profile: Profile,
+  force: boolean,
+): E.Either<CommandReply, Profile> => {
   const code = loadErasureCode(profile, context.options.string('erasure_code_dir'))
   if (E.isLeft(code)) return code
   const refused = repeatedComplaint(code.right) ?? stripeRefusal(code.right, force)

@@ -53,8 +53,9 @@ const noteBytes = (note: LeaseNote): Buffer => encoded((w) => encodeLeaseNote(w,
 
 const driftOf = (turn: Turn): number => turn.state.config.options.float('monclave_clock_drift')
 
-const cautionMs = (turn: Turn): number =>
-  Math.ceil(Math.max(0, turn.state.lease.cautionUntilMs - turn.awakeMs))
+/** A vote is made before `endLeases` has ended the rule of the last quorum. */
+const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
+  lease.rule === 'ceph' ? CEPH_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
 
 /**
  * The process has started, and has forgotten which leases it acknowledged: any other monitor may still read, for the length

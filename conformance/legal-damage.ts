@@ -24,6 +24,8 @@ export const legality = ({ kind, at, what }: Corruption, lines: readonly TraceLi
   const own = lines.slice(at + 1).find(({ machine }) => machine === line.machine)
   if (kind === 'drop' && (isStart(next) || isStart(own)))
     return 'it is the last line of its process, which may have died before'
+  if (kind === 'drop' && line.action.endsWith('Timeout') && own?.action === 'Restart')
+    return 'a monitor may leave its quorum without a timeout'
   if (kind === 'drop' && isStart(line) && text(previous?.after) === text(line.after))
     return 'the process before it was in the state in which this one starts'
   if (kind === 'swap' && isStart(line) && next !== undefined && text(next.before) === text(next.after))

@@ -7,6 +7,7 @@
  * are unbounded: epochs become 2, 4, 6, … in the order of the elections, and values are numbered as they are proposed.
  */
 import { invariant, known } from '../src/base/assert.ts'
+import { TIMER_OF } from './paxos-event.ts'
 import { trimsOf, type Trims } from './paxos-trims.ts'
 import { valueNumber } from './paxos-value.ts'
 import type { TraceLine } from '../src/trace/line.ts'
@@ -154,6 +155,7 @@ class Converter {
       return { action: quoted('Receive'), from: Number(args['from']), message: this.message(op, args), after }
     if (action === 'Restart' || action === 'Shutdown') return { action: quoted('Leave'), after }
     if (BY_NAME.has(action)) return { action: quoted(action), after }
+    if (action in TIMER_OF) return { action: quoted('Timeout'), timer: quoted(TIMER_OF[action]), after }
     this.beyond.push(`${line.node}#${line.n} ${action}`)
     return null
   }

@@ -130,7 +130,8 @@ const starts = (world: TracedPaxos, line: TraceLine, node: number, trims: Trims)
 
 /** The world after a step: its writes ordered, its messages under way. */
 const after = (world: TracedPaxos, node: number, [state, effects]: PaxosStep): TracedPaxos => {
-  let own: Node = { ...at(world.nodes, node), state }
+  const hasTimedOut = effects.some((effect) => effect._tag === 'CallBootstrap' && effect.reason in TIMER_OF)
+  let own: Node = { ...at(world.nodes, node), state, hasTimedOut }
   let queues = at(world.net, node)
   for (const effect of effects)
     if (effect._tag === 'Store') own = withWrite(own, effect.ops, effect.durable)
@@ -144,6 +145,8 @@ const after = (world: TracedPaxos, node: number, [state, effects]: PaxosStep): T
 
 const replay = ({ world, event }: Start, line: TraceLine, node: number): Answer<TracedPaxos> => {
   const own = at(world.nodes, node)
+  if (own.hasTimedOut === true && own.state.mode !== 'electing' && event._tag !== 'Restart')
+    return { _tag: 'Rejects', reason: 'only Restart can follow a timeout' }
   const context = { log: paxosLog(own.view), options: PAXOS_OPTIONS }
   const stepped = E.tryCatch(() => stepPaxos(own.state, event, context), String)
   if (E.isLeft(stepped)) return { _tag: 'Rejects', reason: stepped.left }

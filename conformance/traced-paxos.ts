@@ -44,6 +44,8 @@ export interface Node {
   /** How many writes of all its processes are before `writes`. */
   readonly durableCount: number
   readonly elected: Elected | null
+  /** Its last step was a timeout that ends its term. */
+  readonly hasTimedOut?: boolean
 }
 
 /** A message under way, and how many of its sender's writes are before it. */

@@ -141,6 +141,7 @@ Takes(line) ==
          /\ \/ \E kept \in 0 .. Len(WritesOf(outbox[m])) : Crash(m, kept)
             \/ Died(m)
          /\ onWay' = [onWay EXCEPT ![m] = <<>>]
+    [] line.action = "Timeout" -> Armed(m, line.timer) /\ UNCHANGED <<vars, onWay>> /\ Shows(m, line.after)
     [] line.action = "Leave" -> Leave(m) /\ Shows(m, line.after) /\ UNCHANGED onWay
     [] line.action = "StoreDropped" -> StoreDropped(m) /\ Shows(m, line.after)
     [] line.action = "StoreReplaced" -> StoreReplaced(m, line.after) /\ Shows(m, line.after)

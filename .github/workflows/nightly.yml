@@ -29,3 +29,14 @@ jobs:
           key: long-run-${{ github.run_id }}
           restore-keys: long-run-
       - run: make nightly ARGS="--minutes 270"
+
+  # Fails when a disaster cannot be played to its end. The times depend on the runner, so they are only reported.
+  steps:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: make bench-steps

@@ -155,7 +155,9 @@ export const paxosTraceStep = (
   const projections = [projectPaxos(before), projectPaxos(after)] as const
   const out = effects.flatMap(outOf)
   const isIdle = out.length === 0 && JSON.stringify(projections[0]) === JSON.stringify(projections[1])
-  if (isIdle && !('message' in event)) return null
+  // A timeout changes nothing itself, but is the reason for the Restart that follows.
+  const endsTerm = effects.some(({ _tag }) => _tag === 'CallBootstrap')
+  if (isIdle && !endsTerm && !('message' in event)) return null
   return {
     machine: 'paxos',
     action: event._tag,

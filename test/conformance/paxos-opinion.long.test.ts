@@ -80,7 +80,7 @@ describe('the model checker', function () {
     ok(takenCount < lineCount)
   })
 
-  it('is asked about a term that one member never begins', async () => {
+  it('is asked about a term that one member never begins, and about timeouts', async () => {
     const traced = new TracedQuorum(1, { monclave_strict_lease: 'false' })
     const { quorum } = traced
     quorum.crash(0)
@@ -102,6 +102,15 @@ describe('the model checker', function () {
     )
     const { beyond, refused } = await ask(lines)
     deepEqual([beyond, refused], [[], []])
+    for (const action of ['LeaseTimeout', 'CollectTimeout'])
+      ok(
+        lines.some((line) => line.action === action),
+        action,
+      )
+    const unarmed = lines.map((line) =>
+      line.action === 'LeaseTimeout' ? { ...line, action: 'AcceptTimeout' } : line,
+    )
+    match((await ask(unarmed)).refused.join(), / AcceptTimeout /)
   })
 
   it('accepts every line when versions are trimmed and a monitor dies while it copies a store', async () => {

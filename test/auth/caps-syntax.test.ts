@@ -24,6 +24,7 @@ const ACCEPTED: readonly (readonly [service: string, text: string])[] = [
   ['mds', 'allow r uid=1 gids=1,2'],
   ['mds', ' allow r '],
   ['mds', 'allow *  path=/a'],
+  ['mds', "allow r path='/a b'"],
   ['mds', 'allow r path=/a uid=1 network 1.2.3.4/8'],
   ['mgr', 'profile osd'],
   ['mgr', 'profile osd x=y'],

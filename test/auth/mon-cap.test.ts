@@ -306,3 +306,13 @@ describe('monitor capabilities', () => {
     )
   })
 })
+
+describe('the profiles for all services', () => {
+  for (const [profile, allowed] of Object.entries({ 'read-only': ['r'], 'read-write': ['r', 'w'] }))
+    it(`${profile} allows ${allowed.join(' and ')}, and no more`, () => {
+      assert.deepEqual(
+        ['r', 'w', 'x'].filter((bits) => can(`profile ${profile}`, { service: 'osd', bits })),
+        allowed,
+      )
+    })
+})

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
-import { UNREAD_MAX } from '../../src/monitor/request/forward.ts'
+import { MON_PING_OP } from '../../src/message/mon-ping.ts'
+import { ping } from '../../src/monitor/quorum/ping.ts'
+import { Turn } from '../../src/monitor/turn.ts'
+import { noteForwardsRead, UNREAD_MAX } from '../../src/monitor/request/forward.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
 
 const LEADER = 0
@@ -62,6 +65,23 @@ describe('a peon with thousands of requests for its leader', () => {
     expectAll(tids)
     assert.equal(quorum.leader()?.index, 1)
     assert.equal(forwards.most, UNREAD_MAX)
+  })
+
+  it('does not take the ping reply of another peon for that of its leader', () => {
+    const { quorum, write } = watched()
+    quorum.stop(LEADER)
+    write(UNREAD_MAX + 1)
+    quorum.wait(100)
+    const turn = new Turn<'request'>(quorum.mon(PEON).state, quorum.stampOf(quorum.mon(PEON)))
+    ping(turn, 1)
+    const [sent] = turn.effects.filter((effect) => effect._tag === 'SendToMon')
+    assert.ok(sent?.message._tag === 'MMonPing')
+    const reply = { ...sent.message, op: MON_PING_OP.PING_REPLY }
+    const unsentAfter = (rank: number): boolean => {
+      noteForwardsRead(turn, quorum.mon(PEON).peers.get(rank) ?? assert.fail('no connection'), reply)
+      return turn.state.forwarding.firstUnsent !== undefined
+    }
+    assert.deepEqual([unsentAfter(1), unsentAfter(LEADER)], [true, false])
   })
 
   it('counts large ones by their size', () => {

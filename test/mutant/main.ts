@@ -8,19 +8,16 @@
  * if it passes. `--remember` updates that file.
  * The exit code is 1 when a bug of safety is not found, or fewer than 95 % of all.
  */
-import { execFile } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join, relative, resolve } from 'node:path'
-import { parseArgs, promisify } from 'node:util'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { wholeNumber } from '../whole-number.ts'
 import finders from './finder.json' with { type: 'json' }
 import { KINDS } from './kinds.ts'
 import type { Check, Mutant, MutantKind } from './mutant.ts'
+import { type Failure, makeCopy, runCheck, startsMonitors } from './run-check.ts'
 
-const ROOT = resolve(import.meta.dirname, '../..')
-const COPIED = ['src', 'test', 'spec', 'conformance', 'bin', 'build.mjs', 'package.json', 'tsconfig.json']
-const CHECK_MS_MAX = 900_000
 const SHARE_MIN = 0.95
 
 const { values: options } = parseArgs({
@@ -31,13 +28,6 @@ const { values: options } = parseArgs({
   },
 })
 
-interface Failure {
-  /** Selects only the test that has failed. */
-  readonly by: Check
-  /** The first line of its message. */
-  readonly says: string
-}
-
 interface Result {
   readonly kind: MutantKind
   readonly mutant: Mutant
@@ -45,60 +35,6 @@ interface Result {
 }
 
 const finderOf = new Map<string, Check>(Object.entries(finders))
-
-/** The same folder each time, so that tsx finds what it has compiled before. */
-const makeCopy = (job: number): string => {
-  const folder = join(ROOT, '.cache/mutant', String(job))
-  rmSync(folder, { recursive: true, force: true })
-  for (const name of COPIED) cpSync(join(ROOT, name), join(folder, name), { recursive: true })
-  mkdirSync(join(ROOT, '.cache/graph'), { recursive: true })
-  mkdirSync(join(folder, '.cache'))
-  for (const name of ['node_modules', '.cache/graph']) symlinkSync(join(ROOT, name), join(folder, name))
-  return folder
-}
-
-interface Report {
-  readonly stats: { readonly passes: number }
-  readonly failures: readonly {
-    readonly file?: string
-    readonly fullTitle: string
-    readonly err: { readonly message?: string }
-  }[]
-}
-
-const startsMonitors = (check: Check): boolean => check.some((word) => word.startsWith('test/interop/'))
-
-/** The first failure, or how many tests have passed. Errors: mocha has no result, as with a mutant that does not compile. */
-const runCheck = async (folder: string, check: Check): Promise<Failure | number> => {
-  const run = (...args: readonly string[]): Promise<unknown> =>
-    promisify(execFile)(process.execPath, args, { cwd: folder, timeout: CHECK_MS_MAX, maxBuffer: 1 << 28 })
-  if (startsMonitors(check)) await run('build.mjs')
-  const output = join(folder, 'report.json')
-  rmSync(output, { force: true })
-  const mocha = [
-    'node_modules/mocha/bin/mocha.js',
-    '--no-config',
-    '--bail',
-    '--exit',
-    '--timeout=300000',
-    '--reporter=json',
-  ]
-  const error = await run('--import=tsx', ...mocha, `--reporter-option=output=${output}`, ...check).then(
-    () => undefined,
-    (cause: unknown) => cause,
-  )
-  if (!existsSync(output)) throw new Error(`${check.join(' ')} has not come to its end`, { cause: error })
-  // Mocha has written it.
-  const { stats, failures } = JSON.parse(readFileSync(output, 'utf8')) as Report
-  const [first] = failures
-  if (first === undefined) return stats.passes
-  const { file, fullTitle, err } = first
-  const isTest = file !== undefined && !/"(?:before|after) (?:all|each)" hook/.test(fullTitle)
-  return {
-    by: isTest ? [relative(folder, file), '--fgrep', fullTitle] : check,
-    says: err.message?.split('\n')[0] ?? '',
-  }
-}
 
 let portsFree: Promise<unknown> = Promise.resolve()
 
@@ -180,7 +116,7 @@ const results: Result[] = []
 const queue = chosen.values()
 await Promise.all(
   Array.from({ length: wholeNumber('jobs', options.jobs) }, async (_, job) => {
-    const folder = makeCopy(job)
+    const folder = makeCopy(String(job))
     for (const { kind, mutant } of queue) {
       const result = await tryMutant(folder, kind, mutant)
       const how = result.found === undefined ? 'NOT FOUND' : howFound(result.found)

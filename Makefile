@@ -30,7 +30,7 @@ TSX := node --import=tsx
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
 .PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-soak bench-steps bench-store bench-trace bench-watch \
-  spec nightly sim differential mutants replay bench-recorder conformance interop package clean
+  spec generate nightly sim differential mutants mutation-sample replay bench-recorder conformance interop package clean
 
 help: ## print this list
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 14
@@ -123,8 +123,11 @@ bench-trace: build ## record a long trace of real processes, and measure its che
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name] [TIER=check]
 	$(TSX) spec/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
+generate: install ## generate the statecharts' transitions and the counterexamples from the specifications
+	$(TSX) conformance/generate/main.ts
+
 nightly: install ## compare whole monitors with large models, then continue the two largest: make nightly [ARGS="--minutes 480"]
-	$(TSX) conformance/quorum-graph.ts MonQuorum-return MonQuorum
+	$(TSX) conformance/quorum-graph.ts MonQuorum-strict-any MonQuorum-return MonQuorum
 	$(TSX) spec/long-run.ts $(ARGS)
 
 sim: install ## simulate quorums under random faults, with new seeds: make sim [ARGS="--minutes 480 --kinds lease,copy"]
@@ -136,6 +139,9 @@ differential: build ## send random commands to our monitor and to Ceph's, and co
 
 mutants: install ## put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember]
 	@$(TSX) test/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
+
+mutation-sample: install ## test a random sample of Stryker's mutants: make mutation-sample [ONLY=backup] [ARGS="--seed 2 --size 50"]
+	@$(TSX) test/mutant/sample.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 replay: build ## record real quorums under random faults, and check that they replay: make replay [ARGS="--runs 100"]
 	$(TSX) test/replay/main.ts $(ARGS)

@@ -7,6 +7,20 @@ import type { WorldBounds } from './election-world.ts'
 import type { TextGraph } from './graph.ts'
 import { specGraph } from './spec-graph.ts'
 
+/** Three elections, with fewer messages in flight. */
+const LONG: WorldBounds = { size: 3, maxEpoch: 6, maxQueue: 1, maxWrites: 1, maxTroubles: 1 }
+const ALONE: WorldBounds = { size: 1, maxEpoch: 6, maxQueue: 1, maxWrites: 1, maxTroubles: 2 }
+const TINY: WorldBounds = { ...LONG, maxEpoch: 4, maxQueue: 2, maxTroubles: 0 }
+/** Two of three may not lead. */
+const DISALLOWED: WorldBounds = { ...TINY, strategy: 'disallow', disallowed: [0, 1] }
+/** Each time a monitor looks at its scores, 0 or 1 is the best. */
+const DISPUTED: WorldBounds = { ...TINY, maxQueue: 1, strategy: 'connectivity', opinions: [[0], [1]] }
+/** The same for two monitors, one of which may score itself higher than the monitor that it voted for. */
+const PAIR: WorldBounds = { ...DISPUTED, size: 2, maxEpoch: 6, maxQueue: 2, maxTroubles: 1 }
+
+/** The models from which the statechart is generated. */
+export const ELECTION_MODELS = { LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR }
+
 const setText = (items: readonly string[]): string => `{${items.join(', ')}}`
 
 /** The bounds as constants of the spec, in TLA+. */

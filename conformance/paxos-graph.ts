@@ -54,6 +54,14 @@ export const paxosModel = (
   ...more,
 })
 
+/** The models from which the statechart is generated. */
+export const PAXOS_MODELS = {
+  one: paxosModel('one', 3, { maxProposals: 2, maxRenewals: 1, timeouts: true }),
+  single: paxosModel('single', 1, { maxProposals: 2, maxCrashes: 1 }),
+  overtaken: paxosModel('overtaken', 3, { maxProposals: 2, maxLosses: 1 }),
+  interrupted: paxosModel('interrupted', 3, { maxProposals: 1, timeouts: true }),
+}
+
 const truth = (value: boolean): string => (value ? 'TRUE' : 'FALSE')
 
 /** The bounds as constants of the spec, in TLA+. */

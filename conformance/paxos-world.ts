@@ -41,6 +41,9 @@ export interface PaxosWorld {
   readonly chosen: readonly number[]
   readonly acked: number
   readonly exposed: number
+  /** The spec's KeepLate and LeasesOutlast. */
+  readonly keepsLate?: boolean
+  readonly leasesOutlast?: boolean
 }
 
 export interface Election {
@@ -94,7 +97,7 @@ export const newestEpoch = (world: PaxosWorld): number => 2 * world.elections
 /** Whether a monitor has a lease. Leases of earlier epochs do not count, as the spec assumes. */
 export const hasLease = (world: PaxosWorld, node: number): boolean => {
   const { leaseExpireMs, term } = known(world.mon[node], 'a monitor')
-  return leaseExpireMs > NOW_MS && term.epoch === newestEpoch(world)
+  return leaseExpireMs > NOW_MS && (world.leasesOutlast === true || term.epoch === newestEpoch(world))
 }
 
 const isDurable = (item: Outgoing): boolean => item._tag === 'Store' && item.durable
@@ -141,7 +144,9 @@ const run = (world: PaxosWorld, node: number, event: PaxosEvent, step: StepPaxos
 // Removes the messages that their receivers will always ignore, and records committed and readable versions.
 const observed = (world: PaxosWorld): PaxosWorld => {
   const net = world.net.map((queues) =>
-    queues.map((queue, to) => queue.filter(({ epoch: e }) => e === world.mon[to]?.term.epoch)),
+    queues.map((queue, to) =>
+      queue.filter(({ epoch: e }) => world.keepsLate === true || e === world.mon[to]?.term.epoch),
+    ),
   )
   const logs = world.mon.map((state, node) => logOf(state.stored, known(world.view[node], 'a view')))
   const longest = logs.find(({ last }) => last > world.chosen.length)

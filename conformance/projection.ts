@@ -1,7 +1,7 @@
 /**
  * Finds the mode changes of single monitors in a graph of the whole cluster: the arrows `mode -action-> mode`.
  *
- * They are compared with the arrows of the statecharts (chart.ts), and an arrow that only one of the two has is reported.
+ * The statecharts are generated from them (generate/chart.ts).
  */
 import type { TextGraph } from './graph.ts'
 
@@ -60,7 +60,14 @@ const receiverOf = (before: readonly string[], after: readonly string[]): number
 }
 
 /** Steps that are not one event of one monitor, or do not change it. */
-const NO_EVENTS: ReadonlySet<string> = new Set(['Crash', 'Lose', 'Ignore', 'Sync', 'LeaseExpire'])
+export const NO_EVENTS: ReadonlySet<string> = new Set([
+  'Crash',
+  'Lose',
+  'LoseConnection',
+  'Ignore',
+  'Sync',
+  'LeaseExpire',
+])
 
 /**
  * The arrows of Paxos's graph of `size` monitors whose texts are those of paxos-text.ts.

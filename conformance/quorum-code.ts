@@ -1,8 +1,8 @@
 /**
  * One whole monitor for the walk of spec/MonQuorum.tla: the production `step` with all services, and the shell around it.
  *
- * The clocks stand still, and leases follow Ceph's rule. Pings, clock checks and their timers are dropped, and so is the timer
- * of the cluster log. Each value gets one more operation, which carries its number in the specification.
+ * The clocks stand still, except while a monitor waits for readers. Pings, clock checks and the timers outside TIMERS are dropped.
+ * Each value gets one more operation, which carries its number in the specification.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant, known } from '../src/base/assert.ts'
@@ -11,6 +11,7 @@ import { encodeMessage, decodeMessage, type Message } from '../src/message/messa
 import type { RawMessage } from '../src/message/raw.ts'
 import type { MonitorEffect } from '../src/monitor/effect.ts'
 import type { TimerName } from '../src/monitor/event.ts'
+import { LEASE_MS_MAX } from '../src/monitor/lease/rule.ts'
 import type { MonitorState } from '../src/monitor/state.ts'
 import { step } from '../src/monitor/step.ts'
 import type { Happening } from '../src/node/event-queue.ts'
@@ -23,8 +24,10 @@ import { SimulatedQuorum } from '../test/monitor/simulated-quorum.ts'
 import { stampAt } from '../test/monitor/stamp.ts'
 import { nameOp, namesIn, proposedValue } from './paxos-value.ts'
 
-const OPTIONS = { monclave_strict_lease: 'false' }
+const CEPHS_RULE = { monclave_strict_lease: 'false' }
 const STAMP = stampAt(Date.UTC(2027, 0))
+/** Longer than any wait for a strict lease. */
+const READERS_MS = 1.1 * LEASE_MS_MAX
 const MODELLED: ReadonlySet<Message['_tag']> = new Set(['MMonProbe', 'MMonElection', 'MMonPaxos'])
 const TIMERS: ReadonlySet<TimerName> = new Set([
   'probe',
@@ -35,6 +38,7 @@ const TIMERS: ReadonlySet<TimerName> = new Set([
   'leaseAck',
   'leaseRenew',
   'lease',
+  'readers',
 ] as const)
 
 export interface Sent {
@@ -49,6 +53,8 @@ export type Write = Extract<MonitorEffect, { _tag: 'Write' }>
 export interface Monitor {
   readonly rank: number
   readonly size: number
+  readonly isStrict: boolean
+  readonly awakeMs: number
   /** Undefined while it is down. */
   readonly state: MonitorState | undefined
   readonly disk: StoreView
@@ -62,7 +68,7 @@ export type Outcome = readonly [Monitor, readonly Sent[]]
 
 /** The store of a cluster that has its first maps, with the history of the specification: one value, no election. */
 export const createdStore = (size: number): StoreView => {
-  const quorum = new SimulatedQuorum({ size, seed: 1, options: OPTIONS })
+  const quorum = new SimulatedQuorum({ size, seed: 1, options: CEPHS_RULE })
   quorum.startAll()
   quorum.until(
     () => quorum.leader()?.state.areServicesActive === true && quorum.isQuorum(...quorum.mons.keys()),
@@ -81,9 +87,14 @@ export const createdStore = (size: number): StoreView => {
     )
 }
 
-export const downMonitor = (rank: number, size: number, disk: StoreView): Monitor => ({
+export const downMonitor = (
+  { rank, size, isStrict }: Pick<Monitor, 'rank' | 'size' | 'isStrict'>,
+  disk: StoreView,
+): Monitor => ({
   rank,
   size,
+  isStrict,
+  awakeMs: STAMP.awakeMs,
   state: undefined,
   disk,
   outbox: [],
@@ -103,7 +114,13 @@ const sentOf = (to: number, message: Message): readonly Sent[] => {
 const itemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outbox'] => {
   invariant(effect._tag !== 'Exit', 'a monitor has ended')
   if (effect._tag === 'Send') return sentOf(effect.connection - connectionTo(0), effect.message)
-  if (effect._tag === 'SendToMon') return sentOf(rankOfAddrs(monmap, effect.addrs), effect.message)
+  if (effect._tag === 'SendToMon') {
+    invariant(
+      effect.overtakes !== true || !MODELLED.has(effect.message._tag),
+      'a message overtakes the writes',
+    )
+    return sentOf(rankOfAddrs(monmap, effect.addrs), effect.message)
+  }
   return effect._tag === 'Write' ? [effect] : []
 }
 
@@ -114,7 +131,11 @@ const named = (state: MonitorState): MonitorState =>
     : { ...state, extraOps: [...state.extraOps, nameOp(10 * state.quorum.epoch + state.rank)] }
 
 const after = (monitor: Monitor, happening: Happening): Monitor => {
-  const [state, effects] = step(known(monitor.state, 'a running monitor'), { ...happening, ...STAMP })
+  const [state, effects] = step(known(monitor.state, 'a running monitor'), {
+    ...happening,
+    ...STAMP,
+    awakeMs: monitor.awakeMs,
+  })
   const timers = new Set(monitor.timers)
   if (happening._tag === 'TimerFired') timers.delete(happening.timer)
   for (const effect of effects)
@@ -150,7 +171,7 @@ export const starts = (monitor: Monitor): Outcome =>
   once(monitor, 'start', () => {
     const { rank, size, disk } = monitor
     const state = monitorOf(String.fromCharCode(97 + rank), rank, disk, {
-      options: OPTIONS,
+      options: monitor.isStrict ? {} : CEPHS_RULE,
       startedMs: STAMP.now,
     })
     const peers = Array.from({ length: size }, (_, peer) => peer).filter((peer) => peer !== rank)
@@ -172,7 +193,10 @@ export const receives = (monitor: Monitor, from: number, sent: Sent): Outcome =>
   )
 
 export const fires = (monitor: Monitor, timer: TimerName): Outcome =>
-  once(monitor, timer, () => after(monitor, { _tag: 'TimerFired', timer }))
+  once(monitor, timer, () => {
+    const awakeMs = monitor.awakeMs + (timer === 'readers' ? READERS_MS : 0)
+    return after({ ...monitor, awakeMs }, { _tag: 'TimerFired', timer })
+  })
 
 /** A service has something to propose. */
 export const proposes = (monitor: Monitor, name: number): Outcome =>
@@ -202,11 +226,11 @@ export const flushes = (monitor: Monitor): Monitor => written(monitor, monitor.o
 
 /** The monitor after a power failure, for each number of its unfinished writes that have reached the disk. */
 export const crashes = (monitor: Monitor): readonly Outcome[] => {
-  const { rank, size, disk, outbox } = monitor
+  const { disk, outbox } = monitor
   const writes = outbox.filter(isWrite)
   const diskWith = (kept: number): StoreView =>
     writes.slice(0, kept).reduce((view, { transaction }) => view.apply(transaction), disk)
   return Array.from({ length: writes.length + 1 }, (_, kept) =>
-    once(monitor, `crash ${kept}`, () => downMonitor(rank, size, diskWith(kept))),
+    once(monitor, `crash ${kept}`, () => downMonitor(monitor, diskWith(kept))),
   )
 }

@@ -22,10 +22,12 @@ interface Comparison extends GraphDifference {
   readonly counts: readonly [states: number, edges: number]
 }
 
-const boundsOf = (constants: Readonly<Record<string, string>>): QuorumBounds => {
+export const quorumBounds = (constants: Readonly<Record<string, string>>): QuorumBounds => {
   const value = (name: string): TlaValue => parseValue(known(constants[name], `the constant ${name}`))
   return {
     size: asInt(value('Size')),
+    isStrict: constants['Strict'] === 'TRUE',
+    isolated: asItems(parseValue(constants['Isolated'] ?? '{}')).map(asInt),
     maxEpoch: asInt(value('MaxEpoch')),
     script: asItems(value('Script')).map(asString),
     maxTroubles: asInt(value('MaxTroubles')),
@@ -56,7 +58,7 @@ export const compareQuorum = async (
   })
   if (E.isLeft(ofSpec)) return ofSpec
   say(`the model checker: ${ofSpec.right.size} states, ${edgeCountOf(ofSpec.right)} edges`)
-  const bounds = boundsOf(constants)
+  const bounds = quorumBounds(constants)
   const ofCode = enumerate(
     initialQuorumWorld(bounds),
     quorumText,

@@ -23,6 +23,8 @@ import {
 /** The constants of spec/MCMonQuorum.tla. */
 export interface QuorumBounds {
   readonly size: number
+  readonly isStrict: boolean
+  readonly isolated: readonly number[]
   readonly maxEpoch: number
   readonly script: readonly string[]
   readonly maxTroubles: number
@@ -63,17 +65,19 @@ const actionOf = ({ message }: Sent): string => {
 }
 
 /** Messages before writes: in that order the first election needs one epoch. */
-function* ordinaryMoves(world: QuorumWorld): Generator<Move> {
+function* ordinaryMoves(world: QuorumWorld, isolated: readonly number[] = []): Generator<Move> {
   for (const monitor of world.mon)
     for (const [from, queues] of world.net.entries()) {
       const [head, ...rest] = queues[monitor.rank] ?? []
-      if (head === undefined) continue
+      if (head === undefined || isolated.includes(monitor.rank)) continue
       const next = take(withQueue(world, from, monitor.rank, rest), receives(monitor, from, head))
       yield [{ action: actionOf(head) }, next]
     }
   for (const monitor of world.mon) {
     const outcome = syncs(monitor)
     if (outcome !== undefined) yield [{ action: 'WriteDone' }, take(world, outcome)]
+    if (monitor.timers.has('readers'))
+      yield [{ action: 'ReadersExpire' }, take(world, fires(monitor, 'readers'))]
   }
 }
 
@@ -85,7 +89,8 @@ function* troublesOf(before: QuorumWorld, monitor: Monitor, may: (kind: string) 
     return
   }
   for (const timer of timers)
-    if (may(timer)) yield [{ action: 'TimerFired' }, take(world, fires(monitor, timer))]
+    if (timer !== 'readers' && may(timer))
+      yield [{ action: 'TimerFired' }, take(world, fires(monitor, timer))]
   if (state.paxos.mode === 'leader.active' && may('Propose'))
     yield [{ action: 'Propose' }, take(world, proposes(monitor, 1000 + before.troubles))]
   for (const [from, queues] of may('Lose') ? world.net.entries() : []) {
@@ -100,7 +105,7 @@ function* troublesOf(before: QuorumWorld, monitor: Monitor, may: (kind: string) 
 }
 
 export const quorumSuccessors = (world: QuorumWorld, bounds: QuorumBounds): readonly Move[] => {
-  const moves = [...ordinaryMoves(world)]
+  const moves = [...ordinaryMoves(world, bounds.isolated)]
   const number = world.troubles + 1
   const scripted = bounds.script.filter((line) => line.startsWith(`${number} `))
   for (const monitor of number <= bounds.maxTroubles ? world.mon : []) {
@@ -114,9 +119,11 @@ export const quorumSuccessors = (world: QuorumWorld, bounds: QuorumBounds): read
 }
 
 /** The monitors start, and run until nothing is under way. */
-export const initialQuorumWorld = ({ size }: QuorumBounds): QuorumWorld => {
+export const initialQuorumWorld = ({ size, isStrict }: QuorumBounds): QuorumWorld => {
   const disk = createdStore(size)
-  const started = Array.from({ length: size }, (_, rank) => starts(downMonitor(rank, size, disk)))
+  const started = Array.from({ length: size }, (_, rank) =>
+    starts(downMonitor({ rank, size, isStrict }, disk)),
+  )
   const mon = started.map(([monitor]) => monitor)
   let world = started.reduce(take, { mon, net: mon.map(() => mon.map(() => [])), troubles: 0, chosen: [] })
   for (;;) {

@@ -53,6 +53,13 @@ StaleOnlyIfDeposed ==
     \/ paxos[m].store.log = chosen
     \/ Majority({ n \in Ranks : stored[n] > election[m].epoch })
 
+\* S3 under the strict rule: a leader whose lease a majority has acknowledged has every value, until a monitor that promised
+\* that lease has waited for its end.
+NoStaleRead ==
+  \A m \in Ranks :
+    (/\ P!Readable(paxos[m]) /\ Majority(lease[m].ackedBy \cup {m})
+     /\ \A n \in Ranks : paxos[m].epoch \notin lease[n].expired) => paxos[m].store.log = chosen
+
 OneValue == P!OneValue
 CommittedIsOnDisks == P!CommittedIsOnDisks
 NumbersAreOwned == P!NumbersAreOwned

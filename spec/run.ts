@@ -9,7 +9,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest, type Model } from './manifest.ts'
-import { runTlc, type TlcRun } from './tlc.ts'
+import { runTlc, type TlcOptions, type TlcRun } from './tlc.ts'
 
 const TIERS = ['check', 'everyday', 'nightly'] as const
 
@@ -59,17 +59,19 @@ const report = (name: string, problems: readonly string[], text: string): string
   return problems.length === 0 ? undefined : `${name}: ${problems.join('; ').split('\n', 1)[0] ?? ''}`
 }
 
+export const tlcOptionsOf = (model: Model): TlcOptions => ({
+  module: join(import.meta.dirname, model.module),
+  config: join(import.meta.dirname, model.config),
+  isSmall: model.tier === 'check',
+  constants: model.constants ?? {},
+  ...(model.invariants === undefined ? {} : { invariants: model.invariants }),
+  ...(model.properties === undefined ? {} : { properties: model.properties, workerCount: 1 }),
+  ...(model.stopAfterMinutes === undefined ? {} : { stopAfterMs: model.stopAfterMinutes * 60_000 }),
+  ...(model.specification === undefined ? {} : { specification: model.specification }),
+})
+
 const runOnce = async (model: Model): Promise<string | undefined> => {
-  const run = await runTlc({
-    module: join(import.meta.dirname, model.module),
-    config: join(import.meta.dirname, model.config),
-    isSmall: model.tier === 'check',
-    constants: model.constants ?? {},
-    ...(model.invariants === undefined ? {} : { invariants: model.invariants }),
-    ...(model.properties === undefined ? {} : { properties: model.properties, workerCount: 1 }),
-    ...(model.stopAfterMinutes === undefined ? {} : { stopAfterMs: model.stopAfterMinutes * 60_000 }),
-    ...(model.specification === undefined ? {} : { specification: model.specification }),
-  })
+  const run = await runTlc(tlcOptionsOf(model))
   return E.isLeft(run)
     ? report(model.name, [run.left], 'TLC did not run')
     : report(model.name, judge(model, run.right), summary(run.right))

@@ -7,6 +7,7 @@
 import type { Epoch, Rank } from '../base/brand.ts'
 import type { Scores } from './scores.ts'
 import type { PeerInfo } from './state.ts'
+import type { ElectionAction } from './transitions.ts'
 
 /** What a monitor needs to become a candidate or to vote. */
 interface Scored {
@@ -99,14 +100,18 @@ export interface EpochPersisted {
   readonly epoch: Epoch
 }
 
-export type ElectionEvent =
-  | Restart
-  | Shutdown
-  | Bootstrap
-  | StartElection
-  | StandaloneVictory
-  | ReceivePropose
-  | ReceiveAck
-  | ReceiveVictory
-  | ElectionTimeout
-  | EpochPersisted
+interface Events {
+  readonly Restart: Restart
+  readonly Shutdown: Shutdown
+  readonly Bootstrap: Bootstrap
+  readonly StartElection: StartElection
+  readonly StandaloneVictory: StandaloneVictory
+  readonly ReceivePropose: ReceivePropose
+  readonly ReceiveAck: ReceiveAck
+  readonly ReceiveVictory: ReceiveVictory
+  readonly ElectionTimeout: ElectionTimeout
+  readonly EpochPersisted: EpochPersisted
+}
+
+/** A new action of the specification compiles once it has an event here and transitions in machine.ts. */
+export type ElectionEvent = Events[ElectionAction]

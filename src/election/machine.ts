@@ -1,19 +1,21 @@
 /**
  * The statechart of an election: the modes, the events that lead from one to another, and the actions of each transition.
  *
- * test/election/projection.long.test.ts compares every transition with the state graph that the model checker finds for
- * spec/MonElection.tla. A name in PascalCase is an effect.
+ * The generated transitions.ts dictates the modes and transitions; this file gives them guards and actions, and does not compile
+ * if one is missing or added. A name in PascalCase is an effect.
  */
 import { assign, enqueueActions, setup } from 'xstate'
 import { invariant, known } from '../base/assert.ts'
 import type { Epoch, Rank } from '../base/brand.ts'
 import { drive, machineTypes } from '../base/drive.ts'
+import type { AsSpecified } from './as-specified.ts'
 import type { ElectionEffect, LoseElection, SendVictory, WinElection } from './effect.ts'
 import type { ElectionEvent } from './event.ts'
 import * as when from './guard.ts'
 import * as then from './handler.ts'
 import type { Scores } from './scores.ts'
 import type { ElectionContext, ElectionState } from './state.ts'
+import { ELECTION_TRANSITIONS } from './transitions.ts'
 
 type Tag = ElectionEvent['_tag']
 type Of<T extends Tag> = Extract<ElectionEvent, { readonly _tag: T }>
@@ -189,67 +191,71 @@ const STAND_AGAIN = [
   { target: 'probing', actions: ['giveUp', 'StopElectionTimer', 'CallBootstrap'] },
 ] as const
 
+const STATES = {
+  down: { on: { Restart: { target: 'probing', actions: ['restart', 'persistInitialEpoch'] } } },
+  probing: {
+    on: {
+      ...RUNNING,
+      Bootstrap: { actions: 'leave' },
+      StartElection: { target: 'candidate', actions: ['stand', ...CANDIDACY] },
+      StandaloneVictory: {
+        target: 'leader',
+        actions: ['JoinElection', 'leadAlone', persistEpoch, 'winAlone'],
+      },
+    },
+  },
+  candidate: {
+    on: {
+      ...ELECTING,
+      ReceivePropose: [
+        { guard: 'senderNeedsReminder', actions: remind },
+        { guard: 'proposeIsOld' },
+        { guard: 'newSenderWins', target: 'deferring', actions: [...JOIN, 'defer', ...VOTE] },
+        { guard: 'senderWins', target: 'deferring', actions: ['defer', ...VOTE] },
+        ...STAND_OR_WAIT,
+      ],
+      ReceiveAck: [
+        { guard: 'ackIsLast', target: 'leader', actions: ['countAck', 'announceVictory'] },
+        { guard: 'ackIsCurrent', actions: 'countAck' },
+      ],
+      ElectionTimeout: [
+        { guard: 'hasMajority', target: 'leader', actions: 'announceVictory' },
+        ...STAND_AGAIN,
+      ],
+    },
+  },
+  deferring: {
+    on: {
+      ...ELECTING,
+      ReceivePropose: [
+        { guard: 'proposeIsOld' },
+        { guard: 'newSenderWins', actions: [...JOIN, 'defer', ...VOTE] },
+        { guard: 'senderWins', actions: ['defer', ...VOTE] },
+        { guard: 'keepsVote', actions: JOIN },
+        ...STAND_OR_WAIT,
+      ],
+      ElectionTimeout: STAND_AGAIN,
+    },
+  },
+  leader: { on: STABLE },
+  peon: { on: STABLE },
+} as const
+
 /** The chart itself, for the tests and the drawings. */
 export const electionMachine = parts.createMachine({
   id: 'election',
   context: then.DOWN,
   initial: 'down',
-  states: {
-    down: { on: { Restart: { target: 'probing', actions: ['restart', 'persistInitialEpoch'] } } },
-    probing: {
-      on: {
-        ...RUNNING,
-        Bootstrap: { actions: 'leave' },
-        StartElection: { target: 'candidate', actions: ['stand', ...CANDIDACY] },
-        StandaloneVictory: {
-          target: 'leader',
-          actions: ['JoinElection', 'leadAlone', persistEpoch, 'winAlone'],
-        },
-      },
-    },
-    candidate: {
-      on: {
-        ...ELECTING,
-        ReceivePropose: [
-          { guard: 'senderNeedsReminder', actions: remind },
-          { guard: 'proposeIsOld' },
-          { guard: 'newSenderWins', target: 'deferring', actions: [...JOIN, 'defer', ...VOTE] },
-          { guard: 'senderWins', target: 'deferring', actions: ['defer', ...VOTE] },
-          ...STAND_OR_WAIT,
-        ],
-        ReceiveAck: [
-          { guard: 'ackIsLast', target: 'leader', actions: ['countAck', 'announceVictory'] },
-          { guard: 'ackIsCurrent', actions: 'countAck' },
-        ],
-        ElectionTimeout: [
-          { guard: 'hasMajority', target: 'leader', actions: 'announceVictory' },
-          ...STAND_AGAIN,
-        ],
-      },
-    },
-    deferring: {
-      on: {
-        ...ELECTING,
-        ReceivePropose: [
-          { guard: 'proposeIsOld' },
-          { guard: 'newSenderWins', actions: [...JOIN, 'defer', ...VOTE] },
-          { guard: 'senderWins', actions: ['defer', ...VOTE] },
-          { guard: 'keepsVote', actions: JOIN },
-          ...STAND_OR_WAIT,
-        ],
-        ElectionTimeout: STAND_AGAIN,
-      },
-    },
-    leader: { on: STABLE },
-    peon: { on: STABLE },
-  },
+  states: STATES satisfies AsSpecified<typeof STATES>,
 })
 
 const driven = drive(electionMachine)
 
-const EVERY_MODE = ['down', 'probing', 'candidate', 'deferring', 'leader', 'peon'] as const
 const snapshotOf = new Map(
-  EVERY_MODE.map((mode) => [mode, electionMachine.resolveState({ value: mode, context: then.DOWN })]),
+  Object.keys(ELECTION_TRANSITIONS).map((mode) => [
+    mode,
+    electionMachine.resolveState({ value: mode, context: then.DOWN }),
+  ]),
 )
 
 /** A process that is not running. */

@@ -6,9 +6,10 @@
  */
 import type { Epoch, Rank } from '../base/brand.ts'
 import type { Scores } from './scores.ts'
+import type { ELECTION_TRANSITIONS } from './transitions.ts'
 
 /** `down` is a process that is not running: before its first start, and after a crash or a shutdown. */
-type ElectionMode = 'down' | 'probing' | 'candidate' | 'deferring' | 'leader' | 'peon'
+type ElectionMode = keyof typeof ELECTION_TRANSITIONS
 
 /** What a voter reports about itself; a quorum has the features that all its members have. */
 export interface PeerInfo {

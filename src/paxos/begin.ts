@@ -131,7 +131,7 @@ export const handleBegin = (
   return [
     {
       ...state,
-      mode: nextMode(state.mode, 'HandleBegin', 'accepted'),
+      mode: nextMode(state.mode, 'HandleBegin', 'peon.updating'),
       stored: { ...stored, accepted },
       leaseExpireMs: 0,
     },

@@ -33,9 +33,10 @@ export const commitIfEveryone = (
   const proposing = proposingOf(state)
   const acceptedBy = withRank(proposing.acceptedBy, rank)
   const everyone = sameRanks(acceptedBy, state.term.quorum)
+  const writing = state.mode === 'leader.updating' ? 'leader.writing' : 'leader.writing-previous'
   const next: PaxosState = {
     ...state,
-    mode: nextMode(state.mode, tag, everyone ? 'everyone' : 'unchanged'),
+    mode: nextMode(state.mode, tag, everyone ? writing : state.mode),
     proposing: { ...proposing, acceptedBy },
   }
   if (!everyone) return [next, []]

@@ -9,6 +9,7 @@
 import type { Epoch, Rank, Version } from '../base/brand.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
 import type { PaxosMessage } from './message.ts'
+import type { PaxosAction } from './transitions.ts'
 
 interface Timed {
   /** Milliseconds since 1970. */
@@ -35,38 +36,42 @@ export interface Written {
   readonly version: Version
 }
 
-export type PaxosEvent =
+interface Payloads {
   /** The election was won. */
-  | ({ readonly _tag: 'LeaderInit'; readonly term: Term } & Timed)
+  readonly LeaderInit: { readonly term: Term } & Timed
   /** The election was lost; `term.leader` leads. */
-  | ({ readonly _tag: 'PeonInit'; readonly term: Term } & Timed)
+  readonly PeonInit: { readonly term: Term } & Timed
   /** This monitor leaves its quorum, for a bootstrap or a new election. */
-  | ({ readonly _tag: 'Restart' } & Timed)
-  | ({ readonly _tag: 'Shutdown' } & Timed)
+  readonly Restart: Timed
+  readonly Shutdown: Timed
   /** Commit this encoded transaction as the next version. Only while `isProposable`. */
-  | ({ readonly _tag: 'Propose'; readonly value: Buffer } & Timed)
+  readonly Propose: { readonly value: Buffer } & Timed
   /** The leader's own write of a proposed value is on disk. */
-  | ({ readonly _tag: 'BeginWritten' } & Written & Timed)
+  readonly BeginWritten: Written & Timed
   /** The leader's commit is in the store, ordered behind all earlier writes but not necessarily synced. */
-  | ({ readonly _tag: 'CommitWritten' } & Written & Timed)
+  readonly CommitWritten: Written & Timed
   /** The services have re-read the store for the round that is ending. */
-  | ({ readonly _tag: 'RefreshDone' } & Written & Timed)
-  | ({ readonly _tag: 'HandleCollect' } & Delivered)
-  | ({ readonly _tag: 'HandleLast' } & Delivered)
-  | ({ readonly _tag: 'HandleBegin' } & Delivered)
-  | ({ readonly _tag: 'HandleAccept' } & Delivered)
-  | ({ readonly _tag: 'HandleCommit' } & Delivered)
+  readonly RefreshDone: Written & Timed
+  readonly HandleCollect: Delivered
+  readonly HandleLast: Delivered
+  readonly HandleBegin: Delivered
+  readonly HandleAccept: Delivered
+  readonly HandleCommit: Delivered
   /** `featureMap`: this monitor's own encoded FeatureMap, for the acknowledgement. */
-  | ({ readonly _tag: 'HandleLease'; readonly featureMap: Buffer } & Delivered)
-  | ({ readonly _tag: 'HandleLeaseAck' } & Delivered)
-  | ({ readonly _tag: 'CollectTimeout' } & Timed)
-  | ({ readonly _tag: 'AcceptTimeout' } & Timed)
-  | ({ readonly _tag: 'LeaseAckTimeout' } & Timed)
-  | ({ readonly _tag: 'LeaseRenewTimeout' } & Timed)
+  readonly HandleLease: { readonly featureMap: Buffer } & Delivered
+  readonly HandleLeaseAck: Delivered
+  readonly CollectTimeout: Timed
+  readonly AcceptTimeout: Timed
+  readonly LeaseAckTimeout: Timed
+  readonly LeaseRenewTimeout: Timed
   /** A peon has heard nothing from its leader. */
-  | ({ readonly _tag: 'LeaseTimeout' } & Timed)
+  readonly LeaseTimeout: Timed
+}
 
-export type PaxosEventTag = PaxosEvent['_tag']
+export type PaxosEventTag = PaxosAction | 'Shutdown'
+
+/** A new action of the specification compiles once it has a payload here and a handler in step.ts. */
+export type PaxosEvent = { [Tag in PaxosEventTag]: { readonly _tag: Tag } & Payloads[Tag] }[PaxosEventTag]
 
 /** The timers Paxos starts; each fires as the event `${Name}Timeout`. */
 export type PaxosTimer = 'collect' | 'accept' | 'leaseAck' | 'leaseRenew' | 'lease'

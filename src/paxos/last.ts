@@ -81,13 +81,13 @@ const counted = (
     ]
   const done: PaxosState = { ...state, collecting: undefined }
   if (uncommitted?.version === state.stored.lastCommitted + 1n) {
-    const mode = nextMode(state.mode, 'HandleLast', 'uncommitted')
+    const mode = nextMode(state.mode, 'HandleLast', 'leader.updating-previous')
     const [next, effects] = begin({ ...done, mode }, uncommitted.value, now, context)
     return [next, [...refresh, ...effects]]
   }
   const { epoch } = state.term
   return [
-    { ...done, mode: nextMode(state.mode, 'HandleLast', 'everyone') },
+    { ...done, mode: nextMode(state.mode, 'HandleLast', 'leader.refresh') },
     [{ _tag: 'Refresh', then: { _tag: 'RefreshDone', epoch, version: state.stored.lastCommitted } }],
   ]
 }

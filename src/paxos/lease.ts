@@ -69,7 +69,7 @@ export const handleLease = (
     return [{ ...state, mode: nextMode(state.mode, 'HandleLease') }, []]
   const next: PaxosState = {
     ...state,
-    mode: nextMode(state.mode, 'HandleLease', 'accepted'),
+    mode: nextMode(state.mode, 'HandleLease', 'peon.active'),
     leaseExpireMs: Math.max(state.leaseExpireMs, msOfUtime(message.leaseTimestamp)),
   }
   const readable: readonly PaxosEffect[] = isReadable(next, now) ? [{ _tag: 'Readable' }] : []

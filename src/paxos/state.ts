@@ -16,24 +16,13 @@ import {
 import type { StoreView } from '../store/view.ts'
 import type { Term } from './event.ts'
 import { highestPn } from './proposal-number.ts'
+import type { PAXOS_TRANSITIONS } from './transitions.ts'
 
 /** Prefix of Paxos's own keys. */
 export const PAXOS_PREFIX = 'paxos'
 
 /** Role and Ceph's state name in one; `electing` is Ceph's "recovering" of a monitor that is in no quorum. */
-export type PaxosMode =
-  | 'electing'
-  | 'leader.recovering'
-  | 'leader.active'
-  | 'leader.updating'
-  | 'leader.updating-previous'
-  | 'leader.writing'
-  | 'leader.writing-previous'
-  | 'leader.refresh'
-  | 'peon.recovering'
-  | 'peon.active'
-  | 'peon.updating'
-  | 'shutdown'
+export type PaxosMode = keyof typeof PAXOS_TRANSITIONS | 'shutdown'
 
 /** A value accepted as the next version, and the proposal number under which it was accepted. */
 export interface Accepted {

@@ -42,14 +42,19 @@ export const leaderInit = (
   invariant(term.rank === term.leader, `mon.${term.rank} is not the leader ${term.leader}`)
   const begun: PaxosState = { ...state, term: checkedTerm(term) }
   if (term.quorum.length > 1)
-    return collect({ ...begun, mode: nextMode(state.mode, 'LeaderInit') }, now, NO_PN, context)
+    return collect(
+      { ...begun, mode: nextMode(state.mode, 'LeaderInit', 'leader.recovering') },
+      now,
+      NO_PN,
+      context,
+    )
   const { accepted } = state.stored
   if (accepted !== undefined) {
-    const mode = nextMode(state.mode, 'LeaderInit', 'uncommitted')
+    const mode = nextMode(state.mode, 'LeaderInit', 'leader.updating-previous')
     return begin({ ...begun, mode }, accepted.value, now, context)
   }
   return [
-    { ...begun, mode: nextMode(state.mode, 'LeaderInit', 'alone') },
+    { ...begun, mode: nextMode(state.mode, 'LeaderInit', 'leader.active') },
     [{ _tag: 'Active' }, { _tag: 'Readable' }, { _tag: 'Writeable' }],
   ]
 }

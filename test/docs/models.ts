@@ -6,6 +6,7 @@ const SPECIFICATIONS = [
   'MonElection',
   'MonPaxos',
   'MonQuorum',
+  'MonMembership',
   'MonLease',
   'MonRead',
   'MonSync',

@@ -13,7 +13,7 @@ import {
   type ElectionStep,
 } from '../../conformance/election-world.ts'
 import { worldText } from '../../conformance/election-text.ts'
-import { electionGraph } from '../../conformance/election-graph.ts'
+import { ELECTION_MODELS, electionGraph } from '../../conformance/election-graph.ts'
 import { edgeCountOf, enumerate, graphDifference, type TextGraph } from '../../conformance/graph.ts'
 import { arrowDifference, electionModeArrows } from '../../conformance/projection.ts'
 import { electionArrows } from '../../src/report/chart.ts'
@@ -24,16 +24,7 @@ import { known } from '../../src/base/assert.ts'
 import { tla2toolsJar } from '../../spec/fetch-tla2tools.ts'
 
 const BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxTroubles: 1 }
-/** Three elections, with fewer messages in flight. */
-const LONG: WorldBounds = { ...BOUNDS, maxEpoch: 6, maxQueue: 1 }
-const ALONE: WorldBounds = { size: 1, maxEpoch: 6, maxQueue: 1, maxWrites: 1, maxTroubles: 2 }
-const TINY: WorldBounds = { ...BOUNDS, maxTroubles: 0 }
-/** Two of three may not lead. */
-const DISALLOWED: WorldBounds = { ...TINY, strategy: 'disallow', disallowed: [0, 1] }
-/** Each time a monitor looks at its scores, 0 or 1 is the best. */
-const DISPUTED: WorldBounds = { ...TINY, maxQueue: 1, strategy: 'connectivity', opinions: [[0], [1]] }
-/** The same for two monitors, one of which may score itself higher than the monitor that it voted for. */
-const PAIR: WorldBounds = { ...DISPUTED, size: 2, maxEpoch: 6, maxQueue: 2, maxTroubles: 1 }
+const { LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR } = ELECTION_MODELS
 const NODES_MAX = 200_000
 const GRAPH_MS_MAX = 600_000
 

@@ -5,7 +5,6 @@
  */
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { createMachine, type AnyStateMachine } from 'xstate'
 import { paxosArrows } from '../../src/report/chart.ts'
 import {
   edgeCountOf,
@@ -14,7 +13,7 @@ import {
   type GraphDifference,
   type TextGraph,
 } from '../../conformance/graph.ts'
-import { paxosGraph, paxosModel, type PaxosModel } from '../../conformance/paxos-graph.ts'
+import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../../conformance/paxos-graph.ts'
 import { paxosWorldText } from '../../conformance/paxos-text.ts'
 import { initialPaxosWorld, paxosSuccessors, type StepPaxos } from '../../conformance/paxos-world.ts'
 import { arrowDifference, paxosModeArrows } from '../../conformance/projection.ts'
@@ -34,22 +33,22 @@ interface Counted {
 
 const MODELS: Readonly<Record<string, Counted>> = {
   'one quorum, leases and timeouts': {
-    model: paxosModel('one', 3, { maxProposals: 2, maxRenewals: 1, timeouts: true }),
+    model: PAXOS_MODELS.one,
     nodeCount: 5306,
     edgeCount: 23_053,
   },
   'a monitor alone, and a crash': {
-    model: paxosModel('single', 1, { maxProposals: 2, maxCrashes: 1 }),
+    model: PAXOS_MODELS.single,
     nodeCount: 94,
     edgeCount: 128,
   },
   'a peon that was overtaken, and a lost message': {
-    model: paxosModel('overtaken', 3, { maxProposals: 2, maxLosses: 1 }),
+    model: PAXOS_MODELS.overtaken,
     nodeCount: 6368,
     edgeCount: 16_132,
   },
   'a value offered again and interrupted, and timeouts': {
-    model: paxosModel('interrupted', 3, { maxProposals: 1, timeouts: true }),
+    model: PAXOS_MODELS.interrupted,
     nodeCount: 1357,
     edgeCount: 3329,
   },
@@ -88,11 +87,6 @@ const chosenModels = (): Readonly<Record<string, Counted>> =>
  */
 const ONLY_FOR_STRANGERS = ['peon.active -HandleBegin-> peon.active']
 
-const LEADER = paxosMachine.config.states?.['leader']?.states as Record<
-  string,
-  { readonly on?: object } | undefined
->
-
 /** For the mutants: small, but large enough to detect each of them. */
 const TINY = paxosModel('pairs', 3, { maxProposals: 1 })
 
@@ -105,18 +99,6 @@ const graphOf = (model: PaxosModel, step: StepPaxos): TextGraph =>
   )
 
 const NO_DIFFERENCE: GraphDifference = { onlyInLeft: [], onlyInRight: [] }
-
-/** The chart with other states of the leader; it is inspected and never run. */
-const machineOf = (leader: object): AnyStateMachine => {
-  const { states, on } = paxosMachine.config
-  const changed = { ...states?.['leader'], states: { ...states?.['leader']?.states, ...leader } }
-  return createMachine({
-    id: 'changed',
-    initial: 'electing',
-    on: on as object,
-    states: { ...states, leader: changed } as Record<string, object>,
-  })
-}
 
 describe('Paxos and its specification', function () {
   this.timeout(GRAPH_MS_MAX)
@@ -152,23 +134,6 @@ describe('Paxos and its specification', function () {
     const expected = { onlyInChart: ONLY_FOR_STRANGERS, onlyInGraph: [] }
     deepEqual(arrowDifference(paxosArrows(paxosMachine), found), expected)
     deepEqual(arrowDifference(paxosArrows(paxosMachine), taken), expected)
-  })
-
-  it('differ in a transition that was changed only in the statechart', () => {
-    const difference = (leader: object) => arrowDifference(paxosArrows(machineOf(leader)), found)
-    deepEqual(difference({ active: { on: { ...LEADER['active']?.on, HandleAccept: 'writing' } } }), {
-      onlyInChart: ['leader.active -HandleAccept-> leader.writing', ...ONLY_FOR_STRANGERS],
-      onlyInGraph: [],
-    })
-    const { AcceptTimeout: _, ...rest }: Readonly<Record<string, unknown>> = { ...LEADER['updating']?.on }
-    deepEqual(difference({ updating: { on: rest } }), {
-      onlyInChart: ONLY_FOR_STRANGERS,
-      onlyInGraph: ['leader.updating -AcceptTimeout-> leader.updating'],
-    })
-    deepEqual(difference({ refresh: { on: { RefreshDone: 'updating' } } }), {
-      onlyInChart: ['leader.refresh -RefreshDone-> leader.updating', ...ONLY_FOR_STRANGERS],
-      onlyInGraph: ['leader.refresh -RefreshDone-> leader.active'],
-    })
   })
 
   it('differ in a transition that was changed only in the handlers', async () => {

@@ -6,6 +6,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ELECTION_ACTIONS } from '../../conformance/election.ts'
 import { PAXOS_ACTIONS } from '../../conformance/paxos.ts'
+import { actionsOf } from '../../conformance/generate/chart.ts'
+import { electionMachine } from '../../src/election/machine.ts'
+import { paxosMachine } from '../../src/paxos/machine.ts'
 
 const ROOT = join(import.meta.dirname, '..', '..')
 const read = (...path: readonly string[]): string => readFileSync(join(ROOT, ...path), 'utf8')
@@ -16,18 +19,8 @@ const actionsBelow = (heading: string): readonly string[] => {
   return [...section.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name ?? '')
 }
 
-/** The actions in a module's Next. */
-const actionsOf = (module: string): readonly string[] => {
-  const next =
-    read('spec', module)
-      .split(/^Next ==$/m)[1]
-      ?.split('\n\n')[0] ?? ''
-  return [...next.matchAll(/: (\w+)\(/g)].map(([, name]) => name ?? '')
-}
-
-const tagsOf = (folder: string): readonly string[] => [
-  ...new Set([...read('src', folder, 'event.ts').matchAll(/_tag: '(\w+)'/g)].map(([, tag]) => tag ?? '')),
-]
+const tagsOf = (folder: 'election' | 'paxos'): readonly string[] =>
+  ({ election: electionMachine, paxos: paxosMachine })[folder].events
 
 const missing = (names: readonly string[], from: readonly string[]): readonly string[] =>
   names.filter((name) => !from.includes(name)).sort()

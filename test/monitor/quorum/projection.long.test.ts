@@ -13,6 +13,10 @@ const MODELS = {
   'MonQuorum-failover': [4043, 10_728],
   'MonQuorum-any': [4745, 16_442],
   'MonQuorum-pair': [9978, 19_987],
+  'MonQuorum-strict-deposed': [80, 138],
+  'MonQuorum-strict-restart': [885, 1478],
+  'MonQuorum-strict-pair': [2206, 3976],
+  'MonQuorum-strict-failover': [3145, 7697],
 }
 
 describe('whole monitors and their specification have the same states and steps', function () {

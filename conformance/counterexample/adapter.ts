@@ -1,0 +1,250 @@
+/** The production code for each specification. Its bounds are wider than any model's, since the counterexample is the schedule. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Model } from '../../spec/manifest.ts'
+import { asBool, asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'
+import { known } from '../../src/base/assert.ts'
+import { isConfirmed } from '../../src/monitor/lease/confirm.ts'
+import { isReadable } from '../../src/paxos/readable.ts'
+import type { PaxosState } from '../../src/paxos/state.ts'
+import { stepPaxos } from '../../src/paxos/step.ts'
+import { specText, worldText } from '../election-text.ts'
+import { initialWorld, successors } from '../election-world.ts'
+import { enumerate } from '../graph.ts'
+import { seenOf, turnOf } from '../lease-code.ts'
+import { leaseSpecText, leaseText, rankOf } from '../lease-text.ts'
+import {
+  at,
+  initialLeaseWorld,
+  type LeaseBounds,
+  type LeaseWorld,
+  movesOf,
+  seenWorld,
+} from '../lease-world.ts'
+import { paxosModel } from '../paxos-graph.ts'
+import { paxosSpecText, paxosWorldText } from '../paxos-text.ts'
+import {
+  type Election,
+  initialPaxosWorld,
+  paxosSuccessors,
+  type PaxosWorld,
+  type StepPaxos,
+} from '../paxos-world.ts'
+import { quorumBounds } from '../quorum-graph.ts'
+import { quorumSpecText, quorumText } from '../quorum-text.ts'
+import { initialQuorumWorld, quorumSuccessors } from '../quorum-world.ts'
+import { initialReadWorld, readMoves, readSpecText, readText } from '../read-world.ts'
+import { SPEC } from './file.ts'
+import { MEMBERSHIP } from './membership.ts'
+import { actionOf, type Adapter, replayStates } from './replay.ts'
+import { RESTORE } from './restore.ts'
+import { SYNC } from './sync.ts'
+
+const ELECTIONS_MAX = 8
+
+const constant = ({ constants, config }: Model, name: string): TlaValue => {
+  const [, standard] =
+    new RegExp(`^ *${name} = (.*)$`, 'm').exec(readFileSync(join(SPEC, config), 'utf8')) ?? []
+  return parseValue(known(constants?.[name] ?? standard, `the constant ${name}`))
+}
+
+const ints = (value: TlaValue): readonly number[] => asItems(value).map(asInt)
+
+const tuples = (length: number, values: readonly number[]): readonly (readonly number[])[] =>
+  length === 0 ? [[]] : tuples(length - 1, values).flatMap((rest) => values.map((value) => [...rest, value]))
+
+const anyElections = (size: number): readonly (readonly Election[])[] => {
+  const results = tuples(size, [0, 1])
+    .map((bits) => [...bits.keys()].filter((rank) => bits[rank] === 1))
+    .filter(({ length }) => 2 * length > size)
+    .flatMap((quorum) => quorum.map((leader) => ({ leader, quorum })))
+  return Array.from({ length: ELECTIONS_MAX }, () => results)
+}
+
+/** Models of liveness do not count the messages that a cut loses. */
+const withoutTroubles = (text: string): string => text.replace(/troubles \d+$/, '')
+
+const ELECTION: Adapter = {
+  specText: (state) => withoutTroubles(specText(state)),
+  replay: (counterexample, model) => {
+    const strategy = (['disallow', 'connectivity'] as const).find(
+      (name) => name === asString(constant(model, 'Strategy')),
+    )
+    const bounds = {
+      size: asInt(constant(model, 'Size')),
+      maxEpoch: Infinity,
+      maxQueue: Infinity,
+      maxWrites: Infinity,
+      maxTroubles: Infinity,
+      ...(strategy && { strategy }),
+      disallowed: ints(constant(model, 'Disallowed')),
+      opinions: asItems(constant(model, 'Opinions')).map(ints),
+    }
+    // A message that is lost leaves the same state as one that is ignored.
+    const { steps, shared } = counterexample
+    const mayLose = shared === steps.length || steps.map(actionOf).includes('LoseConnection')
+    replayStates(
+      {
+        initial: initialWorld(bounds.size),
+        moves: (world) =>
+          successors(world, bounds).filter(([{ action }]) => mayLose || action !== 'LoseConnection'),
+        text: (world) => withoutTroubles(worldText(world)),
+      },
+      counterexample,
+    )
+  },
+}
+
+const PAXOS: Adapter = {
+  specText: paxosSpecText,
+  replay: (counterexample, model) => {
+    const size = asInt(constant(model, 'Size'))
+    const bounds = {
+      size,
+      elections: anyElections(size),
+      maxProposals: Infinity,
+      maxCrashes: Infinity,
+      maxLosses: Infinity,
+      maxRenewals: Infinity,
+      trims: true,
+      timeouts: true,
+    }
+    const initial = {
+      ...initialPaxosWorld(size),
+      keepsLate: asBool(constant(model, 'KeepLate')),
+      leasesOutlast: asBool(constant(model, 'LeasesOutlast')),
+    }
+    // A bug that changes no state is in the rule for reads.
+    const isOfReads = counterexample.shared === counterexample.steps.length && !initial.leasesOutlast
+    const holds = (world: PaxosWorld): boolean =>
+      world.mon.every((state) => !isReadable(state, 0) || state.stored.lastCommitted >= world.exposed)
+    replayStates<PaxosWorld>(
+      {
+        initial,
+        moves: (world) => paxosSuccessors(world, bounds, stepPaxos),
+        text: paxosWorldText,
+        ...(isOfReads && { holds }),
+      },
+      counterexample,
+    )
+  },
+}
+
+const QUORUM: Adapter = {
+  specText: quorumSpecText,
+  replay: (counterexample, { constants = {} }) => {
+    const bounds = quorumBounds(constants)
+    replayStates(
+      {
+        initial: initialQuorumWorld(bounds),
+        moves: (world) => quorumSuccessors(world, bounds),
+        text: quorumText,
+      },
+      counterexample,
+    )
+  },
+}
+
+const leaseBounds = (model: Model): LeaseBounds => {
+  const size = asItems(constant(model, 'Monitors')).length
+  const drift = asInt(constant(model, 'Drift'))
+  return {
+    size,
+    old: asItems(constant(model, 'Old')).map(rankOf),
+    elections: anyElections(size).map((results) =>
+      results.map(({ leader, quorum }) => [leader, quorum] as const),
+    ),
+    lengths: ints(constant(model, 'Lengths')),
+    drift,
+    rates: tuples(size, [...new Set([1, drift])]),
+    maxVersion: asInt(constant(model, 'MaxVersion')),
+    maxRestarts: asInt(constant(model, 'MaxRestarts')),
+  }
+}
+
+let readable: readonly PaxosState[] | undefined
+
+/** The states of Paxos that have an uncommitted value, and would let a monitor with a strict lease read. */
+const findReadable = (): readonly PaxosState[] => {
+  const found: PaxosState[] = []
+  const step: StepPaxos = (...given) => {
+    const [next, effects] = stepPaxos(...given)
+    if (next.stored.accepted !== undefined && isReadable(next, 0)) found.push(next)
+    return [next, effects]
+  }
+  for (const model of [
+    paxosModel('one', 3, { maxProposals: 2 }),
+    paxosModel('single', 1, { maxProposals: 2 }),
+  ])
+    enumerate(
+      initialPaxosWorld(model.size),
+      paxosWorldText,
+      (world) => paxosSuccessors(world, model, step),
+      Infinity,
+    )
+  return found
+}
+
+/** The part of CanRead that Paxos decides. The world of leases has no Paxos, so any state of that kind counts. */
+const paxosReads = (world: LeaseWorld, rank: number): boolean => {
+  const { again, accepted, version, code } = at(world, rank)
+  readable ??= findReadable()
+  if (again) return readable.some(({ mode }) => mode.endsWith('-previous'))
+  return accepted === version || code.leader === rank || readable.some(({ mode }) => mode.startsWith('peon'))
+}
+
+const LEASE: Adapter = {
+  specText: leaseSpecText,
+  replay: (counterexample, model) => {
+    const bounds = leaseBounds(model)
+    replayStates(
+      {
+        initial: initialLeaseWorld(bounds),
+        moves: (world) => movesOf(world, bounds),
+        text: (world) => leaseText(seenWorld(world)),
+        holds: (world) =>
+          world.mon.every(
+            ({ code, version }, rank) =>
+              version === world.newest || !seenOf(code).reads || !paxosReads(world, rank),
+          ),
+      },
+      counterexample,
+    )
+  },
+}
+
+const READ: Adapter = {
+  specText: readSpecText,
+  replay: (counterexample, model) => {
+    const bounds = {
+      ...leaseBounds(model),
+      reader: rankOf(asItems(constant(model, 'Readers'))[0]),
+      maxConfirmations: asInt(constant(model, 'MaxConfirmations')),
+    }
+    replayStates(
+      {
+        initial: initialReadWorld(bounds),
+        moves: (world) => readMoves(world, bounds),
+        text: readText,
+        holds: ({ rest, read }) =>
+          read.every(({ at: rank, knows, needs }) => {
+            const { code, version } = at(rest, rank)
+            return version >= knows || !isConfirmed(turnOf(code).state, needs) || !paxosReads(rest, rank)
+          }),
+      },
+      counterexample,
+    )
+  },
+}
+
+/** By the root module of a model. */
+export const ADAPTERS: Readonly<Record<string, Adapter>> = {
+  'MCMonElection.tla': ELECTION,
+  'MCMonPaxos.tla': PAXOS,
+  'MCMonQuorum.tla': QUORUM,
+  'MCMonLease.tla': LEASE,
+  'MCMonRead.tla': READ,
+  'MCMonSync.tla': SYNC,
+  'MCMonMembership.tla': MEMBERSHIP,
+  'MCMonRestore.tla': RESTORE,
+}

@@ -1,0 +1,56 @@
+/** The counterexamples of the must-fail models, as `make generate` keeps them in spec/counterexample/. */
+import { createHash } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import * as t from 'io-ts'
+import type { Model } from '../../spec/manifest.ts'
+import { modelHash } from '../../spec/model-hash.ts'
+
+export const SPEC = join(import.meta.dirname, '..', '..', 'spec')
+
+const Counterexample = t.intersection([
+  t.type({
+    /** A hash of the model. */
+    source: t.string,
+    /** Each is an action, then its parameters or the digest of the state after it. */
+    steps: t.array(t.string),
+  }),
+  t.partial({
+    /** How many of the steps the specification takes without the bug. */
+    shared: t.number,
+    /** What it can do then with the action of the next step, or with any action after the last one. */
+    instead: t.array(t.string),
+  }),
+])
+export type Counterexample = t.TypeOf<typeof Counterexample>
+
+export const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8)
+
+export const sourceOf = async ({
+  module,
+  constants,
+  expect,
+  invariants,
+  properties,
+  specification,
+}: Model): Promise<string> =>
+  digest(
+    JSON.stringify([
+      await modelHash(join(SPEC, module), constants ?? {}),
+      expect,
+      invariants,
+      properties,
+      specification,
+    ]),
+  )
+
+export const fileOf = (module: string): string =>
+  join(SPEC, 'counterexample', module.replace(/^MC(.*)\.tla$/, '$1.json'))
+
+/** By the names of the module's models. */
+export const readCounterexamples = (module: string): Readonly<Record<string, Counterexample>> => {
+  const found: unknown = existsSync(fileOf(module)) ? JSON.parse(readFileSync(fileOf(module), 'utf8')) : {}
+  if (!t.record(t.string, Counterexample).is(found))
+    throw new Error(`${fileOf(module)} is damaged: delete it, and run make generate`)
+  return found
+}

@@ -1,0 +1,102 @@
+/**
+ * The actions of spec/MonMembership.tla with whole simulated monitors, which check OneValue after each step. Only the monitors
+ * that an action names can reach each other.
+ */
+import assert from 'node:assert/strict'
+import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../../spec/tla-value.ts'
+import { known } from '../../src/base/assert.ts'
+import { printAddr } from '../../src/codec/type/entity-addr.ts'
+import { monPeer } from '../../test/monitor/simulated-peer.ts'
+import { SimulatedQuorum } from '../../test/monitor/simulated-quorum.ts'
+import { type Adapter, replayActions } from './replay.ts'
+
+const SIZE = 5
+const FOUNDERS = [0, 1, 2]
+const SETTLE_MS = 30_000
+
+/** New monitors are added by the operator's commands, or ask for it themselves. */
+const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => {
+  // A monitor that is only a few versions behind copies no store before it votes.
+  const options = { paxos_max_join_drift: '1000' }
+  const quorum = new SimulatedQuorum({ size: SIZE, founders: FOUNDERS.length, seed: 1, options })
+  const connect = (...members: readonly number[]): void => {
+    quorum.heal()
+    for (const a of quorum.mons.keys())
+      for (let b = 0; b < a; b++) if (!members.includes(a) || !members.includes(b)) quorum.cutPair(a, b)
+  }
+  const epochOf = (index: number): number => quorum.mon(index).state.monmap.epoch
+  for (const index of FOUNDERS) quorum.start(index)
+  quorum.until(() => quorum.isQuorum(...FOUNDERS))
+  quorum.wait(SETTLE_MS)
+  const first = epochOf(0)
+  quorum.onStep = ({ name, state }, before) => {
+    if (['leader', 'peon'].includes(state.phase) && state.quorum.epoch === before.quorum.epoch)
+      assert.equal(state.monmap.epoch, before.monmap.epoch, `the quorum of mon.${name} outlives its monmap`)
+  }
+  replayActions(steps, {
+    Elect: (...members) => {
+      connect(...members)
+      quorum.wait(SETTLE_MS)
+    },
+    Propose: (leader, ...members) => {
+      const { monmap, config } = quorum.mon(leader).state
+      // While this is written, the changes gather for the next proposal.
+      quorum.mon(leader).writeMsMax = 200
+      quorum.client(leader).setKey('key', `${quorum.now}`)
+      quorum.waitFor(() => quorum.mon(leader).state.paxos.mode === 'leader.updating', SETTLE_MS)
+      for (const { index, name, addrs } of quorum.mons) {
+        if (members.includes(index) === monmap.mons.has(name)) continue
+        if (monmap.mons.has(name)) quorum.client(leader).command({ prefix: 'mon rm', name })
+        else if (how === 'command')
+          quorum
+            .client(leader)
+            .command({ prefix: 'mon add', name, addr: printAddr(known(addrs[0], 'an address')) })
+        else
+          quorum.client(leader, monPeer(index)).send({
+            _tag: 'MMonJoin',
+            version: 0n,
+            fsid: config.fsid,
+            name,
+            addrs,
+            crushLoc: new Map(),
+            forceLoc: false,
+          })
+      }
+    },
+    // Both are part of the round that Commit waits for.
+    Accept: () => undefined,
+    Learn: () => undefined,
+    Commit: () => quorum.wait(SETTLE_MS),
+    TakeMonmap: (index, from) => {
+      quorum.crash(index)
+      connect(index, from)
+      quorum.start(index)
+      quorum.until(() => epochOf(index) >= epochOf(from))
+      connect()
+    },
+  })
+  assert.ok(
+    quorum.mons.some(({ index }) => epochOf(index) > first),
+    'the monmap has not changed',
+  )
+}
+
+export const MEMBERSHIP: Adapter = {
+  parameters: (action, before, after) => {
+    if (action === 'Elect') return asItems(asItems(after.get('quorums')).at(-1)).map(asInt)
+    const [old, mons] = [byRank(before.get('mon')), byRank(after.get('mon'))]
+    const index = mons.findIndex((mon, at) => formatValue(mon) !== old.map(formatValue)[at])
+    const own = asRecord(mons[index])
+    if (action === 'Propose')
+      return [index, ...asItems(asRecord(own.get('accepted')).get('value')).map(asInt)]
+    const epochOf = (mon: TlaValue | undefined): number =>
+      asInt(asRecord(asRecord(mon).get('map')).get('epoch'))
+    return action === 'TakeMonmap'
+      ? [index, old.findIndex((mon) => epochOf(mon) === epochOf(mons[index]))]
+      : [index]
+  },
+  replay: ({ steps }) => {
+    replayWith(steps, 'command')
+    replayWith(steps, 'join')
+  },
+}

@@ -1,0 +1,120 @@
+/** The actions of spec/MonRestore.tla with the production restore and a whole monitor. */
+import assert from 'node:assert/strict'
+import { asInt, asItems, byRank, type TlaState } from '../../spec/tla-value.ts'
+import { epochOps, mapsIn } from '../../src/backup/history.ts'
+import { guardsOf, joinHistories } from '../../src/backup/preflight.ts'
+import { renewal } from '../../src/backup/renew.ts'
+import { UNCONFIRMED } from '../../src/service/osdmap/restored.ts'
+import { transactionOf } from '../../src/store/transaction.ts'
+import type { StoreView } from '../../src/store/view.ts'
+import type { SimulatedClient } from '../../test/monitor/simulated-client.ts'
+import { SimulatedQuorum } from '../../test/monitor/simulated-quorum.ts'
+import { bootOf, sessionOf } from '../../test/service/osdmap/osds.ts'
+import { type Adapter, replayActions } from './replay.ts'
+
+const OSDS = [0, 1, 2]
+const [DOWN, ANSWERS, LISTENS] = [0, 1, 2]
+const TICKS_MS = 16_000
+
+/** The backup, and the osdmaps from..to of the lost store. `osds` says how each one responds. */
+const restored = (
+  backup: StoreView,
+  lost: StoreView,
+  [from, to, ...osds]: readonly [number, number, ...number[]],
+  nowMs: number,
+): StoreView => {
+  const all = mapsIn(lost, 'the vault')
+  const full = (epoch: number): Buffer | undefined =>
+    epoch >= from && epoch <= to ? all.full(epoch) : undefined
+  const maps = { ...all, starts: [from], neededFrom: 0, last: to, full, incremental: () => undefined }
+  const history = joinHistories({ name: 'the backup', store: backup }, [maps], false)
+  const read = OSDS.filter((osd) => osds[osd] === ANSWERS).map((osd) => ({ ...maps, osd }))
+  const guards = guardsOf(backup, history, read, new Set(OSDS.filter((osd) => osds[osd] !== DOWN)))
+  const order = { names: ['a'], further: [], later: [], isOfVault: false, nowMs, fsMap: undefined }
+  const ops = renewal(backup, { ...order, history, ...guards })
+  return backup.apply(transactionOf([...[...epochOps(history)].flat(), ...ops]))
+}
+
+const replay: Adapter['replay'] = ({ steps }) => {
+  const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+  const store = (): StoreView => quorum.mon(0).state.store
+  const newest = (): number => quorum.mon(0).state.services.osdmap.map.epoch
+  const sends = (osd: number, message: Parameters<SimulatedClient['send']>[0]): SimulatedClient => {
+    const { peerType: type, num, identity, addrs } = sessionOf(osd)
+    const client = quorum.client(0, { type, num, identity, addrs })
+    client.send(message)
+    quorum.wait(TICKS_MS)
+    return client
+  }
+  quorum.startAll()
+  quorum.until(() => quorum.isQuorum(0))
+  for (const osd of OSDS) {
+    quorum.ask(0, { prefix: 'osd create' })
+    sends(osd, bootOf(osd))
+  }
+  const backup = store()
+  const offset = newest() - 1
+  const mapAt = (epoch: number): Buffer | undefined => store().get('osdmap', `full_${offset + epoch}`)
+  const learned: { osd: number; epoch: number; map: Buffer }[] = []
+  const beforeRestore = steps.slice(
+    0,
+    steps.findIndex((step) => step.startsWith('Next')),
+  )
+  replayActions(steps, {
+    NewMap: (epoch, timeline) => {
+      const has = (osd: number, its: number): boolean =>
+        its === 1 || beforeRestore.includes(`Learn ${osd} ${its}`)
+      const ids = OSDS.filter((osd) => timeline === 1 && has(osd, epoch - 1) && !has(osd, epoch)).map(String)
+      quorum.ask(
+        0,
+        ids.length > 0
+          ? { prefix: 'osd down', ids }
+          : { prefix: 'osd setmaxosd', newmax: 10 * timeline + epoch },
+      )
+      if (timeline === 1) assert.equal(newest(), offset + epoch)
+    },
+    Learn: (osd, epoch) => {
+      const what = new Map([['osdmap', { start: BigInt(offset + epoch), onetime: true }]])
+      const { received } = sends(osd, { _tag: 'MMonSubscribe', what, hostname: '' })
+      if (offset + epoch > newest() || !received.some(({ message }) => message._tag === 'MOSDMap')) return
+      learned.push({ osd, epoch, map: mapAt(epoch) ?? assert.fail('NothingSkipped') })
+      for (const old of learned)
+        assert.ok(old.osd !== osd || old.map.equals(mapAt(old.epoch) ?? old.map), 'OneHistory')
+    },
+    Override: () => void quorum.ask(0, { prefix: 'config-key rm', key: UNCONFIRMED }),
+    // TLC has no name of its own for Restore.
+    Next: (from, to, ...osds) => {
+      const next = restored(backup, store(), [offset + from, offset + to, ...osds], quorum.now)
+      quorum.crash(0)
+      quorum.start(0, next)
+      quorum.wait(TICKS_MS)
+    },
+    Confirm: (osd, epoch) => void sends(osd, { ...bootOf(osd), version: BigInt(offset + epoch) }),
+  })
+}
+
+const epochsOf = (state: TlaState): readonly number[] =>
+  byRank(state.get('maps')).map((maps) => asItems(maps).length)
+
+export const RESTORE: Adapter = {
+  parameters: (action, before, after) => {
+    const last = asItems(after.get('history')).length
+    if (action === 'NewMap') return [last, asInt(after.get('timeline'))]
+    const isIn = (state: TlaState, osd: number, ...sets: readonly string[]): boolean =>
+      sets.some((set) => asItems(state.get(set)).map(asInt).includes(osd))
+    const responseOf = (epoch: number, osd: number): number =>
+      isIn(after, osd, 'awaited') ? LISTENS : epoch > last || isIn(after, osd, 'absent') ? DOWN : ANSWERS
+    if (action === 'Next') return [asInt(after.get('first')), last, ...epochsOf(after).map(responseOf)]
+    if (action === 'Override') return []
+    return (
+      [...epochsOf(after).entries()].find(([osd, epoch]) =>
+        action === 'Learn'
+          ? epoch !== epochsOf(before)[osd]
+          : epoch <= asInt(after.get('fork')) &&
+            isIn(before, osd, 'awaited', 'absent') &&
+            !isIn(after, osd, 'awaited', 'absent'),
+      ) ?? []
+    )
+  },
+  replay,
+}

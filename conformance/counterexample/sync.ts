@@ -1,0 +1,132 @@
+/** The actions of spec/MonSync.tla with the production provider and requester. Its invariants are checked after each write. */
+import assert from 'node:assert/strict'
+import { asBool, asInt, asRecord, asString } from '../../spec/tla-value.ts'
+import { known } from '../../src/base/assert.ts'
+import { type MMonSync, SYNC_OP } from '../../src/message/mon-sync.ts'
+import type { MonitorState } from '../../src/monitor/state.ts'
+import { isHalfCopied } from '../../src/monitor/sync/drop.ts'
+import { handleGetChunk, handleGetCookie } from '../../src/monitor/sync/provider.ts'
+import { handleSyncAnswer, resetRequester, syncStart } from '../../src/monitor/sync/requester.ts'
+import { Turn } from '../../src/monitor/turn.ts'
+import { loadPaxos, PAXOS_PREFIX } from '../../src/paxos/state.ts'
+import { erase, type Op, put, putU64, transactionBytes, transactionOf } from '../../src/store/transaction.ts'
+import { StoreView } from '../../src/store/view.ts'
+import { firstStore, monitorOf } from '../../test/monitor/simulated-mon.ts'
+import { monPeer } from '../../test/monitor/simulated-peer.ts'
+import { stampAt } from '../../test/monitor/stamp.ts'
+import { type Adapter, replayActions } from './replay.ts'
+
+/** A service whose keys are copied before those of Paxos. */
+const DATA = 'auth'
+const CONNECTION = 1
+const OWN_PROMISE = 101n
+const CHUNKS_MAX = 100
+const STAMP = stampAt(Date.UTC(2027, 0))
+
+const started = (name: string, rank: number, promise: bigint): MonitorState => {
+  const store = firstStore(['a', 'b']).apply(transactionOf([putU64(PAXOS_PREFIX, 'accepted_pn', promise)]))
+  const state = monitorOf(name, rank, store, {
+    options: { mon_sync_max_payload_keys: '1' },
+    startedMs: STAMP.now,
+  })
+  return { ...state, monConnections: new Map([[CONNECTION, { ...monPeer(1 - rank), resets: 0 }]]) }
+}
+
+const sentIn = ({ effects }: Turn): MMonSync | undefined =>
+  effects.flatMap((effect) =>
+    (effect._tag === 'Send' || effect._tag === 'SendToMon') && effect.message._tag === 'MMonSync'
+      ? [effect.message]
+      : [],
+  )[0]
+
+class Copy {
+  readonly log: (readonly Op[])[] = []
+  provider = started('a', 0, 200n)
+  requester = started('b', 1, OWN_PROMISE)
+  private request: MMonSync | undefined
+
+  provide(...ops: readonly Op[]): void {
+    this.provider = { ...this.provider, store: this.provider.store.apply(transactionOf(ops)) }
+  }
+
+  atRequester(act: (turn: Turn<'sync'>) => void): void {
+    let { store } = this.requester
+    const turn = new Turn<'sync'>(this.requester, STAMP)
+    act(turn)
+    if (turn.takeTasks().some(({ _tag }) => _tag === 'Bootstrap')) resetRequester(turn)
+    for (const effect of turn.effects)
+      if (effect._tag === 'Write') this.check((store = store.apply(effect.transaction)))
+    this.requester = isHalfCopied(store) ? turn.state : { ...turn.state, paxos: loadPaxos(store) }
+    this.request = sentIn(turn)
+  }
+
+  /** Requests and replies: one, and more until `isDone` or the end of the copy. */
+  exchange(isDone = (_reply: MMonSync): boolean => true): void {
+    for (let count = 0; this.request !== undefined; count++) {
+      assert.ok(count < CHUNKS_MAX, 'CopyEnds')
+      const turn = new Turn<'sync'>(this.provider, STAMP)
+      const handle = this.request.op === SYNC_OP.GET_CHUNK ? handleGetChunk : handleGetCookie
+      handle(turn, CONNECTION, this.request)
+      this.provider = turn.state
+      const reply = known(sentIn(turn), 'a reply of the provider')
+      this.atRequester((own) => handleSyncAnswer(own, CONNECTION, reply))
+      if (isDone(reply)) return
+    }
+  }
+
+  private check(store: StoreView): void {
+    assert.equal(store.u64(PAXOS_PREFIX, 'accepted_pn'), OWN_PROMISE, 'PromiseStays')
+    if (isHalfCopied(store)) return
+    const last = Number(store.u64(PAXOS_PREFIX, 'last_committed'))
+    const due = StoreView.empty.apply(transactionOf(this.log.slice(0, last).flat()))
+    assert.deepEqual([...store.range(DATA)], [...due.range(DATA)], 'WholeOrMarked')
+    assert.ok(last === 0 || store.has(PAXOS_PREFIX, `${last}`), 'WholeOrMarked')
+    assert.ok(!store.has(PAXOS_PREFIX, `${last + 1}`), 'NothingAccepted')
+  }
+}
+
+export const SYNC: Adapter = {
+  parameters: (action, before, after) => {
+    const offered = asRecord(after.get('offered'))
+    if (action === 'Offer') return [asInt(offered.get('key')), Number(asBool(offered.get('puts')))]
+    if (action === 'Trim') return [asInt(after.get('first'))]
+    if (action === 'TakeKey') return [asInt(asRecord(before.get('copy')).get('next'))]
+    return action === 'SyncStart'
+      ? [Number(asString(asRecord(after.get('copy')).get('kind')) === 'full')]
+      : []
+  },
+  replay: ({ steps }) => {
+    const copy = new Copy()
+    let offered: readonly Op[] = []
+    replayActions(steps, {
+      Offer: (key, puts) => {
+        const version = `${copy.log.length + 1}`
+        offered = [
+          puts === 1 ? put(DATA, `${key}`, Buffer.from(version)) : erase(DATA, `${key}`),
+          ...(version === '1' ? [putU64(PAXOS_PREFIX, 'first_committed', 1n)] : []),
+        ]
+        copy.provide(put(PAXOS_PREFIX, version, transactionBytes(transactionOf(offered))))
+      },
+      Commit: () =>
+        copy.provide(...offered, putU64(PAXOS_PREFIX, 'last_committed', BigInt(copy.log.push(offered)))),
+      Trim: (first) =>
+        copy.provide(
+          erase(PAXOS_PREFIX, `${first - 1}`),
+          putU64(PAXOS_PREFIX, 'first_committed', BigInt(first)),
+        ),
+      SyncStart: (isFull) => {
+        copy.atRequester((turn) => syncStart(turn, monPeer(0).addrs, isFull === 1))
+        copy.exchange()
+      },
+      TakeValue: () => copy.exchange(),
+      TakeKey: (key) => copy.exchange(({ lastKey: [prefix, last] }) => prefix > DATA || Number(last) >= key),
+      SyncFinish: () => {
+        copy.exchange(() => false)
+        assert.equal(Number(copy.requester.paxos.stored.lastCommitted), copy.log.length, 'CopyEnds')
+      },
+      GiveUp: () => copy.atRequester(resetRequester),
+    })
+    // The specification reads the keys of Paxos in one chunk, the code in several.
+    copy.exchange(() => false)
+  },
+}

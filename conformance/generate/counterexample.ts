@@ -1,0 +1,100 @@
+/** Has TLC find the counterexample of a must-fail model, and the step at which the correct specification leaves it. */
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { readStateGraph, type StateGraph } from '../../spec/dot.ts'
+import type { Model } from '../../spec/manifest.ts'
+import { judge, tlcOptionsOf } from '../../spec/run.ts'
+import { formatState, parseState, type TlaState } from '../../spec/tla-value.ts'
+import type { TraceState } from '../../spec/tlc-output.ts'
+import { runTlc } from '../../spec/tlc.ts'
+import { known } from '../../src/base/assert.ts'
+import { type Counterexample, digest, sourceOf, SPEC } from '../counterexample/file.ts'
+import type { Adapter } from '../counterexample/replay.ts'
+
+/** One worker finds the same shortest trace each time. */
+export const findTrace = async (model: Model): Promise<readonly TraceState[]> => {
+  const run = await runTlc({ ...tlcOptionsOf(model), workerCount: 1, countsActions: false })
+  if (E.isLeft(run)) throw new Error(run.left)
+  const { verdict } = run.right
+  const problems = judge(model, run.right)
+  if (verdict._tag !== 'Violated' || problems.length > 0)
+    throw new Error(`${model.name}: ${problems.join('; ')}`)
+  // A trace of liveness ends with a line that only names its loop.
+  return verdict.trace.filter(({ state }) => state !== '')
+}
+
+/** The graph of the model without its bug, in which only the states of the trace have successors. */
+const correctGraph = async (model: Model, trace: readonly TraceState[]): Promise<StateGraph<TlaState>> => {
+  const directory = await mkdtemp(join(tmpdir(), 'monclave-counterexample-'))
+  try {
+    await cp(SPEC, directory, { recursive: true })
+    const [module, dump] = [join(directory, 'Along.tla'), join(directory, 'graph.dot')]
+    const states = trace.map(({ state }) => `  \\/\n${state.replace(/^/gm, '     ')}\n`).join('')
+    await writeFile(
+      module,
+      `---- MODULE Along ----\nEXTENDS ${basename(model.module, '.tla')}\nOnTrace ==\n${states}====\n`,
+    )
+    const config = (await readFile(join(SPEC, model.config), 'utf8')).replace(
+      /^(?:SYMMETRY|CONSTRAINT) .*$/gm,
+      '',
+    )
+    await writeFile(join(directory, 'Along.cfg'), `ACTION_CONSTRAINT OnTrace\n${config}`)
+    const { constants, specification } = model
+    const run = await runTlc({
+      module,
+      dump,
+      isSmall: true,
+      invariants: [],
+      constants: { ...constants, MutantId: '"none"' },
+      ...(specification !== undefined && { specification }),
+    })
+    if (E.isLeft(run)) throw new Error(run.left)
+    if (run.right.verdict._tag !== 'Ok')
+      throw new Error(`${model.name}: ${JSON.stringify(run.right.verdict)}`)
+    return await readStateGraph(dump, (state) => state)
+  } finally {
+    await rm(directory, { recursive: true, force: true })
+  }
+}
+
+export const counterexampleOf = async (
+  model: Model,
+  adapter: Adapter,
+  trace: readonly TraceState[],
+): Promise<Counterexample> => {
+  const source = await sourceOf(model)
+  const stateAt = (at: number): TlaState => parseState(known(trace[at], 'a state').state)
+  const moves = trace
+    .slice(1)
+    .map(({ action }, at) => ({ action, before: stateAt(at), after: stateAt(at + 1) }))
+  if ('parameters' in adapter)
+    return {
+      source,
+      steps: moves.map(({ action, before, after }) =>
+        [action, ...adapter.parameters(action, before, after)].join(' '),
+      ),
+    }
+  const stepOf = (action: string, state: TlaState | undefined): string =>
+    `${action} ${digest(adapter.specText(known(state, 'a state')))}`
+  const { nodes, edges } = await correctGraph(model, trace)
+  const texts = nodes.map(formatState)
+  const indexOf = (state: TlaState): number => texts.indexOf(formatState(state))
+  const faulty = moves.find(
+    ({ before, after }) => edges[indexOf(before)]?.some(({ to }) => to === indexOf(after)) !== true,
+  )
+  const shared = faulty === undefined ? moves.length : moves.indexOf(faulty)
+  const last = stateAt(shared)
+  const instead = known(edges[indexOf(last)], 'the initial state')
+    .filter(({ action }) => faulty === undefined || action === faulty.action)
+    .flatMap(({ action, to }) =>
+      stepOf(action, nodes[to]) === stepOf(action, last) ? [] : [stepOf(action, nodes[to])],
+    )
+  return {
+    source,
+    steps: moves.map(({ action, after }) => stepOf(action, after)),
+    shared,
+    instead: [...new Set(instead)].sort(),
+  }
+}

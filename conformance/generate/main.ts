@@ -1,0 +1,32 @@
+/**
+ * `make generate`: writes the statecharts' transitions and diagrams, and the counterexamples whose models have changed.
+ * After a change of an adapter's texts or parameters, delete its file in spec/counterexample/ first.
+ */
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { readManifest } from '../../spec/manifest.ts'
+import { ADAPTERS } from '../counterexample/adapter.ts'
+import { fileOf, readCounterexamples, sourceOf } from '../counterexample/file.ts'
+import { chartFiles, ROOT } from './chart.ts'
+import { counterexampleOf, findTrace } from './counterexample.ts'
+
+console.log('the statecharts: TLC needs about a minute after a change of MonElection or MonPaxos')
+for (const [path, text] of await chartFiles()) await writeFile(join(ROOT, path), text)
+
+const manifest = await readManifest()
+if (E.isLeft(manifest)) throw new Error(manifest.left)
+for (const [module, adapter] of Object.entries(ADAPTERS)) {
+  const old = readCounterexamples(module)
+  const models = manifest.right.filter((model) => model.module === module && model.expect !== 'ok')
+  const lines: string[] = []
+  for (const model of models) {
+    let found = old[model.name]
+    if (found?.source !== (await sourceOf(model))) {
+      console.log(`counterexample ${lines.length + 1}/${models.length}: ${model.name}`)
+      found = await counterexampleOf(model, adapter, await findTrace(model))
+    }
+    lines.push(`  "${model.name}": ${JSON.stringify(found)}`)
+  }
+  await writeFile(fileOf(module), `{\n${lines.join(',\n')}\n}\n`)
+}

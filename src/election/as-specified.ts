@@ -1,0 +1,39 @@
+/** Makes the compiler compare the statechart with the generated transitions. Its error names each one as `mode -event-> mode`. */
+import type { ELECTION_TRANSITIONS, ElectionAction } from './transitions.ts'
+
+type Generated = typeof ELECTION_TRANSITIONS
+
+/** Transitions that the models do not show. */
+type Unmodelled =
+  // They change nothing that the specification has of a monitor.
+  | { [Mode in keyof Generated]: `${Mode} -EpochPersisted-> ${Mode}` }[Exclude<keyof Generated, 'down'>]
+  | 'probing -Bootstrap-> probing'
+  // They need two leaders in one epoch, or a ceph-mon, which votes in epoch 1 without having stored it.
+  | `${'candidate' | 'deferring' | 'leader' | 'peon'} -ReceiveVictory-> candidate`
+  | 'candidate -ReceiveVictory-> peon'
+
+type Targets<From, Way> = Way extends readonly (infer One)[]
+  ? Targets<From, One>
+  : Way extends string
+    ? Way
+    : Way extends { readonly target: infer To }
+      ? To
+      : From
+
+type Arrows<Table> = {
+  [From in keyof Table & string]: {
+    [Tag in keyof Table[From] & string]: `${From} -${Tag}-> ${Targets<From, Table[From][Tag]> & string}`
+  }[keyof Table[From] & string]
+}[keyof Table & string]
+
+type Chart = Readonly<Record<keyof Generated, { readonly on: object }>>
+type Written<States extends Chart> = Arrows<{ [Mode in keyof Generated]: States[Mode]['on'] }>
+type TagOf<Arrow> = Arrow extends `${string} -${infer Tag}-> ${string}` ? Tag : never
+
+/** Demands a property for each difference, so `States` satisfies it only if there is none. */
+export type AsSpecified<States extends Chart> = Chart &
+  Record<
+    | `no handler for ${Exclude<Arrows<Generated>, Written<States>> | Exclude<ElectionAction, TagOf<Written<States>>>}`
+    | `not in the specification: ${Exclude<Written<States>, Arrows<Generated> | Unmodelled>}`,
+    never
+  >

@@ -17,13 +17,8 @@ import { lastWords, type ProcessGroup } from './process-group.ts'
 
 const ENTITY = 'client.rgw'
 const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
-/** The gateway would create them one after another, with 32 PGs each. */
-const POOLS = [
-  '.rgw.root',
-  ...['log', 'control', 'meta', 'buckets.index', 'buckets.data', 'buckets.non-ec'].map(
-    (name) => `default.rgw.${name}`,
-  ),
-]
+/** The gateway would create them one after another. `.rgw.root` is left to it: newer releases refuse a leading dot in the command. */
+const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.data', 'buckets.non-ec']
 const WAIT_MS = 180_000
 const POLL_MS = 100
 
@@ -85,7 +80,7 @@ export const startGateway = async (
     askQuorum(cluster.folder, ['auth', 'get-or-create', ENTITY, ...CAPS]),
     makePools(
       cluster,
-      POOLS.map((pool) => `${pool}:rgw`),
+      POOLS.map((pool) => `default.rgw.${pool}:rgw`),
       1,
     ),
   ])

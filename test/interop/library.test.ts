@@ -1,7 +1,7 @@
 /** Tests a cluster that a program starts with Ceph's own daemons, whose data must still exist at the next start. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { decodeOsdMap, placeOfObject } from '../../src/library/map.ts'
@@ -72,6 +72,22 @@ describe('startCluster with an OSD and a manager', function () {
   it('can enable the manager module mirroring', async () => {
     await cluster!.command('mgr module enable', { module: 'mirroring' })
     await assert.rejects(cluster!.command('mgr module enable', { module: 'zabbix' }), /do not support module/)
+  })
+
+  it('serves S3 with the newest release', async function () {
+    const cephRoot = join(import.meta.dirname, '../../.cache/ceph-root/forky')
+    if (!existsSync(cephRoot)) this.skip()
+    await cluster!.stop()
+    cluster = await startCluster({
+      monitors: 1,
+      managers: 0,
+      rgw: true,
+      cephRoot,
+      options: { monclave_release: 'tentacle' },
+      portBase: PORT,
+    })
+    await askS3(access(), 'PUT', '/newest')
+    assert.match(await askS3(access(), 'GET', '/'), /<Name>newest</)
   })
 
   it('stores objects without a manager, and lets a temporary cluster delete its pool', async () => {

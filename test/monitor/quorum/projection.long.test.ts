@@ -7,7 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { compareQuorum } from '../../../conformance/quorum-graph.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
-/** The numbers of states and of edges. */
+/** The numbers of states and of edges. The manifest may count more states, which differ only in history variables. */
 const MODELS = {
   'MonQuorum-probes': [203, 355],
   'MonQuorum-failover': [4043, 10_728],

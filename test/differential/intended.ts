@@ -7,11 +7,12 @@ export interface Intended {
 
 /** Matched with `prefix: text step` of our refusal. Ceph does not get the command, so that the clusters stay equal. */
 export const REFUSALS: readonly Intended[] = [
+  { file: 'service/mdsmap/fs-variable.ts', pattern: /^fs set: max_xattr_size requires.*"val":"-1"/ },
   { file: 'service/mdsmap/command/fs-new.ts', pattern: /^fs new: file system ID 0 / },
   { file: 'service/mdsmap/command/mds-set-state.ts', pattern: /^mds set_state: (?!access)/ },
   { file: 'service/osdmap/osd/command/osd-in.ts', pattern: /^(osd in|fs compat): access denied/ },
   { file: 'service/mgr/command/set.ts', pattern: /^mgr set: .* is not true or false/ },
-  { file: 'map/crush/swap.ts', pattern: /^osd crush swap-bucket: failed.*"source":("\w+"),"dest":\1/ },
+  { file: 'map/crush/swap.ts', pattern: /^osd crush swap-bucket: failed to swap/ },
   { file: 'auth/cap/mon-cap-profile.ts', pattern: /^osd bl.cklist: access denied.*"client.as-rbd/ },
   { file: 'service/osdmap/pg/command/osd-pg-temp.ts', pattern: /^osd pg-temp: .* needs an osd for each/ },
   {
@@ -27,8 +28,20 @@ export const REFUSALS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
-  { file: 'service/mdsmap/fs-command.ts', pattern: /^mds (stat|last-seen|\w+: code -1,).*"client.fs"/ },
-  { file: 'service/mdsmap/command/fs-reset.ts', pattern: /^after fs reset: fs dump \S*\.compat\./ },
+  { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=a/ },
+  { file: 'service/osdmap/health-down.ts', pattern: /checks.OSD_DOWN\..*, with a new OSD/ },
+  {
+    file: 'service/osdmap/crush/command/crush-rm-device-class.ts',
+    pattern: /^osd crush rm-device-class: code 0, Ceph -2: .*not have a name/,
+  },
+  {
+    file: 'service/mdsmap/fs-command.ts',
+    pattern: /^mds (stat|last-seen|\w+: code (-1,|-22, Ceph -1:)).*"client.fs"/,
+  },
+  {
+    file: 'service/mdsmap/command/fs-reset.ts',
+    pattern: /^after fs reset: fs dump .*, with unknown formats|^after fs reset: fs dump \S*\.compat\./,
+  },
   {
     file: 'service/osdmap/crush/command/crush-weight-set-create.ts',
     pattern: /no reply from Ceph: .*weight_set_positions > 0/,

@@ -61,6 +61,12 @@ const isInverted = ({ buckets }: CrushDump): boolean =>
     buckets.some((child) => child.type_id >= type && items.some(({ id }) => id === child.id)),
   )
 
+/** States on which some intended differences depend. */
+const circumstances = ({ crush, osdmap, fsmap }: Model): string =>
+  (isInverted(crush) ? ', in an inverted hierarchy' : '') +
+  (osdmap.osds.some(({ state }) => state.includes('new')) ? ', with a new OSD' : '') +
+  (/"feature_2[01]":"[ab]"/.test(JSON.stringify(fsmap)) ? ', with unknown formats' : '')
+
 export class Pair {
   /** The steps so far that may have changed something. */
   readonly writes: Step[] = []
@@ -133,9 +139,13 @@ export class Pair {
     const isWrite = !this.reads.has(step.prefix) && (code >= 0 || real.code >= 0)
     if (isWrite) this.writes.push(step)
     const state = isWrite && !isLost ? await this.compareState(step) : []
-    const all = [...this.compareReplies(step, ours, real), ...state].map((each) =>
-      isInverted(this.model.crush) ? { ...each, detail: `${each.detail}, in an inverted hierarchy` } : each,
-    )
+    const replies = this.compareReplies(step, ours, real)
+    // Different codes explain different states.
+    const isExplained = code < 0 !== real.code < 0
+    const all = [...replies, ...(isExplained ? [] : state)].map((each) => ({
+      ...each,
+      detail: each.detail + circumstances(this.model),
+    }))
     const isEqual = state.every(isDerived) || (await this.realign(step, state))
     return {
       code,

@@ -91,6 +91,7 @@ const OTHERS: readonly Step[] = [
   ...[0, 1, 2].flatMap((id) =>
     ['1.0', '1.1', '1.2'].map((pgid) => ({ prefix: 'osd pg-upmap-primary', pgid, id })),
   ),
+  { prefix: 'osd rm-pg-upmap-primary', pgid: '5.0' },
   { prefix: 'osd out', ids: ['1', '2'] },
   { prefix: 'osd down', ids: ['2', '3'] },
   ...[0, 4, 5].flatMap((id) =>

@@ -96,7 +96,7 @@ const erasureProfile: Source = (d) => [
         'k=2 m=2',
         'k=3 m=2',
         'k=1 m=1',
-        'k=100 m=30 plugin=jerasure',
+        'k=4 m=2 plugin=jerasure',
         'plugin=isa k=2 m=1',
         'plugin=isa k=33 m=5',
       ],

@@ -3,7 +3,8 @@
  *
  * Differs (timing): when two buckets are swapped, Ceph updates the sums in weight sets only at the next change of a weight;
  * this monitor does so at once.
- * Differs (safe): swapping a bucket with itself is refused; Ceph's monitor aborts unless the bucket is empty.
+ * Differs (safe): swapping a bucket with itself is refused; Ceph's monitor aborts unless the bucket is empty. So is
+ *          swapping it with one that is linked below it, where Ceph's monitor hangs.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::swap_bucket.
  */
 import * as E from 'fp-ts/lib/Either.js'

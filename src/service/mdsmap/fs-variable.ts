@@ -239,6 +239,7 @@ const balRankMask: Setter = (input) => {
   )
 }
 
+// Differs (refuses): Ceph takes a negative `max_xattr_size` for a huge one.
 const maxXattrSize: Setter = (input) => {
   const size = parseInteger(input.value)
   if (E.isLeft(size) || size.right < 0n)

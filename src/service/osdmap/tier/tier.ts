@@ -46,8 +46,6 @@ export const becomeTierReply = (
   const nameOf = (id: bigint): string => map.poolNames.get(id) ?? '<unknown>'
   if (isPoolInUse(pendings.mdsmap.map, tier.id))
     return failed(ERRNO.EBUSY, `pool '${tier.name}' is in use by CephFS`)
-  // Differs (refuses): Ceph lets a pool become a cache tier of itself.
-  if (base.id === tier.id) return failed(ERRNO.EINVAL, `pool '${tier.name}' cannot be a tier of itself`)
   if (base.pool.tiers.has(tier.id)) return done(isTierText(base, tier))
   if (base.pool.tierOf >= 0n)
     return failed(
@@ -62,6 +60,8 @@ export const becomeTierReply = (
     )
   if (tier.pool.tierOf >= 0n)
     return failed(ERRNO.EINVAL, `tier pool '${tier.name}' is already a tier of '${nameOf(tier.pool.tierOf)}'`)
+  // Differs (refuses): Ceph lets a pool become a cache tier of itself.
+  if (base.id === tier.id) return failed(ERRNO.EINVAL, `pool '${tier.name}' cannot be a tier of itself`)
   return undefined
 }
 

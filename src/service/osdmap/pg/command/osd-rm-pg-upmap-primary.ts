@@ -1,8 +1,9 @@
 /** `osd rm-pg-upmap-primary <pgid>`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../../codec/type/release.ts'
+import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand } from '../../../command.ts'
-import { changeUpmap } from '../upmap.ts'
+import { changeUpmap, invalidUpmap } from '../upmap.ts'
 
 export const osdRmPgUpmapPrimary = serviceCommand({
   service: 'osdmap',
@@ -12,9 +13,11 @@ export const osdRmPgUpmapPrimary = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: changeUpmap('UpmapPrimaries', ({ inc, pg }) =>
-    E.right({
-      inc: { oldPgUpmapPrimaries: new Set([...inc.oldPgUpmapPrimaries, pg.key]) },
-      text: `clear ${pg.name} pg_upmap_primary mapping`,
-    }),
+    pg.pool.type !== POOL_TYPE.replicated
+      ? invalidUpmap('pg-upmap-primary is only supported for replicated pools')
+      : E.right({
+          inc: { oldPgUpmapPrimaries: new Set([...inc.oldPgUpmapPrimaries, pg.key]) },
+          text: `clear ${pg.name} pg_upmap_primary mapping`,
+        }),
   ),
 })

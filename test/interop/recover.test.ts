@@ -57,8 +57,8 @@ describe('monclave recover with one of three monitors', () => {
     )
   })
 
-  it('does not take a stopped monitor for lost', () => {
-    assert.match(recover(1, 'c', '--accept-loss'), /perhaps not lost.*--lost a b/)
+  it('needs no --lost for two of three that do not run, as in earlier versions', () => {
+    assert.match(recover(0, 'c', '--accept-loss'), /Nothing has been changed/)
   })
 
   it('says its plan first, and then makes a quorum of one with every acknowledged write', () => {

@@ -67,8 +67,9 @@ export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | un
       `${namesOf(doubtful)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
       `Make sure of the loss, then add --lost ${doubtful.map((one) => one.name).join(' ')}`
     )
+  // The loss of a majority does not explain all that are away, so one of them may be a stopped survivor.
   const unnamed = those('not running').filter((one) => !lost.includes(one.name))
-  if (unnamed.length > 0)
+  if (unnamed.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (
       `${namesOf(unnamed)}: not running, but perhaps not lost, and two recoveries would make two quorums. ` +
       `Start every other survivor, or make sure of the loss and add --lost ${unnamed.map((one) => one.name).join(' ')}`

@@ -37,6 +37,8 @@ import { initialReadWorld, readMoves, readSpecText, readText } from '../read-wor
 import { SPEC } from './file.ts'
 import { MEMBERSHIP } from './membership.ts'
 import { actionOf, type Adapter, replayStates } from './replay.ts'
+import { RECOVER } from './recover.ts'
+import { REQUEST } from './request.ts'
 import { RESTORE } from './restore.ts'
 import { SYNC } from './sync.ts'
 
@@ -246,5 +248,7 @@ export const ADAPTERS: Readonly<Record<string, Adapter>> = {
   'MCMonRead.tla': READ,
   'MCMonSync.tla': SYNC,
   'MCMonMembership.tla': MEMBERSHIP,
+  'MCMonRequest.tla': REQUEST,
+  'MCMonRecover.tla': RECOVER,
   'MCMonRestore.tla': RESTORE,
 }

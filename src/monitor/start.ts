@@ -20,7 +20,7 @@ import { loadPaxos } from '../paxos/state.ts'
 import { INITIAL_SERVICES } from '../service/registry.ts'
 import type { StoreView } from '../store/view.ts'
 import { monCommands } from './command/registry.ts'
-import { newConnectionTracker } from './quorum/connection-tracker.ts'
+import { newConnectionTracker, withinRanks } from './quorum/connection-tracker.ts'
 import { runElection } from './quorum/election.ts'
 import { startLeases } from './lease/lease.ts'
 import { ownInfo, ownRelease } from './release.ts'
@@ -83,7 +83,7 @@ const storedTracker = (config: MonitorConfig, store: StoreView, monmap: MonMap):
   const rank = monmap.ranks.indexOf(config.name)
   const halfLife = config.options.ms('mon_con_tracker_score_halflife') / 1000
   return stored !== undefined && E.isRight(stored) && stored.right.rank === rank
-    ? stored.right
+    ? withinRanks(stored.right, monmap.ranks.length)
     : newConnectionTracker(Math.max(rank, 0), halfLife)
 }
 

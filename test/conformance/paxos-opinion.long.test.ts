@@ -2,6 +2,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { PaxosCheck } from '../../conformance/check-paxos.ts'
 import { paxosAdapter } from '../../conformance/paxos.ts'
 import { paxosOpinion, type PaxosOpinion } from '../../conformance/paxos-opinion.ts'
 import { trimsOf } from '../../conformance/paxos-trims.ts'
@@ -27,6 +28,7 @@ const ask = async (lines: readonly TraceLine[]): Promise<PaxosOpinion> => {
 
 describe('the model checker', function () {
   this.timeout(TLC_MS_MAX)
+  const perNode: (readonly TraceLine[])[] = []
   let taken: readonly TraceLine[] = []
 
   before(async function () {
@@ -35,7 +37,6 @@ describe('the model checker', function () {
       process.stderr.write(`${jar.left}\n`)
       this.skip()
     }
-    const perNode: (readonly TraceLine[])[] = []
     for (const name of NAMES) {
       const lines = await readTrace(join(FOLDER, `${name}.trace.ndjson`))
       ok(E.isRight(lines), E.isLeft(lines) ? lines.left : '')
@@ -49,6 +50,13 @@ describe('the model checker', function () {
     ok(lineCount > 40)
     equal(takenCount, lineCount)
     deepEqual([beyond, refused], [[], []])
+  })
+
+  it('is asked about a whole run by the check of conformance', async () => {
+    const check = new PaxosCheck(true)
+    await check.trace('the run', perNode, NAMES, 0, 1)
+    const { text } = check.outcome('')
+    ok(Number(/takes (\d+) of \1 steps/.exec(text)?.[1]) > 400 && !text.includes('not asked'), text)
   })
 
   it('accepts a value that is proposed twice', async () => {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { known } from '../../src/base/assert.ts'
 import { withNonce } from '../../src/codec/type/entity-addr.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
+import { POOL_OP } from '../../src/message/pool-op.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
 import { prefixOf } from '../../src/service/command-signature.ts'
 import { SHARING } from '../../src/service/sharing.ts'
@@ -12,7 +13,7 @@ import { SimulatedQuorum } from '../monitor/simulated-quorum.ts'
 import { bootOf, sessionOf } from '../service/osdmap/osds.ts'
 import { violationIn } from './history.ts'
 import { execute, singleMonitor } from './single-monitor.ts'
-import { type Fields, OPTIONS } from './workload.ts'
+import { type Fields, OPTIONS, POOL_OP_PREFIX } from './workload.ts'
 
 const set = (key: string, val: string): Fields => ({ prefix: 'config-key set', key, val })
 const create = (pool: string, pg_num = 1): Fields => ({ prefix: 'osd pool create', pool, pg_num })
@@ -78,6 +79,31 @@ describe('writes that arrive together', function () {
 
   it('do not exceed mon_max_pg_per_osd', () => {
     assert.deepEqual(together([], [create('p', 8), create('q', 8)]).codes, [0, -34])
+  })
+
+  it('use up no snapshot id for the removal of one that a removal has used up', () => {
+    const op = (name: keyof typeof POOL_OP, snapId = 0): Fields => ({
+      prefix: POOL_OP_PREFIX,
+      op: POOL_OP[name],
+      pool: 1,
+      snapId,
+    })
+    const { last } = together(
+      [create('p'), op('CREATE_UNMANAGED_SNAP')],
+      [1, 2, 3, 4].map((id) => op('DELETE_UNMANAGED_SNAP', id)),
+    )
+    const serial = together(
+      [
+        create('p'),
+        op('CREATE_UNMANAGED_SNAP'),
+        ...[1, 2, 3, 4].map((id) => op('DELETE_UNMANAGED_SNAP', id)),
+      ],
+      [],
+    )
+    const [got, due] = [last, serial.last].map(
+      ({ state }) => state.services.osdmap.map.pools.get(1n)?.snapSeq,
+    )
+    assert.equal(got, due)
   })
 
   it('share a proposal if they are independent', () => {
@@ -171,6 +197,17 @@ describe('a change of the monmap', () => {
     const client = send(quorum, 0, { prefix: 'mon rm', name: 'c' })
     quorum.wait(5000)
     assert.deepEqual(client.answers(1n), [])
+  })
+
+  it('leaves no stored scores of a removed rank to a monitor that restarts', () => {
+    const quorum = formed()
+    quorum.crash(0)
+    ask(quorum, 1, { prefix: 'mon rm', name: 'c' })
+    quorum.wait(1000)
+    quorum.mon(1).disk.close()
+    quorum.crash(1)
+    quorum.start(1)
+    assert.equal(quorum.mon(1).state.tracker.reports.has(2), false)
   })
 
   for (const mon of [0, 1])

@@ -223,6 +223,7 @@ const removeUnmanaged = (
   if (!hasUnmanagedSnaps(pool)) return ERRNO.ENOTSUP
   const { inc } = pending
   if (inc.oldPools.has(id) || hasSnap(inc.newRemovedSnaps.get(id) ?? NO_SNAPS, snap)) return { pending }
+  if (pending.pseudoPurgedSnaps.get(id)?.has(snap) === true) return { pending }
   if (snap > pool.snapSeq) return ERRNO.ENOENT
   const changed = afterSnapRemoval(pool, inc.epoch, release)
   const spent = new Set(pending.pseudoPurgedSnaps.get(id)).add(changed.snapSeq)

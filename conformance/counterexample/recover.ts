@@ -1,0 +1,89 @@
+/** The actions of spec/MonRecover.tla with whole simulated monitors: each step of Paxos runs them until its monitor is as far. */
+import assert from 'node:assert/strict'
+import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../../spec/tla-value.ts'
+import { acceptedOps } from '../../src/backup/recover/recover.ts'
+import { type Fate, whyNot } from '../../src/backup/recover/verdict.ts'
+import { leftQuorum } from '../../src/monitor/quorum/lost-majority.ts'
+import type { SimulatedMon } from '../../test/monitor/simulated-mon.ts'
+import { SimulatedQuorum } from '../../test/monitor/simulated-quorum.ts'
+import { type Adapter, replayActions } from './replay.ts'
+
+const KEY = 'the value'
+const SETTLE_MS = 30_000
+
+const hasCommitted = ({ state }: SimulatedMon): boolean => state.store.has('mon_config_key', KEY)
+
+const refusalOf = ({ state }: SimulatedMon, is: 'silent' | 'not running', lost: readonly string[]) => {
+  const others = ['x', 'y'].map((name): Fate => ({ name, is }))
+  const facts = {
+    name: 'z',
+    version: 1n,
+    osdmapEpoch: 1,
+    osdsEpoch: 0,
+    left: leftQuorum(state.store),
+    others,
+  }
+  return whyNot(facts, { lost, acceptLoss: lost.length === 0 })
+}
+
+export const RECOVER: Adapter = {
+  parameters: (action, before, after) => {
+    if (action !== 'OldCluster') return [asInt(after.get('confirmed'))]
+    const [old, mons] = [byRank(before.get('mon')), byRank(after.get('mon'))]
+    const rank = Math.max(
+      0,
+      mons.findIndex((mon, at) => formatValue(mon) !== old.map(formatValue)[at]),
+    )
+    const [was, is] = [asRecord(old[rank]), asRecord(mons[rank])]
+    const logOf = (mon: typeof is): number => asItems(asRecord(mon.get('store')).get('log')).length
+    const proposes =
+      [was, is].map((mon) => asString(mon.get('mode'))).join() === 'leader.active,leader.updating'
+    const elected =
+      asInt(is.get('epoch')) > asInt(was.get('epoch')) ? asItems(is.get('quorum')).map(asInt) : []
+    return [rank, Number(proposes), logOf(is) - logOf(was), ...elected]
+  },
+  replay: ({ steps }) => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+    quorum.startAll()
+    quorum.wait(SETTLE_MS)
+    let survivor: SimulatedMon | undefined
+    let committedMs = Infinity
+    quorum.onStep = (mon) => {
+      if (hasCommitted(mon)) committedMs = Math.min(committedMs, quorum.now)
+    }
+    replayActions(steps, {
+      OldCluster: (rank, proposes, commits, ...elected) => {
+        if (survivor !== undefined) {
+          assert.ok(refusalOf(survivor, 'silent', []), 'NothingLost: the others may return')
+          return
+        }
+        if (proposes === 1) {
+          quorum.wait(SETTLE_MS)
+          quorum.client(rank).setKey(KEY, '')
+          quorum.until(() => quorum.mon(rank).state.paxos.stored.accepted?.value.includes(KEY) === true)
+        }
+        if (commits === 1) quorum.until(() => hasCommitted(quorum.mon(rank)))
+        if (elected.length === 0) return
+        quorum.partition(...elected)
+        quorum.until(() =>
+          elected.every((one) => quorum.mon(one).state.quorum.ranks.join() === elected.join()),
+        )
+      },
+      // Monitors ping each other all the time.
+      Answer: () => undefined,
+      Recover: (rank) => {
+        const mon = (survivor = quorum.mon(rank))
+        const isMember = mon.state.quorum.epoch === quorum.leader()?.state.quorum.epoch
+        quorum.heal()
+        for (const { index } of quorum.mons) if (index !== rank) quorum.crash(index)
+        quorum.wait(SETTLE_MS)
+        const claimedMs = isMember ? quorum.now : (leftQuorum(mon.state.store)?.confirmedMs ?? 0)
+        const hasValue = hasCommitted(mon) || acceptedOps(mon.state.store).some(({ key }) => key === KEY)
+        assert.ok(
+          committedMs > claimedMs || hasValue || refusalOf(mon, 'not running', ['x', 'y']) !== undefined,
+          'NothingLost',
+        )
+      },
+    })
+  },
+}

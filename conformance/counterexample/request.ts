@@ -1,0 +1,92 @@
+/**
+ * The actions of spec/MonRequest.tla with whole simulated monitors. A request is three commands: one that shows how often it has
+ * run, one that conflicts with the other request, and one that changes nothing. The lowest rank of a quorum leads.
+ */
+import assert from 'node:assert/strict'
+import {
+  asBool,
+  asFunction,
+  asInt,
+  asItems,
+  asRecord,
+  formatValue,
+  type TlaState,
+} from '../../spec/tla-value.ts'
+import { withNonce } from '../../src/codec/type/entity-addr.ts'
+import type { SimulatedClient } from '../../test/monitor/simulated-client.ts'
+import { adminPeer } from '../../test/monitor/simulated-peer.ts'
+import { SimulatedQuorum } from '../../test/monitor/simulated-quorum.ts'
+import { type Adapter, replayActions } from './replay.ts'
+
+const RANKS = [0, 1, 2]
+const COMMANDS = [
+  { prefix: 'osd create' },
+  { prefix: 'auth rm', entity: 'client.x' },
+  { prefix: 'config rm', who: 'osd', name: 'x' },
+]
+/** The leader gathers requests for longer than it takes to send them. */
+const OPTIONS = { monclave_propose_when_idle: 'false', paxos_min_wait: '0.5' }
+const SETTLE_MS = 8000
+
+const monsOf = (state: TlaState) => ['a', 'b', 'c'].map((name) => asFunction(state.get('mon')).get(name))
+
+export const REQUEST: Adapter = {
+  parameters: (action, before, after) => {
+    const [old, mons] = [monsOf(before).map(asRecord), monsOf(after).map(asRecord)]
+    const listOf = (of: typeof mons, rank: number, field: string) =>
+      asItems(of[rank]?.get(field)).map(formatValue)
+    if (action === 'Elect')
+      return RANKS.filter((rank) => asInt(mons[rank]?.get('epoch')) === asInt(after.get('epoch')))
+    if (action === 'Restart')
+      return RANKS.filter((rank) => asInt(mons[rank]?.get('epoch')) < asInt(old[rank]?.get('epoch')))
+    // The request, and a monitor that has it.
+    return RANKS.flatMap((rank) => {
+      const [pending, held] = [listOf(mons, rank, 'pending'), listOf(mons, rank, 'held')]
+      const prepared = asBool(mons[rank]?.get('leads'))
+        ? pending.slice(listOf(old, rank, 'pending').length)
+        : []
+      const answered = listOf(old, rank, 'held').filter((name) => !held.includes(name))
+      return [...prepared, ...answered].flatMap((name) => ['rs'.indexOf(name), rank])
+    })
+  },
+  replay: ({ steps }) => {
+    const quorum = new SimulatedQuorum({ size: RANKS.length, seed: 1, options: OPTIONS })
+    quorum.startAll()
+    quorum.ask(0, { prefix: 'auth add', entity: 'client.x' })
+    const copies = new Map<number, readonly SimulatedClient[]>()
+    const arrive = (request: number, rank: number): void => {
+      const client = quorum.client(rank, {
+        addrs: adminPeer(0).addrs.map((addr) => withNonce(addr, 1 + request)),
+      })
+      for (const fields of COMMANDS) client.command(fields)
+      copies.set(request, [...(copies.get(request) ?? []), client])
+      quorum.wait(20)
+    }
+    const settle = (): void => quorum.wait(SETTLE_MS)
+    // A request is in the network until the leader takes it, and a round of Paxos ends with Commit.
+    const later = (): void => undefined
+    replayActions(steps, {
+      ...{ Send: later, Propose: later, Accept: later, Learn: later },
+      Prepare: arrive,
+      Answer: arrive,
+      Commit: settle,
+      Elect: (...members) => {
+        quorum.partition(...members)
+        quorum.until(() => quorum.isQuorum(...members))
+        settle()
+      },
+      Restart: (rank) => {
+        quorum.crash(rank)
+        quorum.start(rank)
+      },
+    })
+    settle()
+    const { services, answers } = quorum.leader()?.state ?? assert.fail('no leader')
+    assert.equal(services.osdmap.map.osds.length, copies.size, 'EffectOnce')
+    assert.equal(answers.byId.size, copies.size * COMMANDS.length, 'KeepsContract: a reply without a commit')
+    const removals = [...copies.values()].filter((all) =>
+      all.some((one) => one.answers(2n)[0]?.text === 'updated'),
+    )
+    assert.equal(removals.length, 1, 'KeepsContract: one request removes the entity')
+  },
+}

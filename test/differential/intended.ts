@@ -70,7 +70,7 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /checks.OSD_\w+_DOWN.*inverted hierarchy/,
   },
   { file: 'service/osdmap/health-down.ts', pattern: /no reply from Ceph: .*num_down_in_osds/ },
-  { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.(osd|mon): .*/ },
+  { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.(osd|mon|mgr): / },
 
   { file: 'map/crush/swap.ts', pattern: /^after osd crush swap-bucket: osd crush dump .choose_args/ },
   {

@@ -13,15 +13,18 @@ export class StormRules implements Watcher {
   private readonly quorum: SimulatedQuorum
   private beganMs = -Infinity
   private count = 0
+  private epoch = 0
 
   constructor(quorum: SimulatedQuorum) {
     this.quorum = quorum
   }
 
-  readonly sent = ({ name }: SimulatedMon, { _tag: tag }: Message): void => {
+  readonly sent = ({ name, state: { monmap } }: SimulatedMon, { _tag: tag }: Message): void => {
     if (tag !== 'MMonProbe' && tag !== 'MMonElection' && tag !== 'MMonJoin') return
     const { now } = this.quorum
-    if (now - this.beganMs >= WINDOW_MS) [this.beganMs, this.count] = [now, 0]
+    // Each monmap needs an election, and clients may ask for many in a second.
+    if (now - this.beganMs >= WINDOW_MS || monmap.epoch > this.epoch) [this.beganMs, this.count] = [now, 0]
+    this.epoch = Math.max(this.epoch, monmap.epoch)
     assert.ok(
       ++this.count <= MESSAGES_MAX,
       `NoStorm: more than ${MESSAGES_MAX} messages of probing and elections in a second, the last an ${tag} of mon.${name}`,

@@ -240,6 +240,18 @@ describe('a client that moves to a monitor which is cut off', () => {
   })
 })
 
+describe('a majority of five monitors', () => {
+  it('serves although the lowest rank reaches only one of them', () => {
+    const quorum = formed({}, 5)
+    quorum.crash(4)
+    for (const other of [1, 2]) quorum.cutPair(0, other)
+    quorum.wait(60_000)
+    const before = quorum.agreement.chosen.size
+    quorum.wait(60_000)
+    assert.ok(quorum.agreement.chosen.size > before)
+  })
+})
+
 describe('the checker of histories', () => {
   it('allows an old value during a write, and not after it', () => {
     const write = { fields: set('k', 'v'), fromMs: 0, toMs: 2, outcome: '0 set k' }

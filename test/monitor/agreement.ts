@@ -20,8 +20,10 @@ export class Agreement {
   }
 
   /** No service misses a commit. */
-  private checkServices(name: string, { services, store }: MonitorState): void {
-    for (const service of SERVICE_ORDER)
+  private checkServices(name: string, { services, store, monmap }: MonitorState): void {
+    // A peer in an election hands over a newer monmap before Paxos does.
+    const isAhead = monmap.epoch > services.monmap.map.epoch
+    for (const service of SERVICE_ORDER.filter((one) => one !== 'monmap' || !isAhead))
       assert.equal(
         services[service].lastCommitted,
         store.u64(service, 'last_committed'),

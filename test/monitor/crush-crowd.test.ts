@@ -67,15 +67,16 @@ describe('changes of a large CRUSH map', () => {
 })
 
 describe('a change that a CRUSH map cannot hold', () => {
-  it('is refused, and the other changes of its epoch are made', () => {
+  it('is refused, and the changes that wait with it are made', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     const map = largeMap(16, 8)
     const typeNames = new Map([...map.crush.typeNames, [70_000, 'huge']])
     startWithMap(quorum, { ...map, crush: { ...map.crush, typeNames } })
+    quorum.ask(0, { prefix: 'mon set-min-release', release: 'tentacle', yes_i_really_mean_it: true })
+    quorum.wait(10_000)
     const profile = ['k=2', 'm=1', 'crush-num-failure-domains=9999999999']
     assert.equal(quorum.ask(0, { prefix: 'osd erasure-code-profile set', name: 'wide', profile }).code, 0)
     const client = quorum.client(0)
-    // The others wait for the commit of the first, and are then prepared together.
     const tids = [
       { prefix: 'osd set', key: 'noout' },
       { prefix: 'osd crush add-bucket', name: 'one', type: 'huge' },

@@ -185,10 +185,20 @@ export const startElection = (turn: Turn<'quorum'>): void => {
   if (participation === 'leaving') turn.update({ participation: 'none' })
 }
 
-/** No monitor has won in time: the election decides how to continue. */
+/**
+ * No monitor has won in time: the election decides how to continue.
+ *
+ * Differs (timing): A candidate that has votes but no majority probes before it stands again. Ceph's keeps its voters, so that a
+ *          majority which needs one of them never forms.
+ * Source: spec/MonElection.tla Bootstrap.
+ */
 export const electionTimeout = (turn: Turn): void => {
   const { participation, hasEverJoined, election, monmap } = turn.state
   if (participation === 'none') return
+  if (election.ackedMe.size > 1 && 2 * election.ackedMe.size <= monmap.ranks.length) {
+    turn.defer({ _tag: 'Bootstrap', reason: 'only a minority has voted for this monitor' })
+    return
+  }
   const scores = scoresNow(turn)
   // The others may have a newer monmap with another address for this monitor, or none: then they ignore its proposals.
   if (2 * election.ackedMe.size <= monmap.ranks.length) probePeers(turn)

@@ -55,7 +55,11 @@ export class LeaseRules implements Watcher {
     const { paxos, lease } = mon.state
     const running = this.quorum.mons.filter(({ up }) => up)
     const isNews = paxos.stored.lastCommitted > this.newest
-    if (isNews) [this.newest, this.newestEpoch] = [paxos.stored.lastCommitted, paxos.term.epoch]
+    if (isNews)
+      [this.newest, this.newestEpoch] = [
+        paxos.stored.lastCommitted,
+        Math.max(paxos.term.epoch, before.paxos.term.epoch),
+      ]
     const { started } = lease.confirmations
     if (started !== before.lease.confirmations.started)
       this.knownAtConfirmation.set(`${mon.name} ${started}`, this.newest)

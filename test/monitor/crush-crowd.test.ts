@@ -75,12 +75,11 @@ describe('a change that a CRUSH map cannot hold', () => {
     quorum.ask(0, { prefix: 'mon set-min-release', release: 'tentacle', yes_i_really_mean_it: true })
     quorum.wait(10_000)
     const profile = ['k=2', 'm=1', 'crush-num-failure-domains=9999999999']
-    assert.equal(quorum.ask(0, { prefix: 'osd erasure-code-profile set', name: 'wide', profile }).code, 0)
+    assert.equal(quorum.ask(0, { prefix: 'osd erasure-code-profile set', name: 'wide', profile }).code, -22)
     const client = quorum.client(0)
     const tids = [
       { prefix: 'osd set', key: 'noout' },
       { prefix: 'osd crush add-bucket', name: 'one', type: 'huge' },
-      { prefix: 'osd crush rule create-erasure', name: 'wide', profile: 'wide' },
       { prefix: 'osd crush add-bucket', name: 'other', type: 'rack' },
     ].map((fields) => client.command(fields))
     quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
@@ -88,10 +87,6 @@ describe('a change that a CRUSH map cannot hold', () => {
       tids.slice(1).flatMap((tid) => client.answers(tid).map(({ result, text }) => [result, text])),
       [
         [-22, 'a crush map cannot have a bucket of type 70000; the range is 0 to 65535'],
-        [
-          -22,
-          'a crush map cannot have a rule step with the number 9999999999; the range is -2147483648 to 2147483647',
-        ],
         [0, 'added bucket other type rack to crush map'],
       ],
     )

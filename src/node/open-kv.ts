@@ -7,7 +7,6 @@ import { openRocksKv } from '../store/rocks-kv.ts'
 import { rocksdbLibrary } from './rocksdb.ts'
 import { BY_NAME } from './rocksdb-file.ts'
 
-/** Ceph that is built with RocksDB 9 writes tables of format 6. */
 const withRemedy = (error: StoreError): StoreError =>
   error._tag === 'StoreFailed' && error.cause.message.includes('unsupported format_version')
     ? {

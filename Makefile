@@ -29,132 +29,134 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 TSX := node --import=tsx
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
-.PHONY: help install build run test check check-cluster qa docs fix pages recording bench bench-disaster bench-library bench-map bench-page bench-soak bench-steps bench-store bench-trace bench-watch \
-  spec generate nightly sim differential mutants mutation-sample replay bench-recorder conformance interop package clean
+.PHONY: $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
 
-help: ## print this list
-	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 14
+help: ### list the main targets
+	@sed -nE 's/^([a-z-]+):.* ## /\1\t/p' Makefile | expand -t 14
 
-install: node_modules/.package-lock.json ## install the packages in package-lock.json
+help-all: ## list all targets, with their arguments
+	@sed -nE 's/^([a-z-]+):.* ###? /\1\t/p' Makefile | expand -t 17
+
+install: node_modules/.package-lock.json ### install the packages in package-lock.json
 
 node_modules/.package-lock.json: package-lock.json
-	@.ci/require-node
+	@tools/ci/require-node
 	npm ci --ignore-scripts
 	@touch $@
 
 build: dist/.built ## compile src/ to dist/
 
-dist/.built: node_modules/.package-lock.json tsconfig.json build.mjs $(SOURCES)
-	node build.mjs
+dist/.built: node_modules/.package-lock.json tsconfig.json tools/build/build.mjs $(SOURCES)
+	node tools/build/build.mjs
 	@touch $@
 
-run: build ## start N monitors, or a whole cluster: make run [DIR=cluster] [N=3] [PORT=3300] [OSD=3 MGR=2 MDS=2]
+run: build ## start a cluster: make run [N=3] [OSD=3 MGR=2 MDS=2]
 	@bin/monclave run --dir "$(DIR)" $(if $(N),--monitors $(N)) $(if $(PORT),--port $(PORT)) \
 	  $(if $(OSD),--osds $(OSD)) $(if $(MGR),--managers $(MGR)) $(if $(MDS),--metadata-servers $(MDS)) \
 	  $(if $(OSD_STORE),--osd-store $(OSD_STORE)) $(if $(OSD_SIZE),--osd-size $(OSD_SIZE)) \
 	  $(if $(RELEASE),--release $(RELEASE)) $(if $(KEY_TYPE),--key-type $(KEY_TYPE))
 
 test: install ## run the tests that need only Node.js
-	@.ci/test
+	@tools/ci/test
 
-check: ## run all tests and checks; as root on Debian 12, install the programs that they need
+check: ## run all tests and checks
 	@.ci/run
 
-check-cluster: build ## run the tests with Ceph's own daemons, for every available release; prints a table
-	@.ci/check-cluster
+check-cluster: build ### run the tests with Ceph's own daemons, for every available release; prints a table
+	@tools/ci/check-cluster
 
-qa: build ## run Ceph's own test scripts with this monitor: make qa CEPH_QA=DIR [ONLY='mon/*'] [ARGS="--alone"], DIR is a checkout of Ceph 16
-	@$(TSX) test/qa/main.ts $(CEPH_QA) $(if $(ONLY),--only '$(ONLY)') $(ARGS)
+qa: build ### run Ceph's own test scripts with this monitor: make qa CEPH_QA=DIR [ONLY='mon/*'] [ARGS="--alone"], DIR is a checkout of Ceph 16
+	@$(TSX) tools/qa/main.ts $(CEPH_QA) $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
-fix: install ## fix what the formatter and the linter can fix
+fix: install ## apply the formatter and the linter
 	prettier --write .
 	eslint --fix .
 
-pages: install ## update the generated parts of README.md and docs/, with the last results of the benchmarks
-	$(TSX) test/docs/take-figures.ts
-	REWRITE=1 mocha --no-config --import=tsx --timeout 60000 test/docs/page.test.ts
+pages: install ### update the generated parts of README.md and docs/, with the last results of the benchmarks
+	$(TSX) tools/docs/take-figures.ts
+	REWRITE=1 mocha test/repo/docs/page.test.ts
 
-docs: install ## generate the reference of the library's functions and types in .cache/docs
-	typedoc --tsconfig tsconfig.types.json --out .cache/docs --readme docs/library.md --name Monclave \
+docs: install ### generate the reference of the library's functions and types in .cache/docs
+	typedoc --tsconfig tools/build/tsconfig.types.json --out .cache/docs --readme docs/library.md --name Monclave \
 	  --excludePrivate --excludeExternals --disableSources --treatWarningsAsErrors --logLevel Warn \
 	  --intentionallyNotExported BucketBase --intentionallyNotExported SnapInterval \
 	  src/library/monclave.ts src/library/map.ts
 
-recording: build ## record the terminal sessions at the top of README.md
-	$(TSX) test/docs/recording/record.ts
+recording: build ### record the terminal sessions at the top of README.md
+	$(TSX) tools/docs/recording/record.ts
 
-bench-store: build ## measure monitors with a store of 1 GB: make bench-store [ARGS="--only ours --gigabytes 8"]
-	$(TSX) test/bench/store.ts $(ARGS)
+bench-store: build ### measure monitors with a store of 1 GB: make bench-store [ARGS="--only ours --gigabytes 8"]
+	$(TSX) tools/bench/store.ts $(ARGS)
 
-bench-soak: build ## plot memory, descriptors and store size under an hour's load: make bench-soak [ARGS="--minutes 10 --rate 50"]
-	$(TSX) test/bench/soak.ts $(ARGS)
+bench-soak: build ### plot memory, descriptors and store size under an hour's load: make bench-soak [ARGS="--minutes 10 --rate 50"]
+	$(TSX) tools/bench/soak.ts $(ARGS)
 
-bench-map: build ## measure the cost of an osdmap epoch: make bench-map [ARGS="--osds 1000,10000"]
-	$(TSX) test/bench/map.ts $(ARGS)
+bench-map: build ### measure the cost of an osdmap epoch: make bench-map [ARGS="--osds 1000,10000"]
+	$(TSX) tools/bench/map.ts $(ARGS)
 
-bench-disaster: build ## measure how a large cluster recovers: make bench-disaster [OSDS=10000] [ARGS="--only ours --rows power"]
-	$(TSX) test/bench/disaster.ts $(if $(OSDS),--osds $(OSDS)) $(ARGS)
+bench-disaster: build ### measure how a large cluster recovers: make bench-disaster [OSDS=10000] [ARGS="--only ours --rows power"]
+	$(TSX) tools/bench/disaster.ts $(if $(OSDS),--osds $(OSDS)) $(ARGS)
 
-bench-steps: install ## measure the longest steps of monitors when a large cluster fails: make bench-steps [ARGS="--osds 3000"]
-	esbuild test/bench/steps.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=.cache/steps.mjs
+bench-steps: install ### measure the longest steps of monitors when a large cluster fails: make bench-steps [ARGS="--osds 3000"]
+	esbuild tools/bench/steps.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=.cache/steps.mjs
 	node=node; eval "$$(sed -n '/^threads=/,/^$$/p' bin/ceph-mon)"; node $${options?} .cache/steps.mjs $(ARGS)
 
-bench-library: build ## measure how long a cluster inside a test takes to start
-	$(TSX) test/bench/library.ts
+bench-library: build ### measure how long a cluster inside a test takes to start
+	$(TSX) tools/bench/library.ts
 
-bench: build ## measure a quorum of three through librados: make bench [ARGS="--only ours --rows writes --seconds 5"]
-	$(TSX) test/bench/main.ts $(ARGS)
+bench: build ## measure a quorum of three through librados
+	$(TSX) tools/bench/main.ts $(ARGS)
 
-bench-cluster: build ## measure how long a whole cluster takes to start: make bench-cluster [ARGS="--only ours --osds 1"]
-	$(TSX) test/bench/cluster.ts $(ARGS)
+bench-cluster: build ### measure how long a whole cluster takes to start: make bench-cluster [ARGS="--only ours --osds 1"]
+	$(TSX) tools/bench/cluster.ts $(ARGS)
 
-bench-watch: build ## measure how soon the live page shows that a leader was killed: make bench-watch [ARGS="--rounds 10"]
-	$(TSX) test/bench/watch.ts $(ARGS)
+bench-watch: build ### measure how soon the live page shows that a leader was killed: make bench-watch [ARGS="--rounds 10"]
+	$(TSX) tools/bench/watch.ts $(ARGS)
 
-bench-recorder: build ## measure what monclave_recorder costs: make bench-recorder [ARGS="--only write-16"]
-	$(TSX) test/replay/cost.ts $(ARGS)
+bench-recorder: build ### measure what monclave_recorder costs: make bench-recorder [ARGS="--only write-16"]
+	$(TSX) tools/replay/cost.ts $(ARGS)
 
-bench-page: build ## measure the page of a trace in Chromium: make bench-page [ARGS="--events 100000"]
-	$(TSX) test/bench/page.ts $(ARGS)
+bench-page: build ### measure the page of a trace in Chromium: make bench-page [ARGS="--events 100000"]
+	$(TSX) tools/bench/page.ts $(ARGS)
 
-bench-trace: build ## record a long trace of real processes, and measure its check: make bench-trace [ARGS=1000000]
-	$(TSX) conformance/bench.ts $(ARGS)
+bench-trace: build ### record a long trace of real processes, and measure its check: make bench-trace [ARGS=1000000]
+	$(TSX) tools/bench/trace.ts $(ARGS)
 
-spec: install ## check the TLA+ models with TLC: make spec [MODEL=name] [TIER=check]
+spec: install ## check the TLA+ models with TLC: make spec [MODEL=name]
 	$(TSX) spec/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
-generate: install ## generate the statecharts' transitions and the counterexamples from the specifications
+generate: install ### generate the statecharts' transitions and the counterexamples from the specifications
 	$(TSX) conformance/generate/main.ts
 
-nightly: install ## compare whole monitors with large models, then continue the two largest: make nightly [ARGS="--minutes 480"]
-	$(TSX) conformance/quorum-graph.ts MonQuorum-strict-any MonQuorum-return MonQuorum
+nightly: install ### compare whole monitors with large models, then continue the two largest: make nightly [ARGS="--minutes 480"]
+	$(TSX) conformance/quorum/graph.ts MonQuorum-strict-any MonQuorum-return MonQuorum
 	$(TSX) spec/long-run.ts $(ARGS)
 
-sim: install ## simulate quorums under random faults, with new seeds: make sim [ARGS="--minutes 480 --kinds lease,copy"]
-	esbuild test/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
+sim: install ## simulate quorums under random faults
+	esbuild tools/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
 	node --enable-source-maps .cache/sim.mjs $(ARGS)
 
-differential: build ## send random commands to our monitor and to Ceph's, and compare: make differential [ARGS="--releases 20 --shrink"]
-	$(TSX) test/differential/main.ts $(ARGS)
+differential: build ### send random commands to our monitor and to Ceph's, and compare: make differential [ARGS="--releases 20 --shrink"]
+	$(TSX) tools/differential/main.ts $(ARGS)
 
-mutants: install ## put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember]
-	@$(TSX) test/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
+mutants: install ### put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember]
+	@$(TSX) tools/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
-mutation-sample: install ## test a random sample of Stryker's mutants: make mutation-sample [ONLY=backup] [ARGS="--seed 2 --size 50"]
-	@$(TSX) test/mutant/sample.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
+mutation-sample: install ### test a random sample of Stryker's mutants: make mutation-sample [ONLY=backup] [ARGS="--seed 2 --size 50"]
+	@$(TSX) tools/mutant/sample.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
-replay: build ## record real quorums under random faults, and check that they replay: make replay [ARGS="--runs 100"]
-	$(TSX) test/replay/main.ts $(ARGS)
+replay: build ### record real quorums under random faults, and check that they replay: make replay [ARGS="--runs 100"]
+	$(TSX) tools/replay/main.ts $(ARGS)
 
-conformance: build ## check traces of simulated and real quorums against the specification
+conformance: build ## check traces of quorums against the specification
 	$(TSX) conformance/run.ts $(ARGS)
 
-interop: build ## test our monitors with Ceph's own programs
-	mocha --config .mocharc.interop.json
+interop: build ### test our monitors with Ceph's own programs
+	mocha --parallel --jobs 2 --exit test/interop
 
-package: install ## create the npm package, the executable and the .deb in .cache/
-	@node pack.mjs
-	@packaging/build.sh .cache
+package: install ## create the npm package, the executable and the .deb
+	@node tools/package/pack.mjs
+	@tools/package/build.sh .cache
 
-clean: ## remove build results and caches; keep clusters
+clean: ### remove build results and caches; keep clusters
 	rm -rf dist .cache coverage

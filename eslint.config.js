@@ -58,7 +58,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['src/**'],
+    files: ['src/**', 'conformance/{cli,ceph-log}/**'],
     plugins: { regexp },
     rules: {
       'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
@@ -80,7 +80,8 @@ export default tseslint.config(
   },
   { files: ['src/node/os/clock.ts'], rules: { 'no-restricted-properties': 'off' } },
   {
-    files: ['test/**', 'conformance/**'],
+    files: ['test/**', 'tools/**', 'conformance/**'],
+    ignores: ['conformance/{cli,ceph-log}/**'],
     rules: {
       '@typescript-eslint/no-non-null-assertion': 'off',
       'no-console': 'off',

@@ -14,7 +14,7 @@
 (* monitor, and a value that trims may keep more versions than the last    *)
 (* one. A member of a quorum may also never learn that it was elected.     *)
 (*                                                                         *)
-(* conformance/paxos-lines.ts creates the lines. It puts them in one       *)
+(* conformance/paxos/lines.ts creates the lines. It puts them in one       *)
 (* order, in which every message is received after it was sent and the     *)
 (* members of a quorum enter it together, and replaces epochs, values and  *)
 (* proposal numbers by small ones. Time is not modelled: leases do not     *)

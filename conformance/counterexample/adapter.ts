@@ -8,11 +8,11 @@ import { isConfirmed } from '../../src/monitor/lease/confirm.ts'
 import { isReadable } from '../../src/paxos/readable.ts'
 import type { PaxosState } from '../../src/paxos/state.ts'
 import { stepPaxos } from '../../src/paxos/step.ts'
-import { specText, worldText } from '../election-text.ts'
-import { initialWorld, successors } from '../election-world.ts'
-import { enumerate } from '../graph.ts'
-import { seenOf, turnOf } from '../lease-code.ts'
-import { leaseSpecText, leaseText, rankOf } from '../lease-text.ts'
+import { specText, worldText } from '../election/text.ts'
+import { initialWorld, successors } from '../election/world.ts'
+import { enumerate } from '../graph/graph.ts'
+import { seenOf, turnOf } from '../lease/code.ts'
+import { leaseSpecText, leaseText, rankOf } from '../lease/text.ts'
 import {
   at,
   initialLeaseWorld,
@@ -20,20 +20,20 @@ import {
   type LeaseWorld,
   movesOf,
   seenWorld,
-} from '../lease-world.ts'
-import { paxosModel } from '../paxos-graph.ts'
-import { paxosSpecText, paxosWorldText } from '../paxos-text.ts'
+} from '../lease/world.ts'
+import { paxosModel } from '../paxos/graph.ts'
+import { paxosSpecText, paxosWorldText } from '../paxos/text.ts'
 import {
   type Election,
   initialPaxosWorld,
   paxosSuccessors,
   type PaxosWorld,
   type StepPaxos,
-} from '../paxos-world.ts'
-import { quorumBounds } from '../quorum-graph.ts'
-import { quorumSpecText, quorumText } from '../quorum-text.ts'
-import { initialQuorumWorld, quorumSuccessors } from '../quorum-world.ts'
-import { initialReadWorld, readMoves, readSpecText, readText } from '../read-world.ts'
+} from '../paxos/world.ts'
+import { quorumBounds } from '../quorum/graph.ts'
+import { quorumSpecText, quorumText } from '../quorum/text.ts'
+import { initialQuorumWorld, quorumSuccessors } from '../quorum/world.ts'
+import { initialReadWorld, readMoves, readSpecText, readText } from '../lease/read-world.ts'
 import { SPEC } from './file.ts'
 import { MEMBERSHIP } from './membership.ts'
 import { actionOf, type Adapter, replayStates } from './replay.ts'

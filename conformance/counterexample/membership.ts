@@ -6,8 +6,8 @@ import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../../spec/tla-value.ts'
 import { known } from '../../src/base/assert.ts'
 import { printAddr } from '../../src/codec/type/entity-addr.ts'
-import { monPeer } from '../../test/monitor/simulated-peer.ts'
-import { SimulatedQuorum } from '../../test/monitor/simulated-quorum.ts'
+import { monPeer } from '../../tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 const SIZE = 5

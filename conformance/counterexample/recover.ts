@@ -4,8 +4,8 @@ import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../../s
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
 import { type Fate, whyNot } from '../../src/backup/recover/verdict.ts'
 import { leftQuorum } from '../../src/monitor/quorum/lost-majority.ts'
-import type { SimulatedMon } from '../../test/monitor/simulated-mon.ts'
-import { SimulatedQuorum } from '../../test/monitor/simulated-quorum.ts'
+import type { SimulatedMon } from '../../tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 const KEY = 'the value'

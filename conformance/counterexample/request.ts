@@ -13,9 +13,9 @@ import {
   type TlaState,
 } from '../../spec/tla-value.ts'
 import { withNonce } from '../../src/codec/type/entity-addr.ts'
-import type { SimulatedClient } from '../../test/monitor/simulated-client.ts'
-import { adminPeer } from '../../test/monitor/simulated-peer.ts'
-import { SimulatedQuorum } from '../../test/monitor/simulated-quorum.ts'
+import type { SimulatedClient } from '../../tools/harness/simulated/simulated-client.ts'
+import { adminPeer } from '../../tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 const RANKS = [0, 1, 2]

@@ -7,9 +7,9 @@ import { renewal } from '../../src/backup/renew.ts'
 import { UNCONFIRMED } from '../../src/service/osdmap/restored.ts'
 import { transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
-import type { SimulatedClient } from '../../test/monitor/simulated-client.ts'
-import { SimulatedQuorum } from '../../test/monitor/simulated-quorum.ts'
-import { bootOf, sessionOf } from '../../test/service/osdmap/osds.ts'
+import type { SimulatedClient } from '../../tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
+import { bootOf, sessionOf } from '../../tools/harness/service/osds.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 const OSDS = [0, 1, 2]

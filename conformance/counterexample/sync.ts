@@ -11,9 +11,9 @@ import { Turn } from '../../src/monitor/turn.ts'
 import { loadPaxos, PAXOS_PREFIX } from '../../src/paxos/state.ts'
 import { erase, type Op, put, putU64, transactionBytes, transactionOf } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
-import { firstStore, monitorOf } from '../../test/monitor/simulated-mon.ts'
-import { monPeer } from '../../test/monitor/simulated-peer.ts'
-import { stampAt } from '../../test/monitor/stamp.ts'
+import { firstStore, monitorOf } from '../../tools/harness/simulated/simulated-mon.ts'
+import { monPeer } from '../../tools/harness/simulated/simulated-peer.ts'
+import { stampAt } from '../../tools/harness/simulated/stamp.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 /** A service whose keys are copied before those of Paxos. */

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { format, resolveConfig } from 'prettier'
-import { ELECTION_MODELS, electionGraph } from '../election-graph.ts'
-import type { TextGraph } from '../graph.ts'
-import { PAXOS_MODELS, paxosGraph } from '../paxos-graph.ts'
-import { electionModeArrows, NO_EVENTS, paxosModeArrows } from '../projection.ts'
+import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
+import type { TextGraph } from '../graph/graph.ts'
+import { PAXOS_MODELS, paxosGraph } from '../paxos/graph.ts'
+import { electionModeArrows, NO_EVENTS, paxosModeArrows } from '../graph/projection.ts'
 
 export const ROOT = join(import.meta.dirname, '..', '..')
 

@@ -7,14 +7,14 @@
  * Source: ceph src/mon/ElectionLogic.cc; Monitor.cc bootstrap, start_election.
  */
 import { epoch, rank } from '../../src/base/brand.ts'
-import type { LoggedStep } from '../../src/ceph-log/step.ts'
+import type { LoggedStep } from '../ceph-log/step.ts'
 import type { ElectionEvent } from '../../src/election/event.ts'
 import { equalScores } from '../../src/election/scores.ts'
 import type { ElectionState } from '../../src/election/state.ts'
 import { downElection, electionStep } from '../../src/election/step.ts'
 import { outOf, projectElection } from '../../src/election/trace.ts'
-import { messageEvent, type ElectionMessage } from '../election-world.ts'
-import { at } from '../traced-paxos.ts'
+import { messageEvent, type ElectionMessage } from '../election/world.ts'
+import { at } from '../paxos/traced.ts'
 import {
   contradiction,
   Gaps,

@@ -1,8 +1,8 @@
 /**
  * Compares what a log says about a step with what the model does, and counts what logs do not show.
  */
-import type { Place } from '../../src/ceph-log/entry.ts'
-import type { LoggedStep } from '../../src/ceph-log/step.ts'
+import type { Place } from '../ceph-log/entry.ts'
+import type { LoggedStep } from '../ceph-log/step.ts'
 
 /** Why a step cannot be taken now. */
 export interface Refusal {

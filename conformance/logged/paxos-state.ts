@@ -3,7 +3,7 @@
  * from the first step that shows it.
  */
 import { epoch, proposalNumber, rank, version, type Version } from '../../src/base/brand.ts'
-import type { LoggedStep } from '../../src/ceph-log/step.ts'
+import type { LoggedStep } from '../ceph-log/step.ts'
 import { loadPaxos, type PaxosState, type Stored } from '../../src/paxos/state.ts'
 import { StoreView } from '../../src/store/view.ts'
 
@@ -86,7 +86,7 @@ export const learned = (
   return [{ ...state, stored }, left]
 }
 
-/** A state in the terms of src/ceph-log/paxos-line.ts. */
+/** A state in the terms of conformance/ceph-log/paxos-line.ts. */
 export const shownOf = (state: PaxosState): Readonly<Record<string, unknown>> => {
   const { mode, stored, term, collecting } = state
   return {

@@ -3,7 +3,7 @@
  * was proposed: then it is not known which versions it trims.
  */
 import { version, type Version } from '../../src/base/brand.ts'
-import { proposedValue } from '../paxos-value.ts'
+import { proposedValue } from '../paxos/value.ts'
 
 /** How many of the last versions are remembered; older ones are foreign. Ceph keeps at most 1,000 by default. */
 const VERSIONS_KEPT = 20_000n

@@ -7,7 +7,7 @@ WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY . .
-RUN node build.mjs && packaging/build.sh /out && /out/monclave-*-linux-* --unpack /usr/lib/monclave
+RUN node tools/build/build.mjs && tools/package/build.sh /out && /out/monclave-*-linux-* --unpack /usr/lib/monclave
 
 FROM debian:12-slim
 COPY --from=build /usr/lib/monclave /usr/lib/monclave

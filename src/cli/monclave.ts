@@ -12,8 +12,6 @@ import { ERRNO } from '../service/errno.ts'
 import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
 import { argumentsOf } from '../client/find-conf.ts'
 import { statusOf } from '../launch/monitor-process.ts'
-import type { CheckOptions } from './check-logs.ts'
-import { EXIT } from './check-result.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from '../backup/recover/command.ts'
 import { replayCommand } from './replay/command.ts'
@@ -30,11 +28,11 @@ const STDIN = 0
 const OUTPUT_MODE = 0o600
 
 // The reader of the output may have closed it; that must not end this program.
-const write = (text: string, fd = STDOUT): void => {
+export const write = (text: string, fd = STDOUT): void => {
   E.tryCatch(() => writeSync(fd, `${text}\n`), String)
 }
 
-const sayError = (text: string): void => {
+export const sayError = (text: string): void => {
   write(text, STDERR)
 }
 
@@ -81,7 +79,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .action(async (socket: string, words: readonly string[]) => {
       finish(print(await askDaemon(socket, words)))
     })
-  addTraces(program, finish)
+  addReport(program, finish)
   program
     .command('ceph')
     .summary('send a command to the quorum, as with Ceph’s own client, such as -s; -h lists the commands')
@@ -109,8 +107,7 @@ const addLifecycle = (program: Command, finish: (code: number) => void): void =>
     program.addCommand(command(finish, write, sayError))
 }
 
-/** Adds the commands that read traces and logs. */
-const addTraces = (program: Command, finish: (code: number) => void): void => {
+const addReport = (program: Command, finish: (code: number) => void): void => {
   program
     .command('report')
     .description('create an HTML page from traces of monitors (see monclave run --monclave-trace)')
@@ -123,37 +120,6 @@ const addTraces = (program: Command, finish: (code: number) => void): void => {
       write(E.isLeft(report) ? report.left : report.right, E.isLeft(report) ? STDERR : STDOUT)
       finish(E.isLeft(report) ? 1 : 0)
     })
-  program
-    .command('check-logs')
-    .summary('check the elections and Paxos in logs of Ceph’s own monitors against the specification')
-    .description(
-      'check the elections and Paxos in logs of Ceph’s own monitors against the specification\n\n' +
-        'The monitors must log with debug_mon = 10, debug_paxos = 10, debug_ms = 1.\n' +
-        'Exit code: 0 if the logs conform, 1 if they do not, 2 if they or a part of them cannot be checked.',
-    )
-    .argument('<log...>', 'the files of all monitors, also rotated ones and .gz, or their folder')
-    .option('--since <time>', 'skip earlier lines; a time as in the logs')
-    .option('--until <time>', 'skip later lines')
-    .action(async (logs: readonly string[], options: CheckOptions) => {
-      // Loaded only here: other commands do not need the checker.
-      const { checkLogs } = await import('./check-logs.ts')
-      finish(checked(await checkLogs(logs, options, write)))
-    })
-  program
-    .command('check-traces')
-    .description('check traces of any length against the specification; exit codes as those of check-logs')
-    .argument('<folder>', 'with one trace of each monitor, from its first start on')
-    .action(async (folder: string) => {
-      const { checkTraces } = await import('./check-traces.ts')
-      finish(checked(await checkTraces(folder, write)))
-    })
-}
-
-/** The exit code of a check; prints why there was none. */
-const checked = (result: E.Either<string, number>): number => {
-  if (E.isRight(result)) return result.right
-  sayError(result.left)
-  return EXIT.notChecked
 }
 
 /** Adds the commands for a cluster that runs in the background. */

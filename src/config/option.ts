@@ -1,6 +1,6 @@
 /**
  * The schema of Ceph's options: facts, not descriptions. options.json is that of 16.2.15, newer-options.json what later
- * releases have changed. Both are made from running monitors; see test/capture/option-table.ts and newer-options.ts.
+ * releases have changed. Both are made from running monitors; see tools/capture/option-table.ts and newer-options.ts.
  */
 import { known } from '../base/assert.ts'
 import { RELEASE } from '../codec/type/release.ts'
@@ -45,13 +45,13 @@ interface Change {
   readonly rows: readonly Option[]
 }
 
-/** Options that Ceph's monitor reads and this one does not; test/config/inventory.test.ts keeps the list. */
+/** Options that Ceph's monitor reads and this one does not; test/unit/config/inventory.test.ts keeps the list. */
 export const IGNORED: ReadonlySet<string> = new Set(ignored)
 
 const described = (row: Option): Option =>
   IGNORED.has(row.name) ? { ...row, desc: "Monclave's monitors ignore this option." } : row
 
-// test/config/option.test.ts checks both files against these types: a check here would delay every start of a program.
+// test/unit/config/option.test.ts checks both files against these types: a check here would delay every start of a program.
 const ROWS = (table as readonly Option[]).map(described)
 const CHANGES = Object.entries(changes as Readonly<Record<string, Change>>).map(([release, change]) => ({
   release: Number(release),

@@ -1,6 +1,6 @@
 /**
  * Stand-ins for the secrets in the monitor's state and in events, which are recognized by the fields of their objects; see
- * stand-in.ts. test/replay/secrets.test.ts looks for secrets in the state after every step, so it finds a new place that is missing
+ * stand-in.ts. test/unit/replay/secrets.test.ts looks for secrets in the state after every step, so it finds a new place that is missing
  * here.
  */
 import type { CryptoKey } from '../auth/crypto-key.ts'

@@ -3,7 +3,7 @@
  * services that it reads to itself (monitor/commit/conflict.ts), so its handler sees no pending change.
  *
  * The writes of a group must not depend on each other unless their keys are equal, or must read the pending value where they do.
- * Those of the osdmap also share it with the messages of daemons. test/contract/proposal.long.test.ts checks the groups.
+ * Those of the osdmap also share it with the messages of daemons. test/long/contract/proposal.test.ts checks the groups.
  */
 import { addrKey } from '../codec/type/addr-key.ts'
 import { parseAddr } from '../codec/type/entity-addr.ts'

@@ -7,7 +7,12 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { firstPort } from './ports.ts'
-import { type Implementation, type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  type QuorumCluster,
+  startQuorum,
+  waitForQuorum,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -19,7 +19,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { askAdminSocket } from '../../src/admin/client.ts'
 import { openKv } from '../../src/node/open-kv.ts'
-import { entriesOf } from '../store/entries.ts'
+import { entriesOf } from '../../tools/harness/store/entries.ts'
 import { firstPort } from './ports.ts'
 import { haveCeph } from './real-mon.ts'
 

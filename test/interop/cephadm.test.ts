@@ -1,7 +1,7 @@
 /** The program cephadm deploys, removes and upgrades monitors. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { until } from '../net/loopback.ts'
+import { until } from '../unit/net/loopback.ts'
 import { CephadmMachine, OURS, REAL } from './cephadm-machine.ts'
 import { haveNamespaces } from './namespaces.ts'
 

@@ -6,9 +6,13 @@ import assert from 'node:assert/strict'
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { firstPort } from './ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
-import { type CommandResult, startStockClient, type StockClient } from './stock-client.ts'
+import {
+  type CommandResult,
+  startStockClient,
+  type StockClient,
+} from '../../tools/harness/real/stock-client.ts'
 
 const PORT = firstPort(import.meta.filename)
 const TICKET_TTL = ['auth mon ticket ttl = 12', 'auth service ticket ttl = 12']

@@ -11,17 +11,26 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Random } from '../paxos/random.ts'
+import { Random } from '../../tools/harness/random.ts'
 import { checkWrites } from './acknowledged.ts'
-import { FAULTS, longestGap, type Scene } from './faults.ts'
+import { FAULTS, longestGap, type Scene } from '../../tools/harness/real/faults.ts'
 import { skipAfterFailure } from './first-failure.ts'
-import { inventedReads, type Line, refusals, staleReads } from './history.ts'
-import { conflicts } from './linearizable.ts'
+import {
+  inventedReads,
+  type Line,
+  refusals,
+  staleReads,
+} from '../../tools/harness/contract/register-history.ts'
+import { conflicts } from '../../tools/harness/contract/linearizable.ts'
 import { KillClient, monotonicSeconds } from './kill-client.ts'
-import { Links, linkSettings } from './links.ts'
-import { wholeQuorum } from './mon-status.ts'
+import { Links, linkSettings } from '../../tools/harness/real/links.ts'
+import { wholeQuorum } from '../../tools/harness/real/mon-status.ts'
 import { firstPort } from './ports.ts'
-import { type Implementation, makeQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  makeQuorum,
+  type QuorumCluster,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const seconds = Number(process.env['CHAOS_SECONDS'] ?? 45)

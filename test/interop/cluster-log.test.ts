@@ -11,9 +11,13 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { normalised } from './normalise.ts'
 import { firstPort } from './ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
-import { type CommandResult, startStockClient, type StockClient } from './stock-client.ts'
+import {
+  type CommandResult,
+  startStockClient,
+  type StockClient,
+} from '../../tools/harness/real/stock-client.ts'
 
 const OURS_PORT = firstPort(import.meta.filename)
 const REAL_PORT = OURS_PORT + 10

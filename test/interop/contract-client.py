@@ -1,10 +1,12 @@
 """Reads rounds of commands, sends those of a round through a librados client each, and prints their replies with their times."""
 import json
+import os
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from pinned import connected
+sys.path.append(os.path.join(os.path.dirname(__file__), '../../tools/harness/real'))
+from pinned import connected  # noqa: E402
 
 
 def ask(handle, fields):

@@ -9,16 +9,23 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as t from 'io-ts'
 import { known } from '../../src/base/assert.ts'
-import { assertLinearizable } from '../contract/history.ts'
-import { outcomeOf } from '../contract/message.ts'
-import type { Operation } from '../contract/violation.ts'
-import { ALL_TOPICS, CLIENTS, type Fields, OPTIONS, readsOf, roundsOf } from '../contract/workload.ts'
-import { Random } from '../paxos/random.ts'
-import { FAULTS } from './faults.ts'
-import { Links, linkSettings } from './links.ts'
-import { wholeQuorum } from './mon-status.ts'
+import { assertLinearizable } from '../../tools/harness/contract/history.ts'
+import { outcomeOf } from '../../tools/harness/contract/message.ts'
+import type { Operation } from '../../tools/harness/contract/violation.ts'
+import {
+  ALL_TOPICS,
+  CLIENTS,
+  type Fields,
+  OPTIONS,
+  readsOf,
+  roundsOf,
+} from '../../tools/harness/contract/workload.ts'
+import { Random } from '../../tools/harness/random.ts'
+import { FAULTS } from '../../tools/harness/real/faults.ts'
+import { Links, linkSettings } from '../../tools/harness/real/links.ts'
+import { wholeQuorum } from '../../tools/harness/real/mon-status.ts'
 import { firstPort } from './ports.ts'
-import { makeQuorum } from './quorum-cluster.ts'
+import { makeQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const SEED = Number(process.env['CONTRACT_SEED'] ?? 1)

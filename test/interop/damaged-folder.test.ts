@@ -13,7 +13,11 @@ import { encoded } from '../../src/codec/writer.ts'
 import { encodeCompatSet } from '../../src/codec/type/compat-set.ts'
 import { SUPPORTED_COMPAT } from '../../src/codec/type/mon-compat.ts'
 import { firstPort } from './ports.ts'
-import { type Implementation, makeQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  makeQuorum,
+  type QuorumCluster,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { readStore } from './store-agreement.ts'
 

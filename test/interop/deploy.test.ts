@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
-import { until } from '../net/loopback.ts'
+import { until } from '../unit/net/loopback.ts'
 
 const BIN = resolve('bin')
 const DEPLOY = resolve('docs/deploy')

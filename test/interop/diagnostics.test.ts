@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { askAdminSocket } from '../../src/admin/client.ts'
 import { firstPort } from './ports.ts'
-import { makeQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import { makeQuorum, type QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const WAIT_MS = 60_000

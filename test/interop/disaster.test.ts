@@ -1,10 +1,10 @@
 /** Sixty light OSDs, their manager and their clients after a power failure of everything. `make bench-disaster` does it with thousands. */
 import assert from 'node:assert/strict'
-import { DISASTERS, endure, FIRST_START, type Scene } from '../bench/endure.ts'
-import { Fleet } from '../light/fleet.ts'
-import { startLightCluster } from '../light/light-cluster.ts'
+import { DISASTERS, endure, FIRST_START, type Scene } from '../../tools/bench/endure.ts'
+import { Fleet } from '../../tools/light/fleet.ts'
+import { startLightCluster } from '../../tools/light/light-cluster.ts'
 import { firstPort } from './ports.ts'
-import type { QuorumCluster } from './quorum-cluster.ts'
+import type { QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

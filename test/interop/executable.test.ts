@@ -27,7 +27,7 @@ describe('without Node.js and network', () => {
     if (!haveCeph() || !haveNamespaces()) this.skip()
     root = mkdtempSync(join(tmpdir(), 'bare-root-'))
     chmodSync(root, 0o755)
-    execFileSync('packaging/build.sh', [root])
+    execFileSync('tools/package/build.sh', [root])
     copyFileSync(join(import.meta.dirname, 'storage-test.py'), join(root, 'test.py'))
     run('mv monclave-*-linux-* monclave; ln monclave ceph-mon; ! node --version')
   })

@@ -7,7 +7,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { firstPort } from './ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

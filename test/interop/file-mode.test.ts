@@ -4,7 +4,12 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { firstPort } from './ports.ts'
-import { makeQuorum, waitForQuorum, type Implementation, type QuorumCluster } from './quorum-cluster.ts'
+import {
+  makeQuorum,
+  waitForQuorum,
+  type Implementation,
+  type QuorumCluster,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

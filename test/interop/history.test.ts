@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict'
-import { givenTwice, inventedReads, type Line, staleReads } from './history.ts'
+import {
+  givenTwice,
+  inventedReads,
+  type Line,
+  staleReads,
+} from '../../tools/harness/contract/register-history.ts'
 
 const write = (value: string, from: number, to: number): Line => ({
   ...{ op: 'write', key: 'k', value, from, to, code: 0, text: '' },

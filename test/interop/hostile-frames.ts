@@ -3,7 +3,7 @@ import { crc32c } from '../../src/codec/crc32c.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { encodeBanner, OUR_BANNER } from '../../src/net/msgr2/banner.ts'
 import { TAG, type Frame } from '../../src/net/msgr2/frame.ts'
-import { frameBytesOf, loopbackAddr, wireBytesOf } from '../net/raw-session.ts'
+import { frameBytesOf, loopbackAddr, wireBytesOf } from '../unit/net/raw-session.ts'
 
 export const BANNER = encodeBanner(OUR_BANNER)
 export const hello = frameBytesOf({

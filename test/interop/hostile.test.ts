@@ -17,21 +17,26 @@ import { encodeMessage } from '../../src/message/message.ts'
 import type { RawMessage } from '../../src/message/raw.ts'
 import { UNSENT_BYTES_MAX, FRONT_BYTES_MAX, HANDSHAKES_MAX, READY_TIMEOUT_MS } from '../../src/net/limit.ts'
 import { TAG } from '../../src/net/msgr2/frame.ts'
-import { HOSTILE_TEXTS, hostileCommand, MON_SIGNATURES } from '../fuzz/hostile-json.ts'
-import { mutate } from '../fuzz/runs.ts'
-import { fixtures } from '../message/fixture.ts'
+import { HOSTILE_TEXTS, hostileCommand, MON_SIGNATURES } from '../unit/fuzz/hostile-json.ts'
+import { mutate } from '../unit/fuzz/runs.ts'
+import { fixtures } from '../unit/message/fixture.ts'
 import {
   closedByPeer,
   frameBytesOf,
   messageBytesOf,
   openRawSession,
   wireBytesOf,
-} from '../net/raw-session.ts'
-import { recorded } from '../net/msgr1/recorded.ts'
-import { Random } from '../paxos/random.ts'
+} from '../unit/net/raw-session.ts'
+import { recorded } from '../unit/net/msgr1/recorded.ts'
+import { Random } from '../../tools/harness/random.ts'
 import { BANNER, BEFORE_LOGIN, crcOf, hello, preamble } from './hostile-frames.ts'
 import { firstPort } from './ports.ts'
-import { LEGACY_PORT_OFFSET, startQuorum, waitForQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import {
+  LEGACY_PORT_OFFSET,
+  startQuorum,
+  waitForQuorum,
+  type QuorumCluster,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

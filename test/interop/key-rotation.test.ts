@@ -11,7 +11,12 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { firstPort } from './ports.ts'
-import { type Implementation, type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  type QuorumCluster,
+  startQuorum,
+  waitForQuorum,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

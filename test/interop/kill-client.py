@@ -14,7 +14,8 @@ import time
 
 import rados
 
-import pinned
+sys.path.append(os.path.join(os.path.dirname(__file__), '../../tools/harness/real'))
+import pinned  # noqa: E402
 
 conf, path, seed, sockets = sys.argv[1], sys.argv[2], int(sys.argv[3]), sys.argv[4:]
 

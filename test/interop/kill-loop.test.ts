@@ -8,15 +8,25 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Random } from '../paxos/random.ts'
+import { Random } from '../../tools/harness/random.ts'
 import { checkMade, checkWrites } from './acknowledged.ts'
 import { skipAfterFailure } from './first-failure.ts'
-import { givenTwice, inventedReads, type Line, refusals, staleReads } from './history.ts'
+import {
+  givenTwice,
+  inventedReads,
+  type Line,
+  refusals,
+  staleReads,
+} from '../../tools/harness/contract/register-history.ts'
 import { KillClient } from './kill-client.ts'
 import { KillLoop } from './kill-loop.ts'
 import { MonProcesses } from './mon-process.ts'
 import { firstPort } from './ports.ts'
-import { type Implementation, makeQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  makeQuorum,
+  type QuorumCluster,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { compareStores } from './store-agreement.ts'
 

@@ -9,16 +9,25 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Random } from '../paxos/random.ts'
+import { Random } from '../../tools/harness/random.ts'
 import { checkMade, checkWrites } from './acknowledged.ts'
 import { skipAfterFailure } from './first-failure.ts'
-import { inventedReads, type Line, refusals, staleReads } from './history.ts'
+import {
+  inventedReads,
+  type Line,
+  refusals,
+  staleReads,
+} from '../../tools/harness/contract/register-history.ts'
 import { KillClient } from './kill-client.ts'
 import { KillLoop } from './kill-loop.ts'
 import { type Copy, type Doomed, KilledCopy } from './killed-copy.ts'
 import { MonProcesses } from './mon-process.ts'
 import { firstPort } from './ports.ts'
-import { type Implementation, makeQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  makeQuorum,
+  type QuorumCluster,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { compareStores } from './store-agreement.ts'
 

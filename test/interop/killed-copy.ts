@@ -6,9 +6,9 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { StoreView } from '../../src/store/view.ts'
-import type { Random } from '../paxos/random.ts'
+import type { Random } from '../../tools/harness/random.ts'
 import type { MonProcesses } from './mon-process.ts'
-import type { QuorumCluster } from './quorum-cluster.ts'
+import type { QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { readStore } from './store-agreement.ts'
 
 /**

@@ -12,11 +12,11 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { StoreView } from '../../src/store/view.ts'
-import { Random } from '../paxos/random.ts'
+import { Random } from '../../tools/harness/random.ts'
 import { skipAfterFailure } from './first-failure.ts'
 import { MonProcesses } from './mon-process.ts'
 import { firstPort } from './ports.ts'
-import { makeQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import { makeQuorum, type QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { checkAgreement, readStore } from './store-agreement.ts'
 

@@ -8,11 +8,20 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { skipAfterFailure } from './first-failure.ts'
-import { inventedReads, type Line, refusals, staleReads } from './history.ts'
+import {
+  inventedReads,
+  type Line,
+  refusals,
+  staleReads,
+} from '../../tools/harness/contract/register-history.ts'
 import { KillClient } from './kill-client.ts'
 import { MonProcesses } from './mon-process.ts'
 import { firstPort } from './ports.ts'
-import { type Implementation, makeQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  makeQuorum,
+  type QuorumCluster,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { readStore } from './store-agreement.ts'
 

@@ -3,25 +3,25 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { LIGHT_MANAGER, lightKey, osdUuid, startLightCluster } from '../light/light-cluster.ts'
-import { LightManager } from '../light/light-manager.ts'
-import { LightOsd } from '../light/light-osd.ts'
-import { managerLifeOf } from '../light/manager-life.ts'
-import { BEACON_SECONDS, HEARTBEAT_SECONDS, lifeOf, lifeSettings } from '../light/osd-life.ts'
-import { emptyDisk } from '../light/osd-state.ts'
-import { Recording } from '../light/recording.ts'
-import { SharedMaps } from '../light/shared-maps.ts'
+import { LIGHT_MANAGER, lightKey, osdUuid, startLightCluster } from '../../tools/light/light-cluster.ts'
+import { LightManager } from '../../tools/light/light-manager.ts'
+import { LightOsd } from '../../tools/light/light-osd.ts'
+import { managerLifeOf } from '../../tools/light/manager-life.ts'
+import { BEACON_SECONDS, HEARTBEAT_SECONDS, lifeOf, lifeSettings } from '../../tools/light/osd-life.ts'
+import { emptyDisk } from '../../tools/light/osd-state.ts'
+import { Recording } from '../../tools/light/recording.ts'
+import { SharedMaps } from '../../tools/light/shared-maps.ts'
 import { firstPort } from './ports.ts'
-import type { QuorumCluster } from './quorum-cluster.ts'
+import type { QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const BIND_OFFSET = 50
 const MANAGER_OFFSET = 19
 
-/** Written by the scripts of the same names in test/capture. */
+/** Written by the scripts of the same names in tools/capture. */
 const recorded = (name: string): unknown =>
-  JSON.parse(readFileSync(join(import.meta.dirname, `../light/${name}.json`), 'utf8'))
+  JSON.parse(readFileSync(join(import.meta.dirname, `../../tools/light/${name}.json`), 'utf8'))
 
 describe('a light daemon', function () {
   this.timeout(60_000)

@@ -21,7 +21,7 @@ import { osdMapDump } from '../../src/map/osd-map/dump.ts'
 import { printOsdMap } from '../../src/map/osd-map/dump-plain.ts'
 import { initialOsdMap } from '../../src/map/osd-map/initial.ts'
 import type { OsdMap } from '../../src/map/osd-map/osd-map.ts'
-import { placementMap } from '../map/osd-map/placement-map.ts'
+import { placementMap } from '../unit/map/osd-map/placement-map.ts'
 
 const FSID = '11111111-2222-3333-4444-555555555555'
 const NOW = utimeOfMs(1_700_000_000_123)

@@ -4,7 +4,12 @@ import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MonProcesses } from './mon-process.ts'
 import { firstPort } from './ports.ts'
-import { damageInLog, makeQuorum, type QuorumCluster, waitForQuorum } from './quorum-cluster.ts'
+import {
+  damageInLog,
+  makeQuorum,
+  type QuorumCluster,
+  waitForQuorum,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -13,7 +13,7 @@ import { entityAddr, portOf } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE, printEntityName } from '../../src/codec/type/entity-name.ts'
 import type { RawMessage } from '../../src/message/raw.ts'
 import { ACK_DELAY_MS } from '../../src/net/limit.ts'
-import { listeningPeer, testPeer, until, type Mode, type TestPeer } from '../net/loopback.ts'
+import { listeningPeer, testPeer, until, type Mode, type TestPeer } from '../unit/net/loopback.ts'
 import { firstPort } from './ports.ts'
 import { haveCeph, startRealMon, type RealMon } from './real-mon.ts'
 

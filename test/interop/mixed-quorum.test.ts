@@ -8,8 +8,8 @@ import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { known } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { UNREAD_MAX } from '../../src/monitor/request/forward.ts'
-import { LegacySession } from '../net/legacy-session.ts'
-import { until } from './daemons.ts'
+import { LegacySession } from '../unit/net/legacy-session.ts'
+import { until } from '../../tools/harness/real/daemons.ts'
 import {
   damageInLog,
   type Implementation,
@@ -17,7 +17,7 @@ import {
   makeQuorum,
   type QuorumCluster,
   waitForQuorum,
-} from './quorum-cluster.ts'
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { firstPort } from './ports.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -12,7 +12,7 @@ import {
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
-} from './quorum-cluster.ts'
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { firstPort } from './ports.ts'
 import { haveCeph } from './real-mon.ts'
 

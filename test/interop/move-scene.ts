@@ -4,9 +4,9 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { until } from './daemons.ts'
+import { until } from '../../tools/harness/real/daemons.ts'
 import { judgeTimes, ROUNDS } from './disaster-tools.ts'
-import { startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { startQuorum, waitForQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { instancesOf, startDaemons, startWriters, WORKING_SETTINGS } from './working-cluster.ts'
 
 const PORT = 3300

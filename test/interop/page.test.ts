@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { barriers } from './axe.ts'
-import { haveBrowser, startBrowser } from './browser.ts'
+import { haveBrowser, startBrowser } from '../../tools/harness/real/browser.ts'
 import { firstPort } from './ports.ts'
-import { startQuorum, waitForQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import { startQuorum, waitForQuorum, type QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

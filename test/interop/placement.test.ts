@@ -15,10 +15,10 @@ import { doRule } from '../../src/map/crush/do-rule.ts'
 import { TUNABLES_PROFILES } from '../../src/map/crush/requirement.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { placementOf } from '../../src/map/osd-map/placement.ts'
-import { randomCrushMap, RULE_COUNT } from '../map/crush/random-map.ts'
-import { placementLines } from '../map/osd-map/placement-map.ts'
-import { randomOsdMap } from '../map/osd-map/random-map.ts'
-import { Random } from '../paxos/random.ts'
+import { randomCrushMap, RULE_COUNT } from '../unit/map/crush/random-map.ts'
+import { placementLines } from '../unit/map/osd-map/placement-map.ts'
+import { randomOsdMap } from '../unit/map/osd-map/random-map.ts'
+import { Random } from '../../tools/harness/random.ts'
 
 const ALGS = ['uniform', 'list', 'tree', 'straw', 'straw2'] as const
 const INPUTS = 5000

@@ -5,9 +5,14 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { type DaemonKind, DAEMON_SETTINGS, Daemons, until as untilSeen } from './daemons.ts'
+import {
+  type DaemonKind,
+  DAEMON_SETTINGS,
+  Daemons,
+  until as untilSeen,
+} from '../../tools/harness/real/daemons.ts'
 import { firstPort } from './ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

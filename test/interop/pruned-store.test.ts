@@ -11,11 +11,15 @@ import { osdMapCrc, osdMapOf } from '../../src/map/osd-map/codec.ts'
 import { fullCrcOf } from '../../src/map/osd-map/incremental-codec.ts'
 import { pinnedEpochs } from '../../src/service/osdmap/manifest.ts'
 import type { StoreView } from '../../src/store/view.ts'
-import type { CommandJson } from '../service/command-of.ts'
+import type { CommandJson } from '../../tools/harness/service/command-of.ts'
 import { skipAfterFailure } from './first-failure.ts'
 import { MonProcesses } from './mon-process.ts'
 import { firstPort } from './ports.ts'
-import { type Implementation, makeQuorum, type QuorumCluster } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  makeQuorum,
+  type QuorumCluster,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { readStore } from './store-agreement.ts'
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { startCluster } from '../../src/library/monclave.ts'
-import { assertFolderReplays } from '../replay/chaos.ts'
+import { assertFolderReplays } from '../../tools/replay/chaos.ts'
 import { haveCeph } from './real-mon.ts'
 
 const RECORDER_BYTES = 16 << 20

@@ -6,10 +6,10 @@
  * compares the monmap with its own encoding, and probes again for ever.
  */
 import assert from 'node:assert/strict'
-import { type CephRelease, cephReleases, systemPrograms } from './ceph-release.ts'
-import { until } from './daemons.ts'
+import { type CephRelease, cephReleases, systemPrograms } from '../../tools/harness/real/ceph-release.ts'
+import { until } from '../../tools/harness/real/daemons.ts'
 import { firstPort } from './ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

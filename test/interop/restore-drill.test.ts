@@ -11,11 +11,16 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CephRelease, cephReleases } from './ceph-release.ts'
-import { Daemons, until } from './daemons.ts'
+import { type CephRelease, cephReleases } from '../../tools/harness/real/ceph-release.ts'
+import { Daemons, until } from '../../tools/harness/real/daemons.ts'
 import { MONCLAVE, startVault, type Vault } from './disaster-tools.ts'
 import { firstPort } from './ports.ts'
-import { monmapMaker, type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import {
+  monmapMaker,
+  type QuorumCluster,
+  startQuorum,
+  waitForQuorum,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { WORKING_SETTINGS } from './working-cluster.ts'
 

@@ -12,11 +12,11 @@ import { inScope } from '../../src/backup/scope.ts'
 import { KV_PREFIX } from '../../src/service/kv/state.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
-import { OLD_FSID, OLD_PORT, unpackOld } from '../backup/fixture.ts'
-import { right } from '../store/kv-contract.ts'
-import { until } from './daemons.ts'
+import { OLD_FSID, OLD_PORT, unpackOld } from '../unit/backup/fixture.ts'
+import { until } from '../../tools/harness/real/daemons.ts'
 import { MONCLAVE, monclave } from './disaster-tools.ts'
 import { firstPort } from './ports.ts'
+import { right } from '../../tools/harness/store/right.ts'
 
 const PORT = firstPort(import.meta.filename)
 const OTHER = '11111111-2222-4333-8444-555555555555'
@@ -209,7 +209,7 @@ describe('monclave restore', () => {
 
   it('has backups and vaults that were synced likewise', function () {
     if (spawnSync('strace', ['-V']).status !== 0) this.skip()
-    const writer = join(import.meta.dirname, '../backup/write-once.ts')
+    const writer = join(import.meta.dirname, '../unit/backup/write-once.ts')
     const calls = syncsOf(at('calls'), [process.execPath, '--import=tsx', writer, backup, at('new')])
     for (const name of ['backups/a-1970-01-01T00-00-00.000Z', 'vault/object'])
       assertDurable(calls, at(`new/${name}`))

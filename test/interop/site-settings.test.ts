@@ -5,9 +5,14 @@ import { rmSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { known } from '../../src/base/assert.ts'
-import { cephReleases, runProgram, systemPrograms } from './ceph-release.ts'
+import { cephReleases, runProgram, systemPrograms } from '../../tools/harness/real/ceph-release.ts'
 import { firstPort } from './ports.ts'
-import { makeQuorum, monmapMaker, type QuorumCluster, startQuorum } from './quorum-cluster.ts'
+import {
+  makeQuorum,
+  monmapMaker,
+  type QuorumCluster,
+  startQuorum,
+} from '../../tools/harness/real/quorum-cluster.ts'
 
 const port = firstPort(import.meta.filename)
 const releases = cephReleases()

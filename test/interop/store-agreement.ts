@@ -7,8 +7,8 @@ import { SYNC_PREFIXES } from '../../src/monitor/sync/state.ts'
 import { openKv } from '../../src/node/open-kv.ts'
 import { decodeTransaction, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
-import { copyOf } from '../store/entries.ts'
-import type { QuorumCluster } from './quorum-cluster.ts'
+import { copyOf } from '../../tools/harness/store/entries.ts'
+import type { QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 
 /** Opens the store in `path` as a monitor does, and returns its contents. */
 export const readStore = async (path: string): Promise<StoreView> => {

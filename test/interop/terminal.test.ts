@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { until } from '../net/loopback.ts'
+import { until } from '../unit/net/loopback.ts'
 import { firstPort } from './ports.ts'
 import { haveCeph } from './real-mon.ts'
 

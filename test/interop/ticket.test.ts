@@ -17,12 +17,16 @@ import { parseKeyring } from '../../src/auth/keyring.ts'
 import { known } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { encodeBanner, OUR_BANNER } from '../../src/net/msgr2/banner.ts'
-import { until } from '../net/loopback.ts'
-import { frameBytesOf, loopbackAddr } from '../net/raw-session.ts'
+import { until } from '../unit/net/loopback.ts'
+import { frameBytesOf, loopbackAddr } from '../unit/net/raw-session.ts'
 import { firstPort } from './ports.ts'
-import { type Implementation, type QuorumCluster, startQuorum } from './quorum-cluster.ts'
+import {
+  type Implementation,
+  type QuorumCluster,
+  startQuorum,
+} from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
-import { Dialogue, partsOf, type Recorder, replay, startRecorder } from './replay.ts'
+import { Dialogue, partsOf, type Recorder, replay, startRecorder } from '../../tools/harness/real/replay.ts'
 import { SessionClient } from './session-client.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { until } from './daemons.ts'
+import { until } from '../../tools/harness/real/daemons.ts'
 import { monclave, startVault, type Vault } from './disaster-tools.ts'
 import { firstPort } from './ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from './quorum-cluster.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 
 const SETTINGS = [

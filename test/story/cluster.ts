@@ -8,7 +8,7 @@ import {
   messageEvent as electionMessageEvent,
   outgoing,
   type ElectionMessage,
-} from '../../conformance/election-world.ts'
+} from '../../conformance/election/world.ts'
 import { invariant, known } from '../../src/base/assert.ts'
 import { epoch, rank, type Rank } from '../../src/base/brand.ts'
 import type { ElectionEvent } from '../../src/election/event.ts'

@@ -1,6 +1,6 @@
 /**
  * The manager's commands, which monitors assume until an active manager has sent its own table. They are facts of Ceph that
- * clients compare word for word. test/capture/command-table.ts generated the table of 16.2.15; changes of later releases are
+ * clients compare word for word. tools/capture/command-table.ts generated the table of 16.2.15; changes of later releases are
  * marked in it, as in the signatures of the monitor's own commands.
  *
  * Source: ceph src/mgr/MgrCommands.h, src/mon/MgrMonitor.cc create_initial.

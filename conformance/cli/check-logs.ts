@@ -1,0 +1,123 @@
+/**
+ * `monclave check-logs`: whether the logs of Ceph's own monitors follow the specification.
+ *
+ * The checker runs the production handlers and not TLC, so the build can include it.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { checkSteps, type LogVerdict, type Refused } from '../logged/check.ts'
+import { Converter } from '../ceph-log/convert.ts'
+import { microsecondsOf, placeText } from '../ceph-log/entry.ts'
+import { quorumOf, type LoggedQuorum } from '../ceph-log/survey.ts'
+import { EXIT, progress } from './check-result.ts'
+import { reading } from './read-lines.ts'
+import { stepsOf, surveyLogs, type MonitorLog, type Period } from './read-logs.ts'
+
+export interface CheckOptions {
+  readonly since?: string
+  readonly until?: string
+}
+
+const periodOf = ({ since, until }: CheckOptions): E.Either<string, Period> => {
+  for (const [name, text] of Object.entries({ since, until }))
+    if (text !== undefined && (!/^\d{4}-/.test(text) || Number.isNaN(microsecondsOf(text))))
+      return E.left(
+        `--${name} ${text}: not a time; write it as in the logs, such as 2026-03-01T12:00:00+0000`,
+      )
+  return E.right({
+    since: since === undefined ? -Infinity : microsecondsOf(since),
+    until: until === undefined ? Infinity : microsecondsOf(until),
+  })
+}
+
+const sum = (counts: Iterable<number>): number => [...counts].reduce((total, count) => total + count, 0)
+const row = (count: number, what: string): string => `${count.toLocaleString('en').padStart(11)}  ${what}`
+
+const countsText = (
+  { actions, factCount, assumed }: LogVerdict,
+  converters: readonly Converter[],
+): readonly string[] => {
+  const paxos = (action: string): number => actions.paxos.get(action) ?? 0
+  const leftOut = (kind: keyof Converter['leftOut']): number =>
+    sum(converters.map((one) => one.leftOut[kind]))
+  return [
+    'checked:',
+    row(sum(actions.election.values()), `steps of elections; quorums formed: ${paxos('LeaderInit')}`),
+    row(sum(actions.paxos.values()), `steps of Paxos; values committed: ${paxos('CommitWritten')}`),
+    row(factCount, 'fields that the logs show in these steps'),
+    'not shown by the logs, so not checked:',
+    row(assumed.values, 'values that were proposed: only their lengths are compared'),
+    row(assumed.states, 'states at the start of a log or a process, or in a store copy'),
+    row(assumed.messages, 'messages whose sending is in no log'),
+    row(
+      assumed.electionSteps,
+      'steps of elections from an unknown state, or by another strategy than classic',
+    ),
+    row(leftOut('cutOff'), 'last steps of a process or a log, which may lack lines'),
+    row(leftOut('unhandled'), 'messages that no handler took, as those of an earlier epoch'),
+    row(leftOut('outside'), 'messages from a time for which not all logs have enough detail'),
+  ]
+}
+
+const refusedText = ({ step, place, reason }: Refused): string =>
+  `${placeText(place)}: mon.${step.node}, ${step.action} at ${step.entry.time}: ${reason}`
+
+const conclusion = (
+  { verdict, refused, actions }: LogVerdict,
+  { isClassic, size }: LoggedQuorum,
+  logs: readonly MonitorLog[],
+): readonly [code: number, ...lines: string[]] => {
+  const [first, ...others] = refused.map(refusedText)
+  if (verdict === 'outOfModel')
+    return [
+      EXIT.notChecked,
+      first ?? '',
+      'NOT CHECKED from that line on. Check the time before it with --until, and the time after the change with --since.',
+    ]
+  if (verdict === 'violates')
+    return [
+      EXIT.violates,
+      first ?? '',
+      ...others.map((text) => `  also stopped: ${text}`),
+      'DOES NOT CONFORM. If lines are missing there, as after a change of the debug levels, use --since or --until.',
+    ]
+  if (actions.paxos.size + actions.election.size === 0)
+    return [
+      EXIT.notChecked,
+      'NOT CHECKED: the logs have no start, election or lease in the time that all of them cover.',
+    ]
+  if (!isClassic)
+    return [
+      EXIT.notChecked,
+      'Paxos conforms. Elections are NOT CHECKED: their strategy is not the classic one.',
+    ]
+  return [
+    EXIT.conforms,
+    logs.length < size ? `conforms, in the logs of ${logs.length} of ${size} monitors` : 'conforms',
+  ]
+}
+
+/** Prints the result and gives the exit code. Errors: input that cannot be checked. */
+export const checkLogs = async (
+  paths: readonly string[],
+  options: CheckOptions,
+  say: (text: string) => void,
+): Promise<E.Either<string, number>> => {
+  const period = periodOf(options)
+  if (E.isLeft(period)) return period
+  const logs = await surveyLogs(paths, period.right, say)
+  if (E.isLeft(logs)) return logs
+  const quorum = quorumOf(logs.right.map(({ survey }) => survey))
+  const monitors = logs.right.map((log) => {
+    const converter = new Converter(log.survey, quorum)
+    return { ...log, converter, steps: stepsOf(log, period.right, converter) }
+  })
+  const found = await reading(paths.join(', '), checkSteps(monitors, quorum, progress(say)).then(E.right))
+  if (E.isLeft(found)) return found
+  const [code, ...lines] = conclusion(found.right, quorum, logs.right)
+  const counts = countsText(
+    found.right,
+    monitors.map(({ converter }) => converter),
+  )
+  for (const line of [...counts, ...lines]) say(line)
+  return E.right(code)
+}

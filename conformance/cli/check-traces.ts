@@ -1,0 +1,138 @@
+/**
+ * `monclave check-traces`: whether the traces of a quorum follow the specification. They may have any length: the files are
+ * read three times, for the election, for the values that trim, and for Paxos, and are never in memory as a whole.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { electionAdapter, electionLines } from '../election/adapter.ts'
+import { longWalk, type LongReport } from '../trace/long-walk.ts'
+import { COMMITS, trimsOf, type Trims } from '../paxos/trims.ts'
+import { paxosAdapter } from '../paxos/adapter.ts'
+import { TraceLine } from '../../src/trace/line.ts'
+import { EXIT, progress } from './check-result.ts'
+import { linesOf, reading } from './read-lines.ts'
+import { tracesIn } from '../../src/cli/read-trace.ts'
+
+const parsed = (text: string): TraceLine | undefined => {
+  const json = E.tryCatch((): unknown => JSON.parse(text), String)
+  return E.isRight(json) && TraceLine.is(json.right) ? json.right : undefined
+}
+
+/** The lines of one monitor. Reading ends at a line that is malformed or out of sequence, which is added to `problems`. */
+class TraceFile {
+  private readonly name: string
+  private readonly path: string
+  private readonly problems: string[]
+
+  constructor(name: string, path: string, problems: string[]) {
+    this.name = name
+    this.path = path
+    this.problems = problems
+  }
+
+  /** All lines, or those that have one of `words`; the others are not parsed. */
+  async *lines(words?: readonly string[]): AsyncGenerator<readonly TraceLine[]> {
+    let [count, next] = [0, 0]
+    for await (const texts of linesOf(this.path)) {
+      const lines: TraceLine[] = []
+      for (const text of texts) {
+        count++
+        if (text === '' || words?.some((word) => text.includes(word)) === false) continue
+        const line = parsed(text)
+        if (line?.node !== this.name)
+          return void this.refuse(count, `not a line of a trace of mon.${this.name}`)
+        if (words === undefined && line.n !== 0 && line.n !== next)
+          return void this.refuse(count, `numbered ${line.n} after ${next - 1}`)
+        next = line.n + 1
+        lines.push(line)
+      }
+      yield lines
+    }
+  }
+
+  private refuse(line: number, problem: string): void {
+    this.problems.push(`${this.path}:${line}: ${problem}`)
+  }
+}
+
+async function* electionOf(
+  file: TraceFile,
+  rankOf: ReadonlyMap<string, number>,
+): AsyncGenerator<readonly TraceLine[]> {
+  for await (const lines of file.lines(['"election"'])) yield electionLines(lines, rankOf)
+}
+
+const trimsIn = async (files: readonly TraceFile[]): Promise<Trims> => {
+  const trims: Trims[] = []
+  for (const file of files) for await (const lines of file.lines(COMMITS)) trims.push(trimsOf([lines]))
+  return new Map(trims.flatMap((some) => [...some]))
+}
+
+const VERDICT = {
+  conforms: [EXIT.conforms, 'conforms'],
+  violates: [EXIT.violates, 'DOES NOT CONFORM'],
+  outOfModel: [EXIT.notChecked, 'NOT CHECKED from there on: the specification does not cover it'],
+} as const
+
+const costText = (events: number): string => {
+  const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
+  const seconds = (userCPUTime + systemCPUTime) / 1e6
+  const rate = Math.round(events / seconds).toLocaleString('en')
+  return `${events.toLocaleString('en')} events in ${seconds.toFixed(1)} s of processor time, ${rate} events/s, at most ${Math.round(maxRSS / 1024)} MiB of memory`
+}
+
+const check = async (
+  paths: ReadonlyMap<string, string>,
+  say: (text: string) => void,
+): Promise<E.Either<string, number>> => {
+  const problems: string[] = []
+  const files = [...paths].map(([name, path]) => new TraceFile(name, path, problems))
+  const rankOf = new Map([...paths.keys()].map((name, at) => [name, at]))
+  const walks: readonly (readonly [string, () => Promise<LongReport>])[] = [
+    [
+      'election',
+      () =>
+        longWalk(
+          electionAdapter(rankOf),
+          files.map((file) => electionOf(file, rankOf)),
+        ),
+    ],
+    [
+      'Paxos',
+      async () =>
+        longWalk(
+          paxosAdapter(rankOf, await trimsIn(files)),
+          files.map((file) => file.lines()),
+          progress(say),
+        ),
+    ],
+  ]
+  let events = 0
+  for (const [machine, walk] of walks) {
+    const { verdict, rejected, lineCount, fieldCount } = await walk()
+    if (problems[0] !== undefined) return E.left(problems[0])
+    events += lineCount
+    say(
+      `${machine}: ${lineCount.toLocaleString('en')} events, ${fieldCount.toLocaleString('en')} fields compared`,
+    )
+    if (verdict === 'conforms') continue
+    for (const { line, reason } of rejected())
+      say(`mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`)
+    say(VERDICT[verdict][1])
+    return E.right(VERDICT[verdict][0])
+  }
+  if (events === 0) return E.left(`${[...paths.values()].join(', ')}: no events`)
+  say(costText(events))
+  say(VERDICT.conforms[1])
+  return E.right(VERDICT.conforms[0])
+}
+
+/** Prints the result and gives the exit code. The monitors' ranks must be in the order of their names. Errors: a file that is not a trace. */
+export const checkTraces = async (
+  folder: string,
+  say: (text: string) => void,
+): Promise<E.Either<string, number>> => {
+  const paths = await tracesIn(folder)
+  if (E.isLeft(paths)) return paths
+  if (paths.right.size === 0) return E.left(`${folder}: no traces found; see monclave run --monclave-trace`)
+  return reading(folder, check(paths.right, say))
+}

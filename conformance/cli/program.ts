@@ -1,0 +1,43 @@
+/** The whole `monclave` program: the commands of src/cli, and those that check logs and traces against the specification. */
+import type { Command } from 'commander'
+import * as E from 'fp-ts/lib/Either.js'
+import { monclave, sayError, write } from '../../src/cli/monclave.ts'
+import type { CheckOptions } from './check-logs.ts'
+import { EXIT } from './check-result.ts'
+
+/** The exit code of a check; prints why there was none. */
+const checked = (result: E.Either<string, number>): number => {
+  if (E.isRight(result)) return result.right
+  sayError(result.left)
+  return EXIT.notChecked
+}
+
+/** Each command gives its exit code to `finish`. */
+export const wholeProgram = (finish: (code: number) => void): Command => {
+  const program = monclave(finish)
+  program
+    .command('check-logs')
+    .summary('check the elections and Paxos in logs of Ceph’s own monitors against the specification')
+    .description(
+      'check the elections and Paxos in logs of Ceph’s own monitors against the specification\n\n' +
+        'The monitors must log with debug_mon = 10, debug_paxos = 10, debug_ms = 1.\n' +
+        'Exit code: 0 if the logs conform, 1 if they do not, 2 if they or a part of them cannot be checked.',
+    )
+    .argument('<log...>', 'the files of all monitors, also rotated ones and .gz, or their folder')
+    .option('--since <time>', 'skip earlier lines; a time as in the logs')
+    .option('--until <time>', 'skip later lines')
+    .action(async (logs: readonly string[], options: CheckOptions) => {
+      // Loaded only here: other commands do not need the checker.
+      const { checkLogs } = await import('../../conformance/cli/check-logs.ts')
+      finish(checked(await checkLogs(logs, options, write)))
+    })
+  program
+    .command('check-traces')
+    .description('check traces of any length against the specification; exit codes as those of check-logs')
+    .argument('<folder>', 'with one trace of each monitor, from its first start on')
+    .action(async (folder: string) => {
+      const { checkTraces } = await import('../../conformance/cli/check-traces.ts')
+      finish(checked(await checkTraces(folder, write)))
+    })
+  return program
+}

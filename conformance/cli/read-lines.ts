@@ -1,0 +1,76 @@
+/** Reads a text file of any size, line by line. */
+import { createReadStream } from 'node:fs'
+import { open } from 'node:fs/promises'
+import { pipeline } from 'node:stream'
+import { StringDecoder } from 'node:string_decoder'
+import { createGunzip } from 'node:zlib'
+import * as E from 'fp-ts/lib/Either.js'
+import { describeSystemError } from '../../src/node/os/system-error.ts'
+
+/** The rest of a longer line is dropped, so that a file without lines is not held in memory. */
+const LINE_CHARS_MAX = 16 * 1024 * 1024
+
+/** The first bytes of packed files, in hexadecimal. */
+const GZIP = '1f8b'
+const UNPACKERS = { fd377a585a00: 'unxz', '28b52ffd': 'unzstd', '425a68': 'bunzip2', '504b0304': 'unzip' }
+const MAGIC_BYTES = 6
+
+const magicOf = async (path: string): Promise<string> => {
+  const file = await open(path)
+  const { buffer } = await file.read(Buffer.alloc(MAGIC_BYTES), 0, MAGIC_BYTES, 0).finally(() => file.close())
+  return buffer.toString('hex')
+}
+
+/** The bytes of the file, unpacked. */
+const chunksOf = async (path: string): Promise<AsyncIterable<Buffer>> => {
+  const magic = await magicOf(path)
+  const [, unpacker] = Object.entries(UNPACKERS).find(([first]) => magic.startsWith(first)) ?? []
+  if (unpacker !== undefined) return Promise.reject(new Error(`only gzip is unpacked; use ${unpacker} first`))
+  const file = createReadStream(path)
+  // The last stream of a pipeline gets the errors of all.
+  return magic.startsWith(GZIP) ? pipeline(file, createGunzip(), () => undefined) : file
+}
+
+/** The shells of Windows write UTF-16. Without a byte order mark it shows in the first character, which is ASCII. */
+const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
+  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
+  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
+  if (isLittle || isBig) {
+    const wide = new TextDecoder(isLittle ? 'utf-16le' : 'utf-16be')
+    return (chunk) => wide.decode(chunk, { stream: true })
+  }
+  const narrow = new StringDecoder()
+  return (chunk) => narrow.write(chunk)
+}
+
+/**
+ * The lines, in portions, without trailing white space and without a byte order mark. The file may be UTF-8 or UTF-16, and packed with gzip.
+ * A last line without a newline is left out: a crash or a copy has cut it short.
+ *
+ * Errors: rejects with those of the system, and when the file cannot be unpacked.
+ */
+export async function* linesOf(path: string): AsyncGenerator<readonly string[]> {
+  let rest = ''
+  let decode: ReturnType<typeof decoderFor> | undefined
+  for await (const chunk of await chunksOf(path)) {
+    const text =
+      decode === undefined ? (decode = decoderFor(chunk))(chunk).replace(/^\ufeff/, '') : decode(chunk)
+    const lines = text.split('\n')
+    lines[0] = rest.length > LINE_CHARS_MAX ? rest : rest + (lines[0] ?? '')
+    rest = lines.pop() ?? ''
+    yield lines.map((line) => line.trimEnd())
+  }
+}
+
+/** The numbers of zlib's errors are not those of the system. */
+const describeFailure = (error: unknown): string =>
+  error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
+    ? `packed with gzip, but damaged or cut short (${error.message}); zcat gives what is left`
+    : describeSystemError(error)
+
+/** Gives a failure to read `what` as a Left. */
+export const reading = <A>(
+  what: string,
+  result: Promise<E.Either<string, A>>,
+): Promise<E.Either<string, A>> =>
+  result.catch((error: unknown) => E.left(`${what}: ${describeFailure(error)}`))

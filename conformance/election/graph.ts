@@ -1,0 +1,59 @@
+/**
+ * The state graph of spec/MonElection.tla under given bounds, found by the model checker.
+ */
+import type * as E from 'fp-ts/lib/Either.js'
+import { specText } from './text.ts'
+import type { WorldBounds } from './world.ts'
+import type { TextGraph } from '../graph/graph.ts'
+import { specGraph } from '../graph/spec-graph.ts'
+
+/** Three elections, with fewer messages in flight. */
+const LONG: WorldBounds = { size: 3, maxEpoch: 6, maxQueue: 1, maxWrites: 1, maxTroubles: 1 }
+const ALONE: WorldBounds = { size: 1, maxEpoch: 6, maxQueue: 1, maxWrites: 1, maxTroubles: 2 }
+const TINY: WorldBounds = { ...LONG, maxEpoch: 4, maxQueue: 2, maxTroubles: 0 }
+/** Two of three may not lead. */
+const DISALLOWED: WorldBounds = { ...TINY, strategy: 'disallow', disallowed: [0, 1] }
+/** Each time a monitor looks at its scores, 0 or 1 is the best. */
+const DISPUTED: WorldBounds = { ...TINY, maxQueue: 1, strategy: 'connectivity', opinions: [[0], [1]] }
+/** The same for two monitors, one of which may score itself higher than the monitor that it voted for. */
+const PAIR: WorldBounds = { ...DISPUTED, size: 2, maxEpoch: 6, maxQueue: 2, maxTroubles: 1 }
+
+/** The models from which the statechart is generated. */
+export const ELECTION_MODELS = { LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR }
+
+const setText = (items: readonly string[]): string => `{${items.join(', ')}}`
+
+/** The bounds as constants of the spec, in TLA+. */
+export const constantsOf = (bounds: WorldBounds): Readonly<Record<string, string>> => ({
+  Size: String(bounds.size),
+  MaxEpoch: String(bounds.maxEpoch),
+  MaxQueue: String(bounds.maxQueue),
+  MaxWrites: String(bounds.maxWrites),
+  MaxTroubles: String(bounds.maxTroubles),
+  Strategy: `"${bounds.strategy ?? 'classic'}"`,
+  Disallowed: setText((bounds.disallowed ?? []).map(String)),
+  Opinions: setText((bounds.opinions ?? []).map((connected) => setText(connected.map(String)))),
+})
+
+/** Three monitors and one trouble have tens of thousands of states. */
+const isSmall = ({ size, maxTroubles }: WorldBounds): boolean => size < 3 || maxTroubles === 0
+
+/**
+ * The graph under these bounds. `folder` has the modules, by default those of spec/.
+ *
+ * Errors: a text when the model checker cannot be run or finds an error.
+ */
+export const electionGraph = async (
+  bounds: WorldBounds,
+  folder?: string,
+): Promise<E.Either<string, TextGraph>> =>
+  specGraph(
+    {
+      module: 'MCMonElection',
+      constants: constantsOf(bounds),
+      textOf: specText,
+      textFiles: ['election/text.ts'],
+      isSmall: isSmall(bounds),
+    },
+    folder,
+  )

@@ -1,0 +1,164 @@
+/**
+ * Writes a state of the world and the corresponding state of the spec as the same short text.
+ *
+ * Shape:  one line per monitor `mode epoch/stored/disk acked voters leader quorum scores | outbox`, then the queues that
+ *         are not empty, then the troubles. Scores are listed when they are not 0. Equal states and only those have equal
+ *         texts.
+ */
+import { invariant } from '../../src/base/assert.ts'
+import { byNumber } from '../../src/base/ordered.ts'
+import type { ElectionState } from '../../src/election/state.ts'
+import {
+  asFunction,
+  asInt,
+  asItems,
+  asRecord,
+  asString,
+  byRank,
+  type TlaState,
+  type TlaValue,
+} from '../../spec/tla-value.ts'
+import type { ElectionMessage, ElectionWorld, Outgoing } from './world.ts'
+
+/** The state of one monitor in the spec. */
+export interface MonitorText {
+  readonly mode: string
+  readonly epoch: number
+  readonly stored: number
+  readonly leaderAcked: number | null
+  readonly ackedMe: readonly number[]
+  readonly leader: number | null
+  readonly quorum: readonly number[]
+  readonly scores: readonly number[]
+  readonly leaderScores: readonly number[]
+}
+
+const or = (rank: number | null): string => (rank === null ? '-' : String(rank))
+const ranks = (of: readonly number[]): string => `{${[...of].sort(byNumber).join(',')}}`
+
+const scoresText = (scores: readonly number[]): readonly string[] => {
+  const told = scores.flatMap((score, at) => (score === 0 ? [] : [`${at}:${score}`]))
+  return told.length === 0 ? [] : [`(${told.join(',')})`]
+}
+
+const itemText = (item: Outgoing | ElectionMessage): string =>
+  [
+    item.kind,
+    ...('to' in item ? [`>${item.to}`] : []),
+    item.epoch,
+    ...('quorum' in item && item.quorum.length > 0 ? [ranks(item.quorum)] : []),
+    ...('scores' in item ? scoresText(item.scores) : []),
+  ].join(' ')
+
+const monitorText = (mon: MonitorText, disk: number, outbox: readonly Outgoing[]): string =>
+  [
+    `${mon.mode} ${mon.epoch}/${mon.stored}/${disk}`,
+    or(mon.leaderAcked),
+    ranks(mon.ackedMe),
+    or(mon.leader),
+    ranks(mon.quorum),
+    ...scoresText(mon.scores),
+    ...scoresText(mon.leaderScores),
+    ...(outbox.length === 0 ? [] : [`| ${outbox.map(itemText).join(', ')}`]),
+  ].join(' ')
+
+const queueTexts = (net: readonly (readonly (readonly ElectionMessage[])[])[]): readonly string[] =>
+  net.flatMap((queues, from) =>
+    queues.flatMap((queue, to) =>
+      queue.length === 0 ? [] : [`${from}>${to}: ${queue.map(itemText).join(', ')}`],
+    ),
+  )
+
+const text = (
+  mon: readonly MonitorText[],
+  disk: readonly number[],
+  outbox: readonly (readonly Outgoing[])[],
+  net: readonly (readonly (readonly ElectionMessage[])[])[],
+  troubles: number,
+): string =>
+  [
+    ...mon.map((one, at) => monitorText(one, disk[at] ?? 0, outbox[at] ?? [])),
+    ...queueTexts(net),
+    `troubles ${troubles}`,
+  ].join('\n')
+
+const ourMonitor = (state: ElectionState): MonitorText => ({
+  ...state,
+  stored: state.storedEpoch,
+  ackedMe: [...state.ackedMe.keys()],
+})
+
+/** One monitor with the epoch on its disk, for states that have more than the election. */
+export const ourElectionText = (state: ElectionState, disk: number): string =>
+  monitorText(ourMonitor(state), disk, [])
+
+/** The text of a world. Errors: asserts that every running monitor knows which epoch its store holds. */
+export const worldText = (world: ElectionWorld): string => {
+  for (const [at, { mode, persistedEpoch }] of world.mon.entries())
+    invariant(
+      mode === 'down' || persistedEpoch === world.disk[at],
+      `mon ${at} believes epoch ${persistedEpoch} to be stored, ${world.disk[at] ?? 0} is`,
+    )
+  return text(world.mon.map(ourMonitor), world.disk, world.outbox, world.net, world.troubles)
+}
+
+const NONE = -1
+const optionalRank = (value: TlaValue | undefined): number | null => {
+  const found = asInt(value)
+  return found === NONE ? null : found
+}
+
+/** Scores by rank; the spec omits those that are 0. */
+const scoresOf = (value: TlaValue | undefined): readonly number[] => {
+  const told = new Map([...asFunction(value)].map(([rank, score]) => [Number(rank), asInt(score)]))
+  return Array.from({ length: Math.max(-1, ...told.keys()) + 1 }, (_, rank) => told.get(rank) ?? 0)
+}
+
+const monitorOf = (value: TlaValue | undefined): MonitorText => {
+  const record = asRecord(value)
+  return {
+    mode: asString(record.get('mode')),
+    epoch: asInt(record.get('epoch')),
+    stored: asInt(record.get('stored')),
+    leaderAcked: optionalRank(record.get('leaderAcked')),
+    ackedMe: asItems(record.get('ackedMe')).map(asInt),
+    leader: optionalRank(record.get('leader')),
+    quorum: asItems(record.get('quorum')).map(asInt),
+    scores: scoresOf(record.get('scores')),
+    leaderScores: scoresOf(record.get('leaderScores')),
+  }
+}
+
+/** The same as `ourElectionText`. */
+export const specElectionText = (value: TlaValue | undefined, disk: number): string =>
+  monitorText(monitorOf(value), disk, [])
+
+const messageOf = (record: ReadonlyMap<string, TlaValue>): ElectionMessage => {
+  const kind = asString(record.get('kind'))
+  invariant(kind === 'propose' || kind === 'ack' || kind === 'victory', `no message is called ${kind}`)
+  return {
+    kind,
+    epoch: asInt(record.get('epoch')),
+    quorum: asItems(record.get('quorum')).map(asInt),
+    scores: scoresOf(record.get('scores')),
+  }
+}
+
+const outgoingOf = (value: TlaValue): Outgoing => {
+  const record = asRecord(value)
+  return asString(record.get('kind')) === 'write'
+    ? { kind: 'write', epoch: asInt(record.get('epoch')) }
+    : { ...messageOf(record), to: asInt(record.get('to')) }
+}
+
+/** The text of a state that the model checker dumped. */
+export const specText = (state: TlaState): string =>
+  text(
+    byRank(state.get('mon')).map(monitorOf),
+    byRank(state.get('disk')).map(asInt),
+    byRank(state.get('outbox')).map((box) => asItems(box).map(outgoingOf)),
+    byRank(state.get('net')).map((queues) =>
+      byRank(queues).map((queue) => asItems(queue).map((message) => messageOf(asRecord(message)))),
+    ),
+    asInt(state.get('troubles')),
+  )

@@ -1,0 +1,321 @@
+/**
+ * A cluster that runs the production handlers: its monitors, their stores and the messages between them, as one value.
+ *
+ * The world is spec/MonElection.tla with `electionStep` in place of its handlers. Its moves have the names of the spec's
+ * actions, its bounds are the spec's constants, and its canonical text is that of the spec's state. So its graph can be
+ * compared with the one that the model checker finds, and a trace can be walked through either.
+ */
+import { epoch, rank, type Epoch, type Rank } from '../../src/base/brand.ts'
+import type { ElectionEffect } from '../../src/election/effect.ts'
+import type { ElectionEvent } from '../../src/election/event.ts'
+import { equalScores, MAY_NOT_LEAD, type Scores } from '../../src/election/scores.ts'
+import type { ElectionState, PeerInfo } from '../../src/election/state.ts'
+import { downElection, electionStep } from '../../src/election/step.ts'
+import { invariant, known, unreachable } from '../../src/base/assert.ts'
+
+/** The part of a message that the spec models. */
+export interface ElectionMessage {
+  readonly kind: 'propose' | 'ack' | 'victory'
+  readonly epoch: number
+  /** Empty except in a victory. */
+  readonly quorum: readonly number[]
+  /** The sender's scores; empty except in a proposal. */
+  readonly scores: Scores
+}
+
+/** A write, or a message that waits for a write. */
+export type Outgoing =
+  { readonly kind: 'write'; readonly epoch: number } | (ElectionMessage & { readonly to: number })
+
+export interface ElectionWorld {
+  readonly mon: readonly ElectionState[]
+  /** The epoch in each store. */
+  readonly disk: readonly number[]
+  readonly outbox: readonly (readonly Outgoing[])[]
+  /** net[from][to], oldest first. */
+  readonly net: readonly (readonly (readonly ElectionMessage[])[])[]
+  readonly troubles: number
+}
+
+/** The constants of the spec; `Infinity` where a bound is not needed. */
+export interface WorldBounds {
+  readonly size: number
+  readonly maxEpoch: number
+  readonly maxQueue: number
+  readonly maxWrites: number
+  readonly maxTroubles: number
+  /** Classic by default. */
+  readonly strategy?: 'disallow' | 'connectivity'
+  /** Monitors that may not lead. */
+  readonly disallowed?: readonly number[]
+  /** Sets of monitors that a monitor may consider better connected than the rest. */
+  readonly opinions?: readonly (readonly number[])[]
+}
+
+/** The scores that a monitor may read: the spec's Views. */
+export const viewsOf = ({ size, strategy, disallowed = [], opinions = [] }: WorldBounds): readonly Scores[] =>
+  (strategy === 'connectivity' ? opinions : [[]]).map((connected) =>
+    equalScores(size).map((equal, at) =>
+      strategy !== undefined && disallowed.includes(at)
+        ? MAY_NOT_LEAD
+        : connected.includes(at)
+          ? equal + 1
+          : equal,
+    ),
+  )
+
+/** An action of the spec with its parameters. */
+export type ElectionMove =
+  | { readonly action: 'Restart' | 'EpochPersisted' | 'Bootstrap'; readonly node: number }
+  | { readonly action: 'StartElection'; readonly node: number; readonly scores: Scores }
+  | { readonly action: 'StandaloneVictory'; readonly node: number }
+  | { readonly action: 'Shutdown'; readonly node: number; readonly done: number }
+  | {
+      readonly action: 'ElectionTimeout'
+      readonly node: number
+      readonly hasEverJoined: boolean
+      readonly scores: Scores
+    }
+  | { readonly action: ReceiveAction; readonly node: number; readonly from: number; readonly scores: Scores }
+  | { readonly action: 'LoseConnection'; readonly node: number; readonly from: number }
+
+export type ReceiveAction = 'ReceivePropose' | 'ReceiveAck' | 'ReceiveVictory'
+export type ElectionAction = ElectionMove['action']
+
+/** The handlers under test, or a mutant that the checks must detect. */
+export type ElectionStep = typeof electionStep
+
+const INFO: PeerInfo = { connectionFeatures: 1n, monFeatures: 1n, release: 16, metadata: new Map() }
+
+const RECEIVE: Readonly<Record<ElectionMessage['kind'], ReceiveAction>> = {
+  propose: 'ReceivePropose',
+  ack: 'ReceiveAck',
+  victory: 'ReceiveVictory',
+}
+
+/** A cluster in which nothing has started yet. */
+export const initialWorld = (size: number): ElectionWorld => ({
+  mon: Array.from({ length: size }, () => downElection),
+  disk: Array.from({ length: size }, () => 0),
+  outbox: Array.from({ length: size }, () => []),
+  net: Array.from({ length: size }, () => Array.from({ length: size }, () => [])),
+  troubles: 0,
+})
+
+const set = <A>(items: readonly A[], at: number, item: A): readonly A[] =>
+  items.map((old, index) => (index === at ? item : old))
+
+/** The part of an effect that the spec models. */
+export const outgoing = (effect: ElectionEffect): readonly Outgoing[] => {
+  switch (effect._tag) {
+    case 'PersistEpoch':
+      return [{ kind: 'write', epoch: effect.epoch }]
+    case 'SendPropose':
+      return [{ kind: 'propose', to: effect.to, epoch: effect.epoch, quorum: [], scores: effect.scores }]
+    case 'SendAck':
+      return [{ kind: 'ack', to: effect.to, epoch: effect.epoch, quorum: [], scores: [] }]
+    case 'SendVictory':
+      return [{ kind: 'victory', to: effect.to, epoch: effect.epoch, quorum: effect.quorum, scores: [] }]
+    case 'StartElectionTimer':
+    case 'StopElectionTimer':
+    case 'JoinElection':
+    case 'WinElection':
+    case 'LoseElection':
+    case 'CallBootstrap':
+      return []
+  }
+}
+
+/** The messages in `box` before its first write, and the rest. */
+const split = (box: readonly Outgoing[]): readonly [readonly Outgoing[], readonly Outgoing[]] => {
+  const at = box.findIndex(({ kind }) => kind === 'write')
+  return at < 0 ? [box, []] : [box.slice(0, at), box.slice(at)]
+}
+
+/** Sends the messages of `box` that wait for no write; the rest becomes the outbox of `node`. */
+const hand = (world: ElectionWorld, node: number, box: readonly Outgoing[]): ElectionWorld => {
+  const [ready, waiting] = split(box)
+  let queues = known(world.net[node], 'the queues of a monitor')
+  for (const item of ready) {
+    invariant(item.kind !== 'write', 'a write is ready to be sent')
+    const { to, ...message } = item
+    queues = set(queues, to, [...known(queues[to], 'a queue'), message])
+  }
+  return { ...world, outbox: set(world.outbox, node, waiting), net: set(world.net, node, queues) }
+}
+
+/** The event that the monitor handles in a move. */
+export const eventOf = (world: ElectionWorld, move: ElectionMove): ElectionEvent => {
+  const size = world.mon.length
+  switch (move.action) {
+    case 'Restart':
+      return {
+        _tag: 'Restart',
+        persistedEpoch: epoch(world.disk[move.node] ?? 0),
+        rank: rank(move.node),
+        size,
+        self: INFO,
+      }
+    case 'Bootstrap':
+      return { _tag: 'Bootstrap', rank: rank(move.node), size }
+    case 'StartElection':
+      return { _tag: 'StartElection', scores: move.scores }
+    case 'StandaloneVictory':
+    case 'Shutdown':
+      return { _tag: move.action }
+    case 'ElectionTimeout':
+      return { _tag: 'ElectionTimeout', hasEverJoined: move.hasEverJoined, scores: move.scores }
+    case 'EpochPersisted':
+      return { _tag: 'EpochPersisted', epoch: epoch(world.outbox[move.node]?.[0]?.epoch ?? 0) }
+    case 'ReceivePropose':
+    case 'ReceiveAck':
+    case 'ReceiveVictory': {
+      const head = known(world.net[move.from]?.[move.node]?.[0], 'a message to receive')
+      return messageEvent(move.from, head, move.scores)
+    }
+    case 'LoseConnection':
+      return unreachable(move.action as never)
+  }
+}
+
+/** The event for receiving `message` with these scores; the features in it do not matter here. */
+export const messageEvent = (from: number, message: ElectionMessage, scores: Scores): ElectionEvent => {
+  const head: { readonly from: Rank; readonly epoch: Epoch } = {
+    from: rank(from),
+    epoch: epoch(message.epoch),
+  }
+  switch (message.kind) {
+    case 'propose':
+      return { _tag: 'ReceivePropose', ...head, scores, senderScores: message.scores }
+    case 'ack':
+      return { _tag: 'ReceiveAck', ...head, ...INFO }
+    case 'victory':
+      return {
+        _tag: 'ReceiveVictory',
+        ...head,
+        quorum: message.quorum.map(rank),
+        quorumFeatures: INFO.connectionFeatures,
+        monFeatures: INFO.monFeatures,
+        release: INFO.release,
+        commandBytes: Buffer.alloc(0),
+        scores,
+      }
+  }
+}
+
+const RECEIVING: ReadonlySet<string> = new Set(Object.values(RECEIVE))
+const TROUBLES: ReadonlySet<string> = new Set(['Shutdown', 'Bootstrap', 'ElectionTimeout'])
+
+const isDown = (world: ElectionWorld, node: number): boolean => world.mon[node]?.mode === 'down'
+
+/** Whether the move counts towards MaxTroubles. */
+const isTrouble = (world: ElectionWorld, move: ElectionMove): boolean =>
+  move.action === 'LoseConnection'
+    ? !isDown(world, move.node) && !isDown(world, move.from)
+    : TROUBLES.has(move.action)
+
+/** The world after the message at the head of a queue is taken off it. */
+const received = (world: ElectionWorld, from: number, to: number): ElectionWorld => {
+  const queues = known(world.net[from], 'the queues of a monitor')
+  return {
+    ...world,
+    net: set(world.net, from, set(queues, to, known(queues[to], 'a queue').slice(1))),
+  }
+}
+
+const diskAfter = (world: ElectionWorld, move: ElectionMove): readonly number[] => {
+  const box = known(world.outbox[move.node], 'an outbox')
+  if (move.action === 'EpochPersisted') return set(world.disk, move.node, known(box[0], 'a write').epoch)
+  if (move.action !== 'Shutdown' || move.done === 0) return world.disk
+  const writes = box.filter(({ kind }) => kind === 'write')
+  return set(world.disk, move.node, known(writes[move.done - 1], 'a finished write').epoch)
+}
+
+/** The world after `move`, which must be possible (see `movesOf`). */
+export const applyMove = (
+  world: ElectionWorld,
+  move: ElectionMove,
+  step: ElectionStep = electionStep,
+): ElectionWorld => {
+  const troubles = world.troubles + (isTrouble(world, move) ? 1 : 0)
+  if (move.action === 'LoseConnection') {
+    const queues = known(world.net[move.from], 'the queues of a monitor')
+    return { ...world, troubles, net: set(world.net, move.from, set(queues, move.node, [])) }
+  }
+  const state = known(world.mon[move.node], 'a monitor')
+  const [next, effects] = step(state, eventOf(world, move))
+  const before = RECEIVING.has(move.action) && 'from' in move ? received(world, move.from, move.node) : world
+  const changed: ElectionWorld = {
+    ...before,
+    mon: set(world.mon, move.node, next),
+    disk: diskAfter(world, move),
+    troubles,
+  }
+  if (move.action === 'Shutdown') return { ...changed, outbox: set(world.outbox, move.node, []) }
+  const box = known(world.outbox[move.node], 'an outbox')
+  const rest = move.action === 'EpochPersisted' ? box.slice(1) : box
+  return hand(changed, move.node, [...rest, ...effects.flatMap(outgoing)])
+}
+
+/** Whether the spec's bounds allow this world as the result of a move of `node`. */
+export const within = (world: ElectionWorld, node: number, bounds: WorldBounds): boolean =>
+  Number(known(world.mon[node], 'a monitor').epoch) <= bounds.maxEpoch &&
+  known(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length <= bounds.maxWrites &&
+  known(world.net[node], 'queues').every((queue) => queue.length <= bounds.maxQueue) &&
+  world.troubles <= bounds.maxTroubles
+
+const ownMoves = (world: ElectionWorld, node: number, views: readonly Scores[]): readonly ElectionMove[] => {
+  const { mode } = known(world.mon[node], 'a monitor')
+  const writes = known(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length
+  if (mode === 'down') return [{ action: 'Restart', node }]
+  const moves: ElectionMove[] = []
+  for (let done = 0; done <= writes; done++) moves.push({ action: 'Shutdown', node, done })
+  if (writes > 0) moves.push({ action: 'EpochPersisted', node })
+  if (mode !== 'probing') moves.push({ action: 'Bootstrap', node })
+  else if (world.mon.length === 1) moves.push({ action: 'StandaloneVictory', node })
+  else for (const scores of views) moves.push({ action: 'StartElection', node, scores })
+  if (mode === 'candidate' || mode === 'deferring')
+    for (const scores of views)
+      moves.push(
+        { action: 'ElectionTimeout', node, hasEverJoined: true, scores },
+        { action: 'ElectionTimeout', node, hasEverJoined: false, scores },
+      )
+  return moves
+}
+
+const queueMoves = (
+  world: ElectionWorld,
+  from: number,
+  node: number,
+  views: readonly Scores[],
+): readonly ElectionMove[] => {
+  const head = world.net[from]?.[node]?.[0]
+  if (head === undefined) return []
+  return [
+    ...(isDown(world, node)
+      ? []
+      : views.map((scores) => ({ action: RECEIVE[head.kind], node, from, scores }))),
+    { action: 'LoseConnection', node, from },
+  ]
+}
+
+/** Every possible move, without bounds, of monitors that may read these scores. */
+export const movesOf = (world: ElectionWorld, views: readonly Scores[]): readonly ElectionMove[] => {
+  const size = world.mon.length
+  const ranks = Array.from({ length: size }, (_, at) => at)
+  return [
+    ...ranks.flatMap((node) => ownMoves(world, node, views)),
+    ...ranks.flatMap((from) => ranks.flatMap((node) => queueMoves(world, from, node, views))),
+  ]
+}
+
+/** The moves that the bounds allow, with the worlds they lead to. */
+export const successors = (
+  world: ElectionWorld,
+  bounds: WorldBounds,
+  step: ElectionStep = electionStep,
+): readonly (readonly [ElectionMove, ElectionWorld])[] =>
+  movesOf(world, viewsOf(bounds)).flatMap((move) => {
+    const next = applyMove(world, move, step)
+    return within(next, move.node, bounds) ? [[move, next] as const] : []
+  })

@@ -1,0 +1,80 @@
+/**
+ * The state graph of a module of the specification, found by the model checker and kept for the next who needs it.
+ */
+import { existsSync } from 'node:fs'
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import * as E from 'fp-ts/lib/Either.js'
+import { readStateGraph, type StateGraph } from '../../spec/dot.ts'
+import { modelHash } from '../../spec/model-hash.ts'
+import type { TlaState } from '../../spec/tla-value.ts'
+import { runTlc } from '../../spec/tlc.ts'
+import { textGraph, type TextGraph } from './graph.ts'
+
+/** Graphs by the hash of what they depend on. */
+const KEPT = join(import.meta.dirname, '../../.cache/graph')
+const SPEC = join(import.meta.dirname, '../../spec')
+
+interface Wanted {
+  /** `MCMonPaxos`, whose configuration has the same name. */
+  readonly module: string
+  readonly constants: Readonly<Record<string, string>>
+  /** A state as text, and the files of conformance/ that decide what it says. */
+  readonly textOf: (state: TlaState) => string
+  readonly textFiles: readonly string[]
+  readonly isSmall: boolean
+}
+
+const fingerprintOf = ({ module, constants, textFiles }: Wanted, folder: string): Promise<string> =>
+  modelHash(
+    join(folder, `${module}.tla`),
+    constants,
+    textFiles.map((name) => join(import.meta.dirname, '..', name)),
+  )
+
+const keptGraph = async (file: string): Promise<StateGraph<string> | undefined> =>
+  // Only `keep` writes these files.
+  existsSync(file)
+    ? (JSON.parse(gunzipSync(await readFile(file)).toString()) as StateGraph<string>)
+    : undefined
+
+const keep = async (file: string, graph: StateGraph<string>): Promise<void> => {
+  await mkdir(KEPT, { recursive: true })
+  // Another process may do the same, so the file appears whole.
+  const own = `${file}.${process.pid}`
+  await writeFile(own, gzipSync(JSON.stringify(graph)))
+  await rename(own, file)
+}
+
+/**
+ * Runs the model checker and returns its graph. `folder` has the modules. A graph that was found before is read from
+ * .cache/graph: several tests and `make conformance` need the same ones, which take up to minutes.
+ *
+ * Errors: a text when the model checker cannot be run or finds an error.
+ */
+export const specGraph = async (wanted: Wanted, folder = SPEC): Promise<E.Either<string, TextGraph>> => {
+  const file = join(KEPT, `${await fingerprintOf(wanted, folder)}.json.gz`)
+  const kept = await keptGraph(file)
+  if (kept !== undefined) return E.right(textGraph(kept))
+  const temporary = await mkdtemp(join(tmpdir(), 'monclave-graph-'))
+  try {
+    const dump = join(temporary, 'graph.dot')
+    const run = await runTlc({
+      module: join(folder, `${wanted.module}.tla`),
+      config: join(folder, `${wanted.module}.cfg`),
+      constants: wanted.constants,
+      invariants: ['TypeOK'],
+      dump,
+      isSmall: wanted.isSmall,
+    })
+    if (E.isLeft(run)) return run
+    if (run.right.verdict._tag !== 'Ok') return E.left(JSON.stringify(run.right.verdict))
+    const graph = await readStateGraph(dump, wanted.textOf)
+    await keep(file, graph)
+    return E.right(textGraph(graph))
+  } finally {
+    await rm(temporary, { recursive: true, force: true })
+  }
+}

@@ -1,0 +1,331 @@
+/**
+ * The production code of leases for one monitor, in the units of spec/MonLease.tla.
+ *
+ * Units:  a lease of length 1 lasts UNIT_MS. A Tick is a little longer, because the code rounds its waits up. Where
+ *         Ceph's rule occurs, a Tick is half of the time for which its timers stay in force, and outlasts every strict lease.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../src/base/assert.ts'
+import { type Epoch, epoch as toEpoch, rank as toRank, version } from '../../src/base/brand.ts'
+import { decodeFrom } from '../../src/codec/reader.ts'
+import { entityAddr } from '../../src/codec/type/entity-addr.ts'
+import { decodeLeaseNote, type LeaseNote } from '../../src/codec/type/lease-note.ts'
+import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
+import { Options } from '../../src/config/options.ts'
+import { initialMonMap, monInfo } from '../../src/map/mon-map/edit.ts'
+import { addrsOfRank, rankOfAddrs } from '../../src/map/mon-map/rank.ts'
+import { type MMonPaxos, PAXOS_OP } from '../../src/message/mon-paxos.ts'
+import {
+  askForLease,
+  beginLeases,
+  endLeases,
+  grant,
+  noteVoter,
+  paxosLeaseNote,
+  readClockMs,
+  startLeases,
+  takeLeaseNote,
+  voteNote,
+} from '../../src/monitor/lease/lease.ts'
+import { isAble } from '../../src/monitor/lease/option.ts'
+import { hurryElection } from '../../src/monitor/lease/presence.ts'
+import { holdAccept, holdWritten } from '../../src/monitor/lease/reader.ts'
+import { grantedUntilMs, LEASE_MS_MAX } from '../../src/monitor/lease/rule.ts'
+import { type LeaseState, NO_LEASES } from '../../src/monitor/lease/state.ts'
+import { initialMonitor } from '../../src/monitor/start.ts'
+import type { MonitorState } from '../../src/monitor/state.ts'
+import { Turn } from '../../src/monitor/turn.ts'
+import { paxosMessage } from '../../src/paxos/message.ts'
+import { putU64, transactionOf } from '../../src/store/transaction.ts'
+import { StoreView } from '../../src/store/view.ts'
+import type { MonitorSeen } from './text.ts'
+
+/** So a restart, which waits for the longest possible lease, waits for one of length 2. */
+const UNIT_MS = LEASE_MS_MAX / 2
+const TICK_MS = { strict: UNIT_MS + 3, mixed: 7503 }
+/** The three clocks of a monitor are far apart, so that none can stand in for another. */
+const [NOW_MS, BOOT_MS, AWAKE_MS] = [1e12, 1e9, 1e6]
+const OUTSIDE = { cephLease: 0, epoch: toEpoch(0), leader: -1, quorum: [] }
+const FSID = '00000000-0000-0000-0000-000000000001'
+
+export interface LeaseMonitor {
+  /** Everything that leases do not change. */
+  readonly rest: MonitorState
+  readonly lease: LeaseState
+  readonly worldKind: keyof typeof TICK_MS
+  readonly ticks: number
+  /** Ticks that are left of a lease under Ceph's rule, which is not in this code but in Paxos. */
+  readonly cephLease: number
+  readonly epoch: Epoch
+  /** -1 outside a quorum. */
+  readonly leader: number
+  readonly quorum: readonly number[]
+}
+
+interface Sent {
+  readonly to: number
+  readonly message: MMonPaxos
+  readonly number: number
+  readonly length: number
+  /** Its sender's caution. */
+  readonly time: number
+}
+
+/** Options with another value for one, which may be beyond its limits: no real clock runs twice as fast as another. */
+const withFloat = (options: Options, name: string, value: number): Options => {
+  const float: Options['float'] = (asked) => (asked === name ? value : options.float(asked))
+  const ms: Options['ms'] = (asked) => (asked === name ? value * 1000 : options.ms(asked))
+  // The new object inherits everything else.
+  return Object.create(options, { float: { value: float }, ms: { value: ms } }) as Options
+}
+
+const optionsOf = (name: string, drift: number, isOld: boolean): Options => {
+  const defaults = Options.of({ cluster: 'ceph', type: 'mon', id: name, host: 'h', pid: 1, home: '/' })
+  const { options } = defaults.withAll('override', [['monclave_strict_lease', String(!isOld)]])
+  return withFloat(options, 'monclave_clock_drift', (drift - 1) / (drift + 1))
+}
+
+/** The specification counts quorums. The code's epochs are even, and the cluster has had a strict quorum before. */
+export const epochOf = (count: number): Epoch => toEpoch(2 * count + 2)
+
+const withEpoch = (store: StoreView, key: string, count: number): StoreView =>
+  store.apply(transactionOf([putU64('monitor', key, BigInt(epochOf(count)))]))
+
+export const startMonitor = (
+  rank: number,
+  size: number,
+  drift: number,
+  old: readonly number[],
+): LeaseMonitor => {
+  const mons = Array.from({ length: size }, (_, i) =>
+    monInfo(`m${i}`, [entityAddr('msgr2', '127.0.0.1', 1 + i)]),
+  )
+  const monmap = initialMonMap(FSID, mons, UTIME_ZERO)
+  const name = `m${rank}`
+  const config = {
+    name,
+    fsid: FSID,
+    addrs: addrsOfRank(monmap, rank),
+    movedFrom: undefined,
+    hosts: [],
+    location: undefined,
+    options: optionsOf(name, drift, old.includes(rank)),
+    keyring: new Map(),
+    metadata: new Map(),
+    startedMs: NOW_MS,
+    trace: false,
+  }
+  const store = withEpoch(StoreView.empty, 'strict_lease_epoch', 0)
+  const rest = { ...initialMonitor(config, store, monmap), rank }
+  return { rest, lease: NO_LEASES, worldKind: old.length > 0 ? 'mixed' : 'strict', ticks: 0, ...OUTSIDE }
+}
+
+export const turnOf = ({
+  rest,
+  lease,
+  worldKind,
+  ticks,
+  epoch,
+  leader,
+  quorum,
+}: LeaseMonitor): Turn<'lease'> => {
+  const phase = leader < 0 ? 'probing' : leader === rest.rank ? 'leader' : 'peon'
+  const ms = ticks * TICK_MS[worldKind]
+  return new Turn(
+    {
+      ...rest,
+      lease,
+      phase,
+      quorum: { ...rest.quorum, epoch: epochOf(epoch), leader, ranks: quorum.map(toRank) },
+    },
+    { now: NOW_MS, bootMs: BOOT_MS + ms, awakeMs: AWAKE_MS + ms, entropy: Buffer.alloc(0) },
+  )
+}
+
+const noteOf = ({ latestValue }: MMonPaxos): LeaseNote => {
+  const note = decodeFrom(decodeLeaseNote, latestValue)
+  return known(E.isRight(note) ? note.right : undefined, 'the note of a lease')
+}
+
+const unitsUntil = ({ worldKind }: LeaseMonitor, untilMs: number, nowMs: number): number =>
+  Math.max(0, Math.ceil((untilMs - nowMs) / TICK_MS[worldKind]))
+
+const after = (
+  monitor: LeaseMonitor,
+  act: (turn: Turn<'lease'>) => unknown,
+): readonly [LeaseMonitor, readonly Sent[]] => {
+  const turn = turnOf(monitor)
+  act(turn)
+  const sent = turn.effects.flatMap((effect) => {
+    if (effect._tag !== 'SendToMon' || effect.message._tag !== 'MMonPaxos') return []
+    const { number, lengthMs, cautionMs } = noteOf(effect.message)
+    return [
+      {
+        to: rankOfAddrs(monitor.rest.monmap, effect.addrs),
+        message: effect.message,
+        number,
+        length: lengthMs / UNIT_MS,
+        time: unitsUntil(monitor, cautionMs, 0),
+      },
+    ]
+  })
+  const { lease, store } = turn.state
+  const rest = store === monitor.rest.store ? monitor.rest : { ...monitor.rest, store }
+  return [{ ...monitor, rest, lease }, sent]
+}
+
+export const ask = (monitor: LeaseMonitor, length: number): readonly [LeaseMonitor, readonly Sent[]] => {
+  const { rest } = monitor
+  const options = withFloat(rest.config.options, 'monclave_lease', (length * UNIT_MS) / 1000)
+  const [{ lease }, sent] = after(
+    { ...monitor, rest: { ...rest, config: { ...rest.config, options } } },
+    askForLease,
+  )
+  return [{ ...monitor, lease }, sent]
+}
+
+export const granted = (monitor: LeaseMonitor, peon: number, number: number): readonly Sent[] =>
+  after(monitor, (turn) => grant(turn, peon, number))[1]
+
+export const takes = (
+  monitor: LeaseMonitor,
+  from: number,
+  message: MMonPaxos,
+): readonly [LeaseMonitor, readonly Sent[]] => after(monitor, (turn) => takeLeaseNote(turn, from, message))
+
+/** A LEASE of Paxos arrives, in which its leader says which rule the quorum follows. */
+export const learnsRule = (monitor: LeaseMonitor, leader: LeaseMonitor): LeaseMonitor => {
+  const latestValue = paxosLeaseNote(leader.lease.rule)
+  const lease = paxosMessage(epochOf(leader.epoch), PAXOS_OP.LEASE, NOW_MS, { latestValue })
+  return takes(monitor, leader.rest.rank, lease)[0]
+}
+
+export const leaves = (monitor: LeaseMonitor): LeaseMonitor => ({
+  ...after(monitor, endLeases)[0],
+  ...OUTSIDE,
+})
+
+/** A candidate with these votes, and whether it would shorten the election. */
+export const counts = (
+  candidate: LeaseMonitor,
+  voters: readonly LeaseMonitor[],
+  count: number,
+): readonly [LeaseMonitor, isHasty: boolean] => {
+  const epoch = toEpoch(epochOf(count) - 1)
+  const [next] = after(candidate, (turn) => {
+    for (const voter of voters) noteVoter(turn, voter.rest.rank, epoch, voteNote(turnOf(voter)))
+  })
+  const { election } = next.rest
+  const ackedMe = new Map([next, ...voters].map(({ rest }) => [toRank(rest.rank), election.self]))
+  const turn = turnOf({
+    ...next,
+    rest: { ...next.rest, election: { ...election, mode: 'candidate', epoch, ackedMe } },
+  })
+  hurryElection(turn)
+  return [next, turn.effects.some(({ _tag }) => _tag === 'StartTimer')]
+}
+
+/** It is in the next quorum. Without old monitors the specification has no caution, so the epoch stays off the disk. */
+export const joins = (
+  monitor: LeaseMonitor,
+  count: number,
+  leader: number,
+  quorum: readonly number[],
+): LeaseMonitor => {
+  const { rest, worldKind, lease } = monitor
+  const store = worldKind === 'mixed' ? withEpoch(rest.store, 'election_epoch', count) : rest.store
+  const member = { ...monitor, rest: { ...rest, store }, epoch: toEpoch(count), leader, quorum }
+  const result = {
+    epoch: epochOf(count),
+    quorum: quorum.map(toRank),
+    quorumFeatures: 0n,
+    monFeatures: 0n,
+    release: 0,
+  }
+  const [begun] = after(member, (turn) =>
+    beginLeases(
+      turn,
+      leader === rest.rank
+        ? { _tag: 'WinElection', ...result, metadata: new Map() }
+        : { _tag: 'LoseElection', ...result, leader: toRank(leader), commandBytes: Buffer.alloc(0) },
+    ),
+  )
+  // The leader's first LEASE is a step of its own in the specification.
+  return { ...begun, lease: { ...begun.lease, sent: lease.sent, readers: lease.readers } }
+}
+
+const started = (monitor: LeaseMonitor): LeaseMonitor =>
+  after({ ...monitor, lease: NO_LEASES, ...OUTSIDE }, startLeases)[0]
+
+export const restarts = (monitor: LeaseMonitor, drift: number, isOld: boolean): LeaseMonitor => {
+  const { rest } = monitor
+  if (isOld !== isAble(rest.config.options)) return started(monitor)
+  const options = optionsOf(rest.config.name, drift, isOld)
+  return started({ ...monitor, rest: { ...rest, config: { ...rest.config, options } } })
+}
+
+export const ticks = (monitor: LeaseMonitor, count: number): LeaseMonitor => ({
+  ...monitor,
+  ticks: monitor.ticks + count,
+  cephLease: Math.max(0, monitor.cephLease - count),
+})
+
+export const mayAccept = (monitor: LeaseMonitor): boolean => {
+  const { leader, epoch, rest } = monitor
+  return leader === rest.rank
+    ? !holdWritten(turnOf(monitor), { _tag: 'BeginWritten', epoch, version: version(1n) })
+    : !holdAccept(
+        turnOf(monitor),
+        toRank(Math.max(leader, 0)),
+        paxosMessage(epoch, PAXOS_OP.ACCEPT, NOW_MS, {}),
+      )
+}
+
+/** For how long this grant would let the monitor read. */
+export const unitsOf = (monitor: LeaseMonitor, grant: MMonPaxos): number =>
+  unitsUntil(
+    monitor,
+    grantedUntilMs({ ...monitor.lease, readUntilMs: 0 }, noteOf(grant)),
+    BOOT_MS + monitor.ticks * TICK_MS[monitor.worldKind],
+  )
+
+type Seen = Omit<MonitorSeen, 'version' | 'accepted' | 'again' | 'acceptedBy' | 'heard'>
+
+const seen = new WeakMap<LeaseMonitor, Seen>()
+
+/** The monitor's variables in the specification. */
+export const seenOf = (monitor: LeaseMonitor): Seen => {
+  const found = seen.get(monitor) ?? look(monitor)
+  seen.set(monitor, found)
+  return found
+}
+
+const look = (monitor: LeaseMonitor): Seen => {
+  const { lease, cephLease, rest, epoch, leader, quorum } = monitor
+  const turn = turnOf(monitor)
+  const leads = leader === rest.rank
+  const last = leads ? lease.sent.at(-1) : undefined
+  return {
+    epoch,
+    quorum,
+    leads,
+    lease: Math.max(cephLease, unitsUntil(monitor, lease.readUntilMs, turn.bootMs)),
+    reads: readClockMs(turn) === (cephLease > 0 ? turn.now : 0),
+    hold: rest.monmap.ranks.map((name, rank) =>
+      rank === rest.rank
+        ? 0
+        : unitsUntil(
+            monitor,
+            Math.max(lease.readers.get(name) ?? 0, lease.unknownReadersUntilMs),
+            turn.awakeMs,
+          ),
+    ),
+    mayAccept: mayAccept(monitor),
+    asked: last === undefined ? 0 : unitsUntil(monitor, last.atMs + last.lengthMs, turn.bootMs),
+    ackedBy: last === undefined ? [] : [rest.rank, ...lease.ackedBy.keys()].sort(),
+    old: !isAble(rest.config.options),
+    ceph: lease.rule === 'ceph',
+    unsure: monitor.worldKind === 'mixed' && started(monitor).lease.cautionUntilMs > 0,
+    caution: unitsUntil(monitor, lease.cautionUntilMs, turn.awakeMs),
+  }
+}

@@ -1,0 +1,277 @@
+/**
+ * spec/MonLease.tla with the production code of src/monitor/lease/ in the place of its rules. The code decides when a LEASE is
+ * sent, what is acknowledged and granted, for how long a monitor reads and waits, whether it may accept, which rule a quorum
+ * follows, and whether an election may be faster than Ceph's. This file supplies what surrounds that in the specification: time,
+ * the network, elections and values as single steps, and the length of Ceph's leases.
+ */
+import { known } from '../../src/base/assert.ts'
+import {
+  ask,
+  counts,
+  granted,
+  joins,
+  learnsRule,
+  type LeaseMonitor,
+  leaves,
+  mayAccept,
+  restarts,
+  seenOf,
+  startMonitor,
+  takes,
+  ticks,
+  unitsOf,
+} from './code.ts'
+import type { LeaseSeen, MessageSeen, MonitorSeen } from './text.ts'
+import type { MMonPaxos } from '../../src/message/mon-paxos.ts'
+
+/** The specification's CephLength; see the units of lease-code.ts. */
+const CEPH_LENGTH = 2
+
+export interface LeaseBounds {
+  readonly size: number
+  /** The monitors that start without the strict rule. */
+  readonly old: readonly number[]
+  /** Leader and quorum of the first election, the second, and so on. */
+  readonly elections: readonly (readonly (readonly [leader: number, quorum: readonly number[]])[])[]
+  readonly lengths: readonly number[]
+  readonly drift: number
+  /** The possible advances of the clocks in one Tick. */
+  readonly rates: readonly (readonly number[])[]
+  readonly maxVersion: number
+  readonly maxRestarts: number
+}
+
+type Rest = Pick<MonitorSeen, 'version' | 'accepted' | 'again' | 'acceptedBy' | 'heard'>
+
+interface Monitor extends Rest {
+  readonly code: LeaseMonitor
+  /** For a leader: the number in the last acknowledgement of each peon. */
+  readonly heardNumbers: readonly number[]
+}
+
+interface Message extends MessageSeen {
+  readonly op: 'LEASE' | 'LEASE_ACK' | 'GRANT'
+  readonly message: MMonPaxos
+  readonly number: number
+}
+
+export interface LeaseWorld {
+  readonly mon: readonly Monitor[]
+  readonly net: readonly Message[]
+  readonly newest: number
+  readonly epoch: number
+  readonly restarts: number
+}
+
+type Move = readonly [{ readonly action: string }, LeaseWorld]
+
+const fresh = (code: LeaseMonitor, version: number, accepted: number, size: number): Monitor => {
+  const never = Array.from({ length: size }, () => 0)
+  return { code, version, accepted, again: false, acceptedBy: [], heard: never, heardNumbers: never }
+}
+
+export const initialLeaseWorld = ({ size, drift, old }: LeaseBounds): LeaseWorld => ({
+  mon: Array.from({ length: size }, (_, rank) => fresh(startMonitor(rank, size, drift, old), 0, 0, size)),
+  net: [],
+  newest: 0,
+  epoch: 0,
+  restarts: 0,
+})
+
+export const at = (world: LeaseWorld, rank: number): Monitor => known(world.mon[rank], `monitor ${rank}`)
+
+export const changed = (world: LeaseWorld, rank: number, fields: Partial<Monitor>): LeaseWorld => ({
+  ...world,
+  mon: world.mon.with(rank, { ...at(world, rank), ...fields }),
+})
+
+/** A grant is worth what the receiver's code would make of it. */
+const timeOf = (world: LeaseWorld, msg: Message): number =>
+  msg.op === 'GRANT' ? unitsOf(at(world, msg.to).code, msg.message) : msg.time
+
+export const seenWorld = (world: LeaseWorld): LeaseSeen => ({
+  ...world,
+  mon: world.mon.map((monitor) => ({ ...monitor, ...seenOf(monitor.code) })),
+  net: world.net.map((msg) => ({ ...msg, time: timeOf(world, msg) })),
+})
+
+/** Source: spec Useful. */
+const useful = (world: LeaseWorld, net = world.net): LeaseWorld => ({
+  ...world,
+  net: net.filter((msg) => {
+    const { code } = at(world, msg.to)
+    return msg.epoch === code.epoch && (msg.op !== 'GRANT' || timeOf(world, msg) > seenOf(code).lease)
+  }),
+})
+
+const isBusy = ({ net }: LeaseWorld, op: Message['op'], from: number, to: number): boolean =>
+  net.some((msg) => msg.op === op && msg.from === from && msg.to === to)
+
+function* askLease(world: LeaseWorld, l: number, length: number): Generator<LeaseWorld> {
+  const { epoch } = at(world, l).code
+  const [code, sent] = ask(at(world, l).code, length)
+  if (sent.length === 0) return
+  const before = world.net.map((msg) =>
+    (msg.from === l || msg.to === l) && msg.epoch === epoch ? { ...msg, isNewest: false } : msg,
+  )
+  const leases = sent
+    .filter(({ to }) => !isBusy(world, 'LEASE', l, to))
+    .map((one): Message => ({ ...one, op: 'LEASE', from: l, epoch, isNewest: true }))
+  yield useful(changed(world, l, { code }), [...before, ...leases])
+}
+
+function* grant(world: LeaseWorld, l: number, p: number): Generator<LeaseWorld> {
+  const { code, again, heardNumbers } = at(world, l)
+  const number = heardNumbers[p] ?? 0
+  if (again || number === 0 || isBusy(world, 'GRANT', l, p)) return
+  for (const one of granted(code, p, number))
+    yield useful(world, [
+      ...world.net,
+      { ...one, op: 'GRANT', from: l, epoch: code.epoch, isNewest: false, time: 0 },
+    ])
+}
+
+function* take(world: LeaseWorld, msg: Message): Generator<Move> {
+  const { op, from, to } = msg
+  if (op === 'LEASE' && isBusy(world, 'LEASE_ACK', to, from)) return
+  const receiver = at(world, to)
+  const [code, sent] = takes(receiver.code, from, msg.message)
+  const rest = world.net.filter((other) => other !== msg)
+  const answers = sent.map((one): Message => ({ ...msg, ...one, op: 'LEASE_ACK', from: to, time: 0 }))
+  const heard =
+    op === 'LEASE_ACK'
+      ? {
+          heard: receiver.heard.with(from, msg.time),
+          heardNumbers: receiver.heardNumbers.with(from, msg.number),
+        }
+      : {}
+  const next = changed(world, to, { code, ...heard })
+  const action = { LEASE: 'TakeLease', LEASE_ACK: 'TakeAck', GRANT: 'TakeGrant' }[op]
+  yield [
+    { action },
+    op === 'LEASE' ? useful(next, [...rest, ...answers]) : { ...next, net: [...rest, ...answers] },
+  ]
+}
+
+function* accept(
+  world: LeaseWorld,
+  l: number,
+  m: number,
+  { maxVersion }: LeaseBounds,
+): Generator<LeaseWorld> {
+  const { version, acceptedBy, code } = at(world, l)
+  const isTurn = !acceptedBy.includes(m) && (m === l || acceptedBy.includes(l))
+  if (
+    version >= maxVersion ||
+    at(world, m).code.epoch !== code.epoch ||
+    !isTurn ||
+    !mayAccept(at(world, m).code)
+  )
+    return
+  const next = changed(world, m, { accepted: version + 1 })
+  if (acceptedBy.length + 1 < code.quorum.length)
+    yield changed(next, l, { acceptedBy: [...acceptedBy, m].sort() })
+  else
+    yield {
+      ...changed(next, l, { version: version + 1, again: false, acceptedBy: [] }),
+      newest: Math.max(world.newest, version + 1),
+    }
+}
+
+function* elect(
+  world: LeaseWorld,
+  l: number,
+  quorum: readonly number[],
+  { size, lengths }: LeaseBounds,
+): Generator<LeaseWorld> {
+  const last = Math.max(...quorum.map((m) => at(world, m).version))
+  const top = Math.max(...quorum.map((m) => at(world, m).accepted))
+  const epoch = world.epoch + 1
+  const left = (m: number): LeaseMonitor => leaves(at(world, m).code)
+  const [candidate, isHasty] = counts(left(l), quorum.filter((m) => m !== l).map(left), epoch)
+  if (!isHasty && world.mon.some(({ code }, m) => !quorum.includes(m) && code.cephLease > 0)) return
+  const mon = world.mon.map((monitor, m) => {
+    if (!quorum.includes(m)) return monitor
+    const code = joins(m === l ? candidate : left(m), epoch, l, quorum)
+    const member = fresh(code, last, Math.max(monitor.accepted, last), size)
+    const heard = member.heard.map((_, n) => (n !== l && quorum.includes(n) ? Math.max(...lengths) : 0))
+    return m === l ? { ...member, again: top > last, heard } : member
+  })
+  yield useful({ ...world, mon, epoch })
+}
+
+/** The leases of Paxos: under Ceph's rule they let a quorum read, and under the strict rule they only name the rule. */
+function* leasesOfPaxos(world: LeaseWorld, l: number): Generator<Move> {
+  const { code: leader, again } = at(world, l)
+  const peons = leader.quorum.filter((m) => m !== l && at(world, m).code.epoch === leader.epoch)
+  if (leader.lease.rule === 'strict')
+    for (const p of leader.worldKind === 'mixed' ? peons : [])
+      yield [{ action: 'LearnRule' }, changed(world, p, { code: learnsRule(at(world, p).code, leader) })]
+  else if (!again && peons.length + 1 === leader.quorum.length) {
+    const withLease = (next: LeaseWorld, m: number): LeaseWorld =>
+      changed(next, m, {
+        code: { ...(m === l ? leader : learnsRule(at(world, m).code, leader)), cephLease: CEPH_LENGTH },
+      })
+    yield [{ action: 'CephLease' }, leader.quorum.reduce(withLease, world)]
+  }
+}
+
+const tick = (world: LeaseWorld, rates: readonly number[], { lengths }: LeaseBounds): LeaseWorld => {
+  const older = (age: number, m: number): number => Math.min(Math.max(...lengths), age + (rates[m] ?? 0))
+  const mon = world.mon.map((monitor, m) => {
+    const { code, heard } = monitor
+    const isPeon = (n: number): boolean => code.leader === m && n !== m && code.quorum.includes(n)
+    return {
+      ...monitor,
+      code: ticks(code, rates[m] ?? 0),
+      heard: heard.map((age, n) => (isPeon(n) ? older(age, n) : 0)),
+    }
+  })
+  const net = world.net.map((msg) =>
+    msg.op === 'LEASE_ACK' ? { ...msg, time: older(msg.time, msg.from) } : msg,
+  )
+  return useful({ ...world, mon }, net)
+}
+
+function* movesOfLeader(world: LeaseWorld, l: number, bounds: LeaseBounds): Generator<Move> {
+  const { code, version } = at(world, l)
+  yield* leasesOfPaxos(world, l)
+  for (const length of bounds.lengths)
+    for (const next of askLease(world, l, length)) yield [{ action: 'AskLease' }, next]
+  for (const m of code.quorum) {
+    for (const next of accept(world, l, m, bounds)) yield [{ action: 'Accept' }, next]
+    if (m !== l) for (const next of grant(world, l, m)) yield [{ action: 'Grant' }, next]
+    if (at(world, m).code.epoch === code.epoch && at(world, m).version < version)
+      yield [{ action: 'Learn' }, changed(world, m, { version })]
+  }
+}
+
+export function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move> {
+  for (const [l, quorum] of bounds.elections[world.epoch] ?? [])
+    for (const next of elect(world, l, quorum, bounds)) yield [{ action: 'Elect' }, next]
+  for (const [m, { code, version, accepted }] of world.mon.entries()) {
+    if (code.leader === m) yield* movesOfLeader(world, m, bounds)
+    const outside = (next: LeaseMonitor): LeaseWorld =>
+      changed(world, m, fresh(next, version, accepted, bounds.size))
+    if (code.lease.rule === 'ceph') yield [{ action: 'Leave' }, outside(leaves(code))]
+    if (world.restarts >= bounds.maxRestarts) continue
+    for (const isOld of bounds.old.length > 0 ? [false, true] : [false]) {
+      const next = outside(restarts(code, bounds.drift, isOld))
+      yield [{ action: 'Restart' }, useful({ ...next, restarts: world.restarts + 1 })]
+    }
+  }
+  for (const msg of world.net) yield* take(world, msg)
+  for (const rates of bounds.rates) yield [{ action: 'Tick' }, tick(world, rates, bounds)]
+}
+
+/** Source: spec/MCMonLease.tla Open. */
+const isOpen = ({ newest, epoch, mon }: LeaseWorld, { maxVersion, elections }: LeaseBounds): boolean =>
+  newest < maxVersion ||
+  epoch < elections.length ||
+  mon.some(
+    ({ version, accepted, code }, m) =>
+      version !== maxVersion && code.epoch !== 0 && (accepted !== maxVersion || code.leader === m),
+  )
+
+export const leaseSuccessors = (world: LeaseWorld, bounds: LeaseBounds): readonly Move[] =>
+  [...movesOf(world, bounds)].filter(([, next]) => isOpen(next, bounds))

@@ -1,0 +1,222 @@
+/**
+ * Paxos's side of the walk: the production handlers replay a trace, with stand-ins for the real values.
+ *
+ * The election's lines are used as well. A `Restart` means a new process, whose store is what the old one left on disk. A
+ * won or lost election gives the quorum with which Paxos may start. Messages are in order on each connection; those of an
+ * epoch other than the receiver's are dropped before Paxos sees them.
+ *
+ * The values that trim are known before the walk, from the versions that were deleted when they were committed.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../src/base/assert.ts'
+import { rank } from '../../src/base/brand.ts'
+import type { PaxosStep } from '../../src/paxos/effect.ts'
+import { messageEvent, type PaxosEvent } from '../../src/paxos/event.ts'
+import { PAXOS_OPTIONS, paxosLog } from '../../src/paxos/state.ts'
+import { stepPaxos } from '../../src/paxos/step.ts'
+import { argsOf, outOf, projectPaxos, valueName } from '../../src/paxos/trace.ts'
+import { dropped, replaced } from './copy.ts'
+import { NOW_MS, ownEvent, TIMER_OF } from './event.ts'
+import { isTrim, NO_TRIMS, type Trims } from './trims.ts'
+import { paxosNext } from './next.ts'
+import { proposedValue } from './value.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+import {
+  at,
+  awaitedCount,
+  initial,
+  logWith,
+  nextValueNumber,
+  restarts,
+  set,
+  withDurable,
+  withValue,
+  withWrite,
+  type Elected,
+  type Node,
+  type TracedPaxos,
+} from './traced.ts'
+import { matchNames, unify, type Unified } from './unify.ts'
+import type { Adapter, Answer } from '../trace/walk.ts'
+
+/** Every action that a trace of Paxos can hold. */
+export const PAXOS_ACTIONS: readonly string[] = [
+  'LeaderInit',
+  'PeonInit',
+  'Restart',
+  'Shutdown',
+  'Propose',
+  'BeginWritten',
+  'CommitWritten',
+  'RefreshDone',
+  'HandleCollect',
+  'HandleLast',
+  'HandleBegin',
+  'HandleAccept',
+  'HandleCommit',
+  'HandleLease',
+  'HandleLeaseAck',
+  'CollectTimeout',
+  'AcceptTimeout',
+  'LeaseAckTimeout',
+  'LeaseRenewTimeout',
+  'LeaseTimeout',
+  'StoreReplaced',
+  'StoreDropped',
+]
+
+const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
+const ELECTION_RESULT: readonly unknown[] = ['leader', 'peon']
+
+/** Takes an election's line: a new process, or the quorum with which Paxos may start. */
+const election = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
+  if (line.action === 'Restart') return { _tag: 'Fits', worlds: restarts(world, node), fieldCount: 0 }
+  const { mode, epoch: of, leader, quorum } = line.after
+  const elected: Elected | null = ELECTION_RESULT.includes(mode) ? { mode, epoch: of, leader, quorum } : null
+  const nodes = set(world.nodes, node, { ...at(world.nodes, node), elected })
+  return { _tag: 'Fits', worlds: [{ ...world, nodes }], fieldCount: 0 }
+}
+
+interface Start {
+  readonly world: TracedPaxos
+  readonly event: PaxosEvent
+}
+
+/** Takes the received message off its queue. Messages of other epochs before it were dropped before Paxos saw them. */
+const receives = (world: TracedPaxos, line: TraceLine, node: number): readonly Start[] => {
+  const from = Number(line.args['from'])
+  const queue = world.net[from]?.[node] ?? []
+  const own = at(world.nodes, node).state.term.epoch
+  const index = queue.findIndex(({ message }) => message.epoch === own)
+  const sent = queue[index]
+  if (sent === undefined) return []
+  const event = messageEvent(rank(from), sent.message, Buffer.alloc(0), NOW_MS)
+  if (event._tag !== line.action) return []
+  const net = set(world.net, from, set(at(world.net, from), node, queue.slice(index + 1)))
+  const nodes = set(world.nodes, from, withDurable(at(world.nodes, from), sent.writeCount))
+  return [{ world: { ...world, net, nodes }, event }]
+}
+
+const same = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right)
+
+/** Whether a term begins that is the one in the election's last line. */
+const isElected = ({ elected }: Node, { action, args }: TraceLine): boolean => {
+  const { epoch, leader, quorum } = args
+  return same(elected, { mode: action === 'LeaderInit' ? 'leader' : 'peon', epoch, leader, quorum })
+}
+
+const proposal = (world: TracedPaxos, line: TraceLine, trims: Trims): readonly Start[] => {
+  const name = String(line.args['value'])
+  const old = world.values.get(world.names.modelOf.get(name) ?? '')
+  const value = old ?? proposedValue(nextValueNumber(world), trims.get(name))
+  const holding = old === undefined ? withValue(world, valueName(value), value) : world
+  const names = matchNames(holding.names, valueName(value), name)
+  return names === null
+    ? []
+    : [{ world: { ...holding, names }, event: { _tag: 'Propose', value, now: NOW_MS } }]
+}
+
+const starts = (world: TracedPaxos, line: TraceLine, node: number, trims: Trims): readonly Start[] => {
+  const { action, args } = line
+  if (action === 'Propose') return proposal(world, line, trims)
+  if (action.startsWith('Handle')) return receives(world, line, node)
+  const own = at(world.nodes, node)
+  if (BEGINS.has(action) && !isElected(own, line)) return []
+  const event = ownEvent(action, args, own.state, node, world.nodes.length)
+  if (event === undefined) return []
+  if (action !== 'BeginWritten') return [{ world, event }]
+  return [{ world: { ...world, nodes: set(world.nodes, node, withDurable(own, awaitedCount(own))) }, event }]
+}
+
+/** The world after a step: its writes ordered, its messages under way. */
+const after = (world: TracedPaxos, node: number, [state, effects]: PaxosStep): TracedPaxos => {
+  const hasTimedOut = effects.some((effect) => effect._tag === 'CallBootstrap' && effect.reason in TIMER_OF)
+  let own: Node = { ...at(world.nodes, node), state, hasTimedOut }
+  let queues = at(world.net, node)
+  for (const effect of effects)
+    if (effect._tag === 'Store') own = withWrite(own, effect.ops, effect.durable)
+    else if (effect._tag === 'Send') {
+      const sent = { message: effect.message, writeCount: awaitedCount(own) }
+      queues = set(queues, effect.to, [...at(queues, effect.to), sent])
+    }
+  const nodes = set(world.nodes, node, own)
+  return { ...world, nodes, net: set(world.net, node, queues), log: logWith(world.log, own) }
+}
+
+const replay = ({ world, event }: Start, line: TraceLine, node: number): Answer<TracedPaxos> => {
+  const own = at(world.nodes, node)
+  if (own.hasTimedOut === true && own.state.mode !== 'electing' && event._tag !== 'Restart')
+    return { _tag: 'Rejects', reason: 'only Restart can follow a timeout' }
+  const context = { log: paxosLog(own.view), options: PAXOS_OPTIONS }
+  const stepped = E.tryCatch(() => stepPaxos(own.state, event, context), String)
+  if (E.isLeft(stepped)) return { _tag: 'Rejects', reason: stepped.left }
+  const done = stepped.right
+  const begun: Unified = { names: world.names, problems: [], fieldCount: 0 }
+  const { names, problems, fieldCount } = [
+    ['args', argsOf(event), line.args] as const,
+    ['before', projectPaxos(own.state), line.before] as const,
+    ['out', done[1].flatMap(outOf), line.out] as const,
+    ['after', projectPaxos(done[0]), line.after] as const,
+  ].reduce((so, [path, model, trace]) => unify(so, path, model, trace), begun)
+  return problems.length > 0
+    ? { _tag: 'Rejects', reason: problems.join('; ') }
+    : { _tag: 'Fits', worlds: [{ ...after(world, node, done), names }], fieldCount }
+}
+
+// Candidates have taken the same proposals, so they have matched the same names.
+const textOf = ({ nodes, net }: TracedPaxos): string =>
+  [
+    ...nodes.map(
+      ({ state, writes, durableCount, elected }) =>
+        `${JSON.stringify(projectPaxos(state))} ${durableCount}/${writes.length} writes ${JSON.stringify(elected)}`,
+    ),
+    ...net.flatMap((queues, from) =>
+      queues.flatMap((queue, to) =>
+        queue.map(
+          ({ message }) =>
+            `${from}>${to} ${JSON.stringify(argsOf(messageEvent(rank(from), message, Buffer.alloc(0), NOW_MS)))}`,
+        ),
+      ),
+    ),
+  ].join('\n')
+
+/** Why a line has no possible start in the model. */
+const missing = (world: TracedPaxos, line: TraceLine, node: number): string => {
+  const { state, elected } = at(world.nodes, node)
+  if (line.action in TIMER_OF) return `no such timer runs in ${state.mode}`
+  if (BEGINS.has(line.action)) return `its election has decided ${JSON.stringify(elected)}`
+  const from = Number(line.args['from'])
+  const queue = world.net[from]?.[node] ?? []
+  const [next] = queue.filter(({ message }) => message.epoch === state.term.epoch)
+  return next === undefined
+    ? `no message of epoch ${state.term.epoch} is under way from rank ${from}`
+    : `the oldest message under way from rank ${from} is ${messageEvent(rank(from), next.message, Buffer.alloc(0), NOW_MS)._tag}`
+}
+
+/** The adapter for Paxos; `rankOf` gives the rank of each monitor's name, `trims` the trims in the lines to walk. */
+export const paxosAdapter = (
+  rankOf: ReadonlyMap<string, number>,
+  trims: Trims = NO_TRIMS,
+): Adapter<TracedPaxos> => ({
+  machine: 'paxos',
+  initial: initial(rankOf.size),
+  textOf,
+  successors: (world, line) => paxosNext(world, known(rankOf.get(line.node), `the rank of mon.${line.node}`)),
+  accept: (world, line) => {
+    const node = known(rankOf.get(line.node), `the rank of mon.${line.node}`)
+    if (line.machine === 'election') return election(world, line, node)
+    if (!PAXOS_ACTIONS.includes(line.action))
+      return { _tag: 'OutOfModel', reason: `no action is called ${line.action}` }
+    if (line.action === 'StoreReplaced') return replaced(world, line, node)
+    if (line.action === 'StoreDropped') return dropped(world, line, node)
+    if (isTrim(line) && trims.size === 0)
+      return { _tag: 'OutOfModel', reason: 'versions are trimmed, and no leader says by which values' }
+    const found = E.tryCatch(() => starts(world, line, node, trims), String)
+    if (E.isLeft(found)) return { _tag: 'Rejects', reason: found.left }
+    const answers = found.right.map((start) => replay(start, line, node))
+    const fits = answers.flatMap((answer) => (answer._tag === 'Fits' ? answer.worlds : []))
+    const [first] = answers
+    if (first === undefined) return { _tag: 'Rejects', reason: missing(world, line, node) }
+    return fits.length === 0 || first._tag !== 'Fits' ? first : { ...first, worlds: fits }
+  },
+})

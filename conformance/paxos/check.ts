@@ -1,0 +1,98 @@
+/**
+ * Checks the Paxos lines of real traces, with the model checker's own opinion of them.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { paxosMachine } from '../../src/paxos/machine.ts'
+import { paxosArrows } from '../../src/report/chart.ts'
+import type { Check } from '../../src/report/verdict.ts'
+import {
+  checkCorruptions,
+  isNoticed,
+  NO_TOTALS,
+  tooFewArrows,
+  totalsText,
+  withTrace,
+  type Outcome,
+  type Totals,
+} from '../trace/check.ts'
+import { PAXOS_ACTIONS, paxosAdapter } from './adapter.ts'
+import { paxosOpinion, type PaxosOpinion } from './opinion.ts'
+import { trimsOf } from './trims.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+import { checkOf } from '../trace/verdict.ts'
+import { walk } from '../trace/walk.ts'
+
+const opinionText = (title: string, opinion: PaxosOpinion): readonly string[] => [
+  `  second opinion: the model checker takes ${opinion.takenCount} of ${opinion.lineCount} steps of ${title} (${opinion.stateCount} states, ${(opinion.elapsedMs / 1000).toFixed(1)} s)`,
+  ...opinion.beyond.map((what) => `    not asked: ${what}`),
+  ...opinion.refused.map((line) => `    refused: ${line}`),
+]
+
+export class PaxosCheck {
+  private totals: Totals = NO_TOTALS
+  private readonly problems: string[] = []
+  private readonly opinions: string[] = []
+  private readonly arrows = new Set<string>()
+  private readonly asksTlc: boolean
+
+  constructor(asksTlc: boolean) {
+    this.asksTlc = asksTlc
+  }
+
+  /** Checks the lines of one run; `names` in the order of ranks. */
+  async trace(
+    title: string,
+    perNode: readonly (readonly TraceLine[])[],
+    names: readonly string[],
+    copies: number,
+    seed: number,
+  ): Promise<Check> {
+    const rankOf = new Map(names.map((name, at) => [name, at]))
+    const adapter = paxosAdapter(rankOf, trimsOf(perNode))
+    const report = walk(adapter, perNode)
+    const check = checkOf('paxos', report, perNode)
+    if (report.verdict !== 'conforms') {
+      this.problems.push(`${title} ${report.verdict}\n${report.explanation.join('\n')}`)
+      return check
+    }
+    for (const { machine, before, action, after } of report.taken)
+      if (machine === 'paxos')
+        this.arrows.add(`${String(before['mode'])} -${action}-> ${String(after['mode'])}`)
+    this.totals = withTrace(this.totals, report, checkCorruptions(adapter, perNode, copies, seed))
+    if (this.asksTlc) await this.ask(title, report.taken, rankOf)
+    return check
+  }
+
+  private async ask(
+    title: string,
+    taken: readonly TraceLine[],
+    rankOf: ReadonlyMap<string, number>,
+  ): Promise<void> {
+    const opinion = await paxosOpinion(taken, rankOf)
+    if (E.isLeft(opinion)) this.problems.push(`${title}: no second opinion: ${opinion.left}`)
+    else {
+      const { takenCount, lineCount, beyond } = opinion.right
+      this.opinions.push(...opinionText(title, opinion.right))
+      if (takenCount < lineCount) this.problems.push(`${title}: the model checker refuses a step`)
+      if (beyond.length > 0) this.problems.push(`${title}: the model checker was not asked about every step`)
+    }
+  }
+
+  /** At least `arrowsMin` transitions of the statechart must have been seen. */
+  outcome(title: string, arrowsMin = 1): Outcome {
+    const chart = [...paxosArrows(paxosMachine)]
+    const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
+    const problems = [...this.problems, ...tooFewArrows(chart.length - unseen.length, arrowsMin)]
+    return {
+      isGood: problems.length === 0 && isNoticed(this.totals),
+      text: [
+        title,
+        totalsText(this.totals, PAXOS_ACTIONS),
+        `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
+        ...unseen.map((arrow) => `    not seen: ${arrow}`),
+        ...(this.asksTlc ? this.opinions : ['  no second opinion: the model checker was not asked']),
+        ...problems,
+      ].join('\n'),
+    }
+  }
+}

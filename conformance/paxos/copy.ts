@@ -1,0 +1,75 @@
+/**
+ * Stores that Paxos did not write: a store copied from another monitor, or one emptied for such a copy.
+ *
+ * The line of a copy gives its last version; the line of an emptied store says that everything but the promises is
+ * deleted. Both changes are on disk before the monitor sends anything after them.
+ *
+ * Source: ceph src/mon/Monitor.cc sync_start, handle_sync_chunk, sync_finish; src/monitor/sync.
+ */
+import { dropOps } from '../../src/monitor/sync/drop.ts'
+import { loadPaxos, PAXOS_PREFIX } from '../../src/paxos/state.ts'
+import { projectPaxos } from '../../src/paxos/trace.ts'
+import { put, putU64, type Op } from '../../src/store/transaction.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+import { at, set, withWrite, type Node, type TracedPaxos } from './traced.ts'
+import { unify, type Names, type Unified } from './unify.ts'
+import type { Answer } from '../trace/walk.ts'
+
+const compared = (
+  names: Names,
+  ...pairs: readonly (readonly [path: string, model: Node['state'], trace: unknown])[]
+): Unified =>
+  pairs.reduce<Unified>((so, [path, model, trace]) => unify(so, path, projectPaxos(model), trace), {
+    names,
+    problems: [],
+    fieldCount: 0,
+  })
+
+/** The monitor with another store. The process uses it at once, and it is on disk before any later message is sent. */
+const withStore = (own: Node, ops: readonly Op[]): Node => {
+  const written = withWrite(own, ops, true)
+  return { ...written, state: loadPaxos(written.view) }
+}
+
+const answer = (
+  world: TracedPaxos,
+  node: number,
+  copy: Node,
+  { names, problems, fieldCount }: Unified,
+): Answer<TracedPaxos> =>
+  problems.length > 0
+    ? { _tag: 'Rejects', reason: problems.join('; ') }
+    : { _tag: 'Fits', worlds: [{ ...world, nodes: set(world.nodes, node, copy), names }], fieldCount }
+
+/** Takes a line of a copied store: another monitor must have committed all of its versions. */
+export const replaced = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
+  const own = at(world.nodes, node)
+  const last = Number(line.after['lastCommitted'])
+  const hasProvider = world.nodes.some(
+    ({ state }, other) => other !== node && state.stored.lastCommitted >= last,
+  )
+  const newest = world.log.get(last)
+  if (!hasProvider || newest === undefined || last < own.state.stored.lastCommitted)
+    return { _tag: 'Rejects', reason: 'no other monitor has such a store' }
+  const values = world.log.getRange(Number(newest.first), last, true)
+  const copy = withStore(own, [
+    ...dropOps(own.state.stored),
+    ...values.map(([v, { value }]) => put(PAXOS_PREFIX, String(v), value)),
+    putU64(PAXOS_PREFIX, 'first_committed', newest.first),
+    putU64(PAXOS_PREFIX, 'last_committed', BigInt(last)),
+  ])
+  const so = compared(world.names, ['before', own.state, line.before], ['after', copy.state, line.after])
+  return answer(world, node, copy, so)
+}
+
+/**
+ * Takes a line of an emptied store. The model's store is already empty when an earlier copy was interrupted; the line's
+ * `before` then shows the incomplete copy, which the model does not know, and is not compared.
+ */
+export const dropped = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
+  const own = at(world.nodes, node)
+  const copy = withStore(own, dropOps(own.state.stored))
+  const isEmpty = own.state.stored.lastCommitted === 0n && own.state.stored.accepted === undefined
+  const before = isEmpty ? [] : [['before', own.state, line.before] as const]
+  return answer(world, node, copy, compared(world.names, ...before, ['after', copy.state, line.after]))
+}

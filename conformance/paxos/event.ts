@@ -1,0 +1,60 @@
+/** The events of Paxos that a monitor causes itself, made from the lines that name them. */
+import { epoch, rank, version } from '../../src/base/brand.ts'
+import { timerEvent, type PaxosEvent, type PaxosTimer } from '../../src/paxos/event.ts'
+import type { PaxosState } from '../../src/paxos/state.ts'
+import { armedTimers } from '../../src/paxos/timer.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+
+/** The time of every event: a monitor has a lease or not, and leases end by timer events only. */
+export const NOW_MS = 1
+
+export const TIMER_OF: Readonly<Record<string, PaxosTimer>> = {
+  CollectTimeout: 'collect',
+  AcceptTimeout: 'accept',
+  LeaseAckTimeout: 'leaseAck',
+  LeaseRenewTimeout: 'leaseRenew',
+  LeaseTimeout: 'lease',
+}
+
+/**
+ * The event of `node`, one of `size` monitors. Undefined for a timer that does not run, a proposal and a message.
+ * Throws when `args` are not those of the action.
+ */
+export const ownEvent = (
+  action: string,
+  args: TraceLine['args'],
+  state: PaxosState,
+  node: number,
+  size: number,
+): PaxosEvent | undefined => {
+  const timer = TIMER_OF[action]
+  if (timer !== undefined) return armedTimers(state).includes(timer) ? timerEvent(timer, NOW_MS) : undefined
+  switch (action) {
+    case 'LeaderInit':
+    case 'PeonInit': {
+      const { epoch: of, leader, quorum } = args
+      const term = {
+        epoch: epoch(Number(of)),
+        rank: rank(node),
+        leader: rank(Number(leader)),
+        quorum: (Array.isArray(quorum) ? quorum : []).map((member) => rank(Number(member))),
+        monCount: size,
+      }
+      return { _tag: action, term, now: NOW_MS }
+    }
+    case 'BeginWritten':
+    case 'CommitWritten':
+    case 'RefreshDone':
+      return {
+        _tag: action,
+        epoch: epoch(Number(args['epoch'])),
+        version: version(BigInt(String(args['version']))),
+        now: NOW_MS,
+      }
+    case 'Restart':
+    case 'Shutdown':
+      return { _tag: action, now: NOW_MS }
+    default:
+      return undefined
+  }
+}

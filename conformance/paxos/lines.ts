@@ -1,0 +1,230 @@
+/**
+ * Converts a real trace of Paxos to what spec/TraceMonPaxos.tla reads: lines in one order, with small numbers.
+ *
+ * Two things differ between the monitors' traces and the specification. Each member of a quorum begins its term when it
+ * learns of it; in the specification all members begin at once. So lines of a term are held back until the last member
+ * that ever does has begun it. This is possible because no monitor's old term depends on a message of the new one. And numbers in traces
+ * are unbounded: epochs become 2, 4, 6, … in the order of the elections, and values are numbered as they are proposed.
+ */
+import { invariant, known } from '../../src/base/assert.ts'
+import { TIMER_OF } from './event.ts'
+import { trimsOf, type Trims } from './trims.ts'
+import { valueNumber } from './value.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+
+/** A value of TLA+, as its text. */
+type Tla = string
+
+/** A line of TraceMonPaxos, and the corresponding lines of the trace. */
+export interface PaxosLine {
+  readonly text: Tla
+  readonly of: readonly TraceLine[]
+}
+
+export interface PaxosLines {
+  readonly lines: readonly PaxosLine[]
+  /** The result of each election: `<<leader, quorum>>`. */
+  readonly elections: readonly Tla[]
+  /** Lines that the specification does not cover, and why. */
+  readonly beyond: readonly string[]
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+const fieldsOf = (value: unknown): Fields =>
+  typeof value === 'object' && value !== null ? (value as Fields) : {}
+const items = (value: unknown): readonly unknown[] =>
+  Array.isArray(value) ? (value as readonly unknown[]) : []
+const set = (value: unknown): Tla => `{${items(value).map(String).join(', ')}}`
+const tuple = (texts: readonly Tla[]): Tla => `<<${texts.join(', ')}>>`
+const record = (fields: Readonly<Record<string, Tla | number | boolean>>): Tla =>
+  `[${Object.entries(fields)
+    .map(([name, value]) => `${name} |-> ${typeof value === 'boolean' ? String(value).toUpperCase() : value}`)
+    .join(', ')}]`
+const quoted = (text: unknown): Tla => JSON.stringify(text)
+
+const NOBODY = -1
+/** Values with larger numbers trim versions: see TrimValue in spec/MonPaxos.tla. */
+export const VALUES_MAX = 9_999
+
+const OP_OF: Readonly<Record<string, string>> = {
+  HandleCollect: 'COLLECT',
+  HandleLast: 'LAST',
+  HandleBegin: 'BEGIN',
+  HandleAccept: 'ACCEPT',
+  HandleCommit: 'COMMIT',
+  HandleLease: 'LEASE',
+  HandleLeaseAck: 'LEASE_ACK',
+}
+const BY_NAME: ReadonlySet<string> = new Set([
+  'BeginWritten',
+  'CommitWritten',
+  'RefreshDone',
+  'LeaseRenewTimeout',
+  'StoreReplaced',
+  'StoreDropped',
+])
+const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
+
+/** Converts the lines of a walk, in its order, to lines of the specification. */
+class Converter {
+  readonly lines: PaxosLine[] = []
+  readonly elections: Tla[] = []
+  readonly beyond: string[] = []
+  private readonly rankOf: ReadonlyMap<string, number>
+  private readonly epochs = new Map<unknown, number>([[0, 0]])
+  private readonly values = new Map<unknown, number>()
+  private readonly trims: Trims
+  private readonly begins: readonly TraceLine[]
+  private readonly started = new Set<number>()
+  /** The term that each monitor has begun, according to the trace. */
+  private readonly terms = new Map<number, unknown>()
+  /** The lines so far of each term that not all members have begun. */
+  private readonly pending = new Map<unknown, TraceLine[]>()
+
+  constructor(rankOf: ReadonlyMap<string, number>, taken: readonly TraceLine[]) {
+    this.rankOf = rankOf
+    this.trims = trimsOf([taken])
+    this.begins = taken.filter(({ action }) => BEGINS.has(action))
+  }
+
+  private rank(line: TraceLine): number {
+    return known(this.rankOf.get(line.node), `the rank of mon.${line.node}`)
+  }
+
+  take(line: TraceLine): void {
+    const node = this.rank(line)
+    if (line.machine === 'election' && line.action !== 'Restart') return
+    if (BEGINS.has(line.action)) {
+      const { epoch } = line.args
+      this.terms.set(node, epoch)
+      const held = [...(this.pending.get(epoch) ?? []), line]
+      this.pending.set(epoch, held)
+      if (line === this.begins.findLast(({ args }) => args['epoch'] === epoch)) this.elect(epoch, held)
+      return
+    }
+    const held = this.pending.get(this.terms.get(node))
+    if (held === undefined) this.emit(line)
+    else held.push(line)
+  }
+
+  end(): PaxosLines {
+    return { lines: this.lines, elections: this.elections, beyond: this.beyond }
+  }
+
+  private elect(epoch: unknown, held: readonly TraceLine[]): void {
+    this.pending.delete(epoch)
+    this.epochs.set(epoch, 2 * (this.elections.length + 1))
+    const begins = held.filter(({ action }) => BEGINS.has(action))
+    const [{ args } = known(begins[0], 'a member that begins')] = begins
+    const leader = Number(args['leader'])
+    this.elections.push(tuple([String(leader), set(args['quorum'])]))
+    const after = [...this.rankOf.values()].map((rank) => {
+      const own = begins.find((line) => this.rank(line) === rank)
+      return own === undefined ? '[mode |-> "elsewhere"]' : this.state(own.after)
+    })
+    const text = record({
+      action: quoted('Elect'),
+      node: leader,
+      quorum: set(args['quorum']),
+      present: set(begins.map((line) => this.rank(line))),
+      after: tuple(after),
+    })
+    this.lines.push({ text, of: begins })
+    for (const line of held) if (!BEGINS.has(line.action)) this.emit(line)
+  }
+
+  private emit(line: TraceLine): void {
+    const node = this.rank(line)
+    const said = this.said(line, node)
+    if (said !== null) this.lines.push({ text: record({ node, ...said }), of: [line] })
+  }
+
+  /** The fields of a line, or null when the specification has no such step. */
+  private said(line: TraceLine, node: number): Readonly<Record<string, Tla | number>> | null {
+    const { action, args } = line
+    if (line.machine === 'election') {
+      const isFirst = !this.started.has(node)
+      this.started.add(node)
+      return isFirst ? null : { action: quoted('Crash') }
+    }
+    if (action === 'Propose') return { action: quoted(action), ...this.proposal(line) }
+    const after = this.state(line.after)
+    const op = OP_OF[action]
+    if (op !== undefined)
+      return { action: quoted('Receive'), from: Number(args['from']), message: this.message(op, args), after }
+    if (action === 'Restart' || action === 'Shutdown') return { action: quoted('Leave'), after }
+    if (BY_NAME.has(action)) return { action: quoted(action), after }
+    if (action in TIMER_OF) return { action: quoted('Timeout'), timer: quoted(TIMER_OF[action]), after }
+    this.beyond.push(`${line.node}#${line.n} ${action}`)
+    return null
+  }
+
+  private proposal({ after }: TraceLine): Readonly<Record<string, Tla | number>> {
+    const name = fieldsOf(after['accepted'])['value']
+    const first = Number(this.trims.get(String(name))?.end ?? 0n)
+    if (!this.values.has(name)) this.values.set(name, valueNumber(this.values.size + 1, first))
+    return { after: this.state(after) }
+  }
+
+  private value(name: unknown): number {
+    return known(this.values.get(name), `the proposal of value ${String(name)}`)
+  }
+
+  private message(op: string, args: Fields): Tla {
+    const values = items(args['values']).map(items)
+    return record({
+      kind: quoted('message'),
+      op: quoted(op),
+      epoch: known(this.epochs.get(args['epoch']), 'the epoch of a message'),
+      to: NOBODY,
+      first: Number(args['firstCommitted']),
+      last: Number(args['lastCommitted']),
+      pn: Number(args['pn']),
+      uncommittedPn: Number(args['uncommittedPn']),
+      start: Number(values[0]?.[0] ?? 0),
+      values: tuple(values.map(([, name]) => String(this.value(name)))),
+    })
+  }
+
+  private state(after: Fields): Tla {
+    const accepted = fieldsOf(after['accepted'])
+    const uncommitted = fieldsOf(after['uncommitted'])
+    const named = (holder: Fields): number => ('value' in holder ? this.value(holder['value']) : 0)
+    const peers = new Map(items(after['peers']).map((peer) => [items(peer)[0], items(peer)[1]]))
+    return record({
+      mode: quoted(after['mode']),
+      epoch: known(this.epochs.get(after['epoch']), 'the epoch of a term'),
+      leader: after['leader'] === null ? NOBODY : Number(after['leader']),
+      quorum: set(after['quorum']),
+      first: Number(after['firstCommitted']),
+      last: Number(after['lastCommitted']),
+      lastPn: Number(after['lastPn']),
+      acceptedPn: Number(after['acceptedPn']),
+      accepted: record({ pn: Number(accepted['pn'] ?? 0), value: named(accepted) }),
+      lasts: set(after['lasts']),
+      peers: tuple([...this.rankOf.values()].map((rank) => String(Number(peers.get(rank) ?? NOBODY)))),
+      uncommitted: record({
+        version: Number(uncommitted['version'] ?? 0),
+        pn: Number(uncommitted['pn'] ?? 0),
+        value: named(uncommitted),
+      }),
+      acceptedBy: set(after['acceptedBy']),
+      leaseAckedBy: set(after['leaseAckedBy']),
+      lease: after['lease'] === true,
+    })
+  }
+}
+
+/**
+ * The lines of a run, in the order in which a walk took them, as TraceMonPaxos reads them.
+ *
+ * Shape:  `taken` begins with the start of all monitors on empty stores.
+ */
+export const paxosLines = (taken: readonly TraceLine[], rankOf: ReadonlyMap<string, number>): PaxosLines => {
+  const converter = new Converter(rankOf, taken)
+  for (const line of taken) converter.take(line)
+  const made = converter.end()
+  invariant(made.lines.length <= taken.length, 'more lines than the trace has')
+  return made
+}

@@ -1,0 +1,68 @@
+/**
+ * Finds what a monitor may do next in a world of the Paxos walk, to explain why a line was refused.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { rank, version } from '../../src/base/brand.ts'
+import { messageEvent, timerEvent, type PaxosEvent } from '../../src/paxos/event.ts'
+import { expects } from '../../src/paxos/machine.ts'
+import { PAXOS_OPTIONS, paxosLog } from '../../src/paxos/state.ts'
+import { stepPaxos } from '../../src/paxos/step.ts'
+import { armedTimers } from '../../src/paxos/timer.ts'
+import { argsOf, outOf, projectPaxos } from '../../src/paxos/trace.ts'
+import type { Successor } from '../../src/report/page-data.ts'
+import { NOW_MS } from './event.ts'
+import { proposedValue } from './value.ts'
+import { at, nextValueNumber, type TracedPaxos } from './traced.ts'
+
+/** The oldest message from each peer in the monitor's term. */
+const deliveries = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
+  const { epoch } = at(world.nodes, node).state.term
+  return world.net.flatMap((queues, from) => {
+    const sent = queues[node]?.find(({ message }) => message.epoch === epoch)
+    return sent === undefined ? [] : [messageEvent(rank(from), sent.message, Buffer.alloc(0), NOW_MS)]
+  })
+}
+
+/** What the monitor may do by itself: finish a write, fire a timer, propose, or leave the quorum. */
+const ownEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
+  const { state } = at(world.nodes, node)
+  const { mode, stored, term } = state
+  const next = { epoch: term.epoch, version: version(stored.lastCommitted + 1n), now: NOW_MS }
+  const events: readonly PaxosEvent[] = [
+    { _tag: 'BeginWritten', ...next },
+    { _tag: 'CommitWritten', ...next },
+    { _tag: 'RefreshDone', ...next, version: stored.lastCommitted },
+    { _tag: 'Propose', value: proposedValue(nextValueNumber(world), undefined), now: NOW_MS },
+    ...armedTimers(state).map((timer) => timerEvent(timer, NOW_MS)),
+  ]
+  return [
+    ...events.filter(({ _tag }) => expects(mode, _tag)),
+    ...(mode === 'electing' ? [] : [{ _tag: 'Restart', now: NOW_MS } as const]),
+  ]
+}
+
+/** Replaces the names of stand-in values by the names that the trace has for the real values. */
+const renamed = <Fields>(fields: Fields, { names }: TracedPaxos): Fields =>
+  // The type stays the same: only strings change.
+  JSON.parse(
+    JSON.stringify(fields, (_, value: unknown) =>
+      typeof value === 'string' ? (names.traceOf.get(value) ?? value) : value,
+    ),
+  ) as Fields
+
+/**
+ * Every event that the monitor's mode expects, with its result. The start of a term is missing: it depends on the
+ * election.
+ */
+export const paxosNext = (world: TracedPaxos, node: number): readonly Successor[] => {
+  const { state, view } = at(world.nodes, node)
+  const context = { log: paxosLog(view), options: PAXOS_OPTIONS }
+  return [...deliveries(world, node), ...ownEvents(world, node)].flatMap((event) => {
+    // An event that violates an assertion cannot happen here.
+    const stepped = E.tryCatch(() => stepPaxos(state, event, context), String)
+    if (E.isLeft(stepped)) return []
+    const [next, effects] = stepped.right
+    const made = { args: argsOf(event), after: projectPaxos(next), out: effects.flatMap(outOf) }
+    return [{ action: event._tag, ...renamed(made, world) }]
+  })
+}

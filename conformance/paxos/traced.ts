@@ -1,0 +1,157 @@
+/**
+ * The monitors' state in a walk of a Paxos trace: what each has in memory, what it has written and how much of it is
+ * known to be on disk, and the messages under way.
+ *
+ * After a crash, the store has every write that is known to be durable, and any number of the writes after those. A write
+ * is known to be durable when a message that waited for it has arrived, or when its own line says so.
+ */
+import { known } from '../../src/base/assert.ts'
+import { version, type Version } from '../../src/base/brand.ts'
+import { BTree } from '../../src/base/btree.ts'
+import type { PaxosMessage } from '../../src/paxos/message.ts'
+import { loadPaxos, PAXOS_PREFIX, type PaxosState } from '../../src/paxos/state.ts'
+import { acceptedTransaction, firstCommittedAfter } from '../../src/paxos/value.ts'
+import { transactionOf, type Op } from '../../src/store/transaction.ts'
+import { StoreView } from '../../src/store/view.ts'
+import { NO_NAMES, withoutName, type Names, type SharedMap } from './unify.ts'
+
+/** The store after a write, and whether the messages after it wait for it. */
+interface Write {
+  readonly view: StoreView
+  readonly isDurable: boolean
+}
+
+/**
+ * How many proposals and trimmed versions are remembered. An older value that appears again, as the accepted one of a
+ * monitor that was down, is matched anew.
+ */
+const REMEMBERED_MAX = 20_000
+
+/** The result of an election, from its trace line. */
+export interface Elected {
+  readonly mode: unknown
+  readonly epoch: unknown
+  readonly leader: unknown
+  readonly quorum: unknown
+}
+
+export interface Node {
+  readonly state: PaxosState
+  readonly view: StoreView
+  /** The store that is known to be on disk, and the writes after it. */
+  readonly base: StoreView
+  readonly writes: readonly Write[]
+  /** How many writes of all its processes are before `writes`. */
+  readonly durableCount: number
+  readonly elected: Elected | null
+  /** Its last step was a timeout that ends its term. */
+  readonly hasTimedOut?: boolean
+}
+
+/** A message under way, and how many of its sender's writes are before it. */
+export interface Sent {
+  readonly message: PaxosMessage
+  readonly writeCount: number
+}
+
+/** A committed value, and the first version that monitors keep once they have it. */
+export interface Chosen {
+  readonly value: Buffer
+  readonly first: Version
+}
+
+export interface TracedPaxos {
+  readonly nodes: readonly Node[]
+  readonly net: readonly (readonly (readonly Sent[])[])[]
+  readonly names: Names
+  /** The stand-in values by their own names. */
+  readonly values: SharedMap<string, Buffer>
+  /** Those names by the values' numbers, which count from 1. */
+  readonly proposals: SharedMap<number, string>
+  /** The values that any monitor has committed, by version. */
+  readonly log: SharedMap<number, Chosen>
+}
+
+/** An item that must exist. */
+export const at = <A>(items: readonly A[], index: number): A => known(items[index], `item ${index}`)
+
+/** A copy with one item changed. */
+export const set = <A>(items: readonly A[], index: number, item: A): readonly A[] =>
+  items.map((old, i) => (i === index ? item : old))
+
+const freshNode = (view: StoreView, durableCount: number): Node => ({
+  state: loadPaxos(view),
+  view,
+  base: view,
+  writes: [],
+  durableCount,
+  elected: null,
+})
+
+/** The world before any monitor has started. */
+export const initial = (size: number): TracedPaxos => ({
+  nodes: Array.from({ length: size }, () => freshNode(StoreView.empty, 0)),
+  net: Array.from({ length: size }, () => Array.from({ length: size }, () => [])),
+  names: NO_NAMES,
+  values: new BTree(),
+  proposals: new BTree(),
+  log: new BTree(),
+})
+
+/** The monitor after one more write. */
+export const withWrite = (own: Node, ops: readonly Op[], isDurable: boolean): Node => {
+  const view = own.view.apply(transactionOf(ops))
+  return { ...own, view, writes: [...own.writes, { view, isDurable }] }
+}
+
+/** How many writes a message waits for that is sent now. */
+export const awaitedCount = ({ durableCount, writes }: Node): number =>
+  durableCount + writes.findLastIndex(({ isDurable }) => isDurable) + 1
+
+/** The monitor when its first `count` writes are known to be on disk. */
+export const withDurable = (own: Node, count: number): Node => {
+  const done = count - own.durableCount
+  if (done <= 0) return own
+  return { ...own, base: at(own.writes, done - 1).view, writes: own.writes.slice(done), durableCount: count }
+}
+
+/**
+ * The worlds after the process of `node` has died and another has started on its store. Messages to the dead process are
+ * kept: the new process joins only later epochs, and drops them.
+ */
+export const restarts = (world: TracedPaxos, node: number): readonly TracedPaxos[] => {
+  const { base, writes, durableCount } = at(world.nodes, node)
+  return [base, ...writes.map(({ view }) => view)].map((disk) => ({
+    ...world,
+    nodes: set(world.nodes, node, freshNode(disk, durableCount + writes.length)),
+  }))
+}
+
+/** The number that the next stand-in value gets. */
+export const nextValueNumber = ({ proposals }: TracedPaxos): number => (proposals.maxKey() ?? 0) + 1
+
+/** The world with one more stand-in value. */
+export const withValue = (world: TracedPaxos, name: string, value: Buffer): TracedPaxos => {
+  const number = nextValueNumber(world)
+  const old = world.proposals.get(number - REMEMBERED_MAX)
+  const proposals = world.proposals.with(number, name)
+  const values = world.values.with(name, value)
+  if (old === undefined) return { ...world, proposals, values }
+  proposals.delete(number - REMEMBERED_MAX)
+  values.delete(old)
+  return { ...world, proposals, values, names: withoutName(world.names, old) }
+}
+
+/** The log, extended by the versions that only this monitor has committed. */
+export const logWith = (log: TracedPaxos['log'], { state, view }: Node): TracedPaxos['log'] => {
+  const [last, logged] = [Number(state.stored.lastCommitted), log.maxKey() ?? 0]
+  if (last <= logged) return log
+  const longer = log.clone()
+  for (let v = logged + 1; v <= last; v++) {
+    const value = known(view.get(PAXOS_PREFIX, String(v)), `version ${v}, which was just committed`)
+    const before = longer.get(v - 1)?.first ?? version(1n)
+    longer.set(v, { value, first: firstCommittedAfter(acceptedTransaction(value).ops, before) })
+  }
+  longer.deleteRange(0, Number(state.stored.firstCommitted) - REMEMBERED_MAX, false)
+  return longer
+}

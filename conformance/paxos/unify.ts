@@ -1,0 +1,81 @@
+/**
+ * Equality of JSON up to the names of values.
+ *
+ * A trace names a value by its length and checksum. The walk does not have the bytes of the real values and uses
+ * stand-ins. So names on the two sides are matched one to one, and stay matched.
+ */
+
+import { BTree } from '../../src/base/btree.ts'
+
+/** A map of which a changed copy shares almost all memory, so that a step costs the same in a trace of any length. */
+export type SharedMap<Key, Value> = InstanceType<typeof BTree<Key, Value>>
+
+/** Matched names, in both directions. */
+export interface Names {
+  readonly modelOf: SharedMap<string, string>
+  readonly traceOf: SharedMap<string, string>
+}
+
+export const NO_NAMES: Names = { modelOf: new BTree(), traceOf: new BTree() }
+
+const NAME = /^\d+:\d+$/
+
+const isName = (value: unknown): value is string => typeof value === 'string' && NAME.test(value)
+
+/** Names with `trace` matched to `model`; null when either is matched to another. */
+export const matchNames = (names: Names, model: string, trace: string): Names | null => {
+  const known = names.modelOf.get(trace)
+  if (known === model) return names
+  if (known !== undefined || names.traceOf.has(model)) return null
+  return { modelOf: names.modelOf.with(trace, model), traceOf: names.traceOf.with(model, trace) }
+}
+
+/** Names in which the model's name is not matched any more. */
+export const withoutName = (names: Names, model: string): Names => ({
+  modelOf: names.modelOf.without(names.traceOf.get(model) ?? ''),
+  traceOf: names.traceOf.without(model),
+})
+
+/** The result of a comparison so far: the matched names, the differences, and how many fields were compared. */
+export interface Unified {
+  readonly names: Names
+  readonly problems: readonly string[]
+  readonly fieldCount: number
+}
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null
+
+const differs = (so: Unified, path: string, model: unknown, trace: unknown): Unified => ({
+  ...so,
+  problems: [...so.problems, `${path} is ${JSON.stringify(trace)}, the model has ${JSON.stringify(model)}`],
+})
+
+/** The number of fields if the two are equal under the names matched so far, else NaN. It builds no paths or messages. */
+const equalFields = (names: Names, model: unknown, trace: unknown): number => {
+  if (!isObject(model) || !isObject(trace))
+    return (isName(model) ? names.traceOf.get(model) : model) === trace ? 1 : NaN
+  if (Array.isArray(model) !== Array.isArray(trace)) return NaN
+  const keys = Object.keys(model)
+  let count = keys.length === Object.keys(trace).length ? 0 : NaN
+  for (const key of keys) count += key in trace ? equalFields(names, model[key], trace[key]) : NaN
+  return count
+}
+
+/** Compares `trace` with `model`; `so` holds what earlier comparisons found. */
+export const unify = (so: Unified, path: string, model: unknown, trace: unknown): Unified => {
+  const equalCount = isObject(model) ? equalFields(so.names, model, trace) : NaN
+  if (equalCount >= 0) return { ...so, fieldCount: so.fieldCount + equalCount }
+  if (isName(model) && isName(trace)) {
+    const names = matchNames(so.names, model, trace)
+    const counted = { ...so, fieldCount: so.fieldCount + 1 }
+    return names === null ? differs(counted, path, model, trace) : { ...counted, names }
+  }
+  if (!isObject(model) || !isObject(trace)) {
+    const counted = { ...so, fieldCount: so.fieldCount + 1 }
+    return model === trace ? counted : differs(counted, path, model, trace)
+  }
+  const keys = [...new Set([...Object.keys(model), ...Object.keys(trace)])]
+  if (Array.isArray(model) !== Array.isArray(trace)) return differs(so, path, model, trace)
+  return keys.reduce((seen, key) => unify(seen, `${path}.${key}`, model[key], trace[key]), so)
+}

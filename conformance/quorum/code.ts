@@ -1,0 +1,236 @@
+/**
+ * One whole monitor for the walk of spec/MonQuorum.tla: the production `step` with all services, and the shell around it.
+ *
+ * The clocks stand still, except while a monitor waits for readers. Pings, clock checks and the timers outside TIMERS are dropped.
+ * Each value gets one more operation, which carries its number in the specification.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { invariant, known } from '../../src/base/assert.ts'
+import { rankOfAddrs } from '../../src/map/mon-map/rank.ts'
+import { encodeMessage, decodeMessage, type Message } from '../../src/message/message.ts'
+import type { RawMessage } from '../../src/message/raw.ts'
+import type { MonitorEffect } from '../../src/monitor/effect.ts'
+import type { TimerName } from '../../src/monitor/event.ts'
+import { LEASE_MS_MAX } from '../../src/monitor/lease/rule.ts'
+import type { MonitorState } from '../../src/monitor/state.ts'
+import { step } from '../../src/monitor/step.ts'
+import type { Happening } from '../../src/node/event-queue.ts'
+import { PAXOS_PREFIX } from '../../src/paxos/state.ts'
+import { eraseRange, erase, put, putU64, transactionOf } from '../../src/store/transaction.ts'
+import type { StoreView } from '../../src/store/view.ts'
+import { monitorOf } from '../../tools/harness/simulated/simulated-mon.ts'
+import { monPeer } from '../../tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
+import { stampAt } from '../../tools/harness/simulated/stamp.ts'
+import { nameOp, namesIn, proposedValue } from '../paxos/value.ts'
+
+const CEPHS_RULE = { monclave_strict_lease: 'false' }
+const STAMP = stampAt(Date.UTC(2027, 0))
+/** Longer than any wait for a strict lease. */
+const READERS_MS = 1.1 * LEASE_MS_MAX
+const MODELLED: ReadonlySet<Message['_tag']> = new Set(['MMonProbe', 'MMonElection', 'MMonPaxos'])
+const TIMERS: ReadonlySet<TimerName> = new Set([
+  'probe',
+  'election',
+  'propose',
+  'collect',
+  'accept',
+  'leaseAck',
+  'leaseRenew',
+  'lease',
+  'readers',
+] as const)
+
+export interface Sent {
+  readonly _tag: 'Sent'
+  readonly to: number
+  readonly raw: RawMessage
+  readonly message: Message
+}
+
+export type Write = Extract<MonitorEffect, { _tag: 'Write' }>
+
+export interface Monitor {
+  readonly rank: number
+  readonly size: number
+  readonly isStrict: boolean
+  readonly awakeMs: number
+  /** Undefined while it is down. */
+  readonly state: MonitorState | undefined
+  readonly disk: StoreView
+  /** Unfinished writes, and messages that wait for a durable one. */
+  readonly outbox: readonly (Sent | Write)[]
+  readonly timers: ReadonlySet<TimerName>
+}
+
+/** A monitor after an event, and the messages that have left it. */
+export type Outcome = readonly [Monitor, readonly Sent[]]
+
+/** The store of a cluster that has its first maps, with the history of the specification: one value, no election. */
+export const createdStore = (size: number): StoreView => {
+  const quorum = new SimulatedQuorum({ size, seed: 1, options: CEPHS_RULE })
+  quorum.startAll()
+  quorum.until(
+    () => quorum.leader()?.state.areServicesActive === true && quorum.isQuorum(...quorum.mons.keys()),
+  )
+  return quorum
+    .mon(0)
+    .state.store.apply(
+      transactionOf([
+        erase('monitor', 'election_epoch'),
+        erase('monitor', 'connectivity_scores'),
+        eraseRange(PAXOS_PREFIX, '', '~'),
+        put(PAXOS_PREFIX, '1', proposedValue(1, undefined)),
+        putU64(PAXOS_PREFIX, 'first_committed', 1n),
+        putU64(PAXOS_PREFIX, 'last_committed', 1n),
+      ]),
+    )
+}
+
+export const downMonitor = (
+  { rank, size, isStrict }: Pick<Monitor, 'rank' | 'size' | 'isStrict'>,
+  disk: StoreView,
+): Monitor => ({
+  rank,
+  size,
+  isStrict,
+  awakeMs: STAMP.awakeMs,
+  state: undefined,
+  disk,
+  outbox: [],
+  timers: new Set(),
+})
+
+const connectionTo = (rank: number): number => rank + 1
+
+const sentOf = (to: number, message: Message): readonly Sent[] => {
+  if (!MODELLED.has(message._tag)) return []
+  const raw = encodeMessage(message, { tid: 0n })
+  const decoded = decodeMessage(raw)
+  invariant(E.isRight(decoded), `${message._tag} cannot be decoded`)
+  return [{ _tag: 'Sent', to, raw, message: decoded.right }]
+}
+
+const itemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outbox'] => {
+  invariant(effect._tag !== 'Exit', 'a monitor has ended')
+  if (effect._tag === 'Send') return sentOf(effect.connection - connectionTo(0), effect.message)
+  if (effect._tag === 'SendToMon') {
+    invariant(
+      effect.overtakes !== true || !MODELLED.has(effect.message._tag),
+      'a message overtakes the writes',
+    )
+    return sentOf(rankOfAddrs(monmap, effect.addrs), effect.message)
+  }
+  return effect._tag === 'Write' ? [effect] : []
+}
+
+/** Gives its number to the value that a new leader is going to propose. */
+const named = (state: MonitorState): MonitorState =>
+  state.extraOps.length === 0 || namesIn(state.extraOps).length > 0
+    ? state
+    : { ...state, extraOps: [...state.extraOps, nameOp(10 * state.quorum.epoch + state.rank)] }
+
+const after = (monitor: Monitor, happening: Happening): Monitor => {
+  const [state, effects] = step(known(monitor.state, 'a running monitor'), {
+    ...happening,
+    ...STAMP,
+    awakeMs: monitor.awakeMs,
+  })
+  const timers = new Set(monitor.timers)
+  if (happening._tag === 'TimerFired') timers.delete(happening.timer)
+  for (const effect of effects)
+    if (effect._tag === 'StopTimer') timers.delete(effect.timer)
+    else if (effect._tag === 'StartTimer' && TIMERS.has(effect.timer)) timers.add(effect.timer)
+  const outbox = [...monitor.outbox, ...effects.flatMap((effect) => itemsOf(state, effect))]
+  return { ...monitor, state: named(state), outbox, timers }
+}
+
+export const isWrite = (item: Sent | Write): item is Write => item._tag === 'Write'
+const isDurable = (item: Sent | Write): boolean => isWrite(item) && item.durable
+
+/** Messages before the first durable write leave. */
+const released = (monitor: Monitor): Outcome => {
+  const { outbox } = monitor
+  const gate = outbox.some(isDurable) ? outbox.findIndex(isDurable) : outbox.length
+  const ahead = outbox.slice(0, gate)
+  const leaving = ahead.flatMap((item) => (isWrite(item) ? [] : [item]))
+  return [{ ...monitor, outbox: [...ahead.filter(isWrite), ...outbox.slice(gate)] }, leaving]
+}
+
+const outcomes = new WeakMap<Monitor, Map<unknown, Outcome>>()
+
+/** Most states of the cluster share their monitors with others, and `step` is a pure function. */
+const once = (monitor: Monitor, event: unknown, act: () => Monitor): Outcome => {
+  const own = outcomes.get(monitor) ?? new Map<unknown, Outcome>()
+  const outcome = own.get(event) ?? released(act())
+  outcomes.set(monitor, own.set(event, outcome))
+  return outcome
+}
+
+export const starts = (monitor: Monitor): Outcome =>
+  once(monitor, 'start', () => {
+    const { rank, size, disk } = monitor
+    const state = monitorOf(String.fromCharCode(97 + rank), rank, disk, {
+      options: monitor.isStrict ? {} : CEPHS_RULE,
+      startedMs: STAMP.now,
+    })
+    const peers = Array.from({ length: size }, (_, peer) => peer).filter((peer) => peer !== rank)
+    return peers.reduce(
+      (next, peer) =>
+        after(next, { _tag: 'ConnectionReady', connection: connectionTo(peer), peer: monPeer(peer) }),
+      after({ ...monitor, state }, { _tag: 'Started' }),
+    )
+  })
+
+export const receives = (monitor: Monitor, from: number, sent: Sent): Outcome =>
+  once(monitor, sent, () =>
+    after(monitor, {
+      _tag: 'MessageReceived',
+      connection: connectionTo(from),
+      raw: sent.raw,
+      message: sent.message,
+    }),
+  )
+
+export const fires = (monitor: Monitor, timer: TimerName): Outcome =>
+  once(monitor, timer, () => {
+    const awakeMs = monitor.awakeMs + (timer === 'readers' ? READERS_MS : 0)
+    return after({ ...monitor, awakeMs }, { _tag: 'TimerFired', timer })
+  })
+
+/** A service has something to propose. */
+export const proposes = (monitor: Monitor, name: number): Outcome =>
+  once(monitor, name, () => {
+    const state = { ...known(monitor.state, 'a leader'), extraOps: [nameOp(name)], mustPropose: true }
+    return after({ ...monitor, state }, { _tag: 'TimerFired', timer: 'wake' })
+  })
+
+const written = (monitor: Monitor, count: number): Monitor =>
+  monitor.outbox
+    .slice(0, count)
+    .filter(isWrite)
+    .reduce<Monitor>(
+      (next, { write, transaction }) =>
+        after({ ...next, disk: next.disk.apply(transaction) }, { _tag: 'WriteDone', write }),
+      { ...monitor, outbox: monitor.outbox.slice(count) },
+    )
+
+/** The oldest durable write is done, and all before it; undefined when there is none. */
+export const syncs = (monitor: Monitor): Outcome | undefined =>
+  monitor.outbox.some(isDurable)
+    ? once(monitor, 'sync', () => written(monitor, monitor.outbox.findIndex(isDurable) + 1))
+    : undefined
+
+/** All writes are done. */
+export const flushes = (monitor: Monitor): Monitor => written(monitor, monitor.outbox.length)
+
+/** The monitor after a power failure, for each number of its unfinished writes that have reached the disk. */
+export const crashes = (monitor: Monitor): readonly Outcome[] => {
+  const { disk, outbox } = monitor
+  const writes = outbox.filter(isWrite)
+  const diskWith = (kept: number): StoreView =>
+    writes.slice(0, kept).reduce((view, { transaction }) => view.apply(transaction), disk)
+  return Array.from({ length: writes.length + 1 }, (_, kept) =>
+    once(monitor, `crash ${kept}`, () => downMonitor(monitor, diskWith(kept))),
+  )
+}

@@ -1,0 +1,88 @@
+/**
+ * Compares the graph of whole monitors with the model checker's, for models of spec/MonQuorum.tla:
+ *
+ *   npx tsx conformance/quorum/graph.ts [MODEL …]
+ *
+ * The tests do this for the small ones. Without a name it takes `MonQuorum`, which needs some minutes, and 1 GB in the temporary folder.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { readManifest } from '../../spec/manifest.ts'
+import { asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'
+import { known } from '../../src/base/assert.ts'
+import { edgeCountOf, enumerate, type GraphDifference, graphDifference } from '../graph/graph.ts'
+import { quorumSpecText, quorumText } from './text.ts'
+import { initialQuorumWorld, type QuorumBounds, quorumSuccessors } from './world.ts'
+import { specGraph } from '../graph/spec-graph.ts'
+
+const SMALL_STATES_MAX = 20_000
+
+/** The specification is on the left. */
+interface Comparison extends GraphDifference {
+  /** Of the code's graph. */
+  readonly counts: readonly [states: number, edges: number]
+}
+
+export const quorumBounds = (constants: Readonly<Record<string, string>>): QuorumBounds => {
+  const value = (name: string): TlaValue => parseValue(known(constants[name], `the constant ${name}`))
+  return {
+    size: asInt(value('Size')),
+    isStrict: constants['Strict'] === 'TRUE',
+    isolated: asItems(parseValue(constants['Isolated'] ?? '{}')).map(asInt),
+    maxEpoch: asInt(value('MaxEpoch')),
+    script: asItems(value('Script')).map(asString),
+    maxTroubles: asInt(value('MaxTroubles')),
+  }
+}
+
+/** Errors: a text when the manifest has no such model, or when the model checker fails. */
+export const compareQuorum = async (
+  name: string,
+  say: (text: string) => void = () => undefined,
+): Promise<E.Either<string, Comparison>> => {
+  const manifest = await readManifest()
+  if (E.isLeft(manifest)) return manifest
+  const models = manifest.right.filter(
+    ({ module, distinct }) => module === 'MCMonQuorum.tla' && distinct !== undefined,
+  )
+  const model = models.find((candidate) => candidate.name === name)
+  if (model === undefined)
+    return E.left(`${name} cannot be compared; choose from ${models.map((one) => one.name).join(', ')}`)
+  const { constants = {}, distinct = 0 } = model
+  say(`${name}: the model checker searches`)
+  const ofSpec = await specGraph({
+    module: 'MCMonQuorum',
+    constants,
+    textOf: quorumSpecText,
+    textFiles: ['quorum/text.ts', 'election/text.ts', 'paxos/text.ts'],
+    isSmall: distinct <= SMALL_STATES_MAX,
+  })
+  if (E.isLeft(ofSpec)) return ofSpec
+  say(`the model checker: ${ofSpec.right.size} states, ${edgeCountOf(ofSpec.right)} edges`)
+  const bounds = quorumBounds(constants)
+  const ofCode = enumerate(
+    initialQuorumWorld(bounds),
+    quorumText,
+    (world) => quorumSuccessors(world, bounds),
+    2 * ofSpec.right.size,
+  )
+  say(`the code:          ${ofCode.size} states, ${edgeCountOf(ofCode)} edges`)
+  return E.right({ ...graphDifference(ofSpec.right, ofCode, 1), counts: [ofCode.size, edgeCountOf(ofCode)] })
+}
+
+const isEqual = async (name: string): Promise<boolean> => {
+  let minutes = 0
+  const progress = setInterval(() => console.log(`${name}: ${++minutes} min`), 60_000)
+  const compared = await compareQuorum(name, console.log).finally(() => clearInterval(progress))
+  const problems = E.isLeft(compared)
+    ? [compared.left]
+    : [
+        ...compared.right.onlyInLeft.map((text) => `only in the specification:\n${text}`),
+        ...compared.right.onlyInRight.map((text) => `only in the code:\n${text}`),
+      ]
+  console.log(problems.length === 0 ? 'the graphs are equal' : problems.join('\n'))
+  return problems.length === 0
+}
+
+if (process.argv[1] === import.meta.filename)
+  for (const name of process.argv.length > 2 ? process.argv.slice(2) : ['MonQuorum'])
+    if (!(await isEqual(name))) process.exitCode = 1

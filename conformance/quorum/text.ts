@@ -1,0 +1,235 @@
+/**
+ * A state of spec/MonQuorum.tla as a canonical text, from TLC and from the production code.
+ *
+ * Shape:  one line per monitor `phase outside timers / election / Paxos / lease / disk | outbox`, with the texts of election-text.ts and
+ *         paxos-text.ts; then the queues that are not empty, the troubles and the committed values.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../src/base/assert.ts'
+import { decodeFrom } from '../../src/codec/reader.ts'
+import { decodeLeaseNote, type LeaseNote } from '../../src/codec/type/lease-note.ts'
+import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
+import { NO_LEASES } from '../../src/monitor/lease/state.ts'
+import { ELECTION_OP } from '../../src/message/mon-election.ts'
+import { PROBE_OP } from '../../src/message/mon-probe.ts'
+import { isPaxosMessage, type PaxosMessage } from '../../src/paxos/message.ts'
+import { DOWN_ELECTION } from '../../src/election/machine.ts'
+import { loadPaxos } from '../../src/paxos/state.ts'
+import { u64Of } from '../../src/store/key.ts'
+import {
+  asBool,
+  asInt,
+  asItems,
+  asRecord,
+  asString,
+  byRank,
+  type TlaState,
+  type TlaValue,
+} from '../../spec/tla-value.ts'
+import { ourElectionText, specElectionText } from '../election/text.ts'
+import { ourTexts, specTexts } from '../paxos/text.ts'
+import { isWrite, type Monitor, type Sent, type Write } from './code.ts'
+import type { QuorumWorld } from './world.ts'
+
+const set = (items: Iterable<number | string>): string => `{${[...items].sort().join()}}`
+
+/** The specification's `lease` and `noted`, without the history variables. */
+interface LeaseParts {
+  readonly strict: boolean
+  readonly ackedBy: Iterable<number>
+  readonly held: number
+  readonly written: number
+  readonly told: boolean
+  readonly owed: boolean
+  readonly readers: readonly number[]
+  readonly caution: boolean
+  readonly noted: number
+}
+
+const leaseText = (l: LeaseParts): string =>
+  l.noted === 0
+    ? '-'
+    : [
+        `acked ${set(l.ackedBy)} readers ${set(l.readers)} held ${l.held} ${l.written} noted ${l.noted}`,
+        ...(['strict', 'told', 'owed', 'caution'] as const).filter((flag) => l[flag]),
+      ].join(' ')
+
+interface Parts {
+  readonly phase: string
+  readonly outside: readonly number[]
+  readonly owes: boolean
+  readonly timers: Iterable<string>
+  readonly election: string
+  readonly paxos: string
+  readonly lease: LeaseParts
+  readonly disk: string
+  readonly outbox: readonly string[]
+}
+
+const monitorText = ({ phase, outside, owes, timers, election, paxos, lease, disk, outbox }: Parts): string =>
+  `${phase}${owes ? ' owes' : ''} ${set(outside)} ${set(timers)} / ${election} / ${paxos} / ${leaseText(lease)} / ${disk} | ${outbox.join('; ')}`
+
+const worldText = (
+  monitors: readonly string[],
+  net: readonly (readonly (readonly string[])[])[],
+  troubles: number,
+  chosen: readonly number[],
+): string =>
+  [
+    ...monitors,
+    ...net.flatMap((queues, from) => queues.flat().map((text) => `${from}${text}`)),
+    `${troubles} ${chosen.join()}`,
+  ].join('\n')
+
+const remembered = <Key extends object>(textOf: (key: Key) => string): ((key: Key) => string) => {
+  const texts = new WeakMap<Key, string>()
+  return (key) => {
+    const text = texts.get(key) ?? textOf(key)
+    texts.set(key, text)
+    return text
+  }
+}
+
+const ELECTION_KINDS = new Map<number, string>([
+  [ELECTION_OP.PROPOSE, 'propose'],
+  [ELECTION_OP.ACK, 'ack'],
+  [ELECTION_OP.VICTORY, 'victory'],
+])
+
+const noteIn = (bytes: Buffer): LeaseNote | undefined =>
+  E.getOrElseW(() => undefined)(decodeFrom(decodeLeaseNote, bytes))
+const cautionIn = (bytes: Buffer): string => ((noteIn(bytes)?.cautionMs ?? 0) > 0 ? ' caution' : '')
+
+const ourPaxos = (m: PaxosMessage): string => {
+  if ((noteIn(m.latestValue)?.number ?? 0) > 0)
+    return `${m.op === PAXOS_OP.LEASE ? 'lease' : 'leaseAck'} ${m.epoch}${cautionIn(m.latestValue)}`
+  const isPacked = (m.op === PAXOS_OP.COMMIT || m.op === PAXOS_OP.ACCEPT) && m.leaseTimestamp.sec > 0
+  return `${ourTexts.message(m)}${isPacked ? ' packed' : ''}`
+}
+
+const ourSent = remembered(({ to, message: m }: Sent): string => {
+  if (m._tag === 'MMonProbe')
+    return m.op === PROBE_OP.PROBE ? `>${to} probe` : `>${to} reply ${set(m.quorum)}`
+  if (m._tag === 'MMonElection')
+    return `>${to} ${ELECTION_KINDS.get(m.op) ?? m.op} ${m.epoch} ${set(m.quorum)}${m.op === ELECTION_OP.ACK ? cautionIn(m.sharing) : ''}`
+  return `>${to} ${m._tag === 'MMonPaxos' && isPaxosMessage(m) ? ourPaxos(m) : m._tag}`
+})
+
+/** A write of a service that only this monitor needs, and that nothing waits for, is not in the specification. */
+const ourWrite = ({ state }: Monitor, { write, transaction: { ops }, durable }: Write): readonly string[] => {
+  const epoch = ops.find(({ prefix, key }) => prefix === 'monitor' && key === 'election_epoch')
+  const then = state?.writes.find((pending) => pending.write === write)?.then
+  if (epoch?.type === 'put') return [`write ${u64Of(epoch.value)}`]
+  const rule = ops.find(({ key }) => key === 'strict_lease_epoch')
+  if (rule?.type === 'put' && durable) return [`rule ${u64Of(rule.value)}`]
+  if (!ops.some(({ prefix }) => prefix === 'paxos')) return durable ? ['another durable write'] : []
+  return [ourTexts.write(ops, then?.machine === 'paxos' ? then.event.epoch : 0)]
+}
+
+const ourLease = ({ state, rank, disk, awakeMs }: Monitor): LeaseParts => {
+  const lease = state?.lease ?? NO_LEASES
+  const mayRead = (name: string): boolean =>
+    Math.max(lease.readers.get(name) ?? 0, lease.unknownReadersUntilMs) > awakeMs
+  return {
+    strict: lease.rule === 'strict',
+    ackedBy: lease.ackedBy.keys(),
+    held: lease.held.accepts.length,
+    written: lease.held.written?.epoch ?? 0,
+    told: lease.toldFeatures !== undefined,
+    owed: lease.owedAck !== undefined,
+    readers:
+      state?.monmap.ranks.flatMap((name, other) => (other !== rank && mayRead(name) ? [other] : [])) ?? [],
+    caution: lease.cautionUntilMs > awakeMs,
+    noted: Number(disk.u64('monitor', 'strict_lease_epoch')),
+  }
+}
+
+const ourMonitor = remembered((monitor: Monitor): string => {
+  const { state, disk, size, timers, outbox } = monitor
+  const onDisk = loadPaxos(disk)
+  const paxos = state?.paxos ?? onDisk
+  return monitorText({
+    phase: state?.phase ?? 'down',
+    outside: [...(state?.outsideQuorum ?? [])].map((name) =>
+      known(state, 'a state').monmap.ranks.indexOf(name),
+    ),
+    owes: state !== undefined && state.extraOps.length > 0,
+    // That timer shows as the action ReadersExpire.
+    timers: [...timers].filter((timer) => timer !== 'readers'),
+    lease: ourLease(monitor),
+    election: ourElectionText(
+      state?.election ?? DOWN_ELECTION,
+      Number(disk.u64('monitor', 'election_epoch')),
+    ),
+    paxos: ourTexts.monitor(paxos, state?.store ?? disk, size, paxos.leaseExpireMs > 0),
+    disk: ourTexts.store(onDisk.stored, disk),
+    outbox: outbox.flatMap((item) => (isWrite(item) ? ourWrite(monitor, item) : [ourSent(item)])),
+  })
+})
+
+export const quorumText = ({ mon, net, troubles, chosen }: QuorumWorld): string =>
+  worldText(
+    mon.map(ourMonitor),
+    net.map((queues) => queues.map((queue) => queue.map(ourSent))),
+    troubles,
+    chosen,
+  )
+
+const ints = (value: TlaValue | undefined): readonly number[] => asItems(value).map(asInt)
+
+const specItem = (value: TlaValue): string => {
+  const field = asRecord(value)
+  const kind = asString(field.get('kind'))
+  if (kind === 'packed') return `${specTexts.item(value)} packed`
+  if (kind === 'write' || kind === 'rule') return `${kind} ${asInt(field.get('epoch'))}`
+  if (kind === 'message' || !field.has('to')) return specTexts.item(value)
+  const epoch = field.has('epoch') ? [asInt(field.get('epoch'))] : []
+  const quorum = field.has('quorum') ? [set(ints(field.get('quorum')))] : []
+  return [
+    `>${asInt(field.get('to'))}`,
+    kind,
+    ...epoch,
+    ...quorum,
+    ...(field.has('caution') ? ['caution'] : []),
+  ].join(' ')
+}
+
+const specLease = (state: TlaState, rank: number): LeaseParts => {
+  const field = asRecord(byRank(state.get('lease'))[rank])
+  return {
+    strict: asBool(field.get('strict')),
+    ackedBy: ints(field.get('ackedBy')),
+    held: asItems(field.get('held')).length,
+    written: asInt(field.get('written')),
+    told: asBool(field.get('told')),
+    owed: asItems(field.get('owed')).length > 0,
+    readers: ints(field.get('readers')),
+    caution: asBool(field.get('caution')),
+    noted: asInt(byRank(state.get('noted'))[rank]),
+  }
+}
+
+export const quorumSpecText = (state: TlaState): string => {
+  const [elections, terms, epochs, disks, boxes] = ['election', 'paxos', 'stored', 'disk', 'outbox'].map(
+    (name) => byRank(state.get(name)),
+  )
+  const monitors = byRank(state.get('node'))
+    .map(asRecord)
+    .map((node, rank) =>
+      monitorText({
+        phase: asString(node.get('phase')),
+        outside: ints(node.get('outside')),
+        owes: asBool(node.get('owes')),
+        timers: asItems(node.get('timers')).map(asString),
+        election: specElectionText(elections?.[rank], asInt(epochs?.[rank])),
+        paxos: specTexts.monitor(terms?.[rank]),
+        lease: specLease(state, rank),
+        disk: specTexts.store(disks?.[rank]),
+        outbox: asItems(boxes?.[rank]).map(specItem),
+      }),
+    )
+  const net = byRank(state.get('net')).map((queues) =>
+    byRank(queues).map((queue) => asItems(queue).map(specItem)),
+  )
+  return worldText(monitors, net, asInt(state.get('troubles')), ints(state.get('chosen')))
+}

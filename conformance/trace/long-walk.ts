@@ -1,0 +1,110 @@
+/**
+ * Walks traces of any length with a fixed amount of memory: the walk gets a window of each monitor's lines at a time.
+ *
+ * A window ends in a line that stops the walk. Otherwise the walk would take the end of a window for the end of a trace,
+ * and assume losses to get on with the other monitors.
+ */
+import type { TraceLine } from '../../src/trace/line.ts'
+import { walk, type Adapter, type Answer, type WalkReport } from './walk.ts'
+
+/** A monitor's lines, in portions of any size. */
+export type Portions = AsyncIterable<readonly TraceLine[]>
+
+/** The counts are those of the whole walk; `explanation` and `rejected` are those of the last window. */
+export type LongReport = Pick<WalkReport, 'verdict' | 'explanation' | 'rejected' | 'lineCount' | 'fieldCount'>
+
+/** Lines of one monitor that a window has at least, unless its trace ends. */
+const WINDOW_LINES = 500
+
+const PAUSE: TraceLine = {
+  node: '',
+  n: 0,
+  machine: 'paxos',
+  action: '',
+  args: {},
+  before: {},
+  after: {},
+  out: [],
+}
+
+/** An adapter whose one world is all candidates of another, so that a walk can begin with several. */
+const resumed = <World>(
+  adapter: Adapter<World>,
+  initial: readonly World[],
+  onTaken: (candidates: readonly World[]) => void,
+  onPause: () => void,
+): Adapter<readonly World[]> => ({
+  machine: adapter.machine,
+  initial,
+  textOf: (worlds) => worlds.slice(0, 1).map(adapter.textOf).join(),
+  successors: (worlds, line) => worlds.slice(0, 1).flatMap((world) => adapter.successors(world, line)),
+  onEdge: (_before, _line, after) => onTaken(after),
+  accept: (worlds, line, hidden): Answer<readonly World[]> => {
+    if (line === PAUSE) {
+      onPause()
+      return { _tag: 'OutOfModel', reason: 'the window ends' }
+    }
+    const found: World[] = []
+    let fieldCount = 0
+    let reason = 'no candidate'
+    for (const world of worlds) {
+      const answer = adapter.accept(world, line, hidden)
+      if (answer._tag === 'OutOfModel') return answer
+      if (answer._tag === 'Rejects') reason = answer.reason
+      else {
+        found.push(...answer.worlds)
+        fieldCount = answer.fieldCount
+      }
+    }
+    if (found.length === 0) return { _tag: 'Rejects', reason }
+    const distinct =
+      found.length === 1 ? found : new Map(found.map((one) => [adapter.textOf(one), one])).values()
+    return { _tag: 'Fits', worlds: [[...distinct]], fieldCount }
+  },
+})
+
+/** As `walk`. `onProgress` gets the number of lines that were taken so far. Rejects when reading a portion does. */
+export const longWalk = async <World>(
+  adapter: Adapter<World>,
+  perNode: readonly Portions[],
+  onProgress: (takenCount: number) => void = () => undefined,
+): Promise<LongReport> => {
+  const windows = perNode.map((portions) => ({
+    source: portions[Symbol.asyncIterator](),
+    lines: [] as readonly TraceLine[],
+    isWhole: false,
+  }))
+  let candidates: readonly World[] = [adapter.initial]
+  let [takenCount, lineCount, fieldCount] = [0, 0, 0]
+  try {
+    for (;;) {
+      for (const window of windows)
+        while (!window.isWhole && window.lines.length < WINDOW_LINES) {
+          const next = await window.source.next()
+          if (next.done === true) window.isWhole = true
+          else window.lines = window.lines.concat(next.value)
+        }
+      const seen = { isPaused: false }
+      const report = walk(
+        resumed(
+          adapter,
+          candidates,
+          (after) => (candidates = after),
+          () => (seen.isPaused = true),
+        ),
+        windows.map(({ lines, isWhole }) => (isWhole ? lines : [...lines, PAUSE])),
+      )
+      lineCount += report.lineCount
+      fieldCount += report.fieldCount
+      if (!seen.isPaused) return { ...report, lineCount, fieldCount }
+      const taken = new Set(report.taken)
+      for (const window of windows) window.lines = window.lines.filter((line) => !taken.has(line))
+      // The walk prefers the first monitor. None may fall behind, because a model forgets old values.
+      windows.push(...windows.splice(0, 1))
+      takenCount += taken.size
+      onProgress(takenCount)
+    }
+  } finally {
+    for (const { source } of windows) await source.return?.()
+  }
+}

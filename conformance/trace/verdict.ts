@@ -1,0 +1,65 @@
+/**
+ * Writes verdicts as `monclave report` reads them, and runs it to make a page of a trace with its verdict.
+ */
+import { execFile } from 'node:child_process'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
+import { promisify } from 'node:util'
+import { TRACE_SUFFIX } from '../../src/cli/read-trace.ts'
+import { VERDICT_FILE, type Check, type Verdict } from '../../src/report/verdict.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+import type { WalkReport } from './walk.ts'
+
+/** The traces of one run, and what was found about them. */
+export interface CheckedTrace {
+  readonly title: string
+  readonly names: readonly string[]
+  readonly perNode: readonly (readonly TraceLine[])[]
+  readonly checks: readonly Check[]
+}
+
+const MONCLAVE = join(import.meta.dirname, '../../bin/monclave')
+
+/** The result of walking a machine's lines; `perNode` are all lines, as in the files. */
+export const checkOf = (
+  machine: Check['machine'],
+  report: WalkReport,
+  perNode: CheckedTrace['perNode'],
+): Check => ({
+  machine,
+  verdict: report.verdict,
+  takenCount: report.lineCount,
+  fieldCount: report.fieldCount,
+  rejected: report.rejected().map(({ line, reason, successors }) => {
+    // The walk may have used a copy of the line with changed states, but with the same `out` object.
+    const places = perNode.map((lines) => lines.findIndex(({ out }) => out === line.out))
+    return { node: line.node, line: Math.max(...places), reason, successors }
+  }),
+})
+
+/** Creates a folder with the traces and their verdict. */
+const writeTraces = async (folder: string, { names, perNode, checks }: CheckedTrace): Promise<void> => {
+  await mkdir(folder, { recursive: true })
+  for (const [at, name] of names.entries()) {
+    const lines = (perNode[at] ?? []).map((line) => `${JSON.stringify(line)}\n`)
+    await writeFile(join(folder, `${name}${TRACE_SUFFIX}`), lines.join(''))
+  }
+  const lines = Object.fromEntries(names.map((name, at) => [name, perNode[at]?.length ?? 0]))
+  const verdict: Verdict = { lines, checks }
+  await writeFile(join(folder, VERDICT_FILE), JSON.stringify(verdict))
+}
+
+/** Makes the page of a trace with its verdict. Throws when `monclave report` fails. */
+export const leavePage = async (trace: CheckedTrace, page: string): Promise<void> => {
+  const folder = await mkdtemp(join(tmpdir(), 'monclave-report-'))
+  try {
+    // The page's title is the folder's name.
+    const named = join(folder, trace.title.replaceAll(/[^\w.-]+/g, ' ').trim())
+    await writeTraces(named, trace)
+    await mkdir(dirname(resolve(page)), { recursive: true })
+    await promisify(execFile)(process.execPath, [MONCLAVE, 'report', named, '--out', page])
+  } finally {
+    await rm(folder, { recursive: true, force: true })
+  }
+}

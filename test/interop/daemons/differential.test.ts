@@ -1,0 +1,53 @@
+/** Our monitor beside each installed release of Ceph's: cases that random commands rarely reach, and a seed. */
+import assert from 'node:assert/strict'
+import { SINCE } from '../../../src/map/release-rule.ts'
+import { OSD_STEPS, STRETCH_STEPS } from '../../../tools/differential/generate.ts'
+import { DIFFERENCES, REFUSALS } from '../../../tools/differential/intended.ts'
+import { rareSteps } from '../../../tools/differential/rare.ts'
+import { type Finding, runSeed, runSteps } from '../../../tools/differential/sequence.ts'
+import type { Step } from '../../../tools/differential/step.ts'
+import { NOTES } from '../../../tools/docs/divergence-page.ts'
+import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
+import { firstPort } from '../ports.ts'
+
+const port = firstPort(import.meta.filename)
+const SEED_STEPS = 600
+
+const texts = (findings: readonly Finding[]): readonly string[] =>
+  findings.map(({ kind, detail, steps }) => `${kind}: ${detail} ${JSON.stringify(steps.at(-1))}`)
+
+describe('the differential tester', () => {
+  it('excuses only differences that have a note in docs/divergence.md', () => {
+    const unlisted = [...REFUSALS, ...DIFFERENCES].filter(
+      ({ file }) => !NOTES.some((note) => note.file === file),
+    )
+    assert.deepEqual(unlisted, [])
+  })
+})
+
+for (const ceph of cephReleases())
+  describe(`the same commands for ours and a monitor of ${ceph.version}`, () => {
+    const setting = { ceph, port, isStretched: false }
+    const release = Number.parseInt(ceph.version, 10)
+
+    it('give the same results in rare cases', async () => {
+      const steps = [...OSD_STEPS, ...rareSteps(release)]
+      let count = 0
+      assert.deepEqual(texts(await runSteps(setting, steps, () => count++)), [])
+      assert.equal(count, steps.length)
+    })
+
+    it('give the same results for a random sequence', async () => {
+      assert.deepEqual(texts(await runSeed(setting, release, SEED_STEPS)), [])
+    })
+
+    if (release >= SINCE.stretchWeightDelta)
+      it('enable stretch mode for sites of similar weights', async () => {
+        const reweigh = (weight: number): Step => ({ prefix: 'osd crush reweight', name: 'osd.0', weight })
+        const steps = [...OSD_STEPS, reweigh(1.1), ...STRETCH_STEPS, reweigh(1.31)]
+        const findings = await runSteps({ ...setting, isStretched: true }, steps, (_, { code }) =>
+          assert.equal(code, 0),
+        )
+        assert.deepEqual(texts(findings), [])
+      })
+  })

@@ -1,0 +1,33 @@
+/**
+ * Whole monitors and spec/MonQuorum.tla have the same graph of states, in the models of the manifest that are named below.
+ * `make nightly` compares larger ones. Needs Java and the model checker's jar.
+ */
+import assert from 'node:assert/strict'
+import * as E from 'fp-ts/lib/Either.js'
+import { compareQuorum } from '../../../../conformance/quorum/graph.ts'
+import { tla2toolsJar } from '../../../../spec/fetch-tla2tools.ts'
+
+/** The numbers of states and of edges. The manifest may count more states, which differ only in history variables. */
+const MODELS = {
+  'MonQuorum-probes': [203, 355],
+  'MonQuorum-failover': [4043, 10_728],
+  'MonQuorum-any': [4745, 16_442],
+  'MonQuorum-pair': [9978, 19_987],
+  'MonQuorum-strict-deposed': [80, 138],
+  'MonQuorum-strict-restart': [885, 1478],
+  'MonQuorum-strict-pair': [2206, 3976],
+  'MonQuorum-strict-failover': [3145, 7697],
+}
+
+describe('whole monitors and their specification have the same states and steps', function () {
+  this.timeout(600_000)
+
+  before(async function () {
+    if (E.isLeft(await tla2toolsJar())) this.skip()
+  })
+
+  for (const [name, counts] of Object.entries(MODELS))
+    it(`in the model ${name}`, async () => {
+      assert.deepEqual(await compareQuorum(name), E.right({ onlyInLeft: [], onlyInRight: [], counts }))
+    })
+})

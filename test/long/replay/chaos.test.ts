@@ -1,0 +1,19 @@
+/** A few of the runs of `make replay`. */
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { chaosRun } from '../../../tools/replay/chaos.ts'
+
+describe('real processes under random faults', function () {
+  this.timeout(300_000)
+
+  for (const seed of [1, 2])
+    it(`replay to the hashes that they recorded, with seed ${seed}`, async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'recording-'))
+      const { stepCount } = await chaosRun(seed, folder)
+      assert.ok(stepCount > 100, `only ${stepCount} steps`)
+      // Kept after a failure, whose message names it.
+      rmSync(folder, { recursive: true })
+    })
+})

@@ -1,0 +1,16 @@
+/** Needs Java. The tests of the election and of Paxos have left the same graphs in the cache. */
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import * as E from 'fp-ts/lib/Either.js'
+import { chartFiles } from '../../../conformance/generate/chart.ts'
+import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+
+describe('the generated statecharts', function () {
+  this.timeout(600_000)
+
+  it('are what the specifications give', async function () {
+    if (E.isLeft(await tla2toolsJar())) this.skip()
+    for (const [path, text] of await chartFiles())
+      assert.equal(readFileSync(path, 'utf8'), text, `${path} is stale: run make generate`)
+  })
+})

@@ -1,0 +1,57 @@
+/** A run of TLC that is ended and continued finds what an unbroken one finds. Needs Java and the model checker's jar. */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+import manifest from '../../../spec/manifest.json' with { type: 'json' }
+
+describe('a long run of a model', function () {
+  this.timeout(600_000)
+  const folder = mkdtempSync(join(tmpdir(), 'long-run-'))
+
+  before(async function () {
+    if (E.isLeft(await tla2toolsJar())) this.skip()
+  })
+
+  after(() => rmSync(folder, { recursive: true }))
+
+  const sit = (
+    models: string,
+    minutes: number,
+    workers: number,
+  ): readonly [status: number | null, output: string] => {
+    const options = ['--minutes', `${minutes}`, '--workers', `${workers}`, '--folder', folder]
+    const { status, stdout } = spawnSync(process.execPath, [
+      '--import=tsx',
+      'spec/long-run.ts',
+      ...options,
+      ...models.split(' '),
+    ])
+    return [status, stdout.toString()]
+  }
+
+  it('continues from its checkpoint, also with another number of workers, ends with all states, and begins the next model', () => {
+    const model = 'MonElection'
+    const distinct = manifest.models.find(({ name }) => name === model)?.distinct
+    // TLC writes its first checkpoint after three seconds, when it has a fraction of these states.
+    const [, begun] = sit(`${model} MonElection-alone`, 0, 1)
+    assert.match(begun, /ok +MonElection: .*the same command continues\n$/)
+    const [status, output] = sit(`${model} MonElection-alone`, 60, 2)
+    assert.match(output, /^ok +MonElection-alone: complete/m)
+    assert.match(output, /^Recovery completed/m)
+    assert.ok(output.includes(`complete, ${String(distinct)} distinct states`), output)
+    assert.equal(status, 0)
+  })
+
+  it('does not continue behind a violation', () => {
+    const first = sit('MonRecover-mutant-AcceptedDropped', 60, 1)
+    const second = sit('MonRecover-mutant-AcceptedDropped', 60, 1)
+    for (const [status, output] of [first, second]) {
+      assert.match(output, /^FAIL .*NothingLost is violated/m)
+      assert.equal(status, 1)
+    }
+  })
+})

@@ -1,9 +1,0 @@
-import type { Stamp } from '../../src/monitor/event.ts'
-
-/** The stamp of a test's event: the same time on every clock, and no randomness. */
-export const stampAt = (now: number): Stamp => ({
-  now,
-  bootMs: now,
-  awakeMs: now,
-  entropy: Buffer.alloc(32),
-})

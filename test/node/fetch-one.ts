@@ -1,6 +1,0 @@
-/** Prints what `fetchUrl` gives for the URL in the arguments. A process of its own, as Node.js reads certificates at its start. */
-import * as E from 'fp-ts/lib/Either.js'
-import { fetchUrl } from '../../src/node/download.ts'
-
-const fetched = await fetchUrl(process.argv[2] ?? '')
-process.stdout.write(E.isRight(fetched) ? fetched.right : fetched.left)

@@ -1,0 +1,238 @@
+/** The package as its users get it: packed, installed into an empty project, and used as its documentation says. */
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { promisify } from 'node:util'
+import { projectFiles } from '../../tools/harness/project-files.ts'
+
+const run = promisify(execFile)
+
+const TSC = resolve('node_modules/typescript/bin/tsc')
+const IS_CI = !['', 'false', undefined].includes(process.env['CI'])
+/** Limits for the packed package and for the unpacked one, which is mostly source maps. */
+const PACKED_BYTES_MAX = 6e6
+const UNPACKED_BYTES_MAX = 25e6
+const NO_NETWORK = /ENOTFOUND|EAI_AGAIN|ETIMEDOUT|ECONNREFUSED|ENETUNREACH/
+
+/** The examples of a page, in order. */
+const examplesOf = (page: string, language = 'js'): readonly string[] =>
+  [...readFileSync(page, 'utf8').matchAll(/^```(\w+)\n(.*?)^```$/gms)].flatMap(([, found, code]) =>
+    found === language && code !== undefined ? [code] : [],
+  )
+
+/** Of a project that others can reach; nothing connects to it. */
+const ADDRESS = 'https://git.example/ceph/monclave'
+
+const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
+
+/** As npm is run by a user without the checkout: its variables are not those of an npm that runs this test. */
+const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
+const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund']
+
+const emptyProject = (folder: string): string => {
+  mkdirSync(folder)
+  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n')
+  return folder
+}
+
+describe('the package', function () {
+  // The compiler reads all of src/, and npm may have to download packages.
+  this.timeout(900_000)
+  const folder = mkdtempSync(join(tmpdir(), 'package-'))
+  const project = join(folder, 'project')
+  let packed: string
+
+  const inProject = async (program: string, ...args: readonly string[]): Promise<string> =>
+    (await run(program, args, { cwd: project, env })).stdout
+
+  before(async function () {
+    const remote = join(folder, 'remote')
+    await run('git', ['init', '--quiet', remote])
+    await run('git', ['-C', remote, 'remote', 'add', 'origin', `${ADDRESS}.git`])
+    const { stdout } = await run(process.execPath, ['tools/package/pack.mjs'], {
+      env: { ...env, GIT_DIR: join(remote, '.git'), GIT_WORK_TREE: resolve('.') },
+    })
+    packed = /^To use it in another project: npm install (.*)$/m.exec(stdout)?.[1] ?? ''
+    emptyProject(project)
+    const refused = await inProject('npm', ...INSTALL, packed).then(
+      () => '',
+      (error: unknown) => String(error),
+    )
+    if (!IS_CI && NO_NETWORK.test(refused)) {
+      console.log(`      npm cannot be reached: ${refused}`)
+      this.skip()
+    }
+    assert.equal(refused, '')
+  })
+
+  after(() => {
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  it('is the same when npm installs it from git', async () => {
+    const [copy, other] = [join(folder, 'copy'), emptyProject(join(folder, 'from-git'))]
+    // The files as they are now, committed or not.
+    for (const path of projectFiles()) cpSync(path, join(copy, path))
+    const git = ['-c', 'user.name=test', '-c', 'user.email=test@localhost', '-C', copy]
+    await run('git', ['init', '--quiet', copy])
+    await run('git', [...git, 'add', '--all'])
+    await run('git', [...git, 'commit', '--quiet', '--message', 'test'])
+    await run('npm', [...INSTALL, '--allow-git=root', `git+${pathToFileURL(copy).href}`], { cwd: other, env })
+    const filesOf = (place: string): readonly string[] =>
+      readdirSync(join(place, 'node_modules/monclave'), { recursive: true }).map(String).sort()
+    assert.deepEqual(filesOf(other), filesOf(project))
+    const { stdout } = await run('npx', ['monclave', 'run', '--', 'npx', 'monclave', 'ceph', '-s'], {
+      cwd: other,
+      env,
+    })
+    assert.match(stdout, /mon: 3 daemons, quorum a,b,c/)
+  })
+
+  it('says where the project is', () => {
+    const text = readFileSync(join(project, 'node_modules/monclave/package.json'), 'utf8')
+    const { scripts, repository, homepage, bugs } = JSON.parse(text) as Readonly<Record<string, unknown>>
+    // npm warns of scripts.
+    assert.equal(scripts, undefined)
+    assert.deepEqual(
+      { repository, homepage, bugs },
+      {
+        repository: { type: 'git', url: `git+${ADDRESS}.git` },
+        homepage: `${ADDRESS}#readme`,
+        bugs: { url: `${ADDRESS}/issues` },
+      },
+    )
+  })
+
+  it('has all files to which its README and its pages link, except pictures and source files', () => {
+    const place = join(project, 'node_modules/monclave')
+    const pages = ['README.md', ...readdirSync(join(place, 'docs')).map((name) => `docs/${name}`)]
+    const links = pages
+      .filter((page) => page.endsWith('.md'))
+      .flatMap((page) =>
+        [...readFileSync(join(place, page), 'utf8').matchAll(/\]\(([^)#\s]+)/g)].flatMap(([, path = '']) =>
+          path.includes(':') ? [] : join(dirname(page), path),
+        ),
+      )
+    const dead = links.filter((path) => !existsSync(join(place, path)))
+    assert.ok(links.length > 0)
+    assert.deepEqual(
+      dead.filter((path) => !/^(src|spec)\/|\.png$/.test(path)),
+      [],
+    )
+  })
+
+  it('runs a cluster that the stock ceph reaches', async function () {
+    if ((await run('sh', ['-c', 'command -v ceph || true'])).stdout === '') this.skip()
+    assert.match(
+      await inProject('npx', 'monclave', 'run', '--', 'ceph', '-s'),
+      /mon: 3 daemons, quorum a,b,c/,
+    )
+  })
+
+  it('has the programs monclave and ceph-mon', async () => {
+    assert.match(await inProject('npx', '--no-install', 'monclave', '--help'), /Usage: monclave/)
+    assert.match(await inProject('npx', '--no-install', 'ceph-mon', '--version'), /^ceph version 16/)
+  })
+
+  it('contains only the expected files, and is within the size limits', () => {
+    const names = readdirSync(join(project, 'node_modules/monclave')).sort()
+    assert.deepEqual(names, [
+      '.github',
+      'LICENSE',
+      'NOTICE',
+      'README.md',
+      'SECURITY.md',
+      'bin',
+      'dist',
+      'docs',
+      'package.json',
+      'test',
+    ])
+    const unpacked = readdirSync(join(project, 'node_modules/monclave'), { recursive: true }).map(String)
+    // Monitors that have run leave their compiled code there.
+    const sizes = unpacked
+      .filter((path) => !/\.cjs\.\d/.test(path))
+      .map((path) => statSync(join(project, 'node_modules/monclave', path)).size)
+    const [size, unpackedSize] = [statSync(packed).size, sizes.reduce((sum, one) => sum + one, 0)]
+    console.log(`      ${megabytes(size)}, unpacked ${megabytes(unpackedSize)}`)
+    assert.ok(size < PACKED_BYTES_MAX && unpackedSize < UNPACKED_BYTES_MAX)
+  })
+
+  it('depends only on packages with native code; the others are bundled, with their licenses', () => {
+    const installed = readdirSync(join(project, 'node_modules')).filter((name) => !name.startsWith('.'))
+    assert.deepEqual(installed.sort(), ['@koromix', '@node-rs', 'koffi', 'monclave'])
+    assert.match(
+      readFileSync(join(project, 'node_modules/monclave/dist/licenses.txt'), 'utf8'),
+      /^fp-ts \S+ \(MIT\)$/m,
+    )
+  })
+
+  it('has a source map for each of its modules', () => {
+    const names = readdirSync(join(project, 'node_modules/monclave/dist'), { recursive: true }).map(String)
+    const bare = names.filter((name) => name.endsWith('.js') && !names.includes(`${name}.map`))
+    assert.deepEqual(bare, [])
+  })
+
+  for (const [i, code] of examplesOf('docs/library.md').entries())
+    it(`example ${i + 1} of docs/library.md runs as written`, async () => {
+      writeFileSync(join(project, 'example.js'), code)
+      assert.notEqual(await inProject(process.execPath, 'example.js'), undefined)
+    })
+
+  it('runs the workflow of docs/ci.md', async () => {
+    const [workflow = ''] = examplesOf('docs/ci.md', 'yaml')
+    const steps = [...workflow.matchAll(/- run: (.*)$/gm)].map(([, step = '']) => step)
+    assert.match(steps[0] ?? '', /^npm install /)
+    for (const step of steps.slice(1)) await inProject('sh', '-c', step)
+    assert.ok(!existsSync(join(project, 'cluster/monclave.pid')))
+  })
+
+  it('runs the shell commands of docs/ci.md, after which no monitor is left', async () => {
+    const [script = ''] = examplesOf('docs/ci.md', 'sh')
+    const ended = 'while [ -e cluster/monclave.pid ]; do sleep 0.1; done'
+    await inProject('sh', '-e', '-c', `${script}${ended}`)
+    // Its exit code says that there is no quorum.
+    const listed = await inProject('sh', '-c', 'npx monclave status || true')
+    assert.match(listed, /^(mon\.\w .* not running\n){3}$/)
+  })
+
+  it('runs the test of docs/ci.md with pytest and librados', async function () {
+    const python = '/usr/bin/python3'
+    if ((await run('sh', ['-c', `${python} -c 'import rados, pytest' || echo none`])).stdout !== '')
+      this.skip()
+    writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/ci.md', 'python')[0] ?? '')
+    assert.match(await inProject('npx', 'monclave', 'run', '--', python, '-m', 'pytest'), /1 passed/)
+  })
+
+  it('has types with which a TypeScript program compiles', async () => {
+    writeFileSync(
+      join(project, 'typed.ts'),
+      `import { startCluster, type Cluster } from 'monclave'
+import { encodeOsdMap, type OsdMap } from 'monclave/map'
+const cluster: Cluster = await startCluster({ monitors: 1 })
+const names: readonly string[] = (await cluster.command('quorum_status')).quorum_names
+const text: string = await cluster.command('osd pool create', { pool: names.join(), pg_num: 8 })
+for await (const map of cluster.client.subscribe('osdmap')) console.log(text, map.epoch.toFixed(), encodeOsdMap(map))
+export const osdsOf = (map: OsdMap): number => map.osds.length
+// @ts-expect-error: there is no such map
+cluster.client.subscribe('nomap')
+`,
+    )
+    const types = ['--types', 'node', '--typeRoots', resolve('node_modules/@types')]
+    const strict = ['--strict', '--noEmit', '--target', 'es2022', '--module', 'nodenext']
+    await inProject(process.execPath, TSC, ...strict, ...types, 'typed.ts')
+  })
+})

@@ -1,0 +1,60 @@
+/** How CI treats tests that fail only once. */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+
+const SUITES = {
+  // Like a test that ran into its timeout.
+  'once.test.cjs': `it('passes the second time', () => {
+    const { existsSync, writeFileSync } = require('node:fs')
+    const been = __dirname + '/been'
+    if (!existsSync(been)) { writeFileSync(been, ''); throw new Error('too slow') }
+  })`,
+  'never.test.cjs': `it('passes', () => {}); it('fails', () => { throw new Error('broken') })`,
+  'always.test.cjs': `it('passes too', () => {})`,
+}
+
+describe('tests that CI runs twice', function () {
+  this.timeout(60_000)
+  const folder = mkdtempSync(join(tmpdir(), 'twice-'))
+  const at = (name: string): string => join(folder, name)
+  after(() => {
+    rmSync(folder, { recursive: true })
+  })
+
+  const run = (
+    ...suites: readonly (keyof typeof SUITES)[]
+  ): readonly [code: number | null, results: unknown] => {
+    for (const name of suites) writeFileSync(at(name), SUITES[name])
+    const env = {
+      ...process.env,
+      RESULTS_FILE: at('results.json'),
+      PATH: `${resolve('node_modules/.bin')}:${process.env['PATH']}`,
+    }
+    const { status } = spawnSync(process.execPath, ['tools/ci/twice.mjs', ...suites.map(at)], { env })
+    return [status, JSON.parse(readFileSync(at('results.json'), 'utf8'))]
+  }
+
+  it('count as passed when they pass alone, and are listed in the notes', () => {
+    assert.deepEqual(run('once.test.cjs', 'always.test.cjs'), [
+      0,
+      {
+        passed: 2,
+        failed: 0,
+        skipped: 0,
+        failures: [],
+        skips: [],
+        notes: ['failed beside other tests, and passed alone: passes the second time: too slow'],
+      },
+    ])
+  })
+
+  it('count as failed when they fail again', () => {
+    assert.deepEqual(run('never.test.cjs', 'always.test.cjs'), [
+      1,
+      { passed: 2, failed: 1, skipped: 0, failures: ['fails: broken'], skips: [], notes: [] },
+    ])
+  })
+})

@@ -1,0 +1,71 @@
+/** Tests docs/deploy as far as possible without Docker: its files must agree with the project and with each other. */
+import assert from 'node:assert/strict'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { MON_PORT } from '../../../src/map/mon-map/mon-map.ts'
+
+const textOf = (name: string): string => readFileSync(join('docs/deploy', name), 'utf8')
+const found = (text: string, pattern: RegExp): readonly string[] =>
+  [...text.matchAll(pattern)].map(([, one = '']) => one)
+
+describe('the container', () => {
+  const dockerfile = textOf('Dockerfile')
+
+  it('is built from files that exist and that .dockerignore does not exclude', () => {
+    const given = found(textOf('Dockerfile.dockerignore'), /^!(.+)$/gm)
+    const copied = found(dockerfile, /^COPY (?!--from)(.+) \S+$/gm).flatMap((paths) => paths.split(' '))
+    assert.deepEqual(
+      [...given, ...copied].filter((path) => !existsSync(path)),
+      [],
+    )
+    const isGiven = (path: string): boolean => given.some((one) => path === one || path.startsWith(`${one}/`))
+    assert.deepEqual(
+      copied.filter((path) => path !== '.' && !isGiven(path)),
+      [],
+    )
+  })
+
+  it('exposes the ports on which monitors listen', () => {
+    assert.deepEqual(found(dockerfile, /^EXPOSE (.*)$/gm), [`${MON_PORT.msgr2} ${MON_PORT.legacy}`])
+  })
+
+  it('is built by one service only, as compose builds the images of all services in parallel', () => {
+    assert.equal(found(textOf('compose.yml'), /^ *(build):$/gm).length, 1)
+  })
+
+  it('has all that the package is built from', () => {
+    const given = found(textOf('Dockerfile.dockerignore'), /^!(.+)$/gm)
+    const lists = found(
+      readFileSync('tools/build/prepare.mjs', 'utf8'),
+      /(?:sources:|COMMON =) \[([^\]]*)\]/g,
+    )
+    const sources = found(lists.join(), /'([^']+)'/g)
+    assert.ok(sources.includes('src') && sources.includes('spec'))
+    assert.deepEqual(
+      sources.filter((path) => !given.includes(path)),
+      [],
+    )
+  })
+
+  it('has all files of the package', () => {
+    const given = found(textOf('Dockerfile.dockerignore'), /^!(.+)$/gm)
+    const isGiven = (path: string): boolean => given.some((one) => path === one || path.startsWith(`${one}/`))
+    const { files } = JSON.parse(readFileSync('package.json', 'utf8')) as {
+      readonly files: readonly string[]
+    }
+    const wanted = files.filter((path) => !path.startsWith('!') && path !== 'dist')
+    assert.deepEqual(
+      wanted.filter((path) => !isGiven(path)),
+      [],
+    )
+  })
+
+  it('of each monitor has the address that the monmap gives it', () => {
+    const compose = textOf('compose.yml')
+    const services = /command: monitor (\w)$.*?ipv4_address: ([\d.]+)/gms
+    const placed = [...compose.matchAll(services)].map(
+      ([, name, address]) => `${name ?? ''}=${address ?? ''}`,
+    )
+    assert.deepEqual(placed, found(compose, /monclave new --dir \S+ (.*)$/gm)[0]?.split(' '))
+  })
+})

@@ -1,0 +1,82 @@
+/** Tests that everything to which the pages refer exists: files, headings within them, and paths in the text. */
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { dirname, join, normalize } from 'node:path'
+import { projectFiles } from '../../../tools/harness/project-files.ts'
+
+const files = projectFiles()
+const pages = files.filter((path) => path.endsWith('.md') && !path.startsWith('test/fixture/'))
+/** Files, and the folders that they are in. */
+const places = new Set(
+  files.flatMap((path) => path.split('/').map((_, i, parts) => parts.slice(0, i + 1).join('/'))),
+)
+
+const withoutCode = (text: string): string => text.replace(/^```.*?^```$/gms, '').replace(/`[^`\n]*`/g, '')
+
+/** What GitHub makes of a heading: lower case, hyphens for spaces; only letters, digits, `_` and `-` are kept. */
+const anchorOf = (title: string): string =>
+  title
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}_ -]/gu, '')
+    .replaceAll(' ', '-')
+
+const anchorsOf = (page: string): ReadonlySet<string> =>
+  new Set(
+    [
+      ...readFileSync(page, 'utf8')
+        .replace(/^```.*?^```$/gms, '')
+        .matchAll(/^#+ (.*)$/gm),
+    ].map(([, title = '']) => anchorOf(title)),
+  )
+
+/** Links and pictures of a page that lead into the project. */
+const linksOf = (page: string): readonly string[] =>
+  [...withoutCode(readFileSync(page, 'utf8')).matchAll(/(?:\]\(|^\[[^\]]+\]: )([^)\s]+)/gm)]
+    .flatMap(([, target]) => target ?? [])
+    .filter((target) => !/^[a-z]+:/.test(target))
+
+const isThere = (page: string, target: string): boolean => {
+  const [path = '', anchor] = target.split('#')
+  const file = path === '' ? page : normalize(join(dirname(page), path)).replace(/\/$/, '')
+  return places.has(file) && (anchor === undefined || anchorsOf(file).has(anchor))
+}
+
+/** Files of the project that a page names without a link. */
+const NAMED = /`((?:src|test|tools|spec|conformance|docs|traces|bin|\.ci|\.github)\/[\w@./-]*)`/g
+
+/** What an operator of Ceph looks for: the section of each subject has a link in the README's list of pages. */
+const OPERATION = 'docs/operating.md'
+const WITHOUT_LINK = ['stricter-than-ceph']
+
+describe('the pages', () => {
+  it('for operators have each subject in the README’s list', () => {
+    const linked = new Set(linksOf('README.md'))
+    const subjects = [...readFileSync(OPERATION, 'utf8').matchAll(/^## (.*)$/gm)].map(([, title = '']) =>
+      anchorOf(title),
+    )
+    const missing = subjects.filter((anchor) => !linked.has(`${OPERATION}#${anchor}`))
+    assert.deepEqual(missing, WITHOUT_LINK)
+  })
+
+  it('link only to files and headings that exist', () => {
+    const dead = pages.flatMap((page) =>
+      linksOf(page)
+        .filter((target) => !isThere(page, target))
+        .map((target) => `${page}: ${target}`),
+    )
+    assert.deepEqual(dead, [])
+  })
+
+  it('name only files that exist', () => {
+    const told = /docs\/new-command\.md$/
+    const dead = pages
+      .filter((page) => !told.test(page))
+      .flatMap((page) =>
+        [...readFileSync(page, 'utf8').matchAll(NAMED)]
+          .flatMap(([, path]) => path?.replace(/\/$/, '') ?? [])
+          .filter((path) => !places.has(path))
+          .map((path) => `${page}: ${path}`),
+      )
+    assert.deepEqual(dead, [])
+  })
+})

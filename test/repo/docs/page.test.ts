@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { format, resolveConfig } from 'prettier'
+import { accessPage } from '../../../tools/docs/access-page.ts'
+import { divergencePage, EFFECTS, NOTES } from '../../../tools/docs/divergence-page.ts'
+import { figureLines, figuresPage } from '../../../tools/docs/figures-page.ts'
+import { findingsPage } from '../../../tools/docs/findings-page.ts'
+import { withParts } from '../../../tools/docs/markdown.ts'
+import { modelList, models } from '../../../tools/docs/models.ts'
+import { ownOptions } from '../../../tools/docs/own-options.ts'
+import { frames, grammars, limits, messages } from '../../../tools/docs/protocol-parts.ts'
+import { worksTable } from '../../../tools/docs/works.ts'
+
+const README_LINES_MAX = 150
+
+/** Pages of which only parts are generated. */
+const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
+  'README.md': { figures: figureLines },
+  'docs/options.md': { options: ownOptions },
+  'docs/protocol.md': { grammars, frames, messages, limits },
+  'docs/verification.md': { models },
+  'docs/works.md': { works: worksTable },
+  'spec/README.md': { models: modelList },
+}
+
+const withFreshParts = (path: string, parts: Readonly<Record<string, () => string>>): string =>
+  withParts(
+    readFileSync(path, 'utf8'),
+    Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, part()])),
+  )
+
+const PAGES: Readonly<Record<string, () => string>> = {
+  'docs/access.md': accessPage,
+  'docs/divergence.md': divergencePage,
+  'docs/figures.md': figuresPage,
+  'docs/findings.md': findingsPage,
+  ...Object.fromEntries(
+    Object.entries(PARTS).map(([path, parts]) => [path, () => withFreshParts(path, parts)]),
+  ),
+}
+
+for (const [path, page] of Object.entries(PAGES))
+  describe(path, () => {
+    it('is up to date with the source; `make pages` updates it', async () => {
+      const text = await format(page(), { ...(await resolveConfig(path)), filepath: path })
+      if (process.env['REWRITE'] === '1') writeFileSync(path, text)
+      assert.equal(readFileSync(path, 'utf8'), text)
+    })
+  })
+
+describe('README.md', () => {
+  it(`has fewer than ${README_LINES_MAX} lines`, () => {
+    assert.ok(readFileSync('README.md', 'utf8').split('\n').length <= README_LINES_MAX)
+  })
+})
+
+describe('the notes about differences from Ceph', () => {
+  it('are whole sentences', () => {
+    for (const { file, text } of NOTES) assert.match(text, /^\S.{10,}\.$/s, `${file}: ${text}`)
+  })
+
+  it(`say their effect in brackets: 'Differs (refuses): …', or ${[...EFFECTS.keys()].join(', ')}`, () => {
+    const unclassed = NOTES.filter(({ effect }) => !EFFECTS.has(effect))
+    assert.deepEqual(
+      unclassed.map(({ file, text }) => `src/${file}: ${text}`),
+      [],
+    )
+  })
+})

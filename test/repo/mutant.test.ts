@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { existsSync, readFileSync } from 'node:fs'
+import manifest from '../../spec/manifest.json' with { type: 'json' }
+import finders from '../../tools/mutant/finder.json' with { type: 'json' }
+import { KINDS } from '../../tools/mutant/kinds.ts'
+
+const mutants = KINDS.flatMap((kind) => kind.mutants)
+
+describe('the bugs of `make mutants`', () => {
+  it('each change a text that the source has', () => {
+    const stale = mutants.filter(({ file, from }) => !readFileSync(`src/${file}`, 'utf8').includes(from))
+    assert.deepEqual(stale, [])
+  })
+
+  it('have different names, and finder.json has only those, with tests that exist', () => {
+    const names = mutants.map(({ name }) => name)
+    assert.equal(new Set(names).size, names.length)
+    assert.deepEqual(
+      Object.entries(finders).filter(([name, [file = '']]) => !names.includes(name) || !existsSync(file)),
+      [],
+    )
+  })
+
+  it('include those of the specifications of leases and store copies', () => {
+    const ofSpec = manifest.models.flatMap(
+      ({ name }) => /^Mon(?:Lease|Sync)-mutant-(\w+)$/.exec(name)?.[1] ?? [],
+    )
+    assert.ok(ofSpec.length > 20)
+    assert.deepEqual(
+      ofSpec.filter((name) => !mutants.some((mutant) => mutant.name === name)),
+      [],
+    )
+  })
+})

@@ -1,0 +1,80 @@
+/** A folder that RocksDB's own BackupEngine has written, with the files that Ceph 21 adds. */
+import koffi from 'koffi'
+import assert from 'node:assert/strict'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { known } from '../../../src/base/assert.ts'
+import { extractBackup, isOfEngine } from '../../../src/backup/restore/engine-backup.ts'
+import { rightOf } from '../../../src/backup/errors.ts'
+import { readManifest } from '../../../src/backup/make/manifest.ts'
+import { cached, cacheFolders } from '../../../src/node/cache-folder.ts'
+import { openKv } from '../../../src/node/open-kv.ts'
+import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
+import { FILES, keptNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
+import { entriesOf } from '../../../tools/harness/store/entries.ts'
+import { right } from '../../../tools/harness/store/right.ts'
+
+describe('a backup in the format of Ceph 21', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'engine-'))
+  const backups = join(folder, 'backups')
+
+  /** Makes a database in which `k` has each of the values in turn, and a backup with each. */
+  const makeBackups = (values: readonly string[]): void => {
+    const file = known(FILES[platformName()], 'a library for this platform')
+    const library = koffi.load(known(cached(cacheFolders('rocksdb'), keptNameOf(file)), 'the library'))
+    const call = (name: string, result: string, ...args: readonly string[]) =>
+      library.func(`rocksdb_${name}`, result, [...args]) as (...values: unknown[]) => bigint
+    const options = call('options_create', 'void *')()
+    call('options_set_create_if_missing', 'void', 'void *', 'uint8_t')(options, 1)
+    const error = Buffer.alloc(8)
+    const db = call('open', 'void *', 'void *', 'str', 'void *')(options, join(folder, 'db'), error)
+    const engine = call('backup_engine_open', 'void *', 'void *', 'str', 'void *')(options, backups, error)
+    const write = call('put', 'void', 'void *', 'void *', 'str', 'size_t', 'str', 'size_t', 'void *')
+    const save = call('backup_engine_create_new_backup', 'void', 'void *', 'void *', 'void *')
+    for (const value of values) {
+      write(db, call('writeoptions_create', 'void *')(), 'p_k', 3, value, value.length, error)
+      save(engine, db, error)
+    }
+    call('backup_engine_close', 'void', 'void *')(engine)
+    call('close', 'void', 'void *')(db)
+    assert.deepEqual(error, Buffer.alloc(8))
+  }
+
+  before(async () => {
+    await rocksdbLibrary()
+    makeBackups(['first', 'second'])
+  })
+  after(() => rmSync(folder, { recursive: true }))
+
+  const extract = (): ReturnType<ReturnType<typeof extractBackup>> =>
+    extractBackup(backups, join(folder, 'data'))()
+
+  it('is refused without the keyring of that backup', async () => {
+    assert.deepEqual(await extract(), {
+      _tag: 'Left',
+      left: `${backups}: ${backups}/keyring.2 is missing: put the monitors' keyring there`,
+    })
+  })
+
+  it('becomes a data folder with the newest version', async () => {
+    writeFileSync(join(backups, 'keyring.2'), 'key')
+    assert.ok(isOfEngine(backups))
+    const path = join(folder, 'data')
+    assert.deepEqual(await extract(), { _tag: 'Right', right: path })
+    assert.equal(readFileSync(join(path, 'keyring'), 'utf8'), 'key')
+    assert.ok(Math.abs(Date.parse(rightOf(await readManifest(path)).made) - Date.now()) < 60_000)
+    const kv = await right(openKv(join(path, 'store.db'), { create: false }))
+    assert.deepEqual(
+      entriesOf(kv).map(([, value]) => value.toString()),
+      ['second'],
+    )
+    await right(kv.close)
+  })
+
+  it('is refused if the newest is damaged, and not replaced by the one before', async () => {
+    writeFileSync(join(backups, 'keyring.1'), 'key')
+    writeFileSync(join(backups, 'meta', '2'), 'damaged')
+    assert.match(JSON.stringify(await extract()), /backup 2 is damaged/)
+  })
+})

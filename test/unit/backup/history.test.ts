@@ -1,0 +1,256 @@
+/** The osdmaps of a restored store, and what its monitor does with OSDs. Titles name the must-fail models of spec/MonRestore.tla. */
+import assert from 'node:assert/strict'
+import { contentsOf } from '../../../src/backup/contents.ts'
+import { reconcile } from '../../../src/backup/file-systems.ts'
+import { epochOps, type History, historyOf, type Maps, mapsIn } from '../../../src/backup/history.ts'
+import { type Findings, guardsOf, heldOf, joinHistories } from '../../../src/backup/preflight.ts'
+import { renewal } from '../../../src/backup/renew.ts'
+import { Essence } from '../../../src/backup/vault/essence.ts'
+import { known } from '../../../src/base/assert.ts'
+import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
+import { erase, put, putU64, transactionOf } from '../../../src/store/transaction.ts'
+import type { StoreView } from '../../../src/store/view.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+
+const EBUSY = -16
+const TICKS_MS = 16_000
+
+describe('after a restore', () => {
+  let quorum: SimulatedQuorum
+  /** Two OSDs are up in `backup`. In `end` osd.1 has been down for two epochs. */
+  let backup: StoreView
+  let end: StoreView
+  const ok = (prefix: string, fields: object = {}): string => {
+    const { code, text, data } = quorum.ask(0, { prefix, ...fields })
+    assert.equal(code, 0, text)
+    return data
+  }
+  const createPools = (...pools: readonly string[]): void =>
+    pools.forEach((pool) => ok('osd pool create', { pool, pg_num: 1 }))
+  const store = (): StoreView => quorum.mon(0).state.store
+  const map = () => quorum.mon(0).state.services.osdmap.map
+  const setFlag = (): number => quorum.ask(0, { prefix: 'osd set', key: 'noout' }).code
+  const health = (): string => ok('health', { detail: 'detail' })
+  const boot = (osd: number, epoch = map().epoch) => {
+    const { peerType: type, num, identity, addrs } = sessionOf(osd)
+    const client = quorum.client(0, { type, num, identity, addrs })
+    // Each start has other addresses.
+    client.send({
+      ...bootOf(osd),
+      clusterAddrs: bootOf(osd + map().epoch).clusterAddrs,
+      version: BigInt(epoch),
+    })
+    quorum.wait(TICKS_MS)
+    return client
+  }
+  const restart = (from?: StoreView): void => {
+    quorum.crash(0)
+    quorum.start(0, from)
+    quorum.until(() => quorum.isQuorum(0))
+    quorum.wait(TICKS_MS)
+  }
+  const join = (osds: readonly Maps[], acceptLoss = false, own = backup): History =>
+    joinHistories({ name: 'the backup', store: own }, osds, acceptLoss)
+  const restore = (history: History, findings: Partial<Findings> = {}): void => {
+    const order = { names: ['a'], further: [], later: [], isOfVault: false, nowMs: quorum.now }
+    const ops = renewal(backup, {
+      ...order,
+      history,
+      awaited: [],
+      absent: new Map(),
+      held: heldOf(history),
+      fsMap: undefined,
+      ...findings,
+    })
+    restart(backup.apply(transactionOf([...[...epochOps(history)].flat(), ...ops])))
+  }
+  const onlyNewest = (): Maps => {
+    const all = mapsIn(end, 'osd.0')
+    return {
+      ...all,
+      starts: [all.last],
+      neededFrom: 0,
+      incremental: () => undefined,
+      full: (epoch) => (epoch === all.last ? all.full(epoch) : undefined),
+    }
+  }
+  const epochsIn = (view: StoreView) => [...view.range('osdmap')].filter(([key]) => /\d$/.test(key))
+
+  beforeEach(() => {
+    quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0))
+    for (const osd of [0, 1]) {
+      ok('osd create')
+      boot(osd)
+    }
+    backup = store()
+    ok('osd down', { ids: ['1'] })
+    createPools('meta', 'data')
+    end = store()
+  })
+
+  it('the store has every epoch, byte for byte, from the incrementals of an OSD', () => {
+    restore(join([{ ...mapsIn(end, 'osd.0'), full: () => undefined }]))
+    assert.deepEqual(epochsIn(store()), epochsIn(end))
+    assert.doesNotMatch(health(), /MON_OSDMAP/)
+  })
+
+  it('a vault has every epoch that the monitors had, in two full maps and the incrementals', () => {
+    const essence = new Essence()
+    for (const entry of end.after(undefined)) essence.take([put(...entry)])
+    const trim = [
+      erase('osdmap', '1'),
+      erase('osdmap', 'full_1'),
+      put('osdmap', 'full_2', known(end.get('osdmap', 'full_2'), 'map')),
+    ]
+    essence.take([...trim, putU64('osdmap', 'first_committed', 2n)])
+    assert.equal([...essence.store.keys('osdmap', 'full_')].length, 2)
+    const history = historyOf([mapsIn(essence.store, 'the vault')])
+    assert.ok(history.isWhole)
+    restore(history)
+    assert.deepEqual(epochsIn(store()), epochsIn(end.apply(transactionOf(trim))))
+  })
+
+  it('an OSD from before a gap gets no maps and stays down until it is released (GapIgnored)', () => {
+    restore(join([onlyNewest()]))
+    const client = boot(1)
+    client.send({
+      _tag: 'MMonSubscribe',
+      what: new Map([['osdmap', { start: 2n, onetime: true }]]),
+      hostname: '',
+    })
+    quorum.wait(1000)
+    assert.deepEqual([osdIsUp(map(), 1), client.received.length], [false, 0])
+    assert.match(health(), /MON_OSDMAP_GAP.*\n +osd\.1\n/)
+    ok('config-key rm', { key: 'monclave/held/osd.1' })
+    boot(1)
+    assert.ok(osdIsUp(map(), 1))
+  })
+
+  it('a gap outlasts a further restore, until an OSD with the older maps closes it', () => {
+    restore(join([onlyNewest()]))
+    assert.deepEqual(heldOf(join([], false, store())), [1])
+    const history = join([mapsIn(end, 'osd.0')], false, store())
+    assert.deepEqual([history.first, heldOf(history)], [1, []])
+  })
+
+  it('no osdmap is made until every OSD has reported, across restarts (NoWait, OneConfirms)', () => {
+    restore(join([]), { awaited: [0, 1] })
+    const { epoch } = map()
+    assert.equal(setFlag(), EBUSY)
+    boot(1)
+    restart()
+    assert.deepEqual([setFlag(), map().epoch], [EBUSY, epoch])
+    assert.match(health(), /MON_OSDMAP_UNCONFIRMED.*\n +osd\.0\n/)
+    boot(0)
+    assert.ok((map().osds[0]?.info.upFrom ?? 0) > epoch)
+    assert.doesNotMatch(health(), /MON_OSDMAP/)
+  })
+
+  it('an OSD with a newer map confirms nothing', () => {
+    restore(join([]), { awaited: [0] })
+    boot(0, map().epoch + 1)
+    restart()
+    assert.equal(setFlag(), EBUSY)
+  })
+
+  for (const [prefix, fields] of Object.entries({
+    'config-key rm': { key: 'monclave/unconfirmed' },
+    'config set': { who: 'mon', name: 'monclave_accept_older_osdmap', value: '0,1' },
+  }))
+    it(`the operator can end the wait with ${prefix}`, () => {
+      restore(join([]), { awaited: [0, 1] })
+      ok(prefix, fields)
+      quorum.wait(TICKS_MS)
+      assert.equal(setFlag(), 0)
+      assert.doesNotMatch(ok('config-key ls'), /unconfirmed/)
+    })
+
+  it('an OSD speaks only for itself, and a cluster in service waits only for running ones (HalfSpeaksForAll)', () => {
+    const read = [{ ...mapsIn(end, 'osd.0'), osd: 0 }]
+    const guards = (history: History, listening?: ReadonlySet<number>) => {
+      const { awaited, absent } = guardsOf(backup, history, read, listening)
+      return [awaited, [...absent]]
+    }
+    assert.deepEqual(guards(join(read)), [[1], []])
+    assert.deepEqual(guards(join(read), new Set([0, 1])), [[1], []])
+    assert.deepEqual(guards(join(read), new Set([0])), [[], [[1, map().epoch]]])
+    assert.deepEqual(guards(join([]), new Set([1])), [[0, 1], []])
+  })
+
+  it('an override lets no OSD of the abandoned timeline boot, although the epochs are equal (OverrideForgets)', () => {
+    const abandoned = map().epoch
+    restore(join([]), { awaited: [0, 1] })
+    const fork = map().epoch
+    ok('config-key rm', { key: 'monclave/unconfirmed' })
+    ok('osd down', { ids: ['0', '1'] })
+    createPools('x', 'y')
+    assert.equal(map().epoch, abandoned)
+    const client = boot(0, abandoned)
+    client.send({
+      _tag: 'MMonSubscribe',
+      what: new Map([['osdmap', { start: 2n, onetime: false }]]),
+      hostname: '',
+    })
+    boot(1, fork)
+    assert.deepEqual([osdIsUp(map(), 0), client.received.length, osdIsUp(map(), 1)], [false, 0, true])
+    assert.match(health(), /MON_OSDMAP_FORKED.*\n +osd\.0\n/)
+    assert.deepEqual([...guardsOf(store(), join([], false, store()), [], undefined).absent], [[0, fork]])
+    ok('config-key rm', { key: 'monclave/absent/osd.0' })
+    boot(0, abandoned)
+    assert.ok(osdIsUp(map(), 0))
+  })
+
+  it('an absent OSD is forgotten when it is purged', () => {
+    restore(join([mapsIn(end, 'osd.0')]), { absent: new Map([[1, map().epoch]]) })
+    assert.match(health(), /MON_OSDMAP_FORKED/)
+    ok('osd rm', { ids: ['1'] })
+    quorum.wait(TICKS_MS)
+    assert.doesNotMatch(health(), /MON_OSDMAP/)
+  })
+
+  it('equal epochs of two timelines are told apart', () => {
+    restore(join([]))
+    createPools('x', 'y', 'z')
+    const osd = mapsIn(end, 'osd.0')
+    assert.equal(map().epoch, osd.last)
+    assert.throws(() => join([osd], false, store()), /the backup and osd\.0 have different osdmaps/)
+    assert.throws(
+      () => join([osd, mapsIn(store(), 'osd.1')], true),
+      /osd\.0 and osd\.1 have different osdmaps/,
+    )
+    assert.deepEqual([...join([osd], true, store()).newest.poolNames.values()], ['meta', 'data'])
+  })
+
+  it('global ids differ from those of an earlier restore that has left no store', () => {
+    const [first = 0n, second = 0n] = [1, 2].map(() => {
+      restore(join([]))
+      return contentsOf(store()).maxGlobalId
+    })
+    assert.ok(second >= first + BigInt(TICKS_MS))
+  })
+
+  it('the fsmap follows the pools and the ranks of running MDSs', () => {
+    const fsMapOf = (view: StoreView) => known(contentsOf(view).fsMap, 'fsmap')
+    ok('fs new', { fs_name: 'home', metadata: 'meta', data: 'data' })
+    assert.match(
+      reconcile(fsMapOf(backup), map(), [], []).notes.join(),
+      /ceph fs new home meta data --force --recover/,
+    )
+    const home = fsMapOf(store())
+    assert.equal(reconcile(home, contentsOf(backup).osdmap, [], []).map.filesystems.size, 0)
+    const given = reconcile(home, map(), [], ['home=2'])
+    for (const mended of [
+      reconcile(home, map(), [{ gid: 7n, whoami: 1 }], []),
+      given,
+      reconcile(home, map(), [], [], [{ ...given.map, epoch: home.epoch + 1 }]),
+    ])
+      assert.deepEqual(
+        [...mended.map.filesystems.values()].map(({ mdsMap }) => [mdsMap.maxMds, [...mdsMap.failed]]),
+        [[2, [0, 1]]],
+      )
+    assert.throws(() => reconcile(home, map(), [], ['other=2']), /--ranks other=2: expected NAME=COUNT/)
+  })
+})

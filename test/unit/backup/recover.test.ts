@@ -1,0 +1,56 @@
+/** The refusals that test/interop/daemons/recover.test.ts cannot show with three monitors on one machine. */
+import assert from 'node:assert/strict'
+import { type Consent, type Facts, type Fate, whyNot } from '../../../src/backup/recover/verdict.ts'
+
+const DEAD: readonly Fate[] = ['a', 'b', 'c'].map((name) => ({ name, is: 'not running' }))
+
+const ALL = ['a', 'b', 'c', 'd']
+
+const refusal = (d: Fate, consent: Partial<Consent> = {}, epoch = 7): string => {
+  const left = { atMs: 2, confirmedMs: 1 }
+  const facts: Facts = {
+    name: 'e',
+    version: 50n,
+    osdmapEpoch: 7,
+    left,
+    others: [...DEAD, d],
+    osdsEpoch: epoch,
+  }
+  return whyNot(facts, { lost: [], acceptLoss: false, ...consent }) ?? 'none'
+}
+
+describe('the recovery of one of five monitors', () => {
+  it('needs the name of a monitor whose machine is silent (OthersReturn)', () => {
+    const d: Fate = { name: 'd', is: 'silent' }
+    assert.match(refusal(d, { acceptLoss: true }), /add --lost d$/)
+    assert.match(refusal(d, { lost: ['x'] }), /^--lost x: the other monitors are/)
+    assert.equal(refusal(d, { lost: ALL }), 'none')
+  })
+
+  it('does not take a second survivor that is stopped for lost', () => {
+    assert.match(
+      refusal({ name: 'd', is: 'not running' }, { acceptLoss: true }),
+      /perhaps not lost.*--lost a b c d$/,
+    )
+  })
+
+  it('is left to the survivor with the newest data', () => {
+    assert.match(refusal({ name: 'd', is: 'alive', version: 51n }), /recover with mon\.d$/)
+    assert.equal(refusal({ name: 'd', is: 'alive', version: 50n }, { lost: ['a', 'b', 'c'] }), 'none')
+  })
+
+  it('does not remove a monitor that answers', () => {
+    assert.match(
+      refusal({ name: 'd', is: 'alive', version: 50n }, { lost: ['d'] }),
+      /named as lost, but answers/,
+    )
+  })
+
+  it('needs consent when OSDs show that the others went on', () => {
+    assert.match(
+      refusal({ name: 'd', is: 'not running' }, { lost: ALL }, 8),
+      /OSDs have osdmap 8.*--accept-loss$/,
+    )
+    assert.equal(refusal({ name: 'd', is: 'not running' }, { lost: ALL, acceptLoss: true }, 8), 'none')
+  })
+})

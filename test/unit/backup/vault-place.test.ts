@@ -1,0 +1,164 @@
+/** Every request goes to the server of this test; test/interop/daemons/data.test.ts has a real gateway. */
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { placeAt } from '../../../src/backup/vault/place.ts'
+
+type Reply = string | ((response: ServerResponse) => void)
+
+const page = (keys: readonly string[], next?: string): string =>
+  `<ListBucketResult><IsTruncated>${next !== undefined}</IsTruncated>` +
+  (next === undefined ? '' : `<NextContinuationToken>${next}</NextContinuationToken>`) +
+  `${keys.map((key) => `<Contents><Key>x/${key}</Key></Contents>`).join('')}</ListBucketResult>`
+
+describe('the place of a vault', function () {
+  this.timeout(120_000)
+  let root: string
+  let port: number
+  let replies: Reply[]
+  let requests: IncomingMessage[]
+  const server = createServer((request, response) => {
+    requests.push(request)
+    const reply = replies.shift() ?? ''
+    request.resume().on('end', () => (typeof reply === 'string' ? void response.end(reply) : reply(response)))
+  })
+  const bucket = (env: NodeJS.ProcessEnv = {}, where = 's3://bucket/x') =>
+    placeAt(where, {
+      AWS_ENDPOINT_URL: `http://127.0.0.1:${port}`,
+      AWS_SHARED_CREDENTIALS_FILE: join(root, 'credentials'),
+      AWS_ACCESS_KEY_ID: 'key',
+      AWS_SECRET_ACCESS_KEY: 'secret',
+      ...env,
+    })
+  const paths = (): readonly unknown[] => requests.map(({ url }) => url?.split('?')[0])
+
+  before(async () => {
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const address = server.address()
+    assert.ok(typeof address === 'object' && address !== null)
+    port = address.port
+  })
+  beforeEach(() => {
+    root = mkdtempSync(join(tmpdir(), 'place-'))
+    replies = []
+    requests = []
+  })
+  afterEach(() => rmSync(root, { recursive: true }))
+  after(() => server.close().closeAllConnections())
+
+  it('is never a directory that only looks like an address', async () => {
+    for (const where of ['gs://bucket/x', 's3:/bucket', 'host:vault'])
+      await assert.rejects(placeAt(where, {}), /is neither s3:/)
+  })
+
+  it('is not written to when its file system is gone', async () => {
+    const place = await placeAt(root, {})
+    await place.claim?.()
+    rmSync(root, { recursive: true })
+    mkdirSync(root)
+    await assert.rejects(place.write('o', Buffer.alloc(1)), /was removed or unmounted/)
+  })
+
+  it('is a bucket by either kind of address, and gets a checksum and the session token', async () => {
+    for (const where of ['s3://bucket/x', `http://127.0.0.1:${port}/bucket/x`])
+      await (await bucket({ AWS_SESSION_TOKEN: 'token' }, where)).write('o', Buffer.from('abc'))
+    assert.deepEqual(paths(), ['/bucket/x/o', '/bucket/x/o'])
+    assert.equal(requests[0]?.headers['content-md5'], 'kAFQmDzST7DWlj99KOF/cg==')
+    assert.equal(requests[0].headers['x-amz-security-token'], 'token')
+  })
+
+  it('may have the bucket in its host name, and be behind a proxy', async () => {
+    const env = {
+      AWS_ENDPOINT_URL: `http://localhost:${port}`,
+      AWS_S3_ADDRESSING_STYLE: 'virtual',
+      HTTP_PROXY: `127.0.0.1:${port}`,
+    }
+    await (await bucket(env)).write('o', Buffer.from('abc'))
+    assert.deepEqual(paths(), [`http://bucket.localhost:${port}/x/o`])
+  })
+
+  it('is reached over HTTPS through a tunnel, only with a trusted certificate for its name', async () => {
+    const certificate = 'test/fixture/tls/localhost.crt'
+    const tls = { key: readFileSync('test/fixture/tls/localhost.key'), cert: readFileSync(certificate) }
+    const secure = createSecureServer(tls, (_request, response) => response.end(page(['a', 'b'])))
+    server.on('connect', (_request, socket) =>
+      socket.write('HTTP/1.1 200 OK\r\n\r\n', () => secure.emit('connection', socket)),
+    )
+    const env = {
+      AWS_ACCESS_KEY_ID: 'key',
+      AWS_SECRET_ACCESS_KEY: 'secret',
+      HTTPS_PROXY: `127.0.0.1:${port}`,
+      HOME: root,
+    }
+    const listed = async (host: string): Promise<string> => {
+      const args = ['--import=tsx', 'test/unit/backup/list-one.ts', `https://${host}/bucket/x`]
+      return (
+        await promisify(execFile)(process.execPath, args, {
+          env: { ...env, NODE_EXTRA_CA_CERTS: certificate },
+        })
+      ).stdout
+    }
+    assert.equal(await listed('mirror.test'), 'a,b')
+    assert.match(await listed('other.test'), /does not match certificate/)
+    await assert.rejects((await bucket(env, 'https://mirror.test/bucket/x')).list(''), /self-signed/)
+  })
+
+  it('takes renewed credentials from a file, and is refused without any', async () => {
+    const env = { AWS_ACCESS_KEY_ID: undefined, AWS_PROFILE: 'vault' }
+    await assert.rejects(bucket(env), /needs AWS_ACCESS_KEY_ID .* or keys under \[vault\]/)
+    const save = (id: string): void =>
+      writeFileSync(
+        join(root, 'credentials'),
+        `[vault]\naws_access_key_id = ${id}\naws_secret_access_key = s\n`,
+      )
+    save('first')
+    const place = await bucket(env)
+    await place.read('o')
+    save('second')
+    await place.read('o')
+    assert.deepEqual(
+      requests.map(({ headers }) => /Credential=(\w+)/.exec(headers.authorization ?? '')?.[1]),
+      ['first', 'second'],
+    )
+  })
+
+  it('is listed across a page without keys', async () => {
+    replies = [page(['a'], 'one'), page([], 'two'), page(['b'])]
+    assert.deepEqual(await (await bucket()).list(''), ['a', 'b'])
+    assert.match(requests[2]?.url ?? '', /continuation-token=two/)
+  })
+
+  for (const [what, pages] of Object.entries({
+    'a web page': ['<html><body>Welcome</body></html>'],
+    'an empty second page': [page(['a'], 'one'), ''],
+    'a page that is cut': [page(['a', 'b']).slice(0, -54)],
+    'a page that repeats': [page(['a'], 'one'), page(['a'], 'one')],
+  }))
+    it(`does not take ${what} for a listing`, async () => {
+      replies = pages
+      await assert.rejects((await bucket()).list(''), /cannot list the objects in bucket bucket/)
+    })
+
+  it('is read again after a reset, before or within the reply', async () => {
+    replies = [
+      (response) => response.destroy(),
+      (response) => response.setHeader('content-length', 5).write('wh', () => response.destroy()),
+      'whole',
+    ]
+    assert.equal(String(await (await bucket()).read('o')), 'whole')
+  })
+
+  it('says why the server refuses', async () => {
+    replies = [
+      (response) =>
+        response.writeHead(403).end('<Error><Code>AccessDenied</Code><Message>No way</Message></Error>'),
+    ]
+    await assert.rejects((await bucket()).read('o'), /cannot read o in bucket bucket: AccessDenied: No way/)
+  })
+})

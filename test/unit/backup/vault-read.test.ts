@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { FIRST_TIMELINE } from '../../../src/backup/timeline.ts'
+import { ChainWriter } from '../../../src/backup/vault/chain.ts'
+import { placeAt } from '../../../src/backup/vault/place.ts'
+import { readVault } from '../../../src/backup/vault/read.ts'
+import { KV_PREFIX } from '../../../src/service/kv/state.ts'
+import { put } from '../../../src/store/transaction.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+
+describe('a vault with two timelines', () => {
+  let directory: string
+  before(async () => (directory = await mkdtemp(join(tmpdir(), 'monclave-vault-'))))
+  after(() => rm(directory, { recursive: true }))
+
+  it('gives the chosen one, and beside an older one the newest', async () => {
+    const [where, key] = [join(directory, 'vault'), join(directory, 'key')]
+    const identity = await generateIdentity()
+    await writeFile(key, identity)
+    await mkdir(where)
+    const place = await placeAt(where, {})
+    await place.claim?.()
+    const writer = new ChainWriter(place, [await identityToRecipient(identity)])
+    const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+    quorum.startAll()
+    const { fsid } = quorum.mon(0).state.config
+    for (const [val, lineage] of Object.entries({
+      old: [FIRST_TIMELINE],
+      new: [FIRST_TIMELINE, '1'.repeat(16)],
+    })) {
+      quorum.ask(0, { prefix: 'config-key set', key: 'k', val })
+      const { store, paxos } = quorum.mon(0).state
+      const ops = [...store.after(undefined)].map((entry) => put(...entry))
+      await writer.base(fsid, lineage, ops, {
+        atMs: Math.floor(quorum.now),
+        version: paxos.stored.lastCommitted,
+        keyring: '',
+      })
+    }
+    const valuesOf = async (timeline?: string): Promise<readonly string[]> => {
+      const { store, later } = await readVault({ where, key, fsid, timeline }, () => undefined)
+      return [store, ...later].map((one) => String(one.get(KV_PREFIX, 'k')))
+    }
+    assert.deepEqual([await valuesOf(), await valuesOf('1')], [['new'], ['old', 'new']])
+  })
+})

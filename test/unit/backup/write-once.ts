@@ -1,0 +1,21 @@
+/** write-once.ts DATA TARGET: makes a backup of a data directory and an object of a vault, for a test that watches the system calls. */
+import { join } from 'node:path'
+import { backUp } from '../../../src/backup/make/back-up.ts'
+import { placeAt } from '../../../src/backup/vault/place.ts'
+import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
+import { openKv } from '../../../src/node/open-kv.ts'
+import { testOptions } from '../../../tools/harness/service/context.ts'
+import { right } from '../../../tools/harness/store/right.ts'
+
+const [data = '', target = ''] = process.argv.slice(2)
+const kv = await right(openKv(join(data, 'store.db'), { create: false }))
+const setup = { options: testOptions({ mon_data: data }), kv, monmap: EMPTY_MON_MAP, keyring: new Map() }
+await backUp(
+  setup,
+  { folder: join(target, 'backups'), make: { unlessSinceMs: 0 }, availMin: 0, keep: undefined },
+  0,
+)
+await right(kv.close)
+const place = await placeAt(join(target, 'vault'), {})
+await place.claim?.()
+await place.write('object', Buffer.from('x'))

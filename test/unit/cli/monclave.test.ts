@@ -1,0 +1,23 @@
+/** What the `monclave` program says about itself. */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { wholeProgram } from '../../../conformance/cli/program.ts'
+
+/** Of a command's text in the list of all commands, which then needs two lines on a common terminal. */
+const SUMMARY_CHARACTERS_MAX = 100
+
+describe('monclave', () => {
+  it('says the version of its package', () => {
+    const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string }
+    const { stdout } = spawnSync(process.execPath, ['bin/monclave', '--version'], { encoding: 'utf8' })
+    assert.equal(stdout, `${version}\n`)
+  })
+  it('lists each command in one sentence', () => {
+    const texts = wholeProgram(() => undefined).commands.map((one) => one.summary() || one.description())
+    assert.deepEqual(
+      texts.filter((text) => text === '' || text.includes('\n') || text.length > SUMMARY_CHARACTERS_MAX),
+      [],
+    )
+  })
+})

@@ -1,0 +1,64 @@
+/** Reopens a monitor's last ports before its process reads anything else. */
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { loadOptions } from '../../../src/client/load-options.ts'
+import { parseMonArguments } from '../../../src/client/mon-arguments.ts'
+import { freePorts } from '../../../src/launch/monitor-process.ts'
+import { dataFolderOf, openLastPorts } from '../../../src/cli/open-last-ports.ts'
+import { readLastPorts, writeLastPorts } from '../../../src/node/last-ports.ts'
+
+describe('the ports of a monitor’s previous process', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'last-ports-'))
+  const conf = join(folder, 'blue.conf')
+
+  before(() => {
+    const text = `[global]\nrun dir = ${folder}\n[mon]\nmon data = $run_dir/$cluster.$id\n[mon.b]\nmon data = /b\n`
+    writeFileSync(conf, text)
+    mkdirSync(join(folder, 'blue.a'))
+  })
+  after(() => {
+    rmSync(folder, { recursive: true })
+  })
+
+  for (const args of [
+    ['-i', 'a', '-c', conf],
+    ['--id=a', `--conf=${conf}`, '--cluster', 'red'],
+    ['-n', 'mon.b', '-c', conf, '-f'],
+    ['--name', 'mon.b', '-c', conf, '--mon-data', '/other/$id'],
+    ['-i', 'c', '--mon_data=/c', '-c', '/dev/null', '--mon-lease', '5'],
+    ['-i', 'c', '-c', '/dev/null'],
+    ['-i=a', `-c=${conf}`],
+    ['-i', 'c', '-c', '/dev/null', '--default-mon-data=/d/$id'],
+  ])
+    it(`are read from the data folder that the options give: ${args.join(' ').replaceAll(folder, '')}`, () => {
+      const parsed = parseMonArguments(args)
+      assert.ok(E.isRight(parsed))
+      const loaded = loadOptions(parsed.right, {})
+      assert.ok(E.isRight(loaded))
+      assert.equal(dataFolderOf(args, {}), loaded.right.options.string('mon_data'))
+    })
+
+  it('are opened when the monitor starts, but not for --mkfs or --version', async () => {
+    const places = (await freePorts(2)).map((port) => ({ host: '127.0.0.1', port }))
+    assert.ok(E.isRight(writeLastPorts(join(folder, 'blue.a'), places)))
+    assert.deepEqual(readLastPorts(join(folder, 'blue.a')), places)
+    const args = ['-i', 'a', '-c', conf]
+    assert.deepEqual(await openLastPorts([...args, '--mkfs'], {}), [])
+    assert.deepEqual(await openLastPorts(['--version'], {}), [])
+    const opened = await openLastPorts(args, {})
+    assert.deepEqual(
+      opened.map(({ host, port }) => ({ host, port })),
+      places,
+    )
+    // The ports are now in use.
+    assert.deepEqual(await openLastPorts(args, {}), [])
+    await Promise.all(opened.map((port) => port.close()))
+  })
+
+  it('are none when none were recorded', () => {
+    assert.deepEqual(readLastPorts(folder), [])
+  })
+})

@@ -1,0 +1,70 @@
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import type { NetworkInterfaceInfo } from 'node:os'
+import { withPublicAddr, type Interfaces } from '../../../src/cli/public-network.ts'
+import { Options } from '../../../src/config/options.ts'
+
+const info = (address: string, internal = false): NetworkInterfaceInfo => {
+  const common = { address, netmask: '', mac: '', internal, cidr: null }
+  return address.includes(':') ? { ...common, family: 'IPv6', scopeid: 0 } : { ...common, family: 'IPv4' }
+}
+
+const INTERFACES: Interfaces = {
+  lo: [info('127.0.0.1', true), info('10.9.0.5', true), info('::1', true)],
+  eth0: [info('10.1.0.5'), info('fd00::5'), info('fe80::5')],
+  eth1: [info('10.2.0.5'), info('10.9.0.6')],
+}
+
+const pick = (settings: Record<string, string>): string => {
+  const { options, errors } = Options.of({
+    cluster: 'ceph',
+    type: 'mon',
+    id: 'a',
+    host: 'h',
+    pid: 1,
+  }).withAll('file', Object.entries(settings))
+  assert.deepEqual(errors, [])
+  return E.match(
+    (why: string) => why,
+    (placed: Options) => placed.string('public_addr'),
+  )(withPublicAddr(options, INTERFACES))
+}
+
+describe('the address that public_network gives a monitor', () => {
+  const cases: readonly [why: string, settings: Record<string, string>, picked: string][] = [
+    ['is this machine’s address in the network', { public_network: '10.2.0.0/16' }, 'v2:10.2.0.5:0/0'],
+    ['may be in any of several', { public_network: '10.7.0.0/16, fd00::/64' }, 'v2:[fd00::5]:0/0'],
+    [
+      'is one of an interface named',
+      { public_network: '10.0.0.0/8', public_network_interface: 'eth1' },
+      'v2:10.2.0.5:0/0',
+    ],
+    [
+      'is one of the loopback interface only if there is no other',
+      { public_network: '10.9.0.0/24' },
+      'v2:10.9.0.6:0/0',
+    ],
+    ['may be a single address', { public_network: '127.0.0.1/32' }, 'v2:127.0.0.1:0/0'],
+    [
+      'does not replace public_addr',
+      { public_network: '10.2.0.0/16', public_addr: '1.2.3.4' },
+      'v2:1.2.3.4:0/0',
+    ],
+    [
+      'replaces a blank public_addr',
+      { public_network: '10.2.0.0/16', public_addr: '0.0.0.0' },
+      'v2:10.2.0.5:0/0',
+    ],
+    ['is none without a network', {}, '-'],
+    [
+      'is missing when no interface is in the network',
+      { public_network: '10.7.0.0/16' },
+      "unable to find any IP address in networks '10.7.0.0/16' interfaces ''",
+    ],
+    ['needs the length of the prefix', { public_network: '10.7.0.0' }, 'unable to parse network: 10.7.0.0'],
+  ]
+  for (const [why, settings, picked] of cases)
+    it(why, () => {
+      assert.equal(pick(settings), picked)
+    })
+})

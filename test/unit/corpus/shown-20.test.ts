@@ -1,0 +1,56 @@
+/** Maps of release 20 as JSON, as its own programs print them. release-20.test.ts says where the corpus is. */
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { formatJson, type Json } from '../../../src/base/json.ts'
+import { finished } from '../../../src/base/work.ts'
+import { decodeFrom, type Reader } from '../../../src/codec/reader.ts'
+import { RELEASE } from '../../../src/codec/type/release.ts'
+import { decodeFsMap } from '../../../src/map/fs-map/fs-map.ts'
+import { decodeMgrMap } from '../../../src/map/mgr-map/mgr-map.ts'
+import { decodeMonMap } from '../../../src/map/mon-map/mon-map.ts'
+import { monMapJson } from '../../../src/map/mon-map/print.ts'
+import { osdMapOf } from '../../../src/map/osd-map/codec.ts'
+import { osdMapDump } from '../../../src/map/osd-map/dump.ts'
+import { fsMapJson } from '../../../src/service/mdsmap/fs-map-text.ts'
+import { mgrMapJson } from '../../../src/service/mgr/mgr-map-json.ts'
+
+const { tentacle } = RELEASE
+const folder = `${process.env['CEPH_OBJECT_CORPUS'] ?? ''}-20`
+
+const shown =
+  <A>(decode: (r: Reader) => A, json: (map: A) => Json) =>
+  (bytes: Buffer): Json => {
+    const map = decodeFrom(decode, bytes)
+    assert.ok(E.isRight(map))
+    return json(map.right)
+  }
+
+const SHOWN: Readonly<Record<string, (bytes: Buffer) => Json>> = {
+  MonMap: shown(decodeMonMap, monMapJson),
+  MgrMap: shown(decodeMgrMap, (map) => mgrMapJson(map, tentacle)),
+  FSMap: shown(decodeFsMap, (map) => fsMapJson(map, tentacle)),
+  OSDMap: (bytes) => {
+    const map = osdMapOf(bytes)
+    assert.ok(E.isRight(map))
+    return finished(osdMapDump(map.right, tentacle))
+  },
+}
+
+describe('maps of release 20, as its programs print them', () => {
+  before(function () {
+    if (!existsSync(folder)) this.skip()
+  })
+
+  for (const [type, json] of Object.entries(SHOWN))
+    it(type, () => {
+      const names = readdirSync(join(folder, type)).filter((name) => name.endsWith('.json'))
+      assert.ok(names.length > 0)
+      for (const name of names) {
+        const bytes = readFileSync(join(folder, type, name.replace(/json$/, 'bin')))
+        const recorded = readFileSync(join(folder, type, name), 'utf8')
+        assert.deepEqual(JSON.parse(formatJson(json(bytes))), JSON.parse(recorded), name)
+      }
+    })
+})

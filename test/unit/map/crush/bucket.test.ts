@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict'
+import { bucketWith, contentOf } from '../../../../src/map/crush/bucket.ts'
+import { decodeCrushMap } from '../../../../src/map/crush/codec.ts'
+import { decoded } from '../../../../tools/harness/decoded.ts'
+import { fixture } from '../../../fixture/fixture.ts'
+
+describe('a bucket built from its items and weights', () => {
+  for (const name of ['uniform', 'list', 'tree', 'straw', 'straw2', 'legacy-straw', 'legacy-uniform'])
+    it(`equals the bucket that crushtool builds: ${name}`, () => {
+      const { buckets, tunables } = decoded(decodeCrushMap, fixture(`map/crush/${name}.bin`))
+      const made = buckets.filter((bucket) => bucket !== undefined)
+      assert.ok(made.length > 0)
+      for (const bucket of made)
+        assert.deepEqual(bucketWith(bucket, bucket.alg, contentOf(bucket), tunables.strawCalcVersion), bucket)
+    })
+})

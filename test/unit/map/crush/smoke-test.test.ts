@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict'
+import { decodeCrushMap } from '../../../../src/map/crush/codec.ts'
+import type { CrushBucket, CrushMap } from '../../../../src/map/crush/crush-map.ts'
+import { crushFault, hierarchyFault, mapsInTime } from '../../../../src/map/crush/smoke-test.ts'
+import { decoded } from '../../../../tools/harness/decoded.ts'
+import { fixture } from '../../../fixture/fixture.ts'
+
+const NAMES = ['uniform', 'list', 'tree', 'straw', 'straw2', 'legacy-straw', 'legacy-uniform'] as const
+const mapOf = (name: (typeof NAMES)[number]): CrushMap =>
+  decoded(decodeCrushMap, fixture(`map/crush/${name}.bin`))
+
+const straw2 = mapOf('straw2')
+const ROOT = -1
+const HOST = -2
+
+const withBucket = (id: number, change: Partial<CrushBucket>): CrushMap => ({
+  ...straw2,
+  buckets: straw2.buckets.map((bucket) =>
+    bucket?.id === id ? ({ ...bucket, ...change } as CrushBucket) : bucket,
+  ),
+})
+
+describe('the smoke test of a CRUSH map', () => {
+  for (const name of NAMES)
+    it(`finds no fault in a map from crushtool: ${name}`, () => {
+      const map = mapOf(name)
+      assert.equal(crushFault(map), undefined)
+      assert.equal(hierarchyFault(map), undefined)
+      assert.ok(mapsInTime(map))
+    })
+
+  it('finds a bucket that holds a missing item', () => {
+    assert.equal(
+      crushFault(withBucket(ROOT, { items: [-77, -3, -4, -5] })),
+      'bucket -1 holds -77, which does not exist',
+    )
+  })
+
+  it('finds a bucket stored in the slot of another bucket', () => {
+    assert.equal(crushFault(withBucket(HOST, { id: -99 })), 'bucket -99 is in the place of -2')
+  })
+
+  it('gives up mapping a cycle of buckets, and finds the cycle even when no rule uses it', () => {
+    const loop = withBucket(HOST, { items: [ROOT, 1, 2] })
+    assert.ok(!mapsInTime(loop))
+    const unused = { ...loop, rules: [] }
+    assert.ok(mapsInTime(unused))
+    assert.equal(hierarchyFault(unused), 'there are too many levels or items below bucket -1')
+  })
+
+  it('gives up mapping when the tunables allow too many tries', () => {
+    const tunables = { ...straw2.tunables, chooseTotalTries: 4_000_000_000 }
+    assert.ok(!mapsInTime({ ...straw2, tunables }))
+  })
+})

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict'
+import * as E from 'fp-ts/lib/Either.js'
+import { formatJson } from '../../../src/base/json.ts'
+import { decodePgMapDigest } from '../../../src/map/pg-map-digest/pg-map-digest.ts'
+import { digestJson } from '../../../src/map/pg-map-digest/dump.ts'
+import { decodeFrom } from '../../../src/codec/reader.ts'
+import { fixture } from '../../fixture/fixture.ts'
+
+describe("the manager's sums", () => {
+  it('are shown as by a real monitor', () => {
+    const digest = decodeFrom(decodePgMapDigest, fixture('map/digest.bin'))
+    assert.ok(E.isRight(digest))
+    const shown: unknown = JSON.parse(formatJson(digestJson(digest.right), false))
+    assert.deepEqual(shown, JSON.parse(fixture('map/digest.json').toString()))
+  })
+})

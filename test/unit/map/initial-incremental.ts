@@ -1,0 +1,26 @@
+import type { Utime } from '../../../src/codec/type/utime.ts'
+import { osdMapBytes, osdMapCrc } from '../../../src/map/osd-map/codec.ts'
+import { emptyIncremental, type Incremental } from '../../../src/map/osd-map/incremental.ts'
+import { incrementalBytes } from '../../../src/map/osd-map/incremental-codec.ts'
+import { mapFeaturesOf } from '../../../src/map/osd-map/map-form.ts'
+import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
+
+/**
+ * The first incremental, which contains all of `map` and repeats its ratios, and the bytes of both. `modified` is the time
+ * of the proposal, shortly after the map was created.
+ */
+export const initialIncremental = (
+  map: OsdMap,
+  modified: Utime = map.modified,
+): { readonly incremental: Incremental; readonly bytes: Buffer; readonly fullBytes: Buffer } => {
+  const fullBytes = osdMapBytes(map)
+  const incremental = {
+    ...emptyIncremental(map.fsid, 1, modified),
+    encodeFeatures: mapFeaturesOf(map.requireOsdRelease),
+    fullmap: fullBytes,
+    newNearfullRatio: map.nearfullRatio,
+    newFullRatio: map.fullRatio,
+    newBackfillfullRatio: map.backfillfullRatio,
+  }
+  return { incremental, bytes: incrementalBytes(incremental, osdMapCrc(fullBytes)), fullBytes }
+}

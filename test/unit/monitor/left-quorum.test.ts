@@ -1,0 +1,84 @@
+/** What `monclave recover` reads to tell the survivor of the last quorum from a monitor that had left before. */
+import assert from 'node:assert/strict'
+import { acceptedOps } from '../../../src/backup/recover/recover.ts'
+import { type Fate, whyNot } from '../../../src/backup/recover/verdict.ts'
+import { leftQuorum } from '../../../src/monitor/quorum/lost-majority.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+
+describe('a monitor that has lost its quorum', () => {
+  it('is a survivor of the last one, until it hears that the others have gone on', () => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    quorum.wait(10_000)
+    const lone = quorum.mon(2)
+    quorum.partition(2)
+    quorum.until(() => quorum.isQuorum(0, 1) && lone.state.phase === 'probing')
+    assert.notEqual(leftQuorum(lone.state.store), undefined)
+    const { lastCommitted } = lone.state.paxos.stored
+    quorum.heal()
+    quorum.until(() => leftQuorum(lone.state.store) === undefined)
+    assert.equal(lone.state.paxos.stored.lastCommitted, lastCommitted)
+  })
+})
+
+// Titles name the must-fail models of spec/MonRecover.tla.
+describe('the survivor of three monitors', () => {
+  let quorum: SimulatedQuorum
+  const others: readonly Fate[] = ['x', 'y'].map((name) => ({ name, is: 'not running' }))
+  const loseAllBut = (index: number): void =>
+    [0, 1, 2].filter((other) => other !== index).forEach((other) => quorum.crash(other))
+  const verdictOf = (index: number) => {
+    quorum.wait(30_000)
+    const left = leftQuorum(quorum.mon(index).state.store)
+    const facts = { name: 'z', version: 1n, osdmapEpoch: 1, osdsEpoch: 0, left, others }
+    return {
+      confirmedMs: left?.confirmedMs ?? 0,
+      refusal: whyNot(facts, { lost: ['x', 'y'], acceptLoss: false }) ?? 'none',
+    }
+  }
+
+  beforeEach(() => {
+    quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    quorum.wait(60_000)
+  })
+
+  for (const [role, index] of [
+    ['leader', 0],
+    ['peon', 2],
+  ] as const) {
+    it(`needs no consent as a ${role} that saw the others die`, () => {
+      loseAllBut(index)
+      assert.equal(verdictOf(index).refusal, 'none')
+    })
+
+    it(`claims nothing of the time in which it was paused as a ${role} (LeftEarlier)`, () => {
+      const pausedMs = quorum.stampOf(quorum.mon(index)).now
+      quorum.suspend(index)
+      assert.equal(quorum.ask(1, { prefix: 'config-key set', key: 'k', val: 'v' }).code, 0)
+      quorum.wait(10_000)
+      loseAllBut(index)
+      quorum.resume(index)
+      const { confirmedMs, refusal } = verdictOf(index)
+      assert.match(refusal, /if it was paused or cut off.*--accept-loss/)
+      assert.ok(confirmedMs <= pausedMs)
+    })
+  }
+
+  it('needs consent if its quorum ended before it was brought up to date (NotUpToDate)', () => {
+    quorum.crash(2)
+    quorum.ask(0, { prefix: 'config-key set', key: 'k', val: 'v' })
+    quorum.start(2)
+    quorum.until(() => quorum.mon(2).state.paxos.mode === 'peon.recovering')
+    loseAllBut(2)
+    assert.match(verdictOf(2).refusal, /did not see its last quorum end/)
+  })
+
+  it('keeps the value that it has only accepted (AcceptedDropped)', () => {
+    quorum.client(0).command({ prefix: 'config-key set', key: 'accepted', val: 'v' })
+    quorum.until(() => quorum.mon(2).state.paxos.stored.accepted?.value.includes('accepted') === true)
+    assert.ok(acceptedOps(quorum.mon(2).state.store).some(({ key }) => key === 'accepted'))
+  })
+})

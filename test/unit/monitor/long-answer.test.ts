@@ -1,0 +1,218 @@
+import assert from 'node:assert/strict'
+import { mock } from 'node:test'
+import { formatJson } from '../../../src/base/json.ts'
+import { finished, mapped } from '../../../src/base/work.ts'
+import { osdMapDump } from '../../../src/map/osd-map/dump.ts'
+import { LONG_ANSWERS_MAX } from '../../../src/monitor/request/service-effect.ts'
+import { UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
+import { ERRNO } from '../../../src/service/errno.ts'
+import { longStructured, OUTPUT_BYTES_MAX } from '../../../src/service/long-reply.ts'
+import { put, transactionOf } from '../../../src/store/transaction.ts'
+import { largeMap } from '../../../tools/harness/simulated/large-cluster.ts'
+import { firstStore } from '../../../tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { startWithMap } from './start-with-map.ts'
+
+const clusterOf = (osds: number): SimulatedQuorum => {
+  const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+  startWithMap(quorum, largeMap(osds, 8))
+  quorum.ask(0, { prefix: 'osd set', key: 'noout' })
+  return quorum
+}
+
+/** The answer to a command, and how many further steps have worked on it. */
+const inSteps = (
+  quorum: SimulatedQuorum,
+  fields: Readonly<Record<string, unknown>>,
+): { readonly data: Buffer; readonly steps: number } => {
+  let steps = 0
+  quorum.onStep = (_mon, _before, happening) => {
+    if (happening._tag === 'TimerFired' && happening.timer === 'output') steps++
+  }
+  const client = quorum.client(0)
+  const tid = client.command(fields)
+  quorum.until(() => client.answers(tid).length > 0)
+  return { data: client.answers(tid)[0]!.data, steps }
+}
+
+describe('a long output', () => {
+  for (const [format, pattern] of [
+    ['xml', /<osd_info>/g],
+    ['xml-pretty', /^ {2}<osd_info>$/gm],
+    ['html', /<osd_info>/g],
+    ['table', /\| osd_info:osds:osdmap:uuid\[/g],
+    ['table-kv', /key::osd_info:osds:osdmap:uuid\[/g],
+  ] as const)
+    it(`is made in several steps in the format ${format}`, () => {
+      const { data, steps } = inSteps(clusterOf(500), { prefix: 'osd dump', format })
+      const text = data.toString()
+      assert.equal(text.match(pattern)?.length, 500)
+      assert.ok(text.endsWith('\n') && !text.includes('\n\n'))
+      assert.ok(data.length / steps < 300_000, `${data.length} bytes in ${steps} steps`)
+    })
+
+  describe('of what a cluster has for each OSD or client', function () {
+    this.timeout(60_000)
+    const COUNT = 2000
+    let quorum: SimulatedQuorum
+    before(() => {
+      quorum = clusterOf(COUNT)
+      quorum.ask(0, { prefix: 'config set', who: 'mon', name: 'mon_log_max_summary', value: `${COUNT}` })
+      const client = quorum.client(0)
+      const tids = Array.from({ length: COUNT }, (_, i) => [
+        client.command({ prefix: 'config-key set', key: `key${i}`, val: 'v' }),
+        client.command({ prefix: 'config set', who: `osd.${i}`, name: 'osd_max_backfills', value: '2' }),
+        client.command({ prefix: 'auth get-or-create', entity: `osd.${i}` }),
+        client.command({ prefix: 'osd blocklist', blocklistop: 'add', addr: `10.9.0.1:0/${i + 1}` }),
+      ]).flat()
+      quorum.until(() => client.received.length === tids.length)
+      quorum.wait(5000)
+    })
+    for (const [fields, pattern] of [
+      [{ prefix: 'osd ls' }, /\| osds:osd\[/g],
+      [{ prefix: 'config-key ls' }, /\| key\d+ /g],
+      [{ prefix: 'config-key dump' }, /\| v /g],
+      [{ prefix: 'config dump' }, /\| osd_max_backfills /g],
+      [{ prefix: 'auth export' }, /\| osd\.\d+ /g],
+      [{ prefix: 'osd blocklist ls' }, /\| 10\.9\.0\.1:0\/\d+ /g],
+      [{ prefix: 'log last', num: COUNT, channel: 'audit' }, /\| audit /g],
+    ] as const)
+      it(`is made in several steps: ${fields.prefix}`, () => {
+        const { data, steps } = inSteps(quorum, { ...fields, format: 'table' })
+        assert.equal(data.toString().match(pattern)?.length, COUNT)
+        assert.ok(steps > 0, `${steps} steps`)
+      })
+  })
+
+  for (const [trimmed, count] of [
+    [false, 3],
+    [true, 700],
+  ] as const)
+    it(`of config-key shows one version, if ${count} are committed while it is read`, () => {
+      const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+      const keys = Array.from({ length: 9000 }, (_, i) => `key${10_000 + i}`)
+      const ops = keys.map((key) => put('mon_config_key', key, Buffer.from('old')))
+      quorum.start(0, firstStore(['a']).apply(transactionOf(ops)))
+      quorum.ask(0, { prefix: 'config-key set', key: 'other', val: 'v' })
+      const mon = quorum.mon(0)
+      const client = quorum.client(0)
+      const tid = client.command({ prefix: 'config-key dump', key: 'key', format: 'json' })
+      quorum.until(() => mon.state.longAnswers.size > 0)
+      // The output does not go on during these commits.
+      const { longAnswers } = mon.state
+      mon.state = { ...mon.state, longAnswers: new Map() }
+      quorum.ask(0, { prefix: 'config-key rm', key: 'key10000' })
+      quorum.ask(0, { prefix: 'config-key set', key: 'key100005', val: 'new' })
+      for (let i = 2; i < count; i++)
+        quorum.ask(0, { prefix: 'config-key set', key: 'key18999', val: `${i}` })
+      quorum.wait(10_000)
+      assert.equal(mon.state.services.kv.firstCommitted > 5n, trimmed)
+      mon.state = { ...mon.state, longAnswers }
+      quorum.happen(mon, { _tag: 'TimerFired', timer: 'output' })
+      quorum.until(() => client.answers(tid).length > 0)
+      assert.deepEqual(Object.entries(JSON.parse(client.answers(tid)[0]!.data.toString()) as object), [
+        ['key100005', 'new'],
+        ...keys.slice(1, -1).map((key) => [key, 'old']),
+        ['key18999', `${count - 1}`],
+      ])
+    })
+
+  it('of `ceph tell` is also made by a monitor that has no store yet', () => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+    quorum.start(0)
+    for (let i = 0; i < 500; i++) quorum.client(0)
+    const client = quorum.client(0)
+    const { config, paxos } = quorum.mon(0).state
+    assert.equal(paxos.stored.lastCommitted, 0n)
+    client.send({
+      _tag: 'MCommand',
+      fsid: config.fsid,
+      cmd: ['{"prefix":"sessions"}'],
+      data: Buffer.alloc(0),
+    })
+    quorum.until(() => quorum.mon(0).state.longAnswers.size > 0)
+    quorum.until(() => client.all('MCommandReply').length > 0, 500)
+    assert.equal((JSON.parse(client.all('MCommandReply')[0]!.data.toString()) as unknown[]).length, 501)
+  })
+
+  it('is refused if no connection could carry it', () => {
+    const value = mapped(Array(121).keys(), 1, () => 'x'.repeat(1 << 20))
+    const command = {
+      prefix: 'report',
+      format: 'xml',
+      fields: new Map(),
+      input: Buffer.alloc(0),
+      text: '',
+    } as const
+    const { code, text } = finished(longStructured(command, value))
+    assert.equal(code, -ERRNO.EFBIG)
+    assert.equal(text, "the output of 'report' in the format xml has more than 120 MiB: use the format json")
+    assert.ok(OUTPUT_BYTES_MAX + (1 << 20) < UNSENT_BYTES_MAX)
+  })
+
+  it('about a pruned epoch is rebuilt in several steps', () => {
+    const quorum = clusterOf(4000)
+    const settings = { mon_min_osdmap_epochs: 2, mon_osdmap_full_prune_min: 10 }
+    for (const [name, value] of Object.entries(settings))
+      quorum.ask(0, { prefix: 'config set', who: 'mon', name, value: String(value) })
+    const maps = new Map<number, Buffer>()
+    for (let osd = 0; osd < 14; osd++) {
+      quorum.ask(0, { prefix: 'osd out', ids: [String(osd)] })
+      maps.set(quorum.mon(0).state.services.osdmap.map.epoch, inSteps(quorum, { prefix: 'osd getmap' }).data)
+    }
+    assert.ok(!quorum.mon(0).state.store.has('osdmap', 'full_10'))
+    const { data, steps } = inSteps(quorum, { prefix: 'osd getmap', epoch: 10 })
+    assert.ok(data.equals(maps.get(10)!) && steps >= 3, `${steps} steps`)
+    const dump = quorum.ask(0, { prefix: 'osd dump', epoch: 10, format: 'json' }).data
+    assert.match(dump, /^\{"epoch":10,.*\}\n$/)
+  })
+
+  it('is made in several steps, once for all who ask', () => {
+    const quorum = clusterOf(1000)
+    const expected = formatJson(finished(osdMapDump(quorum.mon(0).state.services.osdmap.map)), true)
+    let steps = 0
+    quorum.onStep = (_mon, _before, happening) => {
+      if (happening._tag === 'TimerFired' && happening.timer === 'output') steps++
+    }
+    const client = quorum.client(0)
+    const tids = [1, 2, 3].map(() => client.command({ prefix: 'osd dump', format: 'json-pretty' }))
+    quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
+    for (const tid of tids) assert.ok(client.answers(tid)[0]?.data.toString() === expected)
+    assert.ok(steps >= 8 && steps < 20, `${steps} steps`)
+  })
+
+  it('is joined in portions of a few megabytes', () => {
+    const quorum = clusterOf(4000)
+    // Node's types declare no prototype.
+    const copy = mock.method(Buffer.prototype as Buffer, 'copy')
+    let most = 0
+    quorum.onStep = (_mon, _before, happening) => {
+      const bytes = copy.mock.calls.reduce((sum, { result }) => sum + Number(result), 0)
+      if (happening._tag === 'TimerFired' && happening.timer === 'output') most = Math.max(most, bytes)
+      copy.mock.resetCalls()
+    }
+    try {
+      const { length } = quorum.ask(0, { prefix: 'osd dump', format: 'json-pretty' }).data
+      assert.ok(length > 8e6 && most > 1e6 && most < 4e6, `${most} of ${length} bytes in one step`)
+    } finally {
+      copy.mock.restore()
+    }
+  })
+
+  it('is refused while too many others are under way', () => {
+    const quorum = clusterOf(100)
+    const client = quorum.client(0)
+    // The work is held up.
+    const happen = quorum.happen.bind(quorum)
+    quorum.happen = (mon, happening) => {
+      if (happening._tag !== 'TimerFired' || happening.timer !== 'output') happen(mon, happening)
+    }
+    const tids = Array.from({ length: LONG_ANSWERS_MAX }, () => client.command({ prefix: 'osd info' }))
+    quorum.wait(1000)
+    assert.equal(quorum.ask(0, { prefix: 'osd info' }).code, -ERRNO.EAGAIN)
+    assert.equal(quorum.ask(0, { prefix: 'osd info', id: 3 }).code, 0)
+    quorum.happen = happen
+    happen(quorum.mon(0), { _tag: 'TimerFired', timer: 'output' })
+    quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
+  })
+})

@@ -1,0 +1,30 @@
+/** Runs commands to one monitor, with only the part of its state that they read. */
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import { type Stamp } from '../../../../src/monitor/event.ts'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
+import type { MonitorState } from '../../../../src/monitor/state.ts'
+import { findTell } from '../../../../src/monitor/tell/commands.ts'
+import type { TellTurn } from '../../../../src/monitor/tell/tell-command.ts'
+import { Turn } from '../../../../src/monitor/turn.ts'
+import { parsedCommand } from '../../../../tools/harness/service/command-of.ts'
+import { stampAt } from '../../../../tools/harness/simulated/stamp.ts'
+
+export const turnOf = (state: object, at: number | Stamp = 0): TellTurn =>
+  new Turn({ config: {}, ...state } as MonitorState, typeof at === 'number' ? stampAt(at) : at)
+
+export type Said = readonly [code: number, text: string, data: string]
+
+export const ask = (turn: TellTurn, prefix: string, args: Readonly<Record<string, unknown>> = {}): Said => {
+  const found = findTell(parsedCommand({ prefix, format: 'json', ...args }), RELEASE.tentacle)
+  const told = E.isLeft(found) ? found.left : found.right.known.answer(turn, found.right.command)
+  assert.ok(!('after' in told), `${prefix} is answered later`)
+  const { code, text, data } = told
+  return [code, text, data.toString()]
+}
+
+/** The names of the effects and chores that a command has requested. */
+export const orderedBy = (turn: TellTurn): readonly string[] =>
+  turn.effects.map((effect) =>
+    effect._tag === 'Maintain' && typeof effect.chore === 'string' ? effect.chore : effect._tag,
+  )

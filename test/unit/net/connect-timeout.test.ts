@@ -1,0 +1,38 @@
+/** A host that does not answer a connection attempt, as one that is switched off. */
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { connect, type Socket } from 'node:net'
+import { Worker } from 'node:worker_threads'
+import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import { listeningPeer, testMessage, until } from './loopback.ts'
+
+/** Listens, and then accepts nothing: when its queue is full, the system ignores further connection attempts. */
+const BUSY_SERVER = `
+  const { parentPort, workerData } = require('node:worker_threads')
+  const server = require('node:net').createServer()
+  server.listen({ host: '127.0.0.1', port: 0, backlog: 1 }, () => {
+    parentPort.postMessage(server.address().port)
+    Atomics.wait(workerData, 0, 0)
+  })`
+const QUEUE = 4
+
+describe('a connection attempt', () => {
+  it('is given up and repeated when the host does not answer', async () => {
+    const hold = new Int32Array(new SharedArrayBuffer(4))
+    const server = new Worker(BUSY_SERVER, { eval: true, workerData: hold })
+    const [port] = (await once(server, 'message')) as readonly unknown[]
+    assert(typeof port === 'number')
+    const others: readonly Socket[] = Array.from({ length: QUEUE }, () => connect(port, '127.0.0.1'))
+    const peer = await listeningPeer({ type: 'mon', num: 0n, limits: { connectTimeoutMs: 100 } })
+    const addrs = [entityAddr('msgr2', '127.0.0.1', port)]
+    peer.messenger.send(peer.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs }), testMessage('hello'))
+    const failures = (): number =>
+      peer.log.filter((line) => line.includes('has not answered within 100 ms')).length
+    await until(() => failures() >= 2, 'two attempts')
+    for (const socket of others) socket.destroy()
+    Atomics.notify(hold, 0)
+    await server.terminate()
+    await peer.messenger.shutdown()()
+  })
+})

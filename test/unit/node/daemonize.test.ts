@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict'
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import * as inMonitor from '../../../src/node/os/daemonize.ts'
+
+const { writePidFile } = inMonitor
+
+describe('the pid file', () => {
+  let folder: string
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), 'pid-'))
+  })
+  after(() => {
+    rmSync(folder, { recursive: true })
+  })
+
+  it('is deleted when its process ends', () => {
+    const path = join(folder, 'mon.a.pid')
+    const remove = writePidFile(path)
+    assert.equal(readFileSync(path, 'utf8'), `${process.pid}\n`)
+    remove()
+    assert.equal(existsSync(path), false)
+    assert.doesNotThrow(remove)
+  })
+
+  it('stays when the next process has written its own', () => {
+    const path = join(folder, 'mon.b.pid')
+    const remove = writePidFile(path)
+    writeFileSync(path, '1\n')
+    remove()
+    assert.equal(readFileSync(path, 'utf8'), '1\n')
+  })
+})
+
+describe('the status that a daemon sends to its start script', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'daemonize-'))
+  after(() => rmSync(folder, { recursive: true }))
+
+  it('is sent only once, although two scripts load the module and the descriptor is reused', async () => {
+    // As in the built program: one copy is in the script that is started, another in the monitor's script.
+    const again = '../../src/node/os/daemonize.ts?again'
+    const inMain = (await import(again)) as typeof inMonitor
+    assert.notEqual(inMain.reportEnd, inMonitor.reportEnd)
+    const word = openSync(join(folder, 'word'), 'w')
+    process.env['MONCLAVE_BACKGROUND'] = String(word)
+    inMonitor.giveBack()
+    // The lowest free descriptor comes first, and other tests of this process may have closed lower ones meanwhile.
+    const opened = [openSync(join(folder, 'other'), 'w')]
+    while ((opened.at(-1) ?? word) < word) opened.push(openSync(join(folder, 'other'), 'w'))
+    assert.equal(opened.at(-1), word)
+    inMain.reportEnd(7)
+    for (const descriptor of opened) closeSync(descriptor)
+    const read = (name: string): string => readFileSync(join(folder, name), 'utf8')
+    assert.deepEqual([read('word'), read('other')], ['no daemon', ''])
+  })
+})

@@ -1,0 +1,153 @@
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import {
+  EventQueue,
+  LANE_EVENTS_MAX,
+  MISSES_MAX,
+  RANGE_BYTES_MAX,
+  VALUES_MAX,
+  type Happening,
+} from '../../../src/node/event-queue.ts'
+import { mustRead, type StoreMiss } from '../../../src/store/unread.ts'
+
+const RANGE: StoreMiss = { _tag: 'StoreMiss', key: 'k', of: 'range' }
+
+/** A queue in which the events of the connections in `missing` need the disk, and a disk that loads only when told to. */
+const setUp = (isStarted = true, nextMiss = () => RANGE) => {
+  const missing = new Set<number>()
+  const handled: string[] = []
+  const mistakes: unknown[] = []
+  const loads: { readonly aheadBytes: number; readonly done: (isLoaded: boolean) => void }[] = []
+  let waits = true
+  const queue = new EventQueue({
+    handle: (event) => {
+      const name = 'connection' in event ? event.connection : -1
+      if (missing.has(name) && !waits) mustRead(E.left(nextMiss()))
+      handled.push(`${event._tag} ${name}${waits ? ' waits' : ''}`)
+    },
+    onInternalError: (error) => mistakes.push(error),
+    readsWait: (wait) => {
+      waits = wait
+    },
+    load: (_miss, aheadBytes, done) => loads.push({ aheadBytes, done }),
+  })
+  const loaded = (isLoaded = true): void => loads.shift()?.done(isLoaded)
+  if (isStarted) {
+    queue.add({ _tag: 'Started' })
+    handled.length = 0
+  }
+  return { queue, missing, handled, mistakes, loads, loaded }
+}
+
+const keepalive = (connection: number): Happening => ({ _tag: 'KeepaliveReceived', connection })
+const closed = (connection: number): Happening => ({ _tag: 'ConnectionClosed', connection, reason: '' })
+
+describe('an event that arrives while a step is to be continued', () => {
+  it('is handled after that, unless it is of a timer that was stopped', () => {
+    const { queue, handled } = setUp()
+    queue.hold()
+    queue.add(keepalive(1))
+    queue.add({ _tag: 'TimerFired', timer: 'probe' })
+    queue.add(closed(1))
+    queue.forgetTimer('probe')
+    assert.deepEqual(handled, [])
+    queue.add({ _tag: 'Continued' })
+    assert.deepEqual(handled, ['Continued -1 waits', 'KeepaliveReceived 1', 'ConnectionClosed 1'])
+  })
+})
+
+describe('an event that arrives before the monitor has started', () => {
+  it('is handled after the start', () => {
+    const { queue, handled } = setUp(false)
+    queue.add(keepalive(1))
+    queue.add(closed(1))
+    assert.deepEqual(handled, [])
+    queue.add({ _tag: 'Started' })
+    queue.add(keepalive(2))
+    assert.deepEqual(handled, [
+      'Started -1 waits',
+      'KeepaliveReceived 1',
+      'ConnectionClosed 1',
+      'KeepaliveReceived 2',
+    ])
+  })
+})
+
+describe('an event that needs data that is not in memory', () => {
+  it('is handled after the load, before later events of its connection, but does not delay others', () => {
+    const { queue, missing, handled, loaded } = setUp()
+    missing.add(1)
+    for (const event of [keepalive(1), closed(1), keepalive(2)]) queue.add(event)
+    assert.deepEqual(handled, ['KeepaliveReceived 2'])
+    missing.clear()
+    loaded()
+    assert.deepEqual(handled.slice(1), ['KeepaliveReceived 1', 'ConnectionClosed 1'])
+  })
+
+  it('doubles the read-ahead at each miss, and finally waits for the disk', () => {
+    const { queue, missing, handled, loads, loaded } = setUp()
+    missing.add(1)
+    queue.add(keepalive(1))
+    const ahead: number[] = []
+    while (loads.length > 0) {
+      ahead.push(loads[0]?.aheadBytes ?? 0)
+      loaded()
+    }
+    assert.deepEqual(handled, ['KeepaliveReceived 1 waits'])
+    assert.ok(ahead.length <= MISSES_MAX)
+    assert.ok(ahead.slice(0, -1).every((bytes, i) => i === 0 || bytes === 2 * (ahead[i - 1] ?? 0)))
+    assert.equal(
+      ahead.reduce((sum, bytes) => sum + bytes),
+      RANGE_BYTES_MAX,
+    )
+  })
+
+  for (const [what, different, expected] of [
+    ['loads hundreds of values one by one, up to a limit', Infinity, VALUES_MAX],
+    ['waits for the disk when the cache does not keep the values that were loaded', 500, 500 + MISSES_MAX],
+  ] as const)
+    it(what, () => {
+      let count = 0
+      const next = (): StoreMiss => ({ _tag: 'StoreMiss', key: `${count++ % different}`, of: 'value' })
+      const { queue, missing, handled, loads, loaded } = setUp(true, next)
+      missing.add(1)
+      queue.add(keepalive(1))
+      while (loads.length > 0) loaded()
+      assert.equal(count, expected)
+      assert.deepEqual(handled, ['KeepaliveReceived 1 waits'])
+    })
+
+  it('waits for the disk when the load fails, so that it gets the error', () => {
+    const { queue, missing, handled, loaded } = setUp()
+    missing.add(1)
+    queue.add(keepalive(1))
+    loaded(false)
+    assert.deepEqual(handled, ['KeepaliveReceived 1 waits'])
+  })
+
+  it('waits for the disk when too many events are queued behind it', () => {
+    const { queue, missing, handled } = setUp()
+    missing.add(1)
+    for (let i = 0; i <= LANE_EVENTS_MAX; i++) queue.add(keepalive(1))
+    assert.deepEqual(handled, ['KeepaliveReceived 1 waits'])
+  })
+
+  it('is dropped when it comes from a timer that is then stopped', () => {
+    const { queue, missing, handled, loaded } = setUp()
+    missing.add(-1)
+    queue.add({ _tag: 'TimerFired', timer: 'tick' })
+    queue.forgetTimer('tick')
+    missing.clear()
+    loaded()
+    assert.deepEqual(handled, [])
+  })
+})
+
+describe('the start of a monitor', () => {
+  it('waits for the disk when it reads', () => {
+    const { queue, missing, handled } = setUp()
+    missing.add(-1)
+    queue.add({ _tag: 'Started' })
+    assert.deepEqual(handled, ['Started -1 waits'])
+  })
+})

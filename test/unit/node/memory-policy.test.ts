@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict'
+import { type MemoryAction, MemoryPolicy, type MemorySample } from '../../../src/node/memory-policy.ts'
+
+const BUSY: MemorySample = { bytes: 100, load: 0.5, optionBytes: Infinity, cgroupBytes: Infinity }
+
+describe('the memory policy', () => {
+  let policy: MemoryPolicy
+  beforeEach(() => (policy = new MemoryPolicy()))
+
+  const count = (action: MemoryAction, checks: number, changes: Partial<MemorySample>): number =>
+    Array.from({ length: checks }, () => policy.check({ ...BUSY, ...changes })).filter((all) =>
+      all.includes(action),
+    ).length
+
+  it('only trims while the monitor is busy; releases once when it is idle, and again only after it has grown', () => {
+    assert.equal(count('Trim', 600, {}), 10)
+    assert.equal(count('Collect', 1000, {}), 0)
+    assert.equal(count('DropCaches', 1000, { load: 0 }), 1)
+    assert.equal(count('DropCaches', 1000, { load: 0, bytes: 120 }), 0)
+    assert.equal(count('DropCaches', 1000, { load: 0, bytes: 130 }), 1)
+  })
+
+  it('has no shortage if a release helps', () => {
+    assert.equal(count('DropCaches', 2, { optionBytes: 90 }), 1)
+    assert.equal(count('Exit', 100, { optionBytes: 90, bytes: 70 }), 0)
+    assert.equal(policy.shortage, undefined)
+  })
+
+  it('has a shortage from 80 % of the lower limit down to 70 %, and releases once a minute meanwhile', () => {
+    const limits = { optionBytes: 200, cgroupBytes: 100 }
+    assert.equal(count('DropCaches', 600, { ...limits, bytes: 80 }), 10)
+    assert.deepEqual(policy.shortage, { bytes: 80, limitBytes: 100, limit: 'cgroup' })
+    count('Exit', 100, { ...limits, bytes: 71 })
+    assert.equal(policy.shortage.bytes, 71)
+    count('Exit', 1, { ...limits, bytes: 69 })
+    assert.equal(policy.shortage, undefined)
+  })
+
+  it('exits above monclave_memory_limit only when throttling has not helped either', () => {
+    assert.equal(count('Exit', 12, { optionBytes: 99 }), 0)
+    assert.equal(policy.shortage?.limit, 'option')
+    assert.equal(count('Exit', 1, { optionBytes: 99 }), 1)
+  })
+
+  it("leaves the cgroup's limit to the kernel", () => {
+    assert.equal(count('Exit', 1000, { cgroupBytes: 50 }), 0)
+  })
+})

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict'
+import { type Departure, MonSender, UNWRITTEN_BYTES_MAX } from '../../../src/node/mon-sender.ts'
+
+const ordered = (write: number, durable = true, bytes = 100) => ({
+  write,
+  durable,
+  transaction: { bytes: BigInt(bytes) },
+})
+
+const newSender = (): {
+  readonly sender: MonSender
+  readonly sent: number[]
+  readonly message: (n: number) => Departure
+} => {
+  const sent: number[] = []
+  return { sender: new MonSender(), sent, message: (n) => () => void sent.push(n) }
+}
+
+describe('messages to peer monitors', () => {
+  it('are sent at once when no durable write is pending', () => {
+    const { sender, sent, message } = newSender()
+    sender.post(message(1))
+    assert.deepEqual(sent, [1])
+  })
+
+  it('wait for the durable writes ordered before them, and for no later ones', () => {
+    const { sender, sent, message } = newSender()
+    sender.post(message(1))
+    sender.writeOrdered(ordered(10))
+    sender.post(message(2))
+    sender.writeOrdered(ordered(12))
+    sender.post(message(3))
+    assert.deepEqual(sent, [1])
+    sender.writeDone(10)
+    assert.deepEqual(sent, [1, 2])
+    sender.writeDone(11)
+    assert.deepEqual(sent, [1, 2])
+    sender.writeDone(12)
+    assert.deepEqual(sent, [1, 2, 3])
+    sender.post(message(4))
+    assert.deepEqual(sent, [1, 2, 3, 4])
+  })
+
+  it('keep their order', () => {
+    const { sender, sent, message } = newSender()
+    sender.writeOrdered(ordered(1))
+    for (const port of [1, 2, 3]) sender.post(message(port))
+    sender.writeOrdered(ordered(2))
+    for (const port of [4, 5]) sender.post(message(port))
+    sender.writeDone(2)
+    assert.deepEqual(sent, [1, 2, 3, 4, 5])
+  })
+
+  it('are not held by a write that need not be durable', () => {
+    const { sender, sent, message } = newSender()
+    sender.writeOrdered(ordered(1))
+    sender.writeOrdered(ordered(2, false))
+    sender.post(message(1))
+    sender.writeDone(1)
+    assert.deepEqual(sent, [1])
+  })
+
+  it('wait while too many bytes are unwritten, until the write that exceeded the limit is done', () => {
+    const { sender, sent, message } = newSender()
+    const half = UNWRITTEN_BYTES_MAX / 2
+    sender.writeOrdered(ordered(1, false, half))
+    sender.writeOrdered(ordered(2, false, half))
+    sender.post(message(1))
+    assert.deepEqual(sent, [1])
+    sender.writeOrdered(ordered(3, false, half))
+    sender.post(message(2))
+    sender.writeDone(2)
+    assert.deepEqual(sent, [1])
+    sender.writeDone(3)
+    assert.deepEqual(sent, [1, 2])
+  })
+})

@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict'
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { closeFolder } from '../../../src/node/os/private-folder.ts'
+
+const modeOf = (path: string): number => statSync(path).mode & 0o7777
+
+describe('a folder with keys in it', () => {
+  let folder: string
+  const at = (...names: readonly string[]): string => join(folder, ...names)
+
+  const make = (path: string, mode: number): void => {
+    writeFileSync(path, 'key')
+    chmodSync(path, mode)
+  }
+
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'private-'))
+    for (const name of ['data', 'data/store.db', 'elsewhere']) {
+      mkdirSync(at(name))
+      chmodSync(at(name), 0o755)
+    }
+    make(at('data', 'keyring'), 0o600)
+    make(at('data', 'store.db', '000004.log'), 0o644)
+    make(at('data', 'store.db', 'CURRENT'), 0o640)
+    make(at('elsewhere', 'file'), 0o644)
+    symlinkSync(at('elsewhere'), at('data', 'link'))
+    symlinkSync(at('elsewhere', 'file'), at('data', 'store.db', 'link'))
+  })
+  afterEach(() => {
+    rmSync(folder, { recursive: true })
+  })
+
+  it('is made private with all its files, and its former mode is reported', () => {
+    assert.deepEqual(closeFolder(at('data')), { mode: 0o755, openCount: 3, problem: undefined })
+    for (const [name, mode] of [
+      ['data', 0o700],
+      ['data/keyring', 0o600],
+      ['data/store.db', 0o700],
+      ['data/store.db/000004.log', 0o600],
+      ['data/store.db/CURRENT', 0o600],
+    ] as const)
+      assert.equal(modeOf(at(name)), mode, name)
+  })
+
+  it('is not changed when it is already private', () => {
+    closeFolder(at('data'))
+    assert.deepEqual(closeFolder(at('data')), { mode: 0o700, openCount: 0, problem: undefined })
+  })
+
+  it('may be given as a symbolic link, but links inside it are not followed', () => {
+    symlinkSync(at('data'), at('named'))
+    assert.equal(closeFolder(at('named')).mode, 0o755)
+    assert.equal(modeOf(at('data')), 0o700)
+    assert.deepEqual([modeOf(at('elsewhere')), modeOf(at('elsewhere', 'file'))], [0o755, 0o644])
+  })
+
+  it('that does not exist is reported without throwing', () => {
+    assert.match(closeFolder(at('nowhere')).problem ?? '', /nowhere: \(2\) No such file or directory/)
+  })
+
+  it('whose mode cannot be changed is reported without throwing', function () {
+    // Not even root changes the modes of the kernel's own files.
+    const kernels = '/proc/self/attr'
+    if (!existsSync(kernels)) this.skip()
+    assert.match(closeFolder(kernels).problem ?? '', /^\/proc\/\d+\/attr: \(1\) Operation not permitted$/)
+  })
+})

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict'
+import { itemsOf } from '../../../src/base/fifo.ts'
+import {
+  answerOps,
+  answersAfterTick,
+  storedAnswers,
+  withAnswersIn,
+} from '../../../src/monitor/commit/answer-memory.ts'
+import { packAnswers, packLog, unpackAnswers, unpackLog } from '../../../src/replay/packed.ts'
+import { StoreView } from '../../../src/store/view.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+
+const packedWithPauses = <A>(packing: Generator<Buffer, A>): readonly [A, pauses: number] => {
+  let [next, pauses] = [packing.next(), 0]
+  for (; next.done !== true; next = packing.next()) pauses++
+  return [next.value, pauses]
+}
+
+describe('the large parts of a snapshot', () => {
+  it('remembered answers are packed in portions, and are the same afterwards', () => {
+    let memory = storedAnswers(StoreView.empty)
+    for (let version = 7n; version < 2007n; version++) {
+      const answers = [1n, 2n, 3n].map((n) => ({
+        id: (n << 100n) + version,
+        code: -Number(n),
+        text: `café ${version}`,
+        data: Buffer.alloc(Number(n), 'x'),
+      }))
+      memory = withAnswersIn(memory, answerOps(memory, version, answers))
+    }
+    memory = answersAfterTick(memory, 5000)
+    const [packed, pauses] = packedWithPauses(packAnswers(memory))
+    assert.equal(pauses, 5)
+    const { byId, versions, ...sizes } = unpackAnswers(packed)
+    assert.deepEqual([...byId], [...memory.byId])
+    assert.deepEqual([...versions], [...memory.versions])
+    assert.deepEqual(sizes, { bytes: memory.bytes, storedFrom: memory.storedFrom, ticks: memory.ticks })
+  })
+
+  it('so are the lines that wait for the cluster log', () => {
+    const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0))
+    const client = quorum.client(0)
+    for (let i = 0; i < 1000; i++) client.command({ prefix: 'config-key exists', key: `café ${i}` })
+    quorum.wait(100)
+    const { logQueue } = quorum.mon(0).state
+    const [packed, pauses] = packedWithPauses(packLog(logQueue))
+    assert.ok(logQueue.length >= 1000 && pauses > 2, `${logQueue.length} lines, ${pauses} pauses`)
+    assert.deepEqual(itemsOf(unpackLog(packed)), itemsOf(logQueue))
+  })
+})

@@ -1,0 +1,115 @@
+/** The stand-ins are written into bytes that are not decoded; the encoders say what must come of it. */
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import { encoded } from '../../../src/codec/writer.ts'
+import { hiddenCommand } from '../../../src/replay/stand-in-message.ts'
+import { hideInTransaction, hideKeyTexts } from '../../../src/replay/stand-in.ts'
+import { deltaBytes } from '../../../src/service/kv/delta.ts'
+import { encodeTransaction, erase, type Op, put, transactionOf } from '../../../src/store/transaction.ts'
+
+const RUNS = { seed: 1, numRuns: 300 }
+const HIDDEN_KEYS = ['', 'k', 'config', 'dm-crypt/7', 'mgr/config/x', 'é']
+const READ_KEYS = ['config/', 'config/global/x', 'config-history/3/', 'monclave/x']
+
+const key = fc.constantFrom(...HIDDEN_KEYS, ...READ_KEYS)
+const value = fc.uint8Array({ maxLength: 150, size: 'max' }).map((bytes) => Buffer.from(bytes))
+const bytesOf = (ops: readonly Op[]): Buffer => encoded((w) => encodeTransaction(w, transactionOf(ops)))
+
+type Changes = readonly (readonly [string, Buffer | undefined])[]
+
+/** As `config-key` commits its changes, and once more as a store copy has that commit. */
+const transactionWith = (changes: Changes): Buffer => {
+  const ops = [
+    ...changes.map(([name, bytes]) =>
+      bytes === undefined ? erase('mon_config_key', name) : put('mon_config_key', name, bytes),
+    ),
+    put('kv', '19', deltaBytes(new Map(changes))),
+    put('kv', 'last_committed', Buffer.from('a number')),
+    put('logm', '19', Buffer.from('a line')),
+  ]
+  return bytesOf([...ops, put('paxos', '20', bytesOf(ops))])
+}
+
+describe('stand-ins in a transaction', () => {
+  const changes = fc.array(fc.tuple(key, fc.option(value, { nil: undefined })))
+
+  it('replace the values of config-key that the monitor does not read, and nothing else', () => {
+    fc.assert(
+      fc.property(changes, (given) => {
+        const bytes = transactionWith(given)
+        assert.ok(hideInTransaction(bytes))
+        const hidden: Changes = given.map(([name, one]) => [
+          name,
+          READ_KEYS.includes(name) ? one : one && Buffer.alloc(one.length, 'x'),
+        ])
+        assert.deepEqual(bytes, transactionWith(hidden))
+      }),
+      RUNS,
+    )
+  })
+
+  it('replace the whole of a list of changes that is cut short', () => {
+    const delta = deltaBytes(new Map([['k', Buffer.from('secret')]]))
+    for (let length = 0; length < delta.length; length++) {
+      const bytes = bytesOf([put('kv', '1', delta.subarray(0, length)), put('logm', '1', delta)])
+      assert.ok(hideInTransaction(bytes))
+      assert.deepEqual(bytes, bytesOf([put('kv', '1', Buffer.alloc(length, 'x')), put('logm', '1', delta)]))
+    }
+  })
+
+  it('are refused for one that is cut short, and throw for no damaged byte', () => {
+    const bytes = transactionWith([['k', Buffer.from('secret')]])
+    for (let at = 0; at < bytes.length; at++) {
+      assert.equal(hideInTransaction(Buffer.from(bytes.subarray(0, at))), false)
+      for (const byte of [0, 0x7f, 0xff])
+        assert.doesNotThrow(() => hideInTransaction(Buffer.from(bytes).fill(byte, at, at + 1)))
+    }
+  })
+})
+
+describe('stand-ins in a command', () => {
+  it('replace the value with as many bytes, however the text is laid out and divided', () => {
+    const val = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('"key":"config/"', '\\', 'a\n"'))
+    const order = fc.shuffledSubarray(['prefix', 'key', 'val'], { minLength: 3 })
+    fc.assert(
+      fc.property(key, val, order, fc.nat(2), fc.nat(60), (name, given, fields, indent, cut) => {
+        const command = { prefix: 'config-key set', key: name, val: given }
+        const characters = Array.from(JSON.stringify(command, fields, indent))
+        const cmd = [characters.slice(0, cut).join(''), characters.slice(cut).join('')]
+        const { pieces, data } = hiddenCommand(cmd, Buffer.from('in'))
+        const isRead = READ_KEYS.includes(name)
+        assert.deepEqual(JSON.parse(Buffer.concat(pieces).toString()), {
+          ...command,
+          val: isRead ? given : 'x'.repeat(Buffer.byteLength(given)),
+        })
+        assert.equal(data.toString(), isRead ? 'in' : 'xx')
+        assert.deepEqual(
+          pieces.map(({ length }) => length),
+          cmd.map((piece) => Buffer.byteLength(piece)),
+        )
+      }),
+      RUNS,
+    )
+  })
+})
+
+describe('a key as text', () => {
+  const KEY = 'AQBNkgNr1NgxNBAA8utvm3oz719xHkFgaDzKuw=='
+  const hidden = (text: string): string => {
+    const bytes = Buffer.from(text)
+    hideKeyTexts(bytes)
+    return bytes.toString()
+  }
+
+  it('gets its stand-in at any place, whatever resembles a key before it', () => {
+    const standIn = hidden(KEY)
+    assert.notEqual(standIn.slice(16), KEY.slice(16))
+    const filler = fc.string({ unit: fc.constantFrom('A', '-'), maxLength: 40, size: 'max' })
+    fc.assert(
+      fc.property(filler, filler, (a, b) =>
+        assert.equal(hidden(a + KEY + b + KEY), a + standIn + b + standIn),
+      ),
+      RUNS,
+    )
+  })
+})

@@ -1,0 +1,190 @@
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
+import { formatJson } from '../../../src/base/json.ts'
+import type { MonCommand } from '../../../src/codec/type/mon-command.ts'
+import { RELEASE } from '../../../src/codec/type/release.ts'
+import { decodeMessage } from '../../../src/message/message.ts'
+import { monCommands } from '../../../src/monitor/command/registry.ts'
+import { commandDescriptions, tellDescriptions, tellHelp } from '../../../src/service/command-descriptions.ts'
+import { parseSignature, prefixOf } from '../../../src/service/command-signature.ts'
+import { TELL_COMMANDS, tellCommands } from '../../../src/monitor/tell/commands.ts'
+import { MGR_COMMAND_TABLE, mgrCommands } from '../../../src/service/mgr/command-table.ts'
+import { commandProblem } from '../../../src/service/validate-command.ts'
+import table20 from '../../fixture/service/command-table-20.json' with { type: 'json' }
+import table from '../../fixture/service/command-table.json' with { type: 'json' }
+import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-messages.ts'
+
+// Size and hash of the answer of a fresh ceph-mon 16.2.15 to the first command that `ceph mon stat` sends.
+const RECORDED_BYTES = 73_271
+const RECORDED_SHA256 = 'f349499b29cb9e18d2f352b20d656fbe248e6c779ac2687c1dd534d293f79cf5'
+
+const isCephs = ({ signature }: MonCommand): boolean => !signature.startsWith('mon set-min-release ')
+const MON_COMMANDS = monCommands(RELEASE.pacific).filter(isCephs)
+
+const fresh = formatJson(commandDescriptions([...MGR_COMMAND_TABLE, ...MON_COMMANDS], RELEASE.pacific))
+
+describe('command descriptions', () => {
+  it('equal those of 16.2.15 byte for byte when the monitor has not seen a manager', () => {
+    assert.equal(Buffer.byteLength(fresh), RECORDED_BYTES)
+    assert.equal(createHash('sha256').update(fresh).digest('hex'), RECORDED_SHA256)
+  })
+
+  it('equal the recorded answers', function () {
+    const folder = wireFolder()
+    if (folder === undefined) this.skip()
+    const answers = recordedMessages(folder).flatMap(({ raw }) => {
+      const message = decodeMessage(raw)
+      if (E.isLeft(message) || message.right._tag !== 'MMonCommandAck') return []
+      return message.right.cmd[0]?.includes('get_command_descriptions') ? [message.right.data] : []
+    })
+    assert.ok(answers.length > 0)
+    for (const data of answers) assert.ok(data.toString() === fresh)
+  })
+
+  it('describe a flag as a choice of one word to clients older than Nautilus', () => {
+    const [command] = MON_COMMANDS.filter((c) => c.signature.includes('yes_i_really_mean_it,type=CephBool'))
+    const old = formatJson(commandDescriptions([command!], RELEASE.pacific, { knowsBool: false }))
+    assert.match(
+      old,
+      /"name":"yes_i_really_mean_it","req":"false","strings":"--yes-i-really-mean-it","type":"CephChoices"/,
+    )
+  })
+
+  it('omit the `positional` attribute of parameters for clients older than Quincy', () => {
+    const [command] = monCommands(RELEASE.tentacle).filter((c) => c.signature.startsWith('auth rotate '))
+    const old = formatJson(commandDescriptions([command!], RELEASE.tentacle, { knowsPositional: false }))
+    assert.match(old, /\{"name":"key_type","req":"false","type":"CephString"\}/)
+  })
+
+  it('of the admin socket have signature and help', () => {
+    const text = formatJson(tellDescriptions(tellCommands(RELEASE.pacific), RELEASE.pacific))
+    assert.match(text, /^\{"cmd000":\{"sig":\["0"\],"help":""\},/)
+    assert.ok(text.includes('"sig":["config","get",{"name":"var","type":"CephString"}]'))
+  })
+
+  it('list only commands with a help text for `help`', () => {
+    const help = formatJson(tellHelp(TELL_COMMANDS))
+    assert.ok(help.includes('"mon_status":"report status of monitors"'))
+    assert.ok(!help.includes('perfcounters_dump'))
+  })
+})
+
+describe('the command table', () => {
+  it('has 298 monitor commands and 50 manager commands, with the expected flags', () => {
+    const counts = new Map<bigint, number>()
+    for (const { flags } of MON_COMMANDS) counts.set(flags, (counts.get(flags) ?? 0) + 1)
+    assert.equal(MON_COMMANDS.length, 298)
+    assert.deepEqual([...counts.keys()].sort(), [0n, 2n, 32n, 33n, 4n])
+    assert.equal(MGR_COMMAND_TABLE.length, 50)
+    assert.ok(MGR_COMMAND_TABLE.every(({ flags }) => flags === 8n))
+  })
+
+  it('is that of ceph-mon 16.2.15, word for word', () => {
+    const texts = MON_COMMANDS.map(({ signature, help, module, perms, flags }) => ({
+      signature,
+      help,
+      module,
+      perms,
+      flags: Number(flags),
+    }))
+    assert.deepEqual(texts, table)
+  })
+
+  describe('of release 20', () => {
+    const { tentacle } = RELEASE
+    const commands = [...mgrCommands(tentacle), ...monCommands(tentacle).filter(isCephs)]
+    const rows = Object.values(JSON.parse(formatJson(commandDescriptions(commands, tentacle))) as object)
+
+    it('is that of ceph-mon 20.2.4, word for word', () => {
+      const text = (row: object): string => JSON.stringify(row)
+      assert.deepEqual(rows.map(text), table20.map(text))
+    })
+  })
+
+  it('of release 18 is that of ceph-mon 18.2.7, byte for byte', () => {
+    const { reef } = RELEASE
+    const text = formatJson(
+      commandDescriptions([...mgrCommands(reef), ...monCommands(reef).filter(isCephs)], reef),
+    )
+    assert.equal(
+      createHash('sha256').update(text).digest('hex'),
+      '9f32b8f8a2b9f77eea742802f1115eb9405040557bd2817d296d05c9460b92d1',
+    )
+  })
+
+  it('of releases 17 and 19 has what their source has, beside the commands of their neighbours', () => {
+    const prefixes = (release: number): readonly string[] =>
+      monCommands(release).map(({ signature }) => prefixOf(signature))
+    const since = (release: number): readonly string[] => {
+      const before = new Set(prefixes(release - 1))
+      return [...new Set(prefixes(release).filter((prefix) => !before.has(prefix)))].sort()
+    }
+    assert.deepEqual(since(RELEASE.quincy), ['fs lsflags', 'fs rename', 'osd pool force-remove-snap'])
+    assert.deepEqual(since(RELEASE.squid), [
+      'auth dump-keys',
+      'auth rotate',
+      'auth wipe-rotating-service-keys',
+      'dump_historic_ops_by_duration',
+      'dump_ops_in_flight',
+      'mds last-seen',
+      'mgr module force disable',
+      'mon disable_stretch_mode',
+      'mon set',
+      'osd pool stretch set',
+      'osd pool stretch show',
+      'osd pool stretch unset',
+    ])
+  })
+
+  it('ends with the only command that Ceph does not have, in every release', () => {
+    for (const release of [RELEASE.pacific, RELEASE.quincy, RELEASE.reef, RELEASE.squid, RELEASE.tentacle]) {
+      const commands = monCommands(release)
+      assert.deepEqual(
+        commands.filter((command) => !isCephs(command)),
+        commands.slice(-1),
+      )
+    }
+  })
+
+  it('gives every parameter a name and a type', () => {
+    for (const { signature } of [...MON_COMMANDS, ...MGR_COMMAND_TABLE, ...TELL_COMMANDS])
+      for (const part of parseSignature(signature).parts)
+        assert.ok(typeof part === 'string' || (part.has('name') && part.has('type')), signature)
+  })
+})
+
+describe('a signature', () => {
+  it('has its literal words as prefix', () => {
+    assert.equal(parseSignature('osd pool get name=pool,type=CephPoolname').prefix, 'osd pool get')
+    assert.equal(parseSignature('status').prefix, 'status')
+    assert.equal(parseSignature('fs ls ').prefix, 'fs ls')
+  })
+})
+
+describe('checking arguments', () => {
+  const problem = (command: string, args: Record<string, unknown>): string | undefined =>
+    commandProblem(command, new Map(Object.entries(args)))
+
+  const cases: readonly [string, Record<string, unknown>, string | undefined][] = [
+    ['x name=a,type=CephString', {}, "missing required parameter: 'a'"],
+    ['x name=a,type=CephString,req=false', {}, undefined],
+    ['x name=a,type=CephString,n=N', {}, undefined],
+    ['x name=a,type=CephString,n=N', { a: 'b' }, ''],
+    ['x name=a,type=CephString', { a: ['b'] }, ''],
+    ['x name=a,type=CephString', { a: 5 }, ''],
+    ['x name=a,type=CephChoices,strings=b|c', { a: 'c' }, undefined],
+    ['x name=a,type=CephChoices,strings=b|c', { a: 'd' }, "'d' not belong to 'b|c'"],
+    ['x name=a,type=CephInt,range=0|100', { a: 100 }, undefined],
+    ['x name=a,type=CephInt,range=0|100', { a: 101 }, "'101' out of range: [0,100]"],
+    ['x name=a,type=CephInt,range=1', { a: 0 }, "'0' out of range: [1]"],
+    ['x name=a,type=CephInt', { a: 1.5 }, ''],
+    ['x name=a,type=CephFloat,range=0.0|1.0', { a: 0.5 }, undefined],
+    ['x name=a,type=CephIPAddr', { a: '1.2.3.4:5' }, undefined],
+    ['x name=a,type=CephIPAddr', { a: 'here' }, "failed to parse addr 'here', should be ip:[port]"],
+  ]
+  for (const [command, args, expected] of cases)
+    it(`${command} with ${JSON.stringify(args)}: ${expected ?? 'fits'}`, () => {
+      assert.equal(problem(command, args), expected)
+    })
+})

@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict'
+import type { ConnectionReport } from '../../../../src/codec/type/connection-tracker.ts'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
+import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
+import { addMon, monInfo } from '../../../../src/map/mon-map/edit.ts'
+import { ELECTION_STRATEGY, EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
+import type { Context } from '../../../../src/service/contract.ts'
+import { leaderHealth } from '../../../../src/service/health/checks.ts'
+import { netsplitHealth, netsplitsNow } from '../../../../src/service/health/netsplit.ts'
+import { testContext } from '../../../../tools/harness/service/context.ts'
+
+const NOW = Date.UTC(2026, 0, 2)
+
+const monmapAt = (places: readonly string[]): MonMap =>
+  ['a', 'b', 'c'].reduce<MonMap>(
+    (map, name, i) => {
+      const crushLoc = new Map(places[i] === undefined ? [] : [['datacenter', places[i]]])
+      return addMon(map, { ...monInfo(name, []), crushLoc, timeAdded: utimeOfMs(NOW - 100_000) })
+    },
+    { ...EMPTY_MON_MAP, created: utimeOfMs(0), strategy: ELECTION_STRATEGY.connectivity },
+  )
+
+const report = (rank: number, deaf: readonly number[]): readonly [number, ConnectionReport] => [
+  rank,
+  {
+    ...{ rank, epoch: 1, version: 1n, history: new Map() },
+    current: new Map([0, 1, 2].filter((peer) => peer !== rank).map((peer) => [peer, !deaf.includes(peer)])),
+  },
+]
+
+/** Ranks 1 and 2 do not hear each other. */
+const splitContext = (places: readonly string[] = []): Context => {
+  const context = testContext({}, { release: RELEASE.tentacle, monmap: monmapAt(places), now: NOW })
+  const reports = new Map([report(0, []), report(1, [2]), report(2, [1])])
+  return {
+    ...context,
+    quorum: { ...context.quorum, ranks: [0, 1, 2], sinceMs: NOW - 100_000 },
+    connections: { ...context.connections, reports },
+  }
+}
+
+const detailAfter = (context: Context, ms: number): readonly string[] => {
+  const since = netsplitsNow(context, new Map())
+  const later = { ...context, steadyMs: context.steadyMs + ms }
+  return netsplitHealth(later, netsplitsNow(later, since)).flatMap(([, check]) => check.detail)
+}
+
+describe('monitors that do not hear each other', () => {
+  it('are reported as a netsplit after mon_netsplit_grace_period', () => {
+    assert.deepEqual(detailAfter(splitContext(), 9000), [])
+    assert.deepEqual(detailAfter(splitContext(), 9001), ['Netsplit detected between mon.b and mon.c'])
+  })
+
+  it('are reported by location when no monitors of the two locations hear each other', () => {
+    assert.deepEqual(detailAfter(splitContext(['dc1', 'dc2', 'dc3']), 9001), [
+      'Netsplit detected between dc2 and dc3',
+    ])
+    assert.deepEqual(detailAfter(splitContext(['dc1', 'dc1', 'dc3']), 9001), [
+      'Netsplit detected between mon.b and mon.c',
+    ])
+  })
+
+  it('are not reported in a cluster of an older release', () => {
+    assert.deepEqual(detailAfter({ ...splitContext(), release: RELEASE.reef }, 9001), [])
+  })
+})
+
+it('in release 20, a monitor missing from a new quorum, or just added, does not raise MON_DOWN yet', () => {
+  const isMissed = (quorumSec: number, nowMs = NOW): boolean => {
+    const context = splitContext()
+    const quorum = { ...context.quorum, ranks: [0, 1], sinceMs: nowMs - 1000 * quorumSec }
+    return leaderHealth({ ...context, quorum, now: nowMs, steadyMs: nowMs }).has('MON_DOWN')
+  }
+  assert.deepEqual(
+    [isMissed(61), isMissed(59, NOW + 200_000), isMissed(61, NOW + 200_000)],
+    [false, false, true],
+  )
+})

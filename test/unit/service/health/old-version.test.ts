@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict'
+import { HEALTH, type HealthCheck } from '../../../../src/codec/type/health.ts'
+import { encodeStringMap } from '../../../../src/codec/type/string-map.ts'
+import { encoded } from '../../../../src/codec/writer.ts'
+import { addMon, monInfo } from '../../../../src/map/mon-map/edit.ts'
+import { EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
+import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
+import { NO_OSD, type Osd } from '../../../../src/map/osd-map/osd-map.ts'
+import type { Context } from '../../../../src/service/contract.ts'
+import { filestoreHealth } from '../../../../src/service/health/filestore.ts'
+import {
+  oldVersionHealth,
+  UNCHECKED_VERSIONS,
+  versionsNow,
+} from '../../../../src/service/health/old-version.ts'
+import { healthService } from '../../../../src/service/health/service.ts'
+import { INITIAL_HEALTH_STATE } from '../../../../src/service/health/state.ts'
+import { INITIAL_MDSMAP_STATE } from '../../../../src/service/mdsmap/state.ts'
+import { INITIAL_MGR_STATE } from '../../../../src/service/mgr/state.ts'
+import { INITIAL_OSDMAP_STATE } from '../../../../src/service/osdmap/state.ts'
+import { put, transactionOf } from '../../../../src/store/transaction.ts'
+import { StoreView } from '../../../../src/store/view.ts'
+import { testContext } from '../../../../tools/harness/service/context.ts'
+
+const WEEK_MS = 7 * 86_400_000
+const UP: Osd = { ...NO_OSD, state: OSD_STATE.EXISTS | OSD_STATE.UP }
+const NOW = Date.UTC(2026, 0, 2)
+
+/** Monitors a, b, … with these versions. */
+const contextOf = (versions: readonly string[], now: number): Context => {
+  const names = versions.map((_, i) => String.fromCharCode('a'.charCodeAt(0) + i))
+  const monmap = names.reduce<MonMap>((map, name) => addMon(map, monInfo(name, [])), EMPTY_MON_MAP)
+  const context = testContext({}, { monmap, now })
+  const metadata = new Map(
+    versions.map((version, rank) => [rank, new Map([['ceph_version_short', version]])]),
+  )
+  return {
+    ...context,
+    committed: {
+      ...context.committed,
+      monmap: { ...context.committed.monmap, metadata },
+      osdmap: INITIAL_OSDMAP_STATE,
+      mgr: INITIAL_MGR_STATE,
+      mdsmap: INITIAL_MDSMAP_STATE,
+    },
+  }
+}
+
+/** The check when these versions have run for `ms`. */
+const checkAfter = (ms: number, versions: readonly string[]): HealthCheck | undefined => {
+  const first = versionsNow(contextOf(versions, NOW), UNCHECKED_VERSIONS)
+  const later = contextOf(versions, NOW + ms)
+  return new Map(oldVersionHealth(later, versionsNow(later, first))).get('DAEMON_OLD_VERSION')
+}
+
+describe('daemons that run different versions of Ceph', () => {
+  it('are reported after a week', () => {
+    assert.equal(checkAfter(WEEK_MS - 1, ['16.2.9', '16.2.15', '16.2.15']), undefined)
+    const { summary, detail } = checkAfter(WEEK_MS + 1, ['16.2.9', '16.2.15', '16.2.15']) ?? {}
+    assert.equal(summary, 'There is a daemon running an older version of ceph')
+    assert.deepEqual(detail, ['mon.a is running an older version of ceph: 16.2.9'])
+  })
+
+  it('are an error when there is more than one older version', () => {
+    const { severity, summary, detail } =
+      checkAfter(WEEK_MS + 1, ['16.2.15', '18.2.7', '17.2.0', '16.2.15']) ?? {}
+    assert.deepEqual(
+      [severity, summary],
+      [HEALTH.ERR, 'There are daemons running multiple old versions of ceph'],
+    )
+    assert.deepEqual(detail, [
+      'mon.a mon.d are running an older version of ceph: 16.2.15',
+      'mon.c is running an older version of ceph: 17.2.0',
+    ])
+  })
+
+  it('are found among many OSDs, a part at each tick', () => {
+    const osds = 1200
+    const ops = Array.from({ length: osds }, (_, osd) => {
+      const version = osd % 100 === 0 ? '16.2.9' : '16.2.15'
+      const fields = new Map([['ceph_version_short', version]])
+      return put(
+        'osd_metadata',
+        osd.toString(),
+        encoded((w) => encodeStringMap(w, fields)),
+      )
+    })
+    const context = contextOf(['16.2.15'], NOW)
+    const map = { ...context.committed.osdmap.map, osds: Array.from({ length: osds }, () => UP) }
+    const large: Context = {
+      ...context,
+      store: StoreView.empty.apply(transactionOf(ops)),
+      committed: { ...context.committed, osdmap: { ...context.committed.osdmap, map } },
+    }
+    const ticks = [versionsNow(large, UNCHECKED_VERSIONS)]
+    while (ticks.at(-1)?.look !== undefined)
+      ticks.push(versionsNow(large, ticks.at(-1) ?? UNCHECKED_VERSIONS))
+    assert.equal(ticks.length, 3)
+    assert.deepEqual(
+      ticks.at(-1)?.older.get('16.2.9')?.toSorted(),
+      Array.from({ length: 12 }, (_, i) => `osd.${i * 100}`).sort(),
+    )
+  })
+
+  it('are forgotten when all run the same version again', () => {
+    const mixed = versionsNow(contextOf(['16.2.9', '16.2.15'], NOW), UNCHECKED_VERSIONS)
+    const same = versionsNow(contextOf(['16.2.15', '16.2.15'], NOW + WEEK_MS), mixed)
+    assert.equal(same.mixedSinceMs, undefined)
+  })
+})
+
+describe('OSDs that use Filestore', () => {
+  it('are reported in releases 17 and 18, also while they are down', () => {
+    const ops = ['filestore', 'bluestore', 'filestore'].map((kind, osd) =>
+      put(
+        'osd_metadata',
+        `${osd}`,
+        encoded((w) => encodeStringMap(w, new Map([['osd_objectstore', kind]]))),
+      ),
+    )
+    const summaries = [16, 17, 18, 20].map((release) => {
+      const context = { ...contextOf([], NOW), release, store: StoreView.empty.apply(transactionOf(ops)) }
+      return filestoreHealth(context, versionsNow(context, UNCHECKED_VERSIONS).filestores)[0]?.[1].summary
+    })
+    const warning = '2 osd(s) are running Filestore [Deprecated]'
+    assert.deepEqual(summaries, [undefined, warning, warning, undefined])
+  })
+
+  it('are still reported by a new leader that has not read the metadata yet', () => {
+    const plain = { ...contextOf([], NOW), release: 17 }
+    const leaderChecks = new Map(filestoreHealth(plain, 2))
+    const health = { ...INITIAL_HEALTH_STATE, leaderChecks }
+    const context = { ...plain, committed: { ...plain.committed, health } }
+    assert.equal(healthService.createPending(context).versions.filestores, 2)
+  })
+})

@@ -1,0 +1,168 @@
+import assert from 'node:assert/strict'
+import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
+import type { Message } from '../../../../src/message/message.ts'
+import type { MLog } from '../../../../src/message/log.ts'
+import { SESSION, SmallMonitor } from '../small-monitor.ts'
+
+const FSID = '01234567-89ab-cdef-0123-456789abcdef'
+
+const entry = (seq: number, fields: Partial<LogEntry> = {}): LogEntry => ({
+  name: SESSION.identity.entityName,
+  rank: { type: 4, num: 3n },
+  addrs: [],
+  stamp: { sec: 1_700_000_000 + seq, nsec: 5 },
+  seq: BigInt(seq),
+  prio: CLOG.info,
+  msg: `line ${seq}`,
+  channel: 'cluster',
+  ...fields,
+})
+
+const mlog = (...entries: readonly LogEntry[]): MLog => ({ _tag: 'MLog', version: 0n, fsid: FSID, entries })
+
+const linesOf = (context: SmallMonitor, args: Readonly<Record<string, unknown>> = {}): readonly string[] =>
+  context
+    .command({ prefix: 'log last', level: 'debug', ...args })
+    .data.toString()
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => line.replace(/^.* : /, ''))
+
+const repliesOf = (context: SmallMonitor, message: Message): readonly unknown[] =>
+  context.message('logm', message).map((effect) => (effect._tag === 'Reply' ? effect.message : effect._tag))
+
+describe('MLog', () => {
+  it('is acknowledged with its last sequence number once it is committed', () => {
+    const context = new SmallMonitor(FSID)
+    assert.deepEqual(repliesOf(context, mlog(entry(1), entry(2))), [
+      { _tag: 'MLogAck', fsid: FSID, last: 2n, channel: '' },
+    ])
+    assert.deepEqual(linesOf(context), ['cluster [INF] line 1', 'cluster [INF] line 2'])
+  })
+
+  it('adds only lines that the log does not have yet', () => {
+    const context = new SmallMonitor(FSID)
+    context.message('logm', mlog(entry(1), entry(2)))
+    context.message('logm', mlog(entry(2), entry(3), entry(3)))
+    assert.deepEqual(linesOf(context), [
+      'cluster [INF] line 1',
+      'cluster [INF] line 2',
+      'cluster [INF] line 3',
+    ])
+  })
+
+  it('without new lines gets no answer', () => {
+    const context = new SmallMonitor(FSID)
+    context.message('logm', mlog(entry(1)))
+    assert.deepEqual(repliesOf(context, mlog(entry(1))), ['NoReply'])
+    assert.deepEqual(repliesOf(context, mlog()), ['NoReply'])
+  })
+
+  it('of another cluster changes nothing', () => {
+    const context = new SmallMonitor(FSID)
+    assert.deepEqual(
+      repliesOf(context, { ...mlog(entry(1)), fsid: '00000000-0000-0000-0000-000000000000' }),
+      ['NoReply'],
+    )
+    assert.deepEqual(linesOf(context), [])
+  })
+
+  it('adds lines only in the name of its sender, unless a monitor sends it', () => {
+    const context = new SmallMonitor(FSID)
+    const foreign = entry(1, { name: { type: 1, id: 'a' }, channel: 'audit' })
+    assert.deepEqual(repliesOf(context, mlog(foreign)), ['NoReply'])
+    context.message('logm', mlog(foreign, entry(2)))
+    assert.deepEqual(linesOf(context), ['cluster [INF] line 2'])
+    assert.deepEqual(linesOf(context, { channel: 'audit' }), [])
+    context.message('logm', mlog(foreign), { ...SESSION, peerType: 1 })
+    assert.deepEqual(linesOf(context, { channel: 'audit' }), ['audit [INF] line 1'])
+  })
+
+  it('adds no lines with an unknown level', () => {
+    const context = new SmallMonitor(FSID)
+    context.message('logm', mlog(entry(1, { prio: 77 }), entry(2)))
+    assert.deepEqual(linesOf(context), ['cluster [INF] line 2'])
+  })
+
+  it('adds lines in the order of their timestamps', () => {
+    const context = new SmallMonitor(FSID)
+    context.message('logm', mlog(entry(9), entry(4)))
+    assert.deepEqual(linesOf(context), ['cluster [INF] line 4', 'cluster [INF] line 9'])
+  })
+})
+
+describe('the summary of the log', () => {
+  it('keeps mon_log_max_summary lines of each channel', () => {
+    const context = new SmallMonitor(FSID)
+    for (let seq = 1; seq <= 60; seq++) context.message('logm', mlog(entry(seq)))
+    context.message('logm', mlog(entry(61, { channel: 'audit' })))
+    const lines = linesOf(context, { num: 1000 })
+    assert.deepEqual([lines.length, lines[0]], [50, 'cluster [INF] line 11'])
+    assert.deepEqual(linesOf(context, { num: 1000, channel: 'audit' }), ['audit [INF] line 61'])
+  })
+
+  it('gives the lines of all channels in the order of their commits', () => {
+    const context = new SmallMonitor(FSID)
+    context.message('logm', mlog(entry(1, { channel: 'audit' })))
+    context.message('logm', mlog(entry(2)))
+    context.message('logm', mlog(entry(3, { channel: 'audit' })))
+    assert.deepEqual(linesOf(context, { channel: '*', num: 3 }), [
+      ' [INF] mkfs 01234567-89ab-cdef-0123-456789abcdef',
+      'audit [INF] line 1',
+      'cluster [INF] line 2',
+      'audit [INF] line 3',
+    ])
+  })
+
+  it('is stashed one version late', () => {
+    const context = new SmallMonitor(FSID)
+    context.message('logm', mlog(entry(1)))
+    const { store } = context
+    assert.deepEqual(
+      [...store.range('logm')].map(([key]) => key),
+      ['1', '2', 'first_committed', 'full_0', 'full_1', 'full_latest', 'last_committed'],
+    )
+    assert.deepEqual([store.u64('logm', 'full_latest'), store.u64('logm', 'last_committed')], [1n, 2n])
+    assert.equal(store.get('logm', 'full_0')?.length, 26)
+  })
+})
+
+describe('the places where the cluster log is written', () => {
+  it('get every committed line', () => {
+    const context = new SmallMonitor(FSID)
+    context.effects.length = 0
+    const lines = [entry(1), entry(2, { prio: CLOG.warn, channel: 'audit' })]
+    context.message('logm', mlog(...lines))
+    assert.deepEqual(
+      context.effects,
+      lines.map((line) => ({ _tag: 'WriteClusterLog', entry: line })),
+    )
+  })
+})
+
+describe('log- subscriptions', () => {
+  const subscribed = (context: SmallMonitor, what: string, start: bigint): unknown => {
+    const answer = context.subscribe('logm', { what, start, onetime: false })
+    return answer === undefined
+      ? undefined
+      : [
+          answer.next,
+          ...answer.messages.map((m) => (m._tag === 'MLog' ? m.entries.map(({ msg }) => msg) : m._tag)),
+        ]
+  }
+
+  it('start with the newest version, or with the version that they ask for', () => {
+    const context = new SmallMonitor(FSID)
+    context.message('logm', mlog(entry(1), entry(2, { prio: CLOG.warn })))
+    assert.deepEqual(subscribed(context, 'log-info', 0n), [3n, ['line 1', 'line 2']])
+    assert.equal(subscribed(context, 'log-info', 3n), undefined)
+    assert.deepEqual(subscribed(context, 'log-info', 1n), [3n, [`mkfs ${FSID}`, 'line 1', 'line 2']])
+  })
+
+  it('leave out lines below their level, and send no message when no lines remain', () => {
+    const context = new SmallMonitor(FSID)
+    context.message('logm', mlog(entry(1), entry(2, { prio: CLOG.warn })))
+    assert.deepEqual(subscribed(context, 'log-warn', 2n), [3n, ['line 2']])
+    assert.deepEqual(subscribed(context, 'log-error', 2n), [3n])
+  })
+})

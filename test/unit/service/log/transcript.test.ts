@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
+import { levelOfName } from '../../../../src/service/log/level.ts'
+import { SESSION, SmallMonitor } from '../small-monitor.ts'
+import { answerText, comparable, type Step, transcript } from '../transcript.ts'
+
+// Sends a line with a level as a daemon's message: the signature of the `log` command has no level.
+const sendLine = (monitor: SmallMonitor, { cmd }: Step): void => {
+  const { identity, peerType, num, addrs } = SESSION
+  const entry = {
+    name: identity.entityName,
+    rank: { type: peerType, num },
+    addrs,
+    stamp: utimeOfMs(monitor.now),
+    seq: 0n,
+    prio: levelOfName(String(cmd['level']))!,
+    msg: String(cmd['logtext']),
+    channel: 'cluster',
+  }
+  monitor.message('logm', { _tag: 'MLog', version: 0n, fsid: monitor.fsid, entries: [entry] })
+}
+
+describe('log, as ceph-mon 16.2.15 answers it', () => {
+  const { fsid, steps } = transcript('log')
+  const context = new SmallMonitor(fsid)
+  // XML is not offered.
+  for (const step of steps.filter(({ cmd }) => cmd['format'] !== 'xml'))
+    it(JSON.stringify(step.cmd), () => {
+      context.now += 1
+      if (step.cmd['prefix'] === 'log' && typeof step.cmd['level'] === 'string') sendLine(context, step)
+      else if (typeof step.cmd['level'] !== 'number')
+        assert.deepEqual(comparable(answerText(context.command(step.cmd))), comparable(step))
+    })
+})

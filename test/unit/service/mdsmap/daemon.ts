@@ -1,0 +1,74 @@
+/** A metadata server as the monitor sees it: it sends beacons and receives maps. */
+import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
+import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
+import { MDS_COMPAT_DEFAULT, withInlineData } from '../../../../src/map/fs-map/compat.ts'
+import { daemonOf, filesystemOfDaemon } from '../../../../src/map/fs-map/fs-map-query.ts'
+import { MDS_STATE, type MdsInfo } from '../../../../src/map/fs-map/mds-info.ts'
+import type { MMDSBeacon } from '../../../../src/message/mds-beacon.ts'
+import type { ServiceEffect, Session } from '../../../../src/service/contract.ts'
+import { FSID, testSession } from '../../../../tools/harness/service/context.ts'
+import type { FsCluster } from './fs-cluster.ts'
+
+export class Daemon {
+  readonly name: string
+  readonly gid: bigint
+  readonly session: Session
+  private readonly cluster: FsCluster
+  private seq = 0n
+
+  constructor(cluster: FsCluster, name: string, gid: number) {
+    this.cluster = cluster
+    this.name = name
+    this.gid = BigInt(gid)
+    const addr = entityAddr('msgr2', '127.0.0.1', 6800 + (gid % 1000), gid)
+    const { identity } = testSession()
+    this.session = testSession({
+      peerType: ENTITY_TYPE.mds,
+      identity: { ...identity, entityName: { type: ENTITY_TYPE.mds, id: name } },
+      addrs: [addr],
+      socketAddr: addr,
+    })
+  }
+
+  get info(): MdsInfo | undefined {
+    return daemonOf(this.cluster.map, this.gid)
+  }
+
+  get state(): number | undefined {
+    return this.info?.state
+  }
+
+  /** Sends a beacon with the daemon's state in the map, except for `changes`; the daemon has seen the latest map. */
+  beacon(changes: Partial<MMDSBeacon> = {}): readonly ServiceEffect[] {
+    const { map } = this.cluster
+    const epoch = filesystemOfDaemon(map, this.gid)?.mdsMap.epoch ?? map.standbyEpochs.get(this.gid) ?? 0
+    this.seq += 1n
+    const beacon: MMDSBeacon = {
+      _tag: 'MMDSBeacon',
+      version: BigInt(epoch),
+      fsid: FSID,
+      globalId: this.gid,
+      state: this.state ?? MDS_STATE.BOOT,
+      seq: this.seq,
+      name: this.name,
+      compat: withInlineData(MDS_COMPAT_DEFAULT),
+      health: [],
+      sysInfo: this.info === undefined ? new Map([['hostname', 'h1']]) : new Map(),
+      mdsFeatures: 0x3f01cfbdfffdffffn,
+      fs: '',
+      ...changes,
+    }
+    return this.cluster.message(beacon, this.session)
+  }
+
+  /** Asks for one state after the other. */
+  become(...states: readonly number[]): void {
+    for (const state of states) this.beacon({ state })
+  }
+
+  static booted(cluster: FsCluster, name: string, gid: number): Daemon {
+    const daemon = new Daemon(cluster, name, gid)
+    daemon.beacon()
+    return daemon
+  }
+}

@@ -1,0 +1,39 @@
+/** Managers and modules that an operator disables. */
+import assert from 'node:assert/strict'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
+import { beaconOf, ManagedCluster, startedOf } from '../../../../tools/harness/service/managers.ts'
+
+const tentacle = (): ManagedCluster => {
+  const cluster = new ManagedCluster()
+  cluster.harness.context = { ...cluster.harness.context, release: RELEASE.tentacle }
+  cluster.beacon(beaconOf('x', 10n))
+  cluster.beacon(beaconOf('y', 11n))
+  cluster.beacon(startedOf('x', 10n))
+  return cluster
+}
+
+describe('mgr set down', () => {
+  it('removes all managers, and lets none become active until it is reverted', () => {
+    const cluster = tentacle()
+    cluster.command({ prefix: 'mgr set', var: 'down', val: 'true' })
+    assert.deepEqual([cluster.map.activeName, cluster.map.standbys.size], ['', 0])
+    cluster.beacon(beaconOf('y', 11n))
+    assert.equal(cluster.map.activeName, '')
+    cluster.command({ prefix: 'mgr set', var: 'down', val: 'false' })
+    cluster.beacon(beaconOf('y', 11n))
+    assert.equal(cluster.map.activeName, 'y')
+  })
+})
+
+describe('a module that is always on', () => {
+  it('can be disabled by force, and enabled again', () => {
+    const cluster = tentacle()
+    const disabled = (): readonly string[] => [...(cluster.map.control?.forceDisabledModules ?? [])]
+    const force = { prefix: 'mgr module force disable', module: 'balancer' }
+    assert.match(cluster.command(force), /run again with --yes-i-really-mean-it/)
+    cluster.command({ ...force, yes_i_really_mean_it: true })
+    assert.deepEqual(disabled(), ['balancer'])
+    cluster.command({ prefix: 'mgr module enable', module: 'balancer' })
+    assert.deepEqual(disabled(), [])
+  })
+})

@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict'
+import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
+import { encoded } from '../../../../src/codec/writer.ts'
+import { HEALTH } from '../../../../src/codec/type/health.ts'
+import { EMPTY_PG_MAP_DIGEST, encodePgMapDigest } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
+import { encodeServiceMap } from '../../../../src/map/service-map.ts'
+import type { MMonMgrReport } from '../../../../src/message/mon-mgr-report.ts'
+import type { ServiceEffect } from '../../../../src/service/contract.ts'
+import { storedHealth } from '../../../../src/service/health/gather.ts'
+import { BYTES_MAX } from '../../../../src/service/mgrstat/report.ts'
+import { mgrstatService } from '../../../../src/service/mgrstat/service.ts'
+import { Harness, testSession } from '../../../../tools/harness/service/context.ts'
+
+const ACTIVE = 10n
+
+const newCluster = (): Harness<'mgrstat'> =>
+  Harness.created(mgrstatService, {}, { mgr: { map: { activeGid: ACTIVE, activeName: 'x' } } as never })
+
+const reportOf = (changes: Partial<MMonMgrReport> = {}): MMonMgrReport => ({
+  _tag: 'MMonMgrReport',
+  version: 0n,
+  healthChecks: new Map([['PG_DEGRADED', { severity: HEALTH.WARN, summary: 's', detail: [], count: 1n }]]),
+  serviceMapBytes: encoded((w) =>
+    encodeServiceMap(w, { epoch: 7, modified: { sec: 1, nsec: 0 }, services: new Map() }),
+  ),
+  progressEvents: new Map([['id', { message: 'm', progress: 0.5, addToCephS: true }]]),
+  gid: ACTIVE,
+  digestBytes: encoded((w) => encodePgMapDigest(w, { ...EMPTY_PG_MAP_DIGEST, numPg: 33n })),
+  ...changes,
+})
+
+const send = (cluster: Harness<'mgrstat'>, report: MMonMgrReport, id = 'x'): readonly ServiceEffect[] => {
+  const session = testSession({ peerType: ENTITY_TYPE.mgr })
+  const identity = { ...session.identity, entityName: { type: ENTITY_TYPE.mgr, id } }
+  return cluster.message(report, { ...session, identity })
+}
+
+describe('the report of a manager', () => {
+  it('is stored with its digest, service map, progress events and health checks', () => {
+    const cluster = newCluster()
+    send(cluster, reportOf())
+    const { digest, serviceMap, progressEvents } = cluster.state
+    assert.deepEqual([digest.numPg, serviceMap.epoch, [...progressEvents.keys()]], [33n, 7, ['id']])
+    assert.deepEqual([...storedHealth(cluster.context.store, 'mgrstat').keys()], ['PG_DEGRADED'])
+  })
+
+  it('keeps the stored service map when it contains none', () => {
+    const cluster = newCluster()
+    send(cluster, reportOf())
+    send(cluster, reportOf({ serviceMapBytes: Buffer.alloc(0) }))
+    assert.equal(cluster.state.serviceMap.epoch, 7)
+  })
+
+  it('is ignored unless it comes from the active manager', () => {
+    const cluster = newCluster()
+    const before = cluster.state
+    send(cluster, reportOf({ gid: 11n }))
+    send(cluster, reportOf(), 'y')
+    assert.equal(cluster.state, before)
+    send(cluster, reportOf({ gid: 0n }))
+    assert.equal(cluster.state.digest.numPg, 33n)
+  })
+
+  const CASES: Readonly<Record<string, readonly [Partial<MMonMgrReport>, RegExp]>> = {
+    'a broken digest': [{ digestBytes: reportOf().digestBytes.subarray(0, 100) }, /digest .* decoded/],
+    'no digest': [{ digestBytes: Buffer.alloc(0) }, /digest .* decoded/],
+    'a broken service map': [{ serviceMapBytes: Buffer.from([1]) }, /service map .* decoded/],
+    'a digest that is too large': [
+      { digestBytes: Buffer.alloc(BYTES_MAX.digest + 1) },
+      /digest .* 16777217 bytes/,
+    ],
+  }
+  for (const [title, [changes, why]] of Object.entries(CASES))
+    it(`changes nothing when it has ${title}`, () => {
+      const cluster = newCluster()
+      const before = cluster.state
+      const refused = send(cluster, reportOf(changes)).find((effect) => effect._tag === 'Refused')
+      assert.match(refused?.refusal.why ?? '', why)
+      assert.equal(cluster.state, before)
+    })
+})

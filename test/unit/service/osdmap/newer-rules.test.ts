@@ -1,0 +1,109 @@
+/** Rules of releases 18 and 20 that need messages of OSDs, or options; test/interop/daemons/differential.test.ts has the others. */
+import assert from 'node:assert/strict'
+import { known } from '../../../../src/base/assert.ts'
+import { FEATURES_20 } from '../../../../src/codec/type/feature.ts'
+import { packAddrs } from '../../../../src/codec/type/packed-addrs.ts'
+import { pgKey } from '../../../../src/codec/type/pg-key.ts'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
+import { CRUSH_ITEM_NONE } from '../../../../src/map/crush/crush-map.ts'
+import { osdOf } from '../../../../src/map/osd-map/osd-map.ts'
+import { type Placement, placementOf } from '../../../../src/map/osd-map/placement.ts'
+import { NO_OBJECTS } from '../../../../src/map/pg-map-digest/object-stat-sum.ts'
+import { EMPTY_PG_MAP_DIGEST } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
+import { NO_POOL_STAT } from '../../../../src/map/pg-map-digest/pool-stat.ts'
+import { NO_STORE } from '../../../../src/map/pg-map-digest/store-statfs.ts'
+import { ERRNO } from '../../../../src/service/errno.ts'
+import { poolUsage } from '../../../../src/service/mgrstat/pool-usage.ts'
+import { checkOfRelease } from '../../../../src/service/osdmap/health-release.ts'
+import { type Harness, testContext, testOptions } from '../../../../tools/harness/service/context.ts'
+import { addrOf, bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
+import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+
+const PG = { pool: 1n, seed: 0 }
+const OPTIMIZE = { prefix: 'osd pool set', pool: 'p', var: 'allow_ec_optimizations', val: 'true' }
+
+/** Shards 0 and 1 hold data, 2 and 3 parity. */
+const cluster = (): Harness<'osdmap'> => {
+  const harness = freshOsdmap({ release: RELEASE.tentacle })
+  for (const id of [0, 1, 2, 3]) {
+    harness.command({ prefix: 'osd create' })
+    harness.message({ ...bootOf(id), osdFeatures: FEATURES_20, metadata: new Map() }, sessionOf(id))
+    harness.command({ prefix: 'osd crush add', id, weight: 1, args: ['root=default', `host=h${id}`] })
+  }
+  harness.command({ prefix: 'osd pool create', pool: 'p', pg_num: 1, pool_type: 'erasure' })
+  return harness
+}
+
+const placement = ({ state }: Harness<'osdmap'>): Placement => placementOf(state.map, pgKey(PG))
+
+const askFor = (harness: Harness<'osdmap'>, osds: readonly number[]): void =>
+  void harness.message(
+    {
+      _tag: 'MOSDPGTemp',
+      version: 0n,
+      mapEpoch: harness.state.map.epoch,
+      pgTemp: [[PG, osds]],
+      forced: false,
+    },
+    sessionOf(placement(harness).actingPrimary),
+  )
+
+describe('a pg_temp in a pool with allow_ec_optimizations', () => {
+  for (const isBefore of [true, false])
+    it(`lists the shards last that cannot be primary, with the flag set ${isBefore ? 'before' : 'afterwards'}`, () => {
+      const harness = cluster()
+      if (isBefore) harness.command(OPTIMIZE)
+      askFor(harness, [CRUSH_ITEM_NONE, 1, 2, 3])
+      harness.command(OPTIMIZE)
+      assert.deepEqual(harness.state.map.pgTemp.get(pgKey(PG)), [CRUSH_ITEM_NONE, 2, 3, 1])
+      assert.deepEqual(placement(harness).acting, [CRUSH_ITEM_NONE, 1, 2, 3])
+      assert.equal(placement(harness).actingPrimary, 2)
+    })
+
+  it('is kept if it only moves the primary to a shard that can be one', () => {
+    const harness = cluster()
+    harness.command(OPTIMIZE)
+    harness.command({ prefix: 'osd down', ids: [String(placement(harness).upPrimary)] })
+    const { up } = placement(harness)
+    askFor(harness, up)
+    assert.equal(placement(harness).actingPrimary, up[2])
+  })
+
+  it('has an entry for each shard', () => {
+    const harness = cluster()
+    harness.command(OPTIMIZE)
+    assert.equal(harness.command({ prefix: 'osd pg-temp', pgid: '1.0', id: [0, 1, 2] }).code, -ERRNO.EINVAL)
+    harness.command({ prefix: 'pg repeer', pgid: '1.0' })
+    assert.equal(harness.state.map.pgTemp.get(pgKey(PG))?.length, 4)
+  })
+})
+
+describe('the health check OSD_UNREACHABLE', () => {
+  it('names the OSDs outside public_network', () => {
+    const { map } = cluster().state
+    const osds = map.osds.with(1, { ...osdOf(map, 1), clientAddrs: packAddrs([addrOf(1, 0), addrOf(1, 1)]) })
+    const detail = (networks: string): readonly string[] | undefined => {
+      const context = testContext(
+        {},
+        { release: RELEASE.reef, options: testOptions({ public_network: networks }) },
+      )
+      return checkOfRelease(context, { ...map, osds }).get('OSD_UNREACHABLE')?.detail
+    }
+    assert.deepEqual(detail('192.0.2.0/24'), ["osd.1's public address is not in '192.0.2.0/24' subnet"])
+    assert.equal(detail('192.0.2.0/24, 127.0.0.0/8'), undefined)
+  })
+})
+
+describe('the usage of a pool', () => {
+  it('is scaled by its degraded objects only before release 19', () => {
+    const { map } = cluster().state
+    const stat = {
+      ...NO_POOL_STAT,
+      stats: { ...NO_OBJECTS, numObjectCopies: 4n, numObjectsDegraded: 2n },
+      storeStats: { ...NO_STORE, dataStored: 1000n },
+    }
+    const stored = (release: number): bigint =>
+      poolUsage(map, EMPTY_PG_MAP_DIGEST, known(map.pools.get(1n), 'a pool'), stat, release).storedData
+    assert.deepEqual([RELEASE.reef, RELEASE.squid].map(stored), [1000n, 500n])
+  })
+})

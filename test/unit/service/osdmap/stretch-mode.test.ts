@@ -1,0 +1,304 @@
+/** A cluster over two sites, with a tiebreaker at a third. */
+import assert from 'node:assert/strict'
+import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
+import { CRUSH_ITEM_NONE } from '../../../../src/map/crush/crush-map.ts'
+import { itemIdOfName } from '../../../../src/map/crush/location.ts'
+import { addMon, monInfo, replaceMon } from '../../../../src/map/mon-map/edit.ts'
+import { ELECTION_STRATEGY, EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
+import type { StretchMode } from '../../../../src/map/osd-map/osd-map.ts'
+import type { MMonJoin } from '../../../../src/message/mon-join.ts'
+import type { CommandReply, ServicePendings } from '../../../../src/service/contract.ts'
+import { preprocessJoin } from '../../../../src/service/monmap/join.ts'
+import { siteProblem } from '../../../../src/service/monmap/stretch.ts'
+import { mayServeOsd } from '../../../../src/service/osdmap/stretch/site.ts'
+import { goodCommand } from '../../../../tools/harness/service/command-of.ts'
+import { type Harness, testSession } from '../../../../tools/harness/service/context.ts'
+import { bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
+import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+
+const SITES = { a: 'east', b: 'west', c: 'third' } as const
+const EAST = 0
+const WEST = 1
+const BEFORE = 1n
+const DATACENTER = 8
+const BOTH: StretchMode = { enabled: true, bucketCount: 2, degraded: 0, recovering: 0, bucket: DATACENTER }
+
+const monMap: MonMap = Object.entries(SITES).reduce<MonMap>(
+  (map, [name, site]) => addMon(map, { ...monInfo(name, []), crushLoc: new Map([['datacenter', site]]) }),
+  { ...EMPTY_MON_MAP, epoch: 1, strategy: ELECTION_STRATEGY.connectivity },
+)
+
+/** The osdmap service together with the monmap of three monitors, which proposals can change. */
+const twoSites = (): Harness<'osdmap'> => {
+  const harness = freshOsdmap()
+  useMonMap(harness, monMap)
+  useQuorum(harness, [0, 1, 2])
+  for (const site of ['east', 'west'])
+    harness.command({
+      prefix: 'osd crush add-bucket',
+      name: site,
+      type: 'datacenter',
+      args: ['root=default'],
+    })
+  for (const [id, site] of ['east', 'west'].entries()) {
+    harness.command({ prefix: 'osd create' })
+    const args = ['root=default', `datacenter=${site}`, `host=${site}-1`]
+    harness.command({ prefix: 'osd crush add', id, weight: 1, args })
+    harness.message(bootOf(id), sessionOf(id))
+  }
+  harness.command({ prefix: 'osd pool create', pool: 'before', pg_num: 1 })
+  return harness
+}
+
+const useMonMap = (harness: Harness<'osdmap'>, map: MonMap): void => {
+  harness.context = { ...harness.context, monmap: map }
+  harness.otherPendings = { ...harness.otherPendings, monmap: { map, isChanged: false } }
+}
+
+const useQuorum = (harness: Harness<'osdmap'>, ranks: readonly number[]): void => {
+  const { context } = harness
+  harness.context = { ...context, quorum: { ...context.quorum, ranks } }
+}
+
+/** Runs a command of the monmap service, and commits its changes to both maps. */
+const stretch = (harness: Harness<'osdmap'>, words: Readonly<Record<string, unknown>>): CommandReply => {
+  const { known, command } = goodCommand(words, harness.context.release)
+  const osdmap = harness.service.createPending(harness.context)
+  const pendings = { ...harness.otherPendings, osdmap } as ServicePendings
+  const request = { session: testSession(), message: { _tag: 'MPing' } as never, tid: 1n, command }
+  const result = known.update?.(harness.context, pendings, request, command)
+  assert.ok(result?._tag === 'Prepared' || result?._tag === 'Answered')
+  if (result._tag === 'Prepared') {
+    if (result.pendings.monmap !== undefined) useMonMap(harness, result.pendings.monmap.map)
+    if (result.pendings.osdmap !== undefined) harness.propose(result.pendings.osdmap)
+  }
+  const answer = (result._tag === 'Prepared' ? result.afterCommit : result.effects).find(
+    (effect) => effect._tag === 'CommandAnswer',
+  )
+  assert.ok(answer !== undefined)
+  return answer.reply
+}
+
+const ENABLE = {
+  prefix: 'mon enable_stretch_mode',
+  tiebreaker_mon: 'c',
+  new_crush_rule: 'replicated_rule',
+  dividing_bucket: 'datacenter',
+}
+
+const stretchedSites = (): Harness<'osdmap'> => {
+  const harness = twoSites()
+  assert.deepEqual(stretch(harness, ENABLE).code, 0)
+  return harness
+}
+
+const poolOf = ({ state }: Harness<'osdmap'>, id = BEFORE) => {
+  const pool = state.map.pools.get(id)
+  assert.ok(pool !== undefined)
+  return pool
+}
+
+const goDown = (harness: Harness<'osdmap'>, osd: number): void =>
+  void harness.command({ prefix: 'osd down', ids: [String(osd)] })
+
+describe('a cluster that is stretched over two sites', () => {
+  it('keeps copies of old and new pools at both sites, and its tiebreaker never leads', () => {
+    const harness = stretchedSites()
+    assert.deepEqual(harness.state.map.stretchMode, BOTH)
+    harness.command({ prefix: 'osd pool create', pool: 'after', pg_num: 1 })
+    for (const id of [BEFORE, 2n]) {
+      const { size, minSize, peeringCrushBucketCount, peeringCrushBucketBarrier } = poolOf(harness, id)
+      assert.deepEqual([size, minSize, peeringCrushBucketCount], [4, 2, 2])
+      assert.equal(peeringCrushBucketBarrier, DATACENTER)
+    }
+    const { monmap } = harness.context
+    assert.ok(monmap.stretchModeEnabled)
+    assert.equal(monmap.tiebreakerMon, 'c')
+    assert.deepEqual(monmap.disallowedLeaders, new Set(['c']))
+  })
+
+  it('continues with one site only when both the monitors and the OSDs of the other site are down', () => {
+    const harness = stretchedSites()
+    useQuorum(harness, [0, 2])
+    harness.tick()
+    assert.equal(harness.state.map.stretchMode.degraded, 0)
+    goDown(harness, WEST)
+    harness.tick()
+    assert.deepEqual(harness.state.map.stretchMode, { ...BOTH, degraded: 1 })
+    const pool = poolOf(harness)
+    assert.equal(pool.minSize, 1)
+    assert.equal(pool.peeringCrushMandatoryMember, itemIdOfName(harness.state.map.crush, 'east'))
+    assert.equal(pool.lastForceOpResend, harness.state.map.epoch)
+  })
+
+  it('does not become degraded when only OSDs or the tiebreaker are down', () => {
+    const harness = stretchedSites()
+    goDown(harness, WEST)
+    harness.tick()
+    useQuorum(harness, [0, 1])
+    harness.tick()
+    assert.deepEqual(harness.state.map.stretchMode, BOTH)
+  })
+
+  it('recovers when the lost site is back, and then needs both sites again', () => {
+    const harness = stretchedSites()
+    useQuorum(harness, [0, 2])
+    goDown(harness, WEST)
+    harness.tick()
+    const version = BigInt(harness.state.map.epoch)
+    harness.message({ ...bootOf(WEST), version }, sessionOf(WEST))
+    harness.tick()
+    assert.equal(harness.state.map.stretchMode.recovering, 0, 'its monitor is still missing')
+    useQuorum(harness, [0, 1, 2])
+    harness.tick()
+    assert.deepEqual(harness.state.map.stretchMode, { ...BOTH, degraded: 1, recovering: 1 })
+    harness.command({ prefix: 'osd force_healthy_stretch_mode', yes_i_really_mean_it: true })
+    assert.deepEqual(harness.state.map.stretchMode, BOTH)
+    const { minSize, peeringCrushMandatoryMember } = poolOf(harness)
+    assert.deepEqual([minSize, peeringCrushMandatoryMember], [2, CRUSH_ITEM_NONE])
+  })
+
+  it('leaves stretch mode on `mon disable_stretch_mode`, and its pools get the default sizes', () => {
+    const harness = stretchedSites()
+    harness.context = { ...harness.context, release: RELEASE.tentacle }
+    const disable = { prefix: 'mon disable_stretch_mode' }
+    assert.match(stretch(harness, disable).text, /Pass --yes-i-really-mean-it/)
+    const sure = { ...disable, yes_i_really_mean_it: true }
+    assert.match(stretch(harness, { ...sure, crush_rule: 'replicated_rule' }).text, /the same crush rule/)
+    assert.equal(stretch(harness, sure).code, 0)
+    const { size, minSize, peeringCrushBucketCount } = poolOf(harness)
+    assert.deepEqual([size, minSize, peeringCrushBucketCount], [3, 2, 0])
+    assert.equal(harness.state.map.stretchMode.enabled, false)
+    const { stretchModeEnabled, tiebreakerMon, disallowedLeaders } = harness.context.monmap
+    assert.deepEqual([stretchModeEnabled, tiebreakerMon, disallowedLeaders.size], [false, '', 0])
+    assert.equal(stretch(harness, sure).text, 'stretch mode is already disabled')
+  })
+
+  it('has OSDs served by monitors of their own site, and OSDs without a site by the tiebreaker', () => {
+    const harness = stretchedSites()
+    harness.command({ prefix: 'osd create' })
+    const { state, context } = harness
+    const served = (osd: number): readonly string[] =>
+      Object.keys(SITES).filter((name) => mayServeOsd(state.map, context.monmap, name, osd))
+    assert.deepEqual([EAST, WEST, 2].map(served), [['a'], ['b'], ['c']])
+    assert.ok(mayServeOsd(twoSites().state.map, monMap, 'b', EAST))
+  })
+
+  it('refuses a new tiebreaker at a site that has another monitor', () => {
+    const harness = stretchedSites()
+    const next = (name: string): CommandReply => stretch(harness, { prefix: 'mon set_new_tiebreaker', name })
+    const { monmap } = harness.context
+    useMonMap(harness, addMon(monmap, { ...monInfo('d', []), crushLoc: new Map([['datacenter', 'west']]) }))
+    assert.match(next('d').text, /^mon.d has location west, which matches mons b on the datacenter /)
+    assert.equal(next('z').text, 'mon.z does not exist')
+    assert.equal(harness.context.monmap.tiebreakerMon, 'c')
+  })
+
+  it('accepts a new tiebreaker at a site without other monitors, which then never leads', () => {
+    const harness = stretchedSites()
+    const { monmap } = harness.context
+    useMonMap(harness, addMon(monmap, { ...monInfo('d', []), crushLoc: new Map([['datacenter', 'fourth']]) }))
+    assert.equal(stretch(harness, { prefix: 'mon set_new_tiebreaker', name: 'd' }).code, 0)
+    const { tiebreakerMon, disallowedLeaders } = harness.context.monmap
+    assert.equal(tiebreakerMon, 'd')
+    assert.ok(disallowedLeaders.has('d'))
+  })
+})
+
+describe('a new member of a stretched cluster', () => {
+  const addrs = [entityAddr('msgr2', '127.0.0.1', 7000)]
+  const join = (changes: Partial<MMonJoin>): string => {
+    const { context } = stretchedSites()
+    const fields = { version: 0n, fsid: context.fsid, name: 'd', addrs, crushLoc: new Map(), forceLoc: false }
+    const message: MMonJoin = { _tag: 'MMonJoin', ...fields, ...changes }
+    const result = preprocessJoin(
+      context,
+      { session: testSession(), message, tid: 1n, command: undefined },
+      message,
+    )
+    const logged =
+      result._tag === 'Answered' ? result.effects.find(({ _tag }) => _tag === 'ClusterLog') : undefined
+    return logged?._tag === 'ClusterLog' ? logged.text : result._tag
+  }
+
+  it('may join when its location names a site', () => {
+    assert.equal(join({ crushLoc: new Map([['datacenter', 'east']]), forceLoc: true }), 'NeedsUpdate')
+  })
+
+  it('may not join without a location, with Ceph’s words in the cluster log', () => {
+    const text = 'd attempted to join from d v2:127.0.0.1:7000/0; but lacks a crush_location for stretch mode'
+    assert.equal(join({}), text)
+    assert.equal(join({ forceLoc: true }), text)
+  })
+
+  it('may not join or be added with a location that names no site, which would end a leader of Ceph', () => {
+    assert.match(
+      join({ crushLoc: new Map([['rack', 'r1']]) }),
+      /mon.d must have a location with a datacenter/,
+    )
+    const added = stretch(stretchedSites(), {
+      prefix: 'mon add',
+      name: 'd',
+      addr: '127.0.0.1:7000',
+      location: ['rack=r1'],
+    })
+    assert.match(added.text, /^mon.d must have a location with a datacenter/)
+  })
+
+  it('may not take the tiebreaker’s place', () => {
+    const harness = stretchedSites()
+    const { monmap } = harness.context
+    const crushLoc = new Map([['datacenter', 'third']])
+    const moved = replaceMon(monmap, { ...monInfo('c', addrs), crushLoc })
+    useMonMap(harness, moved)
+    const message = {
+      _tag: 'MMonJoin',
+      version: 0n,
+      fsid: '',
+      name: 'd',
+      addrs,
+      crushLoc,
+      forceLoc: true,
+    } as const
+    const request = { session: testSession(), message, tid: 1n, command: undefined }
+    assert.equal(preprocessJoin(harness.context, request, message)._tag, 'Answered')
+  })
+
+  it('keeps its site: neither its location nor the name of its bucket may leave it without one', () => {
+    const harness = stretchedSites()
+    const locate = (name: string, ...args: readonly string[]): string =>
+      stretch(harness, { prefix: 'mon set_location', name, args }).text
+    assert.match(locate('a', 'rack=r1'), /^mon.a must have a location with a datacenter/)
+    assert.match(
+      locate('c', 'datacenter=east'),
+      /^mon.c is the tiebreaker, and datacenter east has other monitors/,
+    )
+    assert.equal(locate('a', 'datacenter=east', 'rack=r1'), '')
+    const renamed = harness.command({ prefix: 'osd crush rename-bucket', srcname: 'east', dstname: 'ost' })
+    assert.equal(renamed.text, "in stretch mode, 'east' is in the location of mon.a")
+  })
+})
+
+describe('monitors that cannot be stretched', () => {
+  const without = (name: string): MonMap => ({
+    ...monMap,
+    mons: new Map(
+      [...monMap.mons].map(([key, mon]) => [key, key === name ? { ...mon, crushLoc: new Map() } : mon]),
+    ),
+  })
+  const cases: readonly (readonly [string, MonMap, string, RegExp])[] = [
+    [
+      'elect by rank',
+      { ...monMap, strategy: ELECTION_STRATEGY.classic },
+      'c',
+      /must use the connectivity strategy/,
+    ],
+    ['lack the tiebreaker', monMap, 'd', /^mon ddoes not seem to exist$/],
+    ['stand nowhere', without('b'), 'c', /^Could not find location entry for datacenter on monitor b$/],
+  ]
+  for (const [what, map, tiebreaker, text] of cases)
+    it(what, () => {
+      assert.match(siteProblem(map, tiebreaker, 'datacenter')?.text ?? '', text)
+    })
+})

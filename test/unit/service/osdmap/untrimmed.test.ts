@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict'
+import { pgKey } from '../../../../src/codec/type/pg-key.ts'
+import { OSD_STATE, OSD_WEIGHT_IN } from '../../../../src/map/osd-map/constant.ts'
+import { NO_OSD } from '../../../../src/map/osd-map/osd-map.ts'
+import type { Context } from '../../../../src/service/contract.ts'
+import { newLeaderNotes, withBeacon, type LeaderNotes } from '../../../../src/service/osdmap/leader-notes.ts'
+import {
+  newCreatingPg,
+  NO_CREATING_PGS,
+} from '../../../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
+import { INITIAL_OSDMAP_STATE, type OsdmapState } from '../../../../src/service/osdmap/state.ts'
+import { untrimmedCheck } from '../../../../src/service/osdmap/untrimmed.ts'
+import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
+import { testContext } from '../../../../tools/harness/service/context.ts'
+
+const NOW = Date.UTC(2026, 0, 2)
+const LAST = 5000
+const GROUPS = 4
+const [UP, DOWN] = [0, 1]
+
+const contextOf = (changes: Partial<OsdmapState> = {}, downAt = LAST): Context => {
+  const inAndDown = {
+    ...NO_OSD,
+    state: OSD_STATE.EXISTS,
+    weight: OSD_WEIGHT_IN,
+    info: { ...NO_OSD.info, downAt },
+  }
+  const whole = largeMap(2, GROUPS)
+  const map = { ...whole, epoch: LAST, osds: whole.osds.map((osd, id) => (id === DOWN ? inAndDown : osd)) }
+  const osdmap = {
+    ...INITIAL_OSDMAP_STATE,
+    firstCommitted: 100n,
+    lastCommitted: BigInt(LAST),
+    map,
+    ...changes,
+  }
+  return testContext({ osdmap })
+}
+
+const reported = (osd: number, epoch: number, cleanEpoch: number, notes = newLeaderNotes(NOW)): LeaderNotes =>
+  withBeacon(
+    notes,
+    osd,
+    { atMs: NOW, intervalSec: 300, epoch },
+    Array.from({ length: GROUPS }, (_, seed) => ({ pool: 1n, seed })),
+    cleanEpoch,
+  )
+
+const details = (context: Context, notes: LeaderNotes): readonly string[] =>
+  untrimmedCheck(context, notes).flatMap(([, { detail }]) => detail)
+
+describe('the check for osdmaps that are not trimmed', () => {
+  it('names the OSD that is down and in, and says what to do', () => {
+    const notes = reported(UP, LAST, LAST, reported(DOWN, 120, 110))
+    const [[code, { summary }] = ['', { summary: '' }]] = untrimmedCheck(contextOf(), notes)
+    assert.equal(code, 'MON_OSDMAP_NOT_TRIMMED')
+    assert.match(summary, /^4901 osdmaps are kept, from epoch 100 on: osd\.1 is down and in/)
+    assert.deepEqual(details(contextOf(), notes), [
+      'osd.1 is down and in, and may need the osdmaps after 120: start it, or mark it out',
+    ])
+  })
+
+  it('names that OSD first when the groups were last clean a little earlier, also to a new leader', () => {
+    const lines = [
+      'osd.1 is down and in, and may need the osdmaps after 155: start it, or mark it out',
+      "pool 'pool1': its placement groups were last known to be all clean in epoch 150",
+    ]
+    assert.deepEqual(details(contextOf(), reported(UP, LAST, 150, reported(DOWN, 155, 150))), lines)
+    assert.deepEqual(details(contextOf({}, 155), reported(UP, LAST, 150)), lines)
+  })
+
+  it('names the pool that is not clean', () => {
+    assert.deepEqual(details(contextOf(), reported(UP, LAST, 150)), [
+      "pool 'pool1': its placement groups were last known to be all clean in epoch 150",
+    ])
+  })
+
+  it('counts the groups that a new leader has not heard of', () => {
+    assert.deepEqual(details(contextOf(), newLeaderNotes(NOW)), [
+      "pool 'pool1': 4 of 4 placement groups have not been reported to this leader yet",
+    ])
+  })
+
+  it('names the pool whose groups are being created', () => {
+    const pgs = new Map([[pgKey({ pool: 1n, seed: 0 }), newCreatingPg(1, { sec: 0, nsec: 0 })]])
+    const creatingPgs = { ...NO_CREATING_PGS, pgs }
+    assert.deepEqual(details(contextOf({ creatingPgs }), reported(UP, LAST, 150)), [
+      "pool 'pool1': 1 placement groups are still being created",
+    ])
+  })
+
+  it('is silent while there are not many, and when they are about to be trimmed', () => {
+    const few = contextOf({ firstCommitted: BigInt(LAST - 1400) })
+    assert.deepEqual(details(few, newLeaderNotes(NOW)), [])
+    assert.deepEqual(details(contextOf(), reported(UP, LAST, LAST)), [])
+  })
+})

@@ -1,0 +1,75 @@
+/** Counted is how often CRUSH places a group: the most expensive part of an epoch in a large cluster. */
+import assert from 'node:assert/strict'
+import { type PgKey, pgKey } from '../../../../src/codec/type/pg-key.ts'
+import { OSD_STATE, OSD_WEIGHT_IN } from '../../../../src/map/osd-map/constant.ts'
+import type { UpmapItems } from '../../../../src/map/osd-map/osd-map.ts'
+import { crushWork, placementOf } from '../../../../src/map/osd-map/placement.ts'
+import { withInc } from '../../../../src/service/osdmap/pending.ts'
+import { NO_CREATING_PGS } from '../../../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
+import { osdmapService } from '../../../../src/service/osdmap/service.ts'
+import type { OsdmapPending } from '../../../../src/service/osdmap/state.ts'
+import { workAhead } from '../../../../src/service/osdmap/encode.ts'
+import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
+import type { Harness } from '../../../../tools/harness/service/context.ts'
+import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+
+const OSDS = 64
+const GROUPS = 512
+const PORTION = 100
+
+/** A cluster in which each group has an upmap to the neighbour of its first OSD, and every fourth a temporary mapping. */
+const withExceptions = (): Harness<'osdmap'> => {
+  const harness = freshOsdmap()
+  const { fsid, epoch } = harness.state.map
+  const map = { ...harness.state.map, ...largeMap(OSDS, GROUPS), fsid, epoch }
+  const pgUpmapItems = new Map<PgKey, UpmapItems>()
+  const pgTemp = new Map<PgKey, readonly number[]>()
+  for (let seed = 0; seed < GROUPS; seed++) {
+    const pg = pgKey({ pool: 1n, seed })
+    const [first = -1, ...others] = placementOf(map, pg).up
+    pgUpmapItems.set(pg, [[first, first ^ 1]])
+    if (seed % 4 === 0) pgTemp.set(pg, [...others, first])
+  }
+  const creatingPgs = { ...NO_CREATING_PGS, lastScanEpoch: epoch, createdPools: new Set([1n]) }
+  const osdmap = { ...harness.state, map: { ...map, pgUpmapItems, pgTemp }, creatingPgs }
+  harness.context = { ...harness.context, committed: { ...harness.context.committed, osdmap } }
+  return harness
+}
+
+const runsOf = (run: () => void): number => {
+  const before = crushWork.done
+  run()
+  return crushWork.done - before
+}
+
+const pendingOf = ({ context }: Harness<'osdmap'>, change: Partial<OsdmapPending['inc']>): OsdmapPending =>
+  withInc(osdmapService.createPending(context), change)
+
+describe('an epoch of a cluster with many upmaps and temporary mappings', () => {
+  it('places no group anew when an OSD goes down', () => {
+    const harness = withExceptions()
+    const pending = pendingOf(harness, { newState: new Map([[3, OSD_STATE.UP]]) })
+    assert.equal(
+      runsOf(() => harness.propose(pending)),
+      0,
+    )
+    assert.equal(harness.state.map.pgUpmapItems.size, GROUPS)
+  })
+
+  it('is prepared in portions when the weight of an OSD changes', () => {
+    const harness = withExceptions()
+    const pending = pendingOf(harness, { newWeight: new Map([[3, OSD_WEIGHT_IN / 2]]) })
+    let portions = 0
+    for (let work = PORTION; work >= PORTION; portions++) {
+      const runs = runsOf(() => {
+        work = workAhead(harness.context, pending, PORTION)
+      })
+      assert.ok(runs <= PORTION, `${runs} groups at once`)
+    }
+    assert.ok(portions >= GROUPS / PORTION, `${portions} portions`)
+    assert.equal(
+      runsOf(() => harness.propose(pending)),
+      0,
+    )
+  })
+})

@@ -1,0 +1,100 @@
+/** What services write in a cluster of release 20: the first values of a real cluster, and how an upgraded one continues. */
+import assert from 'node:assert/strict'
+import { optionsOfRelease } from '../../../src/config/release-defaults.ts'
+import { RELEASE } from '../../../src/codec/type/release.ts'
+import { msOfUtime, utimeOfMs } from '../../../src/codec/type/utime.ts'
+import { decodeFsMap, fsMapBytes } from '../../../src/map/fs-map/fs-map.ts'
+import { decodeOsdMap, osdMapBytes } from '../../../src/map/osd-map/codec.ts'
+import { configService } from '../../../src/service/config/service.ts'
+import { mdsmapService } from '../../../src/service/mdsmap/service.ts'
+import { mgrService } from '../../../src/service/mgr/service.ts'
+import { mgrstatService } from '../../../src/service/mgrstat/service.ts'
+import { nvmeofgwService } from '../../../src/service/nvmeofgw/service.ts'
+import { osdmapService } from '../../../src/service/osdmap/service.ts'
+import { put, putU64 } from '../../../src/store/transaction.ts'
+import { decoded } from '../../../tools/harness/decoded.ts'
+import { fixture } from '../../fixture/fixture.ts'
+import { Harness, testContext, testOptions } from '../../../tools/harness/service/context.ts'
+
+const recorded = (name: string): Buffer => fixture(`map/release-20/${name}.bin`)
+const TENTACLE = { release: RELEASE.tentacle, options: optionsOfRelease(testOptions(), RELEASE.tentacle) }
+
+const written = (harness: Pick<Harness<'mgr'>, 'context'>, prefix: string, key: string): Buffer => {
+  const value = harness.context.store.get(prefix, key)
+  assert.ok(value !== undefined, `${prefix}/${key}`)
+  return value
+}
+
+describe('a new cluster of release 20', () => {
+  it('begins with the same mgrmap as a real cluster', () => {
+    const others = { osdmap: osdmapService.initial }
+    const harness = Harness.created(mgrService, { ...TENTACLE, monmap: undefined as never }, others)
+    assert.deepEqual(written(harness, 'mgr', '1'), recorded('mgr-1'))
+  })
+
+  // A monitor's clock counts milliseconds in a double, which is too coarse for the recorded nanoseconds.
+  it('begins with the same fsmap as a real cluster', () => {
+    const real = decoded(decodeFsMap, recorded('mdsmap-1'))
+    assert.ok(real.btime !== undefined)
+    const now = msOfUtime(real.btime)
+    const others = { osdmap: osdmapService.initial }
+    const harness = Harness.created(mdsmapService, { ...TENTACLE, now }, others)
+    assert.deepEqual(written(harness, 'mdsmap', '1'), fsMapBytes({ ...real, btime: utimeOfMs(now) }))
+  })
+
+  it('begins with the same osdmap as a real cluster', () => {
+    const real = decoded(decodeOsdMap, recorded('osdmap-full_1'))
+    const now = msOfUtime(real.created)
+    // The option with which that cluster was created.
+    const options = optionsOfRelease(testOptions({ osd_crush_chooseleaf_type: '0' }), RELEASE.tentacle)
+    const harness = Harness.created(osdmapService, { ...TENTACLE, options, fsid: real.fsid, now })
+    const time = utimeOfMs(now)
+    assert.deepEqual(
+      written(harness, 'osdmap', 'full_1'),
+      osdMapBytes({ ...real, created: time, modified: time }),
+    )
+  })
+
+  it('begins with the same two maps of NVMe-oF gateways as a real cluster', () => {
+    const harness = Harness.created(nvmeofgwService, TENTACLE)
+    assert.deepEqual(written(harness, 'nvmeofgw', '1'), recorded('nvmeofgw-1'))
+    harness.tick()
+    assert.deepEqual(written(harness, 'nvmeofgw', '2'), recorded('nvmeofgw-2'))
+    assert.equal(harness.state.lastCommitted, 2n)
+  })
+
+  it('writes health entries even for services without health checks', () => {
+    const key = 'config'
+    assert.ok(Harness.created(configService, TENTACLE).context.store.has('health', key))
+    assert.ok(!Harness.created(configService).context.store.has('health', key))
+  })
+})
+
+it('a recorded mgrstat value is re-encoded to the same bytes', () => {
+  const harness = new Harness(mgrstatService, testContext({ mgrstat: mgrstatService.initial }, TENTACLE))
+  harness.commit([
+    put('mgrstat', '1', recorded('mgrstat-1')),
+    putU64('mgrstat', 'first_committed', 1n),
+    putU64('mgrstat', 'last_committed', 1n),
+  ])
+  harness.propose(mgrstatService.createPending(harness.context))
+  assert.deepEqual(written(harness, 'mgrstat', '2'), recorded('mgrstat-1'))
+})
+
+describe('nvme-gw', () => {
+  const harness = Harness.created(nvmeofgwService, TENTACLE)
+
+  it('show answers for a group without gateways', () => {
+    const { code, data } = harness.command({ prefix: 'nvme-gw show', pool: 'p', group: 'g', format: 'json' })
+    assert.equal(code, 0)
+    assert.deepEqual(JSON.parse(data.toString()), {
+      ...{ epoch: 1, pool: 'p', group: 'g', beacon_diff_enabled: false, features: 'LB', 'num gws': 0 },
+    })
+  })
+
+  it('create is refused', () => {
+    const { code, text } = harness.command({ prefix: 'nvme-gw create', id: 'a', pool: 'p', group: 'g' })
+    assert.equal(code, -95)
+    assert.match(text, /does not serve NVMe-oF gateways/)
+  })
+})

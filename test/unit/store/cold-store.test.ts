@@ -1,0 +1,246 @@
+/** A store that does not fit into RocksDB's cache, or that is damaged, read as a running monitor reads it. */
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { known } from '../../../src/base/assert.ts'
+import { EventQueue } from '../../../src/node/event-queue.ts'
+import { openKv } from '../../../src/node/open-kv.ts'
+import { ANSWER_BYTES_MAX } from '../../../src/service/kv/keys.ts'
+import { describeStoreError, type Kv } from '../../../src/store/kv.ts'
+import { combinedKey } from '../../../src/store/key.ts'
+import { put, transactionOf } from '../../../src/store/transaction.ts'
+import { missOf, UnreadError } from '../../../src/store/unread.ts'
+import { StoreView } from '../../../src/store/view.ts'
+import { right } from '../../../tools/harness/store/right.ts'
+
+const KEYS = 400
+const VALUE_BYTES = 10_000
+const AHEAD_BYTES = 1 << 20
+
+const keyOf = (n: number): string => String(n).padStart(6, '0')
+
+describe('a store on disk', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'cold-store-'))
+  const path = join(folder, 'store.db')
+  let kv: Kv
+  let view: StoreView
+
+  before(async () => {
+    const writer = await right(openKv(path, { create: true }))
+    for (let n = 0; n < KEYS; n++)
+      await right(
+        writer.commit(transactionOf([put('p', keyOf(n), Buffer.alloc(VALUE_BYTES, n))]), { sync: false }),
+      )
+    await right(writer.compact)
+    await right(writer.close)
+  })
+
+  beforeEach(async () => {
+    kv = await right(openKv(path, { create: false }))
+    view = StoreView.over(kv.disk)
+    kv.readsWait(false)
+  })
+
+  afterEach(async () => {
+    await kv.close()
+  })
+
+  after(() => {
+    rmSync(folder, { recursive: true })
+  })
+
+  /** The result of `read`, and how many loads it needed. */
+  const loading = async <A>(read: () => A): Promise<{ readonly value: A; readonly loads: number }> => {
+    for (let loads = 0; ; loads++) {
+      const found: { readonly value: A }[] = []
+      const miss = missOf(() => found.push({ value: read() }))
+      if (miss === undefined) return { ...known(found[0], 'what was read'), loads }
+      await right(kv.load(miss, AHEAD_BYTES))
+    }
+  }
+
+  /** Reads up to `count` entries of the range. */
+  const firstKeys = (count: number): number => {
+    let read = 0
+    for (const [,] of view.range('p')) if (++read === count) break
+    return read
+  }
+
+  it('returns a value after one load, which serves all later reads', async () => {
+    const get = (): Buffer | undefined => view.get('p', keyOf(7))
+    assert.deepEqual(await loading(get), { value: Buffer.alloc(VALUE_BYTES, 7), loads: 1 })
+    assert.deepEqual(await loading(get), { value: Buffer.alloc(VALUE_BYTES, 7), loads: 0 })
+    assert.deepEqual((await loading(() => view.has('p', 'absent'))).value, false)
+  })
+
+  it('counts which reads had to wait for the disk', async () => {
+    for (let i = 0; i < 3; i++) await loading(() => view.get('p', keyOf(7)))
+    assert.deepEqual(kv.readCounts, { memory: 3, disk: 1 })
+  })
+
+  it('reads a range ahead, so that it needs few loads in proportion to its size', async () => {
+    const { value, loads } = await loading(() => [...view.range('p')].map(([key]) => key))
+    assert.deepEqual(
+      value,
+      Array.from({ length: KEYS }, (_, n) => keyOf(n)),
+    )
+    assert.ok(loads <= 2 + (KEYS * VALUE_BYTES) / AHEAD_BYTES, `${loads} loads`)
+  })
+
+  it('returns all keys of a prefix after one load, including those written later', async () => {
+    const keys = (): readonly string[] => [...view.keys('p')]
+    const all = Array.from({ length: KEYS }, (_, n) => keyOf(n))
+    assert.deepEqual(await loading(keys), { value: all, loads: 1 })
+    view = view.apply(transactionOf([put('p', 'x', Buffer.alloc(1))]))
+    assert.deepEqual(await loading(keys), { value: [...all, 'x'], loads: 0 })
+  })
+
+  it('continues to load a range where the loaded part ends, once for concurrent loads', async () => {
+    const miss = { _tag: 'StoreMiss', key: combinedKey('p', ''), of: 'range' } as const
+    await right(kv.load(miss, AHEAD_BYTES))
+    const piece = await loading(() => firstKeys(100))
+    assert.deepEqual(piece, { value: 100, loads: 0 })
+    await Promise.all([right(kv.load(miss, AHEAD_BYTES)), right(kv.load(miss, AHEAD_BYTES))])
+    assert.deepEqual(await loading(() => firstKeys(200)), { value: 200, loads: 0 })
+    assert.equal((await loading(() => firstKeys(300))).loads, 1)
+  })
+
+  it('ends the load of a range where a loaded part begins', async () => {
+    const loadFrom = (n: number, bytes: number): Promise<void> =>
+      right(kv.load({ _tag: 'StoreMiss', key: combinedKey('p', keyOf(n)), of: 'range' }, bytes))
+    const isLoaded = (from: number, until: number): boolean =>
+      missOf(() => void [...view.range('p', keyOf(from), keyOf(until))]) === undefined
+    await loadFrom(20, 10 * VALUE_BYTES)
+    await loadFrom(10, AHEAD_BYTES)
+    assert.deepEqual([isLoaded(10, 30), isLoaded(10, 32)], [true, false])
+  })
+
+  it('waits for the disk when it is told to', () => {
+    kv.readsWait(true)
+    assert.equal([...view.range('p')].length, KEYS)
+  })
+
+  it('reports a damaged table, and still reads and writes other keys', async () => {
+    await right(kv.close)
+    for (const name of readdirSync(path).filter((file) => file.endsWith('.sst'))) {
+      const table = readFileSync(join(path, name))
+      table.fill(0, table.indexOf(Buffer.alloc(VALUE_BYTES, 7)), table.indexOf(Buffer.alloc(VALUE_BYTES, 9)))
+      writeFileSync(join(path, name), table)
+    }
+    kv = await right(openKv(path, { create: false }))
+    view = StoreView.over(kv.disk)
+    kv.readsWait(false)
+    const loaded = await kv.load({ _tag: 'StoreMiss', key: `p\0${keyOf(8)}`, of: 'value' }, 0)()
+    assert.ok(E.isLeft(loaded))
+    assert.match(describeStoreError(loaded.left), /^the store at '.*' failed: Corruption/)
+    kv.readsWait(true)
+    assert.throws(() => view.get('p', keyOf(8)), UnreadError)
+    assert.throws(() => [...view.range('p')], UnreadError)
+    assert.deepEqual(view.get('p', keyOf(20)), Buffer.alloc(VALUE_BYTES, 20))
+    await right(kv.commit(transactionOf([put('q', 'k', Buffer.from('v'))]), { sync: true }))
+    assert.equal(view.get('q', 'k')?.toString(), 'v')
+  })
+})
+
+describe('a store of several tables', function () {
+  this.timeout(120_000)
+  const TABLES_KEYS = 1300
+  const TABLES_VALUE_BYTES = 60_000
+  const PIECE_BYTES = 1_000_000
+  const folder = mkdtempSync(join(tmpdir(), 'many-tables-'))
+  const path = join(folder, 'store.db')
+
+  before(async () => {
+    const kv = await right(openKv(path, { create: true }))
+    for (let n = 0; n < TABLES_KEYS; n++)
+      await right(
+        kv.commit(transactionOf([put('p', keyOf(n), Buffer.alloc(TABLES_VALUE_BYTES, n))]), { sync: false }),
+      )
+    await right(kv.commit(transactionOf([put('q', 'small', Buffer.from('v'))]), { sync: false }))
+    await right(kv.compact)
+    await right(kv.close)
+    assert.ok(readdirSync(path).filter((name) => name.endsWith('.sst')).length > 1)
+  })
+
+  after(() => {
+    rmSync(folder, { recursive: true })
+  })
+
+  // RocksDB's iterators that read only from memory stop at the end of a table and report success.
+  it('is copied completely, in pieces that are loaded on demand', async () => {
+    const kv = await right(openKv(path, { create: false }))
+    kv.readsWait(false)
+    const view = StoreView.over(kv.disk)
+    const copied: string[] = []
+    for (let isEnd = false; !isEnd;) {
+      const piece: string[] = []
+      const miss = missOf(() => {
+        const last = copied.at(-1)
+        for (const [prefix, key] of view.after(last === undefined ? undefined : ['p', last])) {
+          if (prefix !== 'p') break
+          piece.push(key)
+          if (piece.length * TABLES_VALUE_BYTES > PIECE_BYTES) return
+        }
+        isEnd = true
+      })
+      if (miss === undefined) copied.push(...piece)
+      else await right(kv.load(miss, PIECE_BYTES))
+    }
+    const all = Array.from({ length: TABLES_KEYS }, (_, n) => keyOf(n))
+    assert.deepEqual(copied, all)
+    await right(kv.load({ _tag: 'StoreMiss', key: 'p', of: 'names' }, 0))
+    assert.deepEqual([...view.keys('p')], all)
+    await right(kv.close)
+  })
+
+  it('is read up to the limit of an answer without waiting for the disk', async () => {
+    const kv = await right(openKv(path, { create: false }))
+    const view = StoreView.over(kv.disk)
+    const readToLimit = (): number => {
+      let bytes = 0
+      for (const [key, value] of view.range('p'))
+        if ((bytes += key.length + value.length) > ANSWER_BYTES_MAX) break
+      return bytes
+    }
+    let hasWaited = false
+    const bytes = await new Promise<number>((resolve, reject) => {
+      const queue = new EventQueue({
+        handle: ({ _tag }) => {
+          if (_tag === 'Started') hasWaited = false
+          else resolve(readToLimit())
+        },
+        onInternalError: reject,
+        readsWait: (wait) => {
+          hasWaited ||= wait
+          kv.readsWait(wait)
+        },
+        load: (miss, aheadBytes, done) =>
+          void kv
+            .load(miss, aheadBytes)()
+            .then((loaded) => done(E.isRight(loaded))),
+      })
+      queue.add({ _tag: 'Started' })
+      queue.add({ _tag: 'KeepaliveReceived', connection: 1 })
+    })
+    assert.ok(bytes > ANSWER_BYTES_MAX)
+    assert.equal(hasWaited, false)
+    await right(kv.close)
+  })
+
+  it('keeps a small value in memory, however much is read after it', async () => {
+    const kv = await right(openKv(path, { create: false }))
+    const view = StoreView.over(kv.disk)
+    const read = (): readonly string[] => ['small', 'absent'].map((key) => String(view.get('q', key)))
+    assert.deepEqual(read(), ['v', 'undefined'])
+    kv.readsWait(false)
+    // The last keys are stored beside the small value, so they are not read.
+    for (let n = 0; n < TABLES_KEYS - 100; n++) {
+      await right(kv.load({ _tag: 'StoreMiss', key: combinedKey('p', keyOf(n)), of: 'value' }, 0))
+      assert.ok(view.get('p', keyOf(n)))
+    }
+    assert.deepEqual(read(), ['v', 'undefined'])
+    await right(kv.close)
+  })
+})

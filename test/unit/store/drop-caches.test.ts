@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
+import { openRocksKv } from '../../../src/store/rocks-kv.ts'
+import { put, transactionOf } from '../../../src/store/transaction.ts'
+import { missOf } from '../../../src/store/unread.ts'
+import { StoreView } from '../../../src/store/view.ts'
+import { until } from '../net/loopback.ts'
+import { right } from '../../../tools/harness/store/right.ts'
+
+describe('a store that drops its caches', () => {
+  it('has a value neither in its memtable nor in its block cache, and caches it again', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'drop-caches-'))
+    const library = await rocksdbLibrary()
+    assert.ok(library._tag === 'Right')
+    const kv = await right(openRocksKv(library.right, folder, { create: true }))
+    try {
+      const [view, value] = [StoreView.over(kv.disk), Buffer.alloc(12 << 20, 7)]
+      const miss = () => missOf(() => view.get('p', 'k'))
+      kv.readsWait(false)
+      await right(kv.commit(transactionOf([put('p', 'k', value)]), { sync: true }))
+      for (const place of ['memtable', 'block cache']) {
+        assert.ok(view.get('p', 'k')?.equals(value))
+        await right(kv.dropCaches)
+        await until(() => miss() !== undefined, `the value to leave the ${place}`, 50_000)
+        await right(kv.load(miss()!, 0))
+      }
+    } finally {
+      await right(kv.close)
+      rmSync(folder, { recursive: true })
+    }
+  }).timeout(120_000)
+})

@@ -1,0 +1,38 @@
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { known } from '../../../src/base/assert.ts'
+import { cached, cacheFolders } from '../../../src/node/cache-folder.ts'
+import { rocksdbFrom, rocksdbLibrary } from '../../../src/node/rocksdb.ts'
+import { FILES, keptNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
+
+describe('a RocksDB library in the cache that was cut short', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'whole-library-'))
+  const before = process.env['XDG_CACHE_HOME']
+
+  after(() => {
+    if (before === undefined) delete process.env['XDG_CACHE_HOME']
+    else process.env['XDG_CACHE_HOME'] = before
+    rmSync(folder, { recursive: true })
+  })
+
+  it('is not loaded, but fetched again', async function () {
+    if (process.platform !== 'linux' || (process.env['MONCLAVE_ROCKSDB'] ?? '') !== '') this.skip()
+    await rocksdbLibrary()
+    const name = keptNameOf(known(FILES[platformName()], 'a file for this platform'))
+    const whole = known(cached(cacheFolders('rocksdb'), name), 'the library in the cache')
+    const bytes = readFileSync(whole)
+    mkdirSync(join(folder, 'monclave'))
+    writeFileSync(join(folder, 'monclave', name), bytes.subarray(0, bytes.length / 2))
+    process.env['XDG_CACHE_HOME'] = folder
+    let fetches = 0
+    const library = await rocksdbFrom(() => {
+      fetches += 1
+      return Promise.resolve(E.right(whole))
+    })()
+    assert.ok(E.isRight(library))
+    assert.equal(fetches, 1)
+  })
+})

@@ -1,0 +1,82 @@
+/** A simulated quorum in which each monitor has a lookout; requests and answers between lookouts arrive at once. */
+import { known } from '../../../src/base/assert.ts'
+import { monOfAddrs, rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
+import type { Message } from '../../../src/message/message.ts'
+import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { History } from '../../../src/watch/history.ts'
+import { Lookout } from '../../../src/watch/lookout.ts'
+import { viewOf, type Clocks } from '../../../src/watch/view.ts'
+import type { Proposal } from '../../../src/watch/word.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
+
+const STEP_MS = 2
+
+export class WatchedQuorum extends SimulatedQuorum {
+  /** The proposals of each monitor, by its index. */
+  readonly proposals: readonly Proposal[][]
+  /** Monitors that do not answer the other lookouts. */
+  readonly mute = new Set<number>()
+  private readonly lookouts: readonly Lookout[]
+
+  constructor(size = 3, options: Readonly<Record<string, string>> = {}) {
+    super({ size, seed: 1, options })
+    this.proposals = this.mons.map(() => [])
+    this.lookouts = this.mons.map(({ index }) => this.lookoutOf(index))
+    this.onStep = ({ index, state }, before, happening) => {
+      const event = { ...happening, ...stampAt(this.now) }
+      const done = { before, after: state, event, endedAwakeMs: this.now + STEP_MS }
+      const proposal = this.lookout(index).follow(done)
+      if (proposal !== undefined) this.proposals[index]?.push(proposal)
+    }
+    this.startAll()
+    this.until(() => this.isQuorum(...this.mons.keys()))
+    this.wait(10_000)
+  }
+
+  lookout(index: number): Lookout {
+    return known(this.lookouts[index], `the lookout of monitor ${index}`)
+  }
+
+  history(index: number): History {
+    return this.lookout(index).history
+  }
+
+  /** The page of a monitor. */
+  view(index: number): ReturnType<typeof viewOf> {
+    const { history } = this.lookout(index)
+    const told = this.lookout(index).told()
+    return viewOf({ state: this.mon(index).state, history, told, health: undefined, clocks: this.clocks })
+  }
+
+  get clocks(): Clocks {
+    return { now: this.now, bootMs: this.now, awakeMs: this.now }
+  }
+
+  private lookoutOf(index: number): Lookout {
+    const state = (): MonitorState => this.mon(index).state
+    return new Lookout({
+      state,
+      awakeMs: () => this.now,
+      send: (effect) => {
+        const { monmap, monConnections } = state()
+        const addrs =
+          effect._tag === 'SendToMon'
+            ? effect.addrs
+            : known(monConnections.get(effect.connection), 'a connection').addrs
+        this.tell(index, rankOfAddrs(monmap, addrs), effect.message, effect.tid)
+      },
+    })
+  }
+
+  private tell(from: number, to: number, message: Message, tid: bigint): void {
+    const { up, state } = this.mon(to)
+    if (!up || this.mute.has(to)) return
+    const name = this.mon(from).name
+    for (const [connection, { addrs }] of state.monConnections)
+      if (monOfAddrs(state.monmap, addrs)?.name === name) {
+        this.lookout(to).takes(connection, message, tid)
+        return
+      }
+  }
+}

@@ -1,0 +1,69 @@
+/** What the leader of three does for one command: counted in a simulated quorum, and its system calls beside those of ceph-mon. */
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import {
+  type Implementation,
+  type QuorumCluster,
+  startQuorum,
+  waitForQuorum,
+} from '../harness/real/quorum-cluster.ts'
+import { costOf } from '../harness/simulated/cost.ts'
+import type { Table } from './figures.ts'
+import { load } from './load.ts'
+import { pidOf, printTable, TITLES } from './report.ts'
+
+const LOADS = [
+  ['write', 'write'],
+  ['read', 'read'],
+  ['epoch', 'flag'],
+] as const
+const COMMANDS = 200
+const CALLS: Readonly<Record<string, RegExp>> = {
+  writes: /^(p?writev?(64)?|sendmsg|sendto)$/,
+  'wake-ups': /^epoll_p?wait$/,
+  futex: /^futex$/,
+  'all system calls': /^total$/,
+}
+
+const callsFor = async (cluster: QuorumCluster, kind: string): Promise<readonly string[]> => {
+  const file = join(cluster.folder, 'calls')
+  load(cluster, kind, 1, `${COMMANDS}x`, 'a')
+  const strace = spawn('strace', ['-f', '-c', '-U', 'name,calls', '-o', file, '-p', pidOf(cluster, 'a')])
+  await once(strace.stderr, 'data')
+  load(cluster, kind, 1, `${COMMANDS}x`, 'a')
+  strace.kill('SIGINT')
+  await once(strace, 'close')
+  const lines = [...readFileSync(file, 'utf8').matchAll(/^(\w+) +(\d+)$/gm)]
+  return Object.values(CALLS).map((names) =>
+    (
+      lines.reduce((sum, [, name = '', count]) => sum + (names.test(name) ? Number(count) : 0), 0) / COMMANDS
+    ).toFixed(1),
+  )
+}
+
+export const printCounts = async (port: number, chosen: readonly Implementation[]): Promise<Table> => {
+  const costs = LOADS.map(([kind]) => costOf(kind))
+  const titles = ["the leader's counts for one", ...Object.keys(costs[0] ?? {})]
+  const columns = LOADS.map(([kind], i) => [kind, ...Object.values(costs[i] ?? {}).map(String)])
+  const hasStrace = spawnSync('strace', ['-V']).status === 0
+  if (!hasStrace) process.stderr.write('system calls are not counted: install strace\n')
+  for (const [nth, as] of hasStrace ? chosen.entries() : []) {
+    process.stderr.write(`${as}: system calls\n`)
+    // Otherwise Ceph makes one epoch a second.
+    const cluster = startQuorum(
+      port + 10 * nth,
+      [as, as, as],
+      ['paxos propose interval = 0.001', 'paxos min wait = 0.001'],
+    )
+    try {
+      await waitForQuorum(cluster)
+      titles.push(...Object.keys(CALLS).map((name) => `${name}, ${TITLES[as]}`))
+      for (const [i, [, kind]] of LOADS.entries()) columns[i]?.push(...(await callsFor(cluster, kind)))
+    } finally {
+      cluster.stop()
+    }
+  }
+  return printTable([titles, ...columns])
+}

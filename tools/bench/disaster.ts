@@ -1,0 +1,143 @@
+/**
+ * `make bench-disaster`: measures how a large cluster recovers from disasters, with our monitors and with real ceph-mon, in
+ * one run on one machine.
+ *
+ *   npx tsx tools/bench/disaster.ts [--only ours|real] [--osds N] [--clients N] [--pools N] [--rows REGEXP] [--limit SECONDS]
+ *     [--runs N]
+ *
+ * The OSDs, the clients and the manager are light ones (tools/light), which behave towards monitors like real ones. There are half as many
+ * clients as OSDs unless N says otherwise. A row that is not over after --limit seconds, 1200 by default, is given up and
+ * shows how far it came. The next rows are then left out, because they would begin with a broken cluster.
+ *
+ * With --pools, that many pools of 8,192 placement groups are created after the first start.
+ *
+ * With --runs, the two kinds of monitors take that many turns, each with a new cluster; see runs.ts.
+ */
+import { parseArgs } from 'node:util'
+import { Fleet } from '../light/fleet.ts'
+import { startLightCluster } from '../light/light-cluster.ts'
+import type { Implementation } from '../harness/real/quorum-cluster.ts'
+import {
+  DISASTERS,
+  endure,
+  FIRST_START,
+  NOT_REACHED,
+  type Outcome,
+  POOL_PGS,
+  poolCreation,
+} from './endure.ts'
+import { leaveFigures, type Table } from './figures.ts'
+import { type Cell, IMPLEMENTATIONS, printComparison } from './report.ts'
+import { ofRuns } from './runs.ts'
+
+const USUAL_OSDS = 1000
+const FIRST_PORT = 22_600
+const PORTS = 20
+const METRICS_OFFSET = 10
+const MANAGER_OFFSET = 19
+/** The time until silent OSDs are marked down, in place of 15 minutes; beacons come three times as often. */
+const REPORT_TIMEOUT_S = 30
+const BEACON_S = 10
+
+const { values: options } = parseArgs({
+  options: {
+    only: { type: 'string' },
+    osds: { type: 'string', default: String(USUAL_OSDS) },
+    clients: { type: 'string' },
+    pools: { type: 'string', default: '0' },
+    rows: { type: 'string', default: '' },
+    runs: { type: 'string', default: '1' },
+    limit: { type: 'string', default: '1200' },
+  },
+})
+const osds = Number(options.osds)
+const clients = Number(options.clients ?? Math.floor(osds / 2))
+const pools = Number(options.pools)
+const runCount = Number(options.runs)
+if (!Number.isInteger(runCount) || runCount < 1)
+  throw new Error(`--runs ${options.runs}: give a whole number from 1`)
+const limitMs = Number(options.limit) * 1000
+
+const settingsFor = (port: number): readonly string[] => [
+  `mon osd report timeout = ${REPORT_TIMEOUT_S}`,
+  `osd beacon report interval = ${BEACON_S}`,
+  // Otherwise OSDs that were down for ten minutes are moved out, which is another subject.
+  'mon osd down out interval = 0',
+  // Otherwise a manager would have to split the placement groups of a large pool.
+  `mon osd max initial pgs = ${POOL_PGS}`,
+  // Light OSDs do not peer, so they would never ask to remove such mappings.
+  'mon osd prime pg temp = false',
+  ...['a', 'b', 'c'].flatMap((name, i) => [
+    `[mon.${name}]`,
+    `monclave metrics addr = 127.0.0.1:${port + METRICS_OFFSET + i}`,
+  ]),
+]
+
+const rows = [
+  FIRST_START,
+  ...(pools === 0 ? [] : [poolCreation(pools)]),
+  ...DISASTERS.filter(({ title }) => new RegExp(options.rows).test(title)),
+]
+
+const measure = async (implementation: Implementation): Promise<readonly Outcome[]> => {
+  const port = FIRST_PORT + PORTS * IMPLEMENTATIONS.indexOf(implementation)
+  process.stderr.write(`${implementation}: making a cluster of ${osds} OSDs\n`)
+  const monitors = [implementation, implementation, implementation]
+  const cluster = await startLightCluster(port, monitors, osds, settingsFor(port))
+  const size = {
+    osds,
+    clients,
+    managerPort: port + MANAGER_OFFSET,
+    beaconSeconds: BEACON_S,
+    heartbeatSeconds: 6,
+    hasPgs: true,
+  }
+  const fleet = await Fleet.launch(cluster, size)
+  const metricsPort = implementation === 'ours' ? port + METRICS_OFFSET : undefined
+  const tell = (line: string): void => void process.stderr.write(`${line}\n`)
+  const scene = { cluster, fleet, implementation, metricsPort, limitMs, tell }
+  try {
+    const outcomes: Outcome[] = []
+    for (const disaster of rows) {
+      const outcome = outcomes.every(({ isWhole }) => isWhole) ? await endure(disaster, scene) : NOT_REACHED
+      tell(
+        `${implementation}: ${disaster.title}: ${outcome.recovery.text}; elections ${outcome.elections.text}`,
+      )
+      outcomes.push(outcome)
+    }
+    return outcomes
+  } finally {
+    fleet.stop()
+    cluster.stop()
+  }
+}
+
+const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || options.only === name)
+const runs = new Map(chosen.map((name) => [name, new Array<readonly Outcome[]>()]))
+for (let run = 0; run < runCount; run++) for (const [name, all] of runs) all.push(await measure(name))
+const measured = new Map(
+  [...runs].map(([name, all]) => [
+    name,
+    rows.map((_, row) => ofRuns(all.map((one) => one[row] ?? NOT_REACHED))),
+  ]),
+)
+const size = `${osds} OSDs, ${clients} clients${runCount === 1 ? '' : `, ${runCount} runs`}`
+
+const figures: readonly (readonly [heading: string, target: string, cell: (outcome: Outcome) => Cell])[] = [
+  ['until all are up and served', '<= 1 x', ({ recovery }) => recovery],
+  ['longest step, in processor time', '<= 100 ms', ({ step }) => step],
+  ['longest delay of the event loop', '', ({ delay }) => delay],
+  ['elections, those after the quorum was whole', '0 after', ({ elections }) => elections],
+  ['memory of the busiest monitor', '', ({ memory }) => memory],
+  ['processor time of all monitors', '', ({ processor }) => processor],
+]
+const tables: Table[] = []
+for (const [heading, target, cell] of figures) {
+  const titles = rows.map(({ title }) => ({ title, target }))
+  const cells = new Map([...measured].map(([name, outcomes]) => [name, outcomes.map(cell)]))
+  tables.push(printComparison(`${size}: ${heading}`, titles, cells))
+  process.stdout.write('\n')
+}
+const name = `disaster${osds === USUAL_OSDS ? '' : `-${osds}`}${pools === 0 ? '' : '-pools'}`
+if (options.rows === '' && options.only === (pools === 0 ? undefined : 'ours')) leaveFigures(name, tables)
+process.exit()

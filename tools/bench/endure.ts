@@ -1,0 +1,386 @@
+/** Disasters of a large cluster, and the measurement of its recovery from one. */
+import { execFile } from 'node:child_process'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { LONG_MS } from '../../src/watch/long-steps.ts'
+import { monStatus } from '../harness/real/mon-status.ts'
+import type { Implementation, QuorumCluster } from '../harness/real/quorum-cluster.ts'
+import type { Fleet } from '../light/fleet.ts'
+import { cpuMsOf, pidOf, type Cell } from './report.ts'
+
+export interface Scene {
+  readonly cluster: QuorumCluster
+  readonly fleet: Fleet
+  readonly implementation: Implementation
+  /** Where the first monitor shows its metrics; the others follow. */
+  readonly metricsPort: number | undefined
+  readonly limitMs: number
+  /** Gets a line every few seconds. */
+  readonly tell: (line: string) => void
+}
+
+interface Disaster {
+  readonly title: string
+  /** Whether the monitors are started again, which needs an election. */
+  readonly restartsMonitors: boolean
+  /** Resolves when all that was broken works again, and the cluster has to notice it; with a text if it has not. */
+  readonly strike: (scene: Scene) => Promise<string | undefined> | Promise<void>
+  /** What else has to hold at the end, besides that all are up and served. */
+  readonly isOver?: (scene: Scene) => Promise<boolean>
+}
+
+export interface Outcome {
+  /** Whether everything worked again within the limit. */
+  readonly isWhole: boolean
+  readonly recovery: Cell
+  readonly step: Cell
+  readonly delay: Cell
+  readonly elections: Cell
+  readonly memory: Cell
+  readonly processor: Cell
+}
+
+const NO_CELL: Cell = { text: 'not reached', figure: NaN }
+export const NOT_REACHED: Outcome = {
+  isWhole: false,
+  recovery: NO_CELL,
+  step: NO_CELL,
+  delay: NO_CELL,
+  elections: NO_CELL,
+  memory: NO_CELL,
+  processor: NO_CELL,
+}
+
+const ALL = { every: 1, clientsToo: true } as const
+const THIRD = { every: 3, clientsToo: false } as const
+const CLIENTS = { every: 0, clientsToo: true } as const
+/** How long a power failure lasts. */
+const DARK_MS = 2000
+/** Until peers that were thought silent answer again. */
+const SILENT_MS = 8000
+/** As long as no OSD is down, the disaster has not begun. */
+const LOSS_MS = 180_000
+const UNNOTICED = `not marked down in ${LOSS_MS / 1000} s`
+const REPORTERS = 10
+const POLL_MS = 100
+const PROGRESS_MS = 5000
+
+const killMonitors = ({ cluster }: Scene): void => {
+  cluster.kill(cluster.names)
+}
+
+const startMonitors = async ({ cluster }: Scene): Promise<void> => {
+  await Promise.all(cluster.names.map((name) => promisify(execFile)(...cluster.program(name))))
+}
+
+/** What the monitors answer; undefined while there is no quorum. */
+const answerTo = async ({ cluster }: Scene, words: readonly string[]): Promise<unknown> => {
+  const args = ['-c', cluster.conf, '--connect-timeout', '5', ...words, '-f', 'json']
+  try {
+    return JSON.parse((await promisify(execFile)('ceph', args)).stdout)
+  } catch {
+    return undefined
+  }
+}
+
+const upOsds = async (scene: Scene): Promise<number | undefined> =>
+  ((await answerTo(scene, ['osd', 'stat'])) as { readonly num_up_osds: number } | undefined)?.num_up_osds
+
+/** Waits until the monitors have marked OSDs down; false when they have not in time. */
+const untilLoss = async (scene: Scene, isEnough: (up: number) => boolean): Promise<boolean> => {
+  const end = Date.now() + LOSS_MS
+  for (let up = await upOsds(scene); up === undefined || !isEnough(up); up = await upOsds(scene)) {
+    if (Date.now() > end) return false
+    await sleep(POLL_MS)
+  }
+  return true
+}
+
+/** Until the fleet's processes have said so, their counts are those from before, and would pass for a recovery. */
+const killInFleet = async (
+  { fleet }: Scene,
+  whom: typeof ALL | typeof THIRD | typeof CLIENTS,
+): Promise<void> => {
+  const { osds } = fleet.size
+  const left = whom.every === 0 ? osds : osds - Math.ceil(osds / whom.every)
+  fleet.order({ _tag: 'Kill', ...whom })
+  await sleep(DARK_MS)
+  while (fleet.counts.active > left || (whom.clientsToo && fleet.counts.served > 0)) await sleep(POLL_MS)
+}
+
+/** Not a disaster: OSDs that have never run, with no osdmap. */
+export const FIRST_START: Disaster = {
+  title: 'first start of all OSDs and clients',
+  restartsMonitors: false,
+  strike: ({ fleet }) => {
+    fleet.order({ _tag: 'Start', ...ALL })
+    return Promise.resolve()
+  },
+}
+
+export const POOL_PGS = 8192
+
+/** Not a disaster either. A pool has the flag `creating` until the primaries of all its placement groups have answered. */
+export const poolCreation = (pools: number): Disaster => ({
+  title: `${pools * POOL_PGS} placement groups are created`,
+  restartsMonitors: false,
+  strike: async ({ cluster }) => {
+    for (let pool = 0; pool < pools; pool++)
+      await promisify(execFile)('ceph', [
+        '-c',
+        cluster.conf,
+        'osd',
+        'pool',
+        'create',
+        `p${pool}`,
+        `${POOL_PGS}`,
+      ])
+  },
+  isOver: async (scene) => {
+    const listed = (await answerTo(scene, ['osd', 'pool', 'ls', 'detail'])) as
+      readonly { readonly flags_names: string }[] | undefined
+    return listed?.length === pools && listed.every(({ flags_names }) => !flags_names.includes('creating'))
+  },
+})
+
+export const DISASTERS: readonly Disaster[] = [
+  {
+    title: 'power failure of all',
+    restartsMonitors: true,
+    strike: async (scene) => {
+      killMonitors(scene)
+      await killInFleet(scene, ALL)
+      scene.fleet.order({ _tag: 'Start', ...ALL })
+      void startMonitors(scene)
+    },
+  },
+  {
+    title: 'power failure of a third of the OSDs',
+    restartsMonitors: false,
+    strike: async (scene) => {
+      await killInFleet(scene, THIRD)
+      scene.fleet.order({ _tag: 'Start', ...THIRD })
+    },
+  },
+  {
+    title: 'power failure of the monitors',
+    restartsMonitors: true,
+    strike: async (scene) => {
+      killMonitors(scene)
+      await sleep(DARK_MS)
+      void startMonitors(scene)
+    },
+  },
+  {
+    title: `every OSD reported by ${REPORTERS} others`,
+    restartsMonitors: false,
+    strike: async (scene) => {
+      const { fleet } = scene
+      const { boots } = fleet.counts
+      fleet.order({ _tag: 'LosePeers', peers: REPORTERS, forMs: SILENT_MS })
+      await sleep(SILENT_MS)
+      // In a large cluster the monitors are still reading the reports.
+      const isLost = await untilLoss(scene, (up) => up < fleet.size.osds || fleet.counts.boots > boots)
+      return isLost ? undefined : UNNOTICED
+    },
+  },
+  {
+    title: 'all OSDs silent until they are marked down',
+    restartsMonitors: false,
+    strike: async (scene) => {
+      scene.fleet.signalOsds('SIGSTOP')
+      // They all time out in one tick, but mon_osd_min_up_ratio keeps a third of them up.
+      const isLost = await untilLoss(scene, (up) => up <= scene.fleet.size.osds / 2)
+      scene.fleet.signalOsds('SIGCONT')
+      return isLost ? undefined : UNNOTICED
+    },
+  },
+  {
+    title: 'all clients return at once',
+    restartsMonitors: false,
+    strike: async (scene) => {
+      await killInFleet(scene, CLIENTS)
+      scene.fleet.order({ _tag: 'Start', ...CLIENTS })
+    },
+  },
+]
+
+interface Elections {
+  /** The newest election epoch; it grows by two for each election. */
+  readonly epoch: number
+  /** The same when all monitors were first in the quorum. */
+  readonly wholeEpoch: number | undefined
+}
+
+/** Follows the elections until `isOver`. */
+const watchElections = async (
+  { cluster }: Scene,
+  isWhole: boolean,
+  isOver: () => boolean,
+): Promise<Elections> => {
+  let epoch = 0
+  let wholeEpoch: number | undefined
+  do {
+    const said = await Promise.all(cluster.names.map((name) => monStatus(cluster.adminSocket(name))))
+    epoch = Math.max(epoch, ...said.map((one) => one?.election_epoch ?? 0))
+    const areTogether = said.every(
+      (one) => one?.quorum.length === cluster.names.length && one.election_epoch === epoch,
+    )
+    if (areTogether || isWhole) wholeEpoch ??= epoch
+    await sleep(POLL_MS)
+  } while (!isOver())
+  return { epoch, wholeEpoch }
+}
+
+/** The page of metrics of each monitor, which begins their maxima anew; none for Ceph's monitors. */
+const scrape = ({ cluster, metricsPort }: Scene): Promise<readonly string[]> =>
+  Promise.all(
+    metricsPort === undefined
+      ? []
+      : cluster.names.map(async (_, i) =>
+          (await fetch(`http://127.0.0.1:${metricsPort + i}/metrics`)).text(),
+        ),
+  )
+
+const NOT_OURS: Cell = { text: 'n/a', figure: NaN }
+const STEPS_TOLD = 5
+
+/** In processor time. */
+const longestStep = ({ cluster, tell }: Scene, pages: readonly string[]): Cell => {
+  if (pages.length === 0) return NOT_OURS
+  const steps = pages
+    .flatMap((page, i) =>
+      [...page.matchAll(/^monclave_step_processor_seconds\{event="(.*)"\} (\S+)$/gm)].map(
+        ([, event = '', seconds]) => ({ mon: cluster.names[i] ?? '', event, ms: 1000 * Number(seconds) }),
+      ),
+    )
+    .sort((a, b) => b.ms - a.ms)
+  for (const { mon, event, ms } of steps.slice(0, STEPS_TOLD))
+    tell(`  ${ms.toFixed(0)} ms mon.${mon} ${event}`)
+  const [longest] = steps
+  if (longest === undefined) return { text: `under ${LONG_MS} ms`, figure: LONG_MS }
+  return { text: `${longest.ms.toFixed(0)} ms, ${longest.event}`, figure: longest.ms }
+}
+
+/** By the clock. */
+const longestDelay = (pages: readonly string[]): Cell => {
+  if (pages.length === 0) return NOT_OURS
+  const seconds = Math.max(
+    ...pages.map((page) => Number(/^monclave_event_loop_delay_seconds (\S+)$/m.exec(page)?.[1])),
+  )
+  return { text: `${seconds.toFixed(2)} s`, figure: seconds }
+}
+
+const LOG_LINES = 20
+
+const nameOfEnded = ({ cluster }: Scene): string | undefined =>
+  cluster.names.find((each) => !existsSync(`/proc/${pidOf(cluster, each)}`))
+
+/** A monitor that has ended makes every figure of its row worthless. */
+const endedMonitor = (scene: Scene): Outcome | undefined => {
+  const { cluster, tell } = scene
+  const name = nameOfEnded(scene)
+  if (name === undefined) return undefined
+  tell(`mon.${name} has ended:\n${cluster.log(name).trimEnd().split('\n').slice(-LOG_LINES).join('\n')}`)
+  return { ...NOT_REACHED, recovery: { text: `mon.${name} has ended`, figure: NaN } }
+}
+
+/** The logs are removed with the cluster. */
+const tellElections = ({ cluster, tell }: Scene): void => {
+  for (const name of cluster.names) {
+    const lines = cluster.log(name).match(/^.*(bootstrap|calling monitor election).*$/gm) ?? []
+    tell(`mon.${name}:\n${lines.slice(-LOG_LINES).join('\n')}`)
+  }
+}
+
+const RESET_PEAK = '5'
+const resetPeakMemory = ({ cluster }: Scene): void => {
+  for (const name of cluster.names) writeFileSync(`/proc/${pidOf(cluster, name)}/clear_refs`, RESET_PEAK)
+}
+
+const peakMiB = ({ cluster }: Scene): number =>
+  Math.max(
+    ...cluster.names.map((name) => {
+      const status = readFileSync(`/proc/${pidOf(cluster, name)}/status`, 'utf8')
+      return Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1]) / 1024
+    }),
+  )
+
+/** Processor time so far of each monitor's process, ms. */
+const processorMs = ({ cluster }: Scene): ReadonlyMap<string, number> =>
+  new Map(cluster.names.map((name) => [pidOf(cluster, name), cpuMsOf(cluster, name)]))
+
+/** Processor time of all monitors since `before`, seconds. A process that has been started since has none there. */
+const processorSince = (scene: Scene, before: ReadonlyMap<string, number>): number =>
+  [...processorMs(scene)].reduce((sum, [pid, ms]) => sum + ms - (before.get(pid) ?? 0), 0) / 1000
+
+const showProgress = ({ implementation, fleet, tell }: Scene, title: string): (() => void) => {
+  const began = performance.now()
+  const timer = setInterval(() => {
+    const { active, served, epoch, boots, stopped } = fleet.counts
+    const seconds = ((performance.now() - began) / 1000).toFixed(0)
+    const gone = stopped === 0 ? '' : `, ${stopped} stopped`
+    tell(
+      `${implementation}: ${title}: ${seconds} s: ${active} OSDs up${gone}, ${served} clients served, osdmap ${epoch}, ${boots} boots`,
+    )
+  }, PROGRESS_MS)
+  return () => clearInterval(timer)
+}
+
+/** Seconds until everything works, or what did not at the limit or when a monitor ended. */
+const recover = async (
+  scene: Scene,
+  { restartsMonitors, isOver }: Disaster,
+  began: number,
+): Promise<Pick<Outcome, 'isWhole' | 'recovery'>> => {
+  const { fleet, limitMs } = scene
+  for (;;) {
+    const seconds = (performance.now() - began) / 1000
+    // An OSD may not know yet that it is down, so the monitors have the last word.
+    if (fleet.isWhole && (await isOver?.(scene)) !== false && (await upOsds(scene)) === fleet.size.osds)
+      return { isWhole: true, recovery: { text: `${seconds.toFixed(1)} s`, figure: seconds } }
+    // Monitors that are being started have no process yet.
+    if (seconds * 1000 > limitMs || (!restartsMonitors && nameOfEnded(scene) !== undefined)) {
+      const { active, served, managers } = fleet.counts
+      const { osds, clients } = fleet.size
+      const text = `not in ${seconds.toFixed(0)} s: ${active} of ${osds} up, ${served} of ${clients} served${managers === 0 ? ', no manager' : ''}`
+      return { isWhole: false, recovery: { text, figure: seconds } }
+    }
+    await sleep(POLL_MS)
+  }
+}
+
+/** Lets the disaster happen, and measures from the moment when everything could work again. */
+export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome> => {
+  const stopProgress = showProgress(scene, disaster.title)
+  const before = await watchElections(scene, true, () => true)
+  await scrape(scene)
+  resetPeakMemory(scene)
+  const processorBefore = processorMs(scene)
+  const unnoticed = await disaster.strike(scene)
+  const began = performance.now()
+  let isOver = false
+  const watched = watchElections(scene, !disaster.restartsMonitors, () => isOver)
+  const { isWhole, recovery } = await recover(scene, disaster, began)
+  isOver = true
+  const { epoch, wholeEpoch = epoch } = await watched
+  stopProgress()
+  const ended = endedMonitor(scene)
+  if (ended !== undefined) return ended
+  const pages = await scrape(scene)
+  const all = Math.ceil((epoch - before.epoch) / 2)
+  const late = Math.ceil((epoch - (disaster.restartsMonitors ? wholeEpoch : before.epoch)) / 2)
+  if (late > 0) tellElections(scene)
+  const mib = peakMiB(scene)
+  const processor = processorSince(scene, processorBefore)
+  return {
+    isWhole,
+    recovery: typeof unnoticed === 'string' ? { text: unnoticed, figure: NaN } : recovery,
+    step: longestStep(scene, pages),
+    delay: longestDelay(pages),
+    elections: { text: `${all}, ${late} after`, figure: late },
+    memory: { text: `${mib.toFixed(0)} MiB`, figure: mib },
+    processor: { text: `${processor.toFixed(1)} s`, figure: processor },
+  }
+}

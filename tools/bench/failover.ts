@@ -1,0 +1,150 @@
+/** Measures how long a quorum acknowledges no write when one of its monitors fails, restarts, joins or is removed. */
+import { execFile } from 'node:child_process'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { FAULTS, type Fault, longestGap, type Scene } from '../harness/real/faults.ts'
+import { Links, linkSettings } from '../harness/real/links.ts'
+import { wholeQuorum } from '../harness/real/mon-status.ts'
+import { type Implementation, makeQuorum, type QuorumCluster } from '../harness/real/quorum-cluster.ts'
+import type { Cell, Row } from './report.ts'
+import { monotonicMs, Writers } from './writers.ts'
+
+const NAMES = ['a', 'b', 'c']
+const NEW_NAME = 'd'
+const POLL_MS = 20
+/** A one-way cut that stops writes is noticed within this time. */
+const WATCHED_MS = 4000
+const PROGRESS_MS = 1000
+const RECOVERY_MS_MAX = 90_000
+/** Time for leases, elections and clients to settle. */
+const REST_MS = 2000
+
+const until = async (what: string, holds: () => Promise<boolean> | boolean): Promise<void> => {
+  const end = monotonicMs() + RECOVERY_MS_MAX
+  while (!(await holds())) {
+    if (monotonicMs() > end) throw new Error(`after ${RECOVERY_MS_MAX} ms still not: ${what}`)
+    await sleep(POLL_MS)
+  }
+}
+
+const whole = (cluster: QuorumCluster, names: readonly string[]): Promise<string> =>
+  wholeQuorum(cluster.adminSocket, names, RECOVERY_MS_MAX)
+
+const seconds = (ms: number): Cell => ({ text: `${(ms / 1000).toFixed(2)} s`, figure: ms })
+
+/** The longest time without an acknowledged write, from now until `act` is done and writes are acknowledged again. */
+const gapDuring = async (
+  cluster: QuorumCluster,
+  names: readonly string[],
+  act: (flows: () => Promise<void>) => Promise<void> | void,
+): Promise<Cell> => {
+  const writers = await Writers.start(cluster, names)
+  const flows = async (): Promise<void> => {
+    const fromMs = monotonicMs() + PROGRESS_MS
+    await until('writes are acknowledged', () => (writers.ackedMs.at(-1) ?? 0) > fromMs)
+  }
+  try {
+    await flows()
+    const fromMs = monotonicMs()
+    await act(flows)
+    await flows()
+    return seconds(longestGap(writers.ackedMs, fromMs, monotonicMs()))
+  } finally {
+    writers.stop()
+  }
+}
+
+const faultGap = async (fault: Fault, cluster: QuorumCluster, links: Links): Promise<Cell> => {
+  const leader = await whole(cluster, NAMES)
+  await sleep(REST_MS)
+  const follower = NAMES.findLast((name) => name !== leader) ?? ''
+  const scene: Scene = { cluster, links, leader, follower }
+  return gapDuring(cluster, NAMES, async (flows) => {
+    fault.begin(scene)
+    await sleep(WATCHED_MS)
+    await flows()
+    fault.end(scene)
+    await whole(cluster, NAMES)
+  })
+}
+
+/** Time from the start of the last process to the first acknowledged write. */
+const restartGap = async (cluster: QuorumCluster): Promise<Cell> => {
+  await whole(cluster, NAMES)
+  const writers = await Writers.start(cluster, NAMES)
+  try {
+    await sleep(PROGRESS_MS)
+    cluster.kill(NAMES)
+    await sleep(PROGRESS_MS)
+    const started = NAMES.map((name) => promisify(execFile)(...cluster.program(name)))
+    const fromMs = monotonicMs()
+    await until('a write is acknowledged', () => (writers.ackedMs.at(-1) ?? 0) > fromMs)
+    await Promise.all(started)
+    return seconds((writers.ackedMs.find((ms) => ms > fromMs) ?? Infinity) - fromMs)
+  } finally {
+    writers.stop()
+  }
+}
+
+const addedGap = async (cluster: QuorumCluster): Promise<Cell> => {
+  await whole(cluster, NAMES)
+  return gapDuring(cluster, NAMES, async () => {
+    cluster.ok(['mon', 'add', NEW_NAME, cluster.addressOf(NEW_NAME)])
+    cluster.makeFurther(NEW_NAME, cluster.program('a')[0] === 'ceph-mon' ? 'real' : 'ours')
+    await promisify(execFile)(...cluster.program(NEW_NAME))
+    await whole(cluster, [...NAMES, NEW_NAME])
+  })
+}
+
+const removedGap = async (cluster: QuorumCluster): Promise<Cell> => {
+  const leader = await whole(cluster, [...NAMES, NEW_NAME])
+  const others = [...NAMES, NEW_NAME].filter((name) => name !== leader)
+  await sleep(REST_MS)
+  return gapDuring(cluster, others, async () => {
+    cluster.ok(['mon', 'rm', leader])
+    await whole(cluster, others)
+  })
+}
+
+type GapRow = Omit<Row, 'measure'> & {
+  readonly measure: (cluster: QuorumCluster, links: Links) => Promise<Cell>
+}
+
+const targetOf = (gapMax: number): string => `<= ${gapMax.toFixed(1)} s`
+
+/** The order matters: the last two rows change the members of the quorum. */
+export const FAILOVER_ROWS: readonly GapRow[] = [
+  ...FAULTS.map((fault) => ({
+    title: fault.title,
+    target: targetOf(fault.gapMax),
+    measure: (cluster: QuorumCluster, links: Links) => faultGap(fault, cluster, links),
+  })),
+  { title: 'all killed and started', target: targetOf(1), measure: restartGap },
+  { title: 'a monitor added', target: targetOf(0.5), measure: addedGap },
+  { title: 'the leader removed (mon rm)', target: targetOf(1), measure: removedGap },
+]
+
+export const measureFailover = async (
+  implementation: Implementation,
+  port: number,
+  rows: readonly GapRow[],
+): Promise<readonly Cell[]> => {
+  const cluster = makeQuorum(
+    port,
+    NAMES.map(() => implementation),
+    linkSettings(port, NAMES),
+  )
+  const links = await Links.open(cluster)
+  try {
+    for (const name of NAMES) cluster.start(name)
+    const cells: Cell[] = []
+    for (const { title, measure } of rows) {
+      process.stderr.write(`${implementation}: ${title}\n`)
+      cells.push(await measure(cluster, links))
+    }
+    return cells
+  } finally {
+    links.close()
+    cluster.stop()
+  }
+}

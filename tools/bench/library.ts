@@ -1,0 +1,32 @@
+/**
+ * `make bench-library`: measures how long `startCluster` takes until its quorum answers, and `stop` until all monitors
+ * have ended. The first cluster of a program needs new processes or threads; each later one reuses those of the one
+ * before.
+ */
+import { now } from '../../src/node/os/clock.ts'
+import { startCluster } from '../../src/library/monclave.ts'
+import { median } from '../harness/median.ts'
+
+const ROUNDS = 7
+
+for (const [monitors, inProcess] of [1, 3, 5].flatMap((count) => [
+  [count, false] as const,
+  [count, true] as const,
+])) {
+  const times: { readonly start: number; readonly stop: number }[] = []
+  for (let round = 0; round < ROUNDS; round++) {
+    const began = now()
+    const cluster = await startCluster({ monitors, inProcess })
+    const started = now()
+    await cluster.stop()
+    times.push({ start: started - began, stop: now() - started })
+  }
+  const [first, ...next] = times
+  const start = median(next.map((time) => time.start))
+  const stop = median(next.map((time) => time.stop))
+  const where = inProcess ? 'threads' : 'processes'
+  console.log(
+    `${monitors} monitors in ${where}: the first cluster is there after ${first?.start ?? NaN} ms, the next after ${start} ms ` +
+      `and gone in ${stop} ms (median of ${next.length})`,
+  )
+}

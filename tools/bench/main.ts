@@ -1,0 +1,224 @@
+/**
+ * `make bench`: compares our monitors with real ceph-mon, in one run on one machine, through librados.
+ *
+ *   npx tsx tools/bench/main.ts [--only ours|real] [--rows REGEXP] [--seconds N] [--runs N]
+ *
+ * With several runs, the monitors take turns, and each figure is the median. The last table has no load: it shows how long writes stop when monitors fail. Ceph's part of it takes five minutes.
+ *
+ * Both run with Ceph's options. `--only` measures only one of them, `--rows` only rows whose title matches (`--rows
+ * writes`). N is the duration of each load in seconds, 5 by default. A complete run writes its tables for `make pages`.
+ */
+import { execFile } from 'node:child_process'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs, promisify } from 'node:util'
+import { monStatus } from '../harness/real/mon-status.ts'
+import {
+  type Implementation,
+  makeQuorum,
+  type QuorumCluster,
+  waitForQuorum,
+} from '../harness/real/quorum-cluster.ts'
+import { printCounts } from './counts.ts'
+import { FAILOVER_ROWS, measureFailover } from './failover.ts'
+import { leaveFigures, type Table } from './figures.ts'
+import { load } from './load.ts'
+import { type Cell, cpuMsOf, IMPLEMENTATIONS, memoryRow, printComparison, type Row } from './report.ts'
+import { medianCell } from './runs.ts'
+
+const FIRST_PORT = 22_300
+const POLL_MS = 10
+
+const { values: options } = parseArgs({
+  options: {
+    only: { type: 'string' },
+    rows: { type: 'string', default: '' },
+    runs: { type: 'string', default: '1' },
+    seconds: { type: 'string', default: '5' },
+  },
+})
+
+/** Measures a load; its rate is compared. */
+const rateRow = (title: string, kind: string, clients: number, target?: string): Row => ({
+  title: `${title}, ${clients} client${clients === 1 ? '' : 's'}`,
+  ...(target === undefined ? {} : { target }),
+  measure: (cluster) => {
+    const { perSecond, p50Ms, p99Ms } = load(cluster, kind, clients, Number(options.seconds))
+    return {
+      text: `${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms`,
+      figure: perSecond,
+    }
+  },
+})
+
+/** The lowest rank leads. */
+const LEADER = 'a'
+
+/**
+ * Measures the latency of one client's writes, which is compared, and the leader's processor time for each write. The
+ * client connects to the leader, because a peon forwards each request, which takes longer.
+ */
+const writeRow = (when: string, cpuTarget: string): Row => ({
+  title: `writes, 1 client at the leader, ${when}`,
+  target: `p50 <= 0.5 x, CPU ${cpuTarget}`,
+  measure: (cluster) => {
+    const before = cpuMsOf(cluster, LEADER)
+    const { count, perSecond, p50Ms } = load(cluster, 'write', 1, Number(options.seconds), LEADER)
+    const cpuMs = (cpuMsOf(cluster, LEADER) - before) / count
+    return {
+      text: `${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(1)} ms, leader's CPU ${cpuMs.toFixed(1)} ms each`,
+      figure: p50Ms,
+    }
+  },
+})
+
+/** The leader's processor time for each of `count` writes, which follow `earlier` more. */
+const cpuRow = (when: string, earlier: number, count: number, target: string): Row => ({
+  title: `writes, the leader's CPU for each, ${when}`,
+  target,
+  measure: (cluster) => {
+    if (earlier > 0) load(cluster, 'write', 1, `${earlier}x`, LEADER)
+    const before = cpuMsOf(cluster, LEADER)
+    load(cluster, 'write', 1, `${count}x`, LEADER)
+    const figure = (cpuMsOf(cluster, LEADER) - before) / count
+    return { text: `${figure.toFixed(2)} ms`, figure }
+  },
+})
+
+const leads = async (cluster: QuorumCluster, name: string): Promise<boolean> => {
+  const status = await monStatus(cluster.adminSocket(name))
+  return status?.state === 'leader' && status.quorum.length === cluster.names.length
+}
+
+/** Time from the start of all processes until one monitor leads a quorum of all. */
+const startRow: Row = {
+  title: 'start until one leads all',
+  target: '<= 0.5 s',
+  measure: async (cluster) => {
+    const began = performance.now()
+    const started = cluster.names.map((name) => promisify(execFile)(...cluster.program(name)))
+    while (!(await leads(cluster, LEADER))) await sleep(POLL_MS)
+    const seconds = (performance.now() - began) / 1000
+    await Promise.all(started)
+    await waitForQuorum(cluster)
+    return { text: `${seconds.toFixed(2)} s`, figure: seconds }
+  },
+}
+
+const IDLE_S = 20
+/** After this time leases are rare, and V8 has collected the garbage of the start, which it does after 25 to 40 s. */
+const REST_S = 60
+
+/** Processor time of the busiest monitor in an idle quorum that has settled. */
+const idleRow: Row = {
+  title: 'idle: CPU of the busiest monitor',
+  target: '<= 2 x',
+  measure: async (cluster) => {
+    await sleep(REST_S * 1000)
+    const before = cluster.names.map((name) => cpuMsOf(cluster, name))
+    await sleep(IDLE_S * 1000)
+    const each = cluster.names.map((name, i) => (cpuMsOf(cluster, name) - (before[i] ?? 0)) / IDLE_S)
+    return { text: `${Math.max(...each).toFixed(1)} ms/s`, figure: Math.max(...each) }
+  },
+}
+
+const privateRow = memoryRow('private memory at rest after the load, each', '<= 2 x', 'RssAnon')
+
+/** A monitor releases memory at most once a minute. */
+const restRow: Row = {
+  ...privateRow,
+  measure: (cluster) => sleep((REST_S + IDLE_S) * 1000).then(() => privateRow.measure(cluster)),
+}
+
+interface Part {
+  readonly heading: string
+  readonly monitors: number
+  /** Measured once, however many runs the others have. */
+  readonly isSlow?: true
+  readonly rows: readonly Row[]
+}
+
+const chosenRows = (rows: readonly Row[]): readonly Row[] =>
+  rows.filter(({ title }) => new RegExp(options.rows).test(title))
+
+const PARTS: readonly Part[] = [
+  {
+    heading: 'a quorum of 3',
+    monitors: 3,
+    rows: chosenRows([
+      cpuRow('the first 200', 0, 200, '<= 1 x'),
+      cpuRow('after 1,000', 800, 1000, '<= 0.5 x'),
+      writeRow('warm', '<= 1 ms'),
+      rateRow('writes', 'write', 128, '>= 15 x'),
+      rateRow('pool creations', 'pool', 1),
+      rateRow('pool creations', 'pool', 16),
+      memoryRow('memory after the load, each', '<= 1 x'),
+      memoryRow('private memory after the load, each', '<= 1.5 x', 'RssAnon'),
+      restRow,
+    ]),
+  },
+  {
+    heading: 'one monitor',
+    monitors: 1,
+    rows: chosenRows([
+      rateRow('reads (mon stat)', 'read', 1, '>= 1 x'),
+      rateRow('reads (mon stat)', 'read', 16, '>= 1.5 x'),
+    ]),
+  },
+  { heading: 'an idle quorum of 3', monitors: 3, isSlow: true, rows: chosenRows([idleRow]) },
+]
+
+// Pools of one placement group: thousands of them must not run into a limit meant for full disks.
+const SETTINGS = ['mon max pg per osd = 100000', 'mon max pools = 100000']
+
+const measure = async (
+  implementation: Implementation,
+  port: number,
+  monitors: number,
+  rows: readonly Row[],
+): Promise<readonly Cell[]> => {
+  const cluster = makeQuorum(port, Array<Implementation>(monitors).fill(implementation), SETTINGS)
+  try {
+    const cells: Cell[] = []
+    for (const row of rows) {
+      process.stderr.write(`${implementation}: ${row.title}\n`)
+      cells.push(await row.measure(cluster))
+    }
+    return cells
+  } finally {
+    cluster.stop()
+  }
+}
+
+const medianOf = (runs: readonly (readonly Cell[])[], row: number): Cell =>
+  medianCell(runs.flatMap((cells) => cells[row] ?? []))
+
+const tables: Table[] = []
+const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || options.only === name)
+for (const part of PARTS) {
+  if (part.rows.length === 0) continue
+  const rows = [startRow, ...part.rows]
+  const runs: Record<Implementation, (readonly Cell[])[]> = { ours: [], real: [] }
+  for (let run = 0; run < (part.isSlow === true ? 1 : Number(options.runs)); run++)
+    for (const name of chosen)
+      runs[name].push(
+        await measure(name, FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name), part.monitors, rows),
+      )
+  const measured = new Map(chosen.map((name) => [name, rows.map((_, i) => medianOf(runs[name], i))]))
+  const from = part.isSlow === true ? 1 : 0
+  const cells = new Map([...measured].map(([name, all]) => [name, all.slice(from)]))
+  tables.push(printComparison(part.heading, rows.slice(from), cells))
+}
+
+if (new RegExp(options.rows).test('counts')) tables.push(await printCounts(FIRST_PORT + 50, chosen))
+
+const failoverRows = FAILOVER_ROWS.filter(({ title }) => new RegExp(options.rows).test(title))
+if (failoverRows.length > 0) {
+  const measured = new Map<Implementation, readonly Cell[]>()
+  for (const name of chosen) {
+    const port = FIRST_PORT + 100 + 10 * IMPLEMENTATIONS.indexOf(name)
+    measured.set(name, await measureFailover(name, port, failoverRows))
+  }
+  tables.push(printComparison('no write is acknowledged for', failoverRows, measured))
+}
+
+if (options.only === undefined && options.rows === '') leaveFigures('quorum', tables)

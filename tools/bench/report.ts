@@ -1,0 +1,95 @@
+/** Prints the results of benchmarks: our figures, Ceph's figures, their ratio, and the target. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { aligned } from '../harness/aligned.ts'
+import type { Implementation, QuorumCluster } from '../harness/real/quorum-cluster.ts'
+import type { Table } from './figures.ts'
+
+export const IMPLEMENTATIONS: readonly Implementation[] = ['ours', 'real']
+export const TITLES: Readonly<Record<Implementation, string>> = {
+  ours: 'this monitor',
+  real: 'ceph-mon 16.2.15',
+}
+
+/** A measurement as text, and the number in it that is compared with the other implementation's. */
+export interface Cell {
+  readonly text: string
+  readonly figure: number
+}
+
+export interface Row {
+  readonly title: string
+  /** The target for our monitor, as text: an absolute figure, or a multiple of Ceph's. */
+  readonly target?: string
+  readonly measure: (cluster: QuorumCluster) => Cell | Promise<Cell>
+}
+
+export const pidOf = (cluster: QuorumCluster, name: string): string =>
+  readFileSync(join(cluster.folder, `mon.${name}.pid`), 'utf8').trim()
+
+/** A monitor's resident memory, or the part of it that it shares with no other process, MiB. */
+export const residentMiB = (
+  cluster: QuorumCluster,
+  name: string,
+  field: 'VmRSS' | 'RssAnon' = 'VmRSS',
+): number =>
+  Number(
+    new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(
+      readFileSync(`/proc/${pidOf(cluster, name)}/status`, 'utf8'),
+    )?.[1] ?? 0,
+  ) / 1024
+
+export const residentOf = (cluster: QuorumCluster, name: string): string =>
+  `${residentMiB(cluster, name).toFixed(0)} MiB`
+
+/**
+ * Processor time of a monitor's threads, ms, as the scheduler measures it. `/proc/PID/stat` would show several times as
+ * much for a process that mostly runs timers: it is sampled at clock ticks, which is when timers run.
+ */
+export const cpuMsOf = (cluster: QuorumCluster, name: string): number => {
+  const tasks = `/proc/${pidOf(cluster, name)}/task`
+  const nanoseconds = readdirSync(tasks).map((task) =>
+    Number(readFileSync(`${tasks}/${task}/schedstat`, 'utf8').split(' ')[0]),
+  )
+  return nanoseconds.reduce((sum, each) => sum + each, 0) / 1e6
+}
+
+/** The memory of every monitor; the largest is compared. */
+export const memoryRow = (title: string, target: string, field?: 'RssAnon'): Row => ({
+  title,
+  target,
+  measure: (cluster) => {
+    const all = cluster.names.map((name) => residentMiB(cluster, name, field))
+    return { text: `${all.map((each) => each.toFixed(0)).join(', ')} MiB`, figure: Math.max(...all) }
+  },
+})
+
+/** Prints columns side by side; returns them as rows. */
+export const printTable = (columns: readonly (readonly string[])[]): Table => {
+  const rows = (columns[0] ?? []).map((_, i) => columns.map((column) => column[i] ?? ''))
+  for (const line of aligned(rows)) process.stdout.write(`${line}\n`)
+  return rows
+}
+
+/**
+ * Prints a line for each row: the measurement of each implementation, the ratio of the first to the second, and the
+ * target. Returns the printed table.
+ */
+export const printComparison = (
+  heading: string,
+  rows: readonly Omit<Row, 'measure'>[],
+  measured: ReadonlyMap<Implementation, readonly Cell[]>,
+): Table => {
+  const [ours, real] = IMPLEMENTATIONS.map((name) => measured.get(name))
+  const ratio = (i: number): string => {
+    const [own, other] = [ours?.[i]?.figure, real?.[i]?.figure]
+    const is = own === undefined || other === undefined ? NaN : own / other
+    return Number.isFinite(is) ? `${is.toFixed(2)} x` : ''
+  }
+  return printTable([
+    [heading, ...rows.map(({ title }) => title)],
+    ...[...measured].map(([name, cells]) => [TITLES[name], ...cells.map(({ text }) => text)]),
+    ['ratio', ...rows.map((_, i) => ratio(i))],
+    ['target', ...rows.map(({ target = '' }) => target)],
+  ])
+}

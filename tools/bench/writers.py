@@ -1,0 +1,35 @@
+#!/usr/bin/python3
+"""Writes to a quorum until stdin ends. usage: writers.py CONF SOCKET...
+
+For each monitor, named by its admin socket, two clients begin there. Each acknowledged write is a line on stdout: when, in
+milliseconds of CLOCK_MONOTONIC. The first line, `ready`, says that all are connected.
+"""
+import json
+import os
+import sys
+import threading
+import time
+
+sys.path.append(os.path.join(os.path.dirname(__file__), '../harness/real'))
+from pinned import connected  # noqa: E402
+
+conf, sockets = sys.argv[1], sys.argv[2:]
+PAUSE_S = 0.005
+
+
+def work(handle, name):
+    i = 0
+    while True:
+        i += 1
+        words = {'prefix': 'config-key set', 'key': f'gap/{name}', 'val': str(i)}
+        if handle.mon_command(json.dumps(words), b'')[0] == 0:
+            print(f'{time.monotonic() * 1e3:.1f}', flush=True)
+        time.sleep(PAUSE_S)
+
+
+handles = [connected(conf, socket) for socket in sockets for _ in range(2)]
+print('ready', flush=True)
+for name, handle in enumerate(handles):
+    threading.Thread(target=work, args=(handle, name), daemon=True).start()
+sys.stdin.read()
+os._exit(0)

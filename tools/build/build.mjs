@@ -1,0 +1,127 @@
+/**
+ * Compiles src/ to dist/: one file for each program and for the library, and one for each part that is loaded on demand.
+ * With hundreds of separate modules, every start of a program would spend half a second looking for files.
+ */
+import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { build } from 'esbuild'
+
+const OUT = 'dist'
+
+/** Tables are parsed from JSON text. As JavaScript, each would take V8 several times as long at every start. */
+const jsonText = {
+  name: 'json-text',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /\.json$/ }, ({ path }) => ({
+      contents: `export default JSON.parse(${JSON.stringify(JSON.stringify(JSON.parse(readFileSync(path, 'utf8'))))})`,
+      loader: 'js',
+    })),
+}
+
+/**
+ * Packages with native code, and the path of that code on common Linux systems. The packages' own search tries all systems
+ * that they support, which costs every start of a monitor 20 ms. It is used only on other systems.
+ */
+const NATIVE = {
+  koffi: '`@koromix/koffi-linux-${process.arch}/linux_${process.arch}/koffi.node`',
+  '@node-rs/crc32': '`@node-rs/crc32-linux-${process.arch}-gnu`',
+}
+const nativeDirectly = {
+  name: 'native-directly',
+  setup: ({ onResolve, onLoad }) => {
+    // Native code is loaded from where it is installed.
+    onResolve({ filter: /^(?:koffi|@node-rs\/crc32)$/ }, ({ path, namespace }) =>
+      namespace === 'native' ? { path, external: true } : { path, namespace: 'native' },
+    )
+    onLoad({ filter: /./, namespace: 'native' }, ({ path }) => ({
+      contents: `try { module.exports = require(${NATIVE[path]}) } catch { module.exports = require('${path}') }`,
+    }))
+  },
+}
+
+rmSync(OUT, { recursive: true, force: true })
+const options = {
+  outdir: OUT,
+  outbase: 'src',
+  bundle: true,
+  platform: 'node',
+  target: 'node20',
+  sourcemap: true,
+  metafile: true,
+  plugins: [jsonText, nativeDirectly],
+  // The same packages as ES modules, so that unused functions are not bundled. Node.js itself cannot load them.
+  alias: { 'fp-ts/lib': 'fp-ts/es6', 'io-ts/lib': 'io-ts/es6', 'io-ts': 'io-ts/es6/index.js' },
+}
+const parts = await build({
+  ...options,
+  entryPoints: [
+    { in: 'conformance/cli/monclave-main.ts', out: 'cli/monclave-main' },
+    'src/library/map.ts',
+    'src/library/monclave.ts',
+  ],
+  // In the folder of the programs, so that paths relative to the source files are also valid in dist/.
+  chunkNames: 'cli/[name]-[hash]',
+  splitting: true,
+  format: 'esm',
+  // CommonJS packages load Node.js's own modules with `require`.
+  banner: {
+    js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
+  },
+})
+// The monitor itself is one script, so that its compiled code can be cached: src/node/compiled-script.ts.
+const scripts = await build({
+  ...options,
+  entryPoints: [
+    'src/cli/ceph-mon.ts',
+    'src/cli/ceph-mon-main.ts',
+    'src/cli/library-mon-main.ts',
+    'src/cli/library-mon-thread.ts',
+  ],
+  outExtension: { '.js': '.cjs' },
+  format: 'cjs',
+  define: { 'import.meta.dirname': '__dirname', 'import.meta.url': 'PROGRAM_URL' },
+  banner: { js: "'use strict'; const PROGRAM_URL = require('node:url').pathToFileURL(__filename).href;" },
+})
+// Source maps keep the text of this project's code. That of packages and tables would be an eighth of the package.
+for (const path of [parts, scripts].flatMap(({ metafile }) => Object.keys(metafile.outputs))) {
+  if (!path.endsWith('.map')) continue
+  const map = JSON.parse(readFileSync(path, 'utf8'))
+  map.sourcesContent = map.sources.map((source, i) =>
+    /node_modules\/|\.json$/.test(source) ? null : map.sourcesContent[i],
+  )
+  writeFileSync(path, JSON.stringify(map))
+}
+// The licenses of the bundled packages must be distributed with them.
+const bundled = [parts, scripts]
+  .flatMap(({ metafile }) => Object.keys(metafile.inputs))
+  .flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [])
+const licenseOf = (folder) => {
+  const { name, version, license } = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8'))
+  const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one))
+  return `${name} ${version} (${license})\n\n${file === undefined ? '' : readFileSync(`${folder}/${file}`, 'utf8')}`
+}
+writeFileSync(`${OUT}/licenses.txt`, [...new Set(bundled)].sort().map(licenseOf).join('\n\n'))
+// The live page, which the monitor reads and serves.
+cpSync('src/watch/page.html', `${OUT}/watch/page.html`)
+
+// The page of a trace: one template that includes its script and style, and the specification files that it shows.
+const PAGE = 'src/report/page'
+const { outputFiles } = await build({
+  entryPoints: [`${PAGE}/main.ts`, `${PAGE}/page.css`],
+  outdir: `${OUT}/report`,
+  bundle: true,
+  minify: true,
+  write: false,
+  format: 'iife',
+  target: 'es2022',
+})
+const built = (suffix) => outputFiles.find(({ path }) => path.endsWith(suffix)).text
+mkdirSync(`${OUT}/report`, { recursive: true })
+writeFileSync(
+  `${OUT}/report/page.html`,
+  readFileSync(`${PAGE}/page.html`, 'utf8')
+    .replace('/* style */', () => built('.css'))
+    // HTML ends a script at the first `</script`, even inside a string.
+    .replace('/* script */', () => built('.js').replaceAll('</script', '<\\/script')),
+)
+for (const file of ['MonElection.tla', 'MonPaxos.tla', 'TraceMonPaxos.tla', 'names.md'])
+  copyFileSync(`spec/${file}`, `${OUT}/report/${file}`)

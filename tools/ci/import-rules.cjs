@@ -1,0 +1,212 @@
+/**
+ * Checks the folder rules of src/README.md: which folder may import which, no cycles, and no use of the operating system in
+ * pure folders.
+ */
+const PURE = [
+  'base',
+  'codec',
+  'message',
+  'map',
+  'auth',
+  'config',
+  'election',
+  'paxos',
+  'service',
+  'monitor',
+  'trace',
+  'report',
+  'replay',
+]
+const PURE_PATHS = [
+  `^src/(${PURE.join('|')})/`,
+  '^src/store/(changes|disk|key|long-range|transaction|unread|view)[.]ts$',
+]
+
+// What each folder may import besides itself and base/; node/ and the folders after it may import all of these.
+const MAY_IMPORT = {
+  base: [],
+  codec: [],
+  map: ['codec'],
+  auth: ['codec'],
+  message: ['codec', 'map', 'auth'],
+  store: ['codec'],
+  config: ['codec/type'],
+  election: ['trace/record[.]ts'],
+  paxos: ['store/(key|transaction|view)[.]ts', 'codec', 'message/mon-paxos[.]ts', 'trace/record[.]ts'],
+  service: [
+    'codec',
+    'message',
+    'map',
+    'auth',
+    'store/(changes|key|long-range|transaction|view)[.]ts',
+    'config',
+  ],
+  monitor: [
+    'codec',
+    'message',
+    'map',
+    'auth',
+    'store/(changes|key|long-range|transaction|unread|view)[.]ts',
+    'config',
+    'election',
+    'paxos',
+    'service',
+    'trace/record[.]ts',
+    'net/contract[.]ts',
+  ],
+  net: ['codec', 'auth/contract[.]ts', 'message/raw[.]ts'],
+  trace: [],
+  report: ['trace'],
+  replay: [
+    'codec',
+    'message',
+    'map',
+    'auth',
+    'store/(disk|key|transaction|unread|view)[.]ts',
+    'config',
+    'paxos',
+    'service',
+    'monitor',
+  ],
+  admin: ['service/errno[.]ts'],
+  watch: ['codec', 'message', 'map', 'auth/refusal[.]ts', 'service', 'monitor', 'store/(kv|unread)[.]ts'],
+}
+
+// tools/build/build.mjs bundles these into dist/, so they are not installed with the package.
+const BUNDLED = [
+  'age-encryption',
+  '@aws-sdk/client-s3',
+  '@smithy/core',
+  'http-proxy-agent',
+  'https-proxy-agent',
+  'commander',
+  'fp-ts',
+  'io-ts',
+  'prom-client',
+  'sorted-btree',
+  'xstate',
+]
+
+const folderRule = ([folder, allowed]) => ({
+  name: `${folder}-imports`,
+  severity: 'error',
+  comment: `src/README.md: ${folder}/ may import ${['base', ...allowed].join(', ')}`,
+  from: { path: `^src/${folder}/` },
+  to: { path: '^src/', pathNot: [folder, 'base', ...allowed].map((name) => `^src/${name}`) },
+})
+
+module.exports = {
+  forbidden: [
+    {
+      name: 'no-cycles',
+      severity: 'error',
+      comment: 'Files may import types from each other, but not code.',
+      from: {},
+      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+    },
+    {
+      name: 'no-orphans',
+      severity: 'error',
+      comment: 'A file that imports nothing and is not imported is dead code.',
+      from: { orphan: true, path: '^src/', pathNot: ['[.]json$', '/contract[.]ts$', '[.]d[.]ts$'] },
+      to: {},
+    },
+    ...Object.entries(MAY_IMPORT).map(folderRule),
+    {
+      name: 'commit-knows-no-requests',
+      severity: 'error',
+      comment: 'What follows from a commit for requests is a task: see src/monitor/task.ts.',
+      from: { path: '^src/monitor/commit/' },
+      to: { path: '^src/monitor/(request|command|leader)/' },
+    },
+    ...[
+      ['node', 'client|launch|cli|backup(?!/make)'],
+      ['backup/make', 'client|launch|cli'],
+      ['client', 'launch|cli'],
+      ['launch', 'cli'],
+      ['library', 'cli'],
+    ].map(([folder, later]) => ({
+      name: `${folder}-imports`,
+      severity: 'error',
+      from: { path: `^src/${folder}/` },
+      to: { path: `^src/(${later})/` },
+    })),
+    {
+      name: 'src-stands-alone',
+      severity: 'error',
+      comment: 'conformance/cli/monclave-main.ts adds the checkers to the program.',
+      from: { path: '^src/' },
+      to: { path: '^(conformance|spec|tools)/' },
+    },
+    {
+      name: 'conformance-imports',
+      severity: 'error',
+      from: { path: '^(conformance|spec)/' },
+      to: { path: '^tools/(?!harness/)' },
+    },
+    {
+      name: 'nothing-imports-tests',
+      severity: 'error',
+      comment: 'Code that tests share with programs belongs in tools/harness/.',
+      from: { pathNot: '^test/' },
+      to: { path: '^test/' },
+    },
+    {
+      name: 'library-is-for-others',
+      severity: 'error',
+      comment: 'library/ is for other programs. Code that the monitor also needs belongs in another folder.',
+      from: { path: '^src/', pathNot: '^src/library/' },
+      to: { path: '^src/library/' },
+    },
+    {
+      name: 'pure-folders-see-no-system',
+      severity: 'error',
+      comment:
+        'Pure code gets the time, stored data and messages from events. node:net is allowed for its address parser.',
+      from: { path: PURE_PATHS },
+      to: {
+        dependencyTypes: ['core'],
+        pathNot: ['^(node:)?(assert|buffer|crypto|zlib)$', '^(node:)?net$'],
+      },
+    },
+    {
+      name: 'sockets-only-in-net',
+      severity: 'error',
+      from: { path: PURE_PATHS, pathNot: '^src/(codec/type/entity-addr|auth/cap/cap-network)[.]ts$' },
+      to: { dependencyTypes: ['core'], path: '^(node:)?net$' },
+    },
+    {
+      name: 'crypto-only-in-auth',
+      severity: 'error',
+      from: { path: PURE_PATHS, pathNot: '^src/auth/' },
+      to: { dependencyTypes: ['core'], path: '^(node:)?crypto$' },
+    },
+    {
+      name: 'task-either-only-in-adapters',
+      severity: 'error',
+      comment: 'Pure code is synchronous: it returns an Either or a plain value.',
+      from: { path: PURE_PATHS },
+      to: { path: 'fp-ts/.*/(TaskEither|Task|IO|IOEither)[.]js$' },
+    },
+    {
+      name: 'production-packages-only',
+      severity: 'error',
+      from: { path: '^src/' },
+      to: {
+        dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
+        pathNot: ['@types/', ...BUNDLED.map((name) => `node_modules/${name}/`)],
+      },
+    },
+    { name: 'resolvable', severity: 'error', from: { path: '^src/' }, to: { couldNotResolve: true } },
+  ],
+  options: {
+    doNotFollow: { path: 'node_modules' },
+    tsPreCompilationDeps: true,
+    tsConfig: { fileName: 'tsconfig.json' },
+    enhancedResolveOptions: {
+      extensions: ['.ts', '.js', '.json'],
+      exportsFields: ['exports'],
+      conditionNames: ['import', 'require', 'node', 'default'],
+    },
+  },
+}

@@ -1,0 +1,64 @@
+# Sourced by the other scripts in this folder: what the tests need besides Node.js, and whether it is installed.
+# shellcheck disable=SC2034
+
+CEPH_RELEASE=16.2
+CEPH_PROGRAMS=(ceph ceph-mon ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw ceph-authtool ceph-kvstore-tool)
+CEPH_PACKAGES=(ceph-mon ceph-common ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw ceph-base python3-rados python3-pytest python3-boto3)
+# Debian suites with newer releases of Ceph, 18.2 and 20.2, which are tested too if available.
+NEWER_SUITES=(trixie forky)
+JAVA_MAJOR_MIN=11
+# A browser for the live page, promtool for the metrics, systemd-analyze for the units of services.
+WATCH_PROGRAMS=(chromium-headless-shell promtool systemd-analyze)
+WATCH_PACKAGES=(chromium-headless-shell prometheus systemd)
+# The oldest release that package.json allows, and the newest of each supported major version.
+NODE_VERSIONS=(20.19.0 22.23.3 24.21.0 26.10.0)
+
+have_ceph() {
+  local program
+  for program in "${CEPH_PROGRAMS[@]}"; do command -v "$program" >/dev/null || return 1; done
+  /usr/bin/python3 -c 'import boto3, pytest, rados' 2>/dev/null || return 1
+  [[ $(ceph-mon --version 2>/dev/null) == "ceph version $CEPH_RELEASE."* ]]
+}
+
+have_watch_programs() {
+  local program
+  for program in "${WATCH_PROGRAMS[@]}"; do command -v "$program" >/dev/null || return 1; done
+}
+
+# Creates a folder with the programs of each newer release, and prints a line for each release that is not available.
+make_newer_ceph() {
+  local suite said
+  for suite in "${NEWER_SUITES[@]}"; do
+    said=$(tools/ci/ceph-root ".cache/ceph-root/$suite" "$suite" 2>&1) || echo "not tested: ${said##*$'\n'}"
+  done
+}
+
+# For tests in which the network between monitors fails.
+have_ip() { command -v ip >/dev/null; }
+
+# Records and delays the syncs of a store.
+have_strace() { command -v strace >/dev/null; }
+
+# Deploys monitors, as in production.
+have_cephadm() { command -v cephadm >/dev/null; }
+
+have_java() {
+  local major
+  major=$(java -version 2>&1 | sed -nE 's/.* version "([0-9]+).*/\1/p' | head -1)
+  [ "${major:-0}" -ge $JAVA_MAJOR_MIN ]
+}
+
+# TLC's jar is configured or cached, or Maven can download it. Without Maven, a download over HTTPS is tried.
+have_tlc_source() {
+  local folder
+  [ -n "${TLA2TOOLS_JAR:-}" ] || command -v mvn >/dev/null && return
+  # src/node/cache-folder.ts
+  for folder in "${XDG_CACHE_HOME:-$HOME/.cache}/monclave" /var/cache/monclave .cache/tla; do
+    compgen -G "$folder/*.jar" >/dev/null && return
+  done
+  return 1
+}
+
+is_debian() { command -v apt-get >/dev/null && grep -qx 'ID=debian' /etc/os-release 2>/dev/null; }
+
+is_ci() { [ -n "${CI:-}" ] && [ "$CI" != false ]; }

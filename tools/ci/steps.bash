@@ -1,0 +1,48 @@
+# Sourced by the scripts that run checks, step by step. A step may write to RESULTS_FILE how many tests passed, failed and were
+# skipped, and which (see summary.mjs). A step that writes nothing counts as one test.
+# shellcheck disable=SC2034
+
+source tools/ci/needs.bash
+export PATH=$PWD/node_modules/.bin:$PATH
+results=.cache/results
+
+step() {
+  local name=$1 began=$SECONDS log=$results/$1.log
+  shift
+  echo "--- $name: $*"
+  mkfifo "$log.pipe"
+  tee "$log" <"$log.pipe" &
+  local copier=$!
+  RESULTS_FILE=$PWD/$results/$name.json "$@" >"$log.pipe" 2>&1
+  local code=$?
+  await_end $copier
+  node tools/ci/summary.mjs record "$results/$name.json" "$code"
+  echo "--- $name: $([ $code -eq 0 ] && echo ok || echo "failed ($code)"), $((SECONDS - began)) s"
+}
+
+# await_end PID: waits a few seconds at most, because a process that a test left behind may keep the pipe open.
+await_end() {
+  local tries
+  for ((tries = 0; tries < 50; tries++)); do
+    kill -0 "$1" 2>/dev/null || return
+    sleep 0.1
+  done
+}
+
+# beside FUNCTION: runs its steps in parallel with the following ones. `together` waits for them and prints their output.
+beside() {
+  echo "--- in parallel with the next steps: $1"
+  "$1" >"$results/$1.txt" 2>&1 &
+  beside_pid=$! beside_name=$1
+}
+
+together() {
+  wait "$beside_pid"
+  cat "$results/$beside_name.txt"
+}
+
+# skip NAME MESSAGE: a step that this machine cannot run.
+skip() {
+  echo "--- $1: skipped: $2"
+  node tools/ci/summary.mjs skip "$results/$1.json" "$2"
+}

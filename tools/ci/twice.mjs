@@ -1,0 +1,47 @@
+/**
+ * Runs mocha on the given tests in two processes, and then the files with failed tests again: alone, one after the other. This is
+ * for tests in which dozens of Ceph's programs share a few cores with those of other tests, so that a timeout may expire. A
+ * test that fails both times has failed. A test that passes the second time is named before the total: that it depends on
+ * the load of the machine is also a defect.
+ *
+ *   node tools/ci/twice.mjs PATH...       writes the counts to RESULTS_FILE: see counting-reporter.cjs
+ */
+import { spawnSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { sumOf } from './counts.cjs'
+
+/** If more files have failures, the cause is not the load, and a second run does not help. */
+const FILES_MAX = 6
+
+const results = process.env.RESULTS_FILE ?? '.cache/results/twice.json'
+const reporter = fileURLToPath(import.meta.resolve('./counting-reporter.cjs'))
+
+/** Returns the counts by file. If there are none, the run was interrupted, and this process exits with the same code. */
+const run = (args, file) => {
+  const env = { ...process.env, RESULTS_FILE: file }
+  const { status } = spawnSync('mocha', [...args, '--exit', '--reporter', reporter], {
+    stdio: 'inherit',
+    env,
+  })
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')).files
+  } catch {
+    process.exit(status || 1)
+  }
+}
+
+const first = run(['--parallel', '--jobs=2', ...process.argv.slice(2)], results)
+const failing = Object.keys(first).filter((file) => first[file].failed > 0)
+if (failing.length > 0 && failing.length <= FILES_MAX && !failing.includes('')) {
+  process.stdout.write(`--- run again, alone: ${failing.map((file) => basename(file)).join(' ')}\n`)
+  const second = run(failing, `${results}.second`)
+  const files = { ...first, ...second }
+  const notes = failing
+    .filter((file) => second[file]?.failed === 0)
+    .flatMap((file) => first[file].failures)
+    .map((failure) => `failed beside other tests, and passed alone: ${failure}`)
+  writeFileSync(results, JSON.stringify({ ...sumOf(Object.values(files)), notes }))
+}
+process.exitCode = JSON.parse(readFileSync(results, 'utf8')).failed > 0 ? 1 : 0

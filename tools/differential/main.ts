@@ -1,0 +1,90 @@
+/** `make differential`: random commands for our monitors and for Ceph's. See docs/releases.md. */
+import assert from 'node:assert/strict'
+import { randomInt } from 'node:crypto'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { parseArgs } from 'node:util'
+import { type CephRelease, cephReleases } from '../harness/real/ceph-release.ts'
+import { commandsOf } from './generate.ts'
+import { type Finding, runSeed, runSteps, type Setting, shrink } from './sequence.ts'
+import { runWithDaemons } from './with-daemons.ts'
+
+const { values: options } = parseArgs({
+  options: {
+    releases: { type: 'string', default: '16,18,20' },
+    commands: { type: 'string', default: '5000' },
+    length: { type: 'string', default: '1000' },
+    seed: { type: 'string', default: String(randomInt(1e9)) },
+    port: { type: 'string', default: '19800' },
+    stretch: { type: 'boolean', default: false },
+    daemons: { type: 'boolean', default: false },
+    shrink: { type: 'boolean', default: false },
+    replay: { type: 'string' },
+  },
+})
+const FOLDER = '.cache/differential'
+
+const numberOf = (name: 'commands' | 'length' | 'seed' | 'port'): number => {
+  assert.match(options[name], /^[1-9]\d*$/, `--${name} needs a positive integer, not ${options[name]}`)
+  return Number(options[name])
+}
+
+const report = async (setting: Setting, found: Finding, name: string): Promise<void> => {
+  process.exitCode = 1
+  const finding = options.shrink
+    ? await shrink(setting, found, (length) => console.log(`shrinking: ${length} steps`))
+    : found
+  const file = `${FOLDER}/${name}.json`
+  writeFileSync(file, JSON.stringify(finding))
+  console.log(`DIFFERS ${finding.kind}: ${finding.detail} (${file})`)
+  for (const step of finding.steps.slice(options.shrink ? 0 : -1)) console.log(`  ${JSON.stringify(step)}`)
+}
+
+const explore = async (setting: Setting, release: number): Promise<void> => {
+  const never = new Set(commandsOf(release).map(({ prefix }) => prefix))
+  const kinds = new Set<string>()
+  const intended = new Map<string, number>()
+  const count = { sent: 0, succeeded: 0 }
+  for (let seed = numberOf('seed'); count.sent < numberOf('commands'); seed++) {
+    const findings = await runSeed(setting, seed, numberOf('length'), ({ prefix }, outcome) => {
+      count.sent++
+      for (const file of new Set(outcome.intended)) intended.set(file, (intended.get(file) ?? 0) + 1)
+      if (outcome.code < 0) return
+      count.succeeded++
+      never.delete(prefix)
+    })
+    for (const finding of findings) {
+      // A difference of derived output shows again after each step.
+      const kind = finding.kind.replace(/^.*?(?=\.checks|\.read_balance)/, '')
+      if (!kinds.has(kind)) await report(setting, finding, `${release}-${seed}-${kinds.add(kind).size}`)
+    }
+    console.log(
+      `${setting.ceph.version}, seed ${seed}: ${count.sent} commands so far, ${count.succeeded} succeeded, ${kinds.size} kinds of difference`,
+    )
+  }
+  console.log(
+    `intended differences: ${[...intended].map(([file, times]) => `${file} (${times})`).join(', ')}`,
+  )
+  console.log(`never succeeded: ${[...never].join(', ')}`)
+}
+
+const replay = async (setting: Setting, file: string): Promise<void> => {
+  const { steps, kind } = JSON.parse(readFileSync(file, 'utf8')) as Finding
+  const findings = await runSteps(setting, steps)
+  const found = findings.find((each) => each.kind === kind) ?? findings[0]
+  if (found === undefined) console.log(`${setting.ceph.version}: no difference`)
+  else await report(setting, found, 'replayed')
+}
+
+mkdirSync(FOLDER, { recursive: true })
+const installed = cephReleases()
+for (const release of options.releases.split(',')) {
+  const ceph: CephRelease | undefined = installed.find(({ version }) => version.startsWith(`${release}.`))
+  assert.ok(ceph, `Ceph ${release} is not installed; see tools/ci/ceph-root`)
+  const setting = { ceph, port: numberOf('port'), isStretched: options.stretch }
+  if (options.daemons) {
+    console.log(`${ceph.version}, seed ${options.seed}: ${options.length} steps with its daemons`)
+    assert.deepEqual(await runWithDaemons(setting, numberOf('seed'), numberOf('length')), [])
+    console.log('no daemon has aborted')
+  } else if (options.replay === undefined) await explore(setting, Number(release))
+  else await replay(setting, options.replay)
+}

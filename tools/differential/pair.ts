@@ -1,0 +1,219 @@
+/** Sends each step to our monitors and to Ceph's, and compares the replies and the resulting state. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { CephRelease } from '../harness/real/ceph-release.ts'
+import { mismatches, parsed } from './compare.ts'
+import { commandsOf } from './generate.ts'
+import { DIFFERENCES, REFUSALS } from './intended.ts'
+import { NO_REPLY, type Reply } from './session.ts'
+import { Side } from './side.ts'
+import { CLIENTS, type CrushDump, type FsDump, type Model, type OsdDump, type Step } from './step.ts'
+
+export interface Difference {
+  /** Equal for differences that probably have one cause. */
+  readonly kind: string
+  readonly detail: string
+}
+
+export interface Outcome {
+  readonly code: number
+  readonly differences: readonly Difference[]
+  /** The files with the notes of intended differences. */
+  readonly intended: readonly string[]
+  /** The clusters have different states, so later steps would say nothing. */
+  readonly hasDiverged: boolean
+}
+
+/** The commands that show what a write may have changed; the first match counts. */
+const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^(auth|fs authorize)/, ['auth ls']],
+  [/^config-key/, ['config-key ls']],
+  [/^config/, ['config dump']],
+  [/^mgr/, ['mgr dump']],
+  [/^health/, ['health']],
+  [/^(fs|mds|beacon)/, ['fs dump', 'osd dump', 'health']],
+  [/^mon/, ['mon dump', 'osd dump', 'health']],
+  [
+    /^(osd (crush|setcrush|new|create|rm$|purge|destroy|pool (create|rm|delete))|pool-op)/,
+    ['osd crush dump', 'osd dump', 'health'],
+  ],
+  [/^/, ['osd dump', 'health']],
+]
+const BINARY = /get(crush)?map$/
+/** A commit can cause another, such as the promotion of a standby. */
+const SETTLE_MS = [10, 100, 1000]
+const shown = (value: unknown): string =>
+  value === undefined ? 'nothing' : JSON.stringify(value).slice(0, 600)
+
+const noteOf = (step: Step, { kind, detail }: Difference): string | undefined =>
+  DIFFERENCES.find(({ pattern }) => pattern.test(`${kind}: ${detail} ${JSON.stringify(step)}`))?.file
+
+const outputDifferences = (what: string, ours: unknown, real: unknown): readonly Difference[] =>
+  mismatches(ours, real).map((m) => ({
+    kind: `${what} ${m.path}`,
+    detail: `ours ${shown(m.ours)}, Ceph ${shown(m.real)}`,
+  }))
+
+/** Output that is computed from the maps, and does not influence later steps. */
+const isDerived = ({ kind }: Difference): boolean => /: health \.|read_balance/.test(kind)
+
+const isInverted = ({ buckets }: CrushDump): boolean =>
+  buckets.some(({ items, type_id: type }) =>
+    buckets.some((child) => child.type_id >= type && items.some(({ id }) => id === child.id)),
+  )
+
+/** States on which some intended differences depend. */
+const circumstances = ({ crush, osdmap, fsmap }: Model): string =>
+  (isInverted(crush) ? ', in an inverted hierarchy' : '') +
+  (osdmap.osds.some(({ state }) => state.includes('new')) ? ', with a new OSD' : '') +
+  (/"feature_2[01]":"[ab]"/.test(JSON.stringify(fsmap)) ? ', with unknown formats' : '')
+
+export class Pair {
+  /** The steps so far that may have changed something. */
+  readonly writes: Step[] = []
+  private readonly ours: Side
+  private readonly real: Side
+  private readonly reads: ReadonlySet<string>
+  private readonly views = new Map<string, unknown>()
+
+  constructor(port: number, ceph: CephRelease, monitors: number) {
+    this.real = new Side(
+      port + 5,
+      ceph,
+      Array.from({ length: monitors }, () => ceph.programs),
+    )
+    this.ours = new Side(
+      port,
+      ceph,
+      Array.from({ length: monitors }, () => 'ours'),
+    )
+    this.reads = new Set(
+      commandsOf(this.ours.release).flatMap(({ prefix, isWrite }) => (isWrite ? [] : prefix)),
+    )
+  }
+
+  get model(): Model {
+    return {
+      osdmap: this.views.get('osd dump') as OsdDump,
+      crush: this.views.get('osd crush dump') as CrushDump,
+      fsmap: this.views.get('fs dump') as FsDump,
+    }
+  }
+
+  async start(): Promise<void> {
+    await Promise.all([this.ours.ready(), this.real.ready()])
+    // See service/config/first-options.ts.
+    await this.real.run({
+      prefix: 'config set',
+      who: 'mon',
+      name: 'auth_allow_insecure_global_id_reclaim',
+      value: 'false',
+    })
+    // The types of bootstrap keys differ; see service/auth/first-keys.ts.
+    const steps = [
+      ...['mds', 'mgr', 'osd', 'rbd', 'rbd-mirror', 'rgw'].map((name) => ({
+        prefix: 'auth rm',
+        entity: `client.bootstrap-${name}`,
+      })),
+      ...Object.entries(CLIENTS).map(([entity, cap]) => ({ prefix: 'auth add', entity, caps: ['mon', cap] })),
+    ]
+    await Promise.all(steps.flatMap((step) => [this.ours.run(step), this.real.run(step)]))
+    for (const view of ['osd dump', 'osd crush dump', 'fs dump'])
+      this.views.set(view, await this.ours.json(view))
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.ours.stop(), this.real.stop()])
+  }
+
+  async run(step: Step): Promise<Outcome> {
+    const early = this.reads.has(step.prefix) ? this.real.run(step) : undefined
+    const ours = await this.ours.run(step)
+    const { code } = ours
+    const refusal =
+      code < 0
+        ? REFUSALS.find(({ pattern }) => pattern.test(`${step.prefix}: ${ours.text} ${JSON.stringify(step)}`))
+        : undefined
+    if (refusal !== undefined) return { code, differences: [], intended: [refusal.file], hasDiverged: false }
+    const real = await (early ?? this.real.run(step))
+    const isLost = code === NO_REPLY || real.code === NO_REPLY
+    const isWrite = !this.reads.has(step.prefix) && (code >= 0 || real.code >= 0)
+    if (isWrite) this.writes.push(step)
+    const state = isWrite && !isLost ? await this.compareState(step) : []
+    const replies = this.compareReplies(step, ours, real)
+    // Different codes explain different states.
+    const isExplained = code < 0 !== real.code < 0
+    const all = [...replies, ...(isExplained ? [] : state)].map((each) => ({
+      ...each,
+      detail: each.detail + circumstances(this.model),
+    }))
+    const isEqual = state.every(isDerived) || (await this.realign(step, state))
+    return {
+      code,
+      differences: all.filter((each) => noteOf(step, each) === undefined).slice(0, 1),
+      intended: all.flatMap((each) => noteOf(step, each) ?? []),
+      hasDiverged: isLost || !isEqual,
+    }
+  }
+
+  private compareReplies({ prefix }: Step, ours: Reply, real: Reply): readonly Difference[] {
+    if (real.code === NO_REPLY)
+      return [
+        {
+          kind: `${prefix}: no reply from Ceph`,
+          detail: `${this.real.abortLine() ?? real.text}; ours ${ours.code} ${ours.text}`,
+        },
+      ]
+    if (ours.code !== real.code)
+      return [
+        {
+          kind: `${prefix}: code ${ours.code}, Ceph ${real.code}`,
+          detail: `ours ${shown(ours.text)}, Ceph ${shown(real.text)}`,
+        },
+      ]
+    return ours.code < 0 || BINARY.test(prefix)
+      ? []
+      : outputDifferences(prefix, parsed(ours.data), parsed(real.data))
+  }
+
+  /** Lets a sequence continue after a difference of the CRUSH maps or of one key. True if the clusters are equal again. */
+  private async realign(step: Step, state: readonly Difference[]): Promise<boolean> {
+    const isCrush = state.some(({ kind }) => kind.includes(': osd crush dump'))
+    if (!isCrush && step['entity'] === undefined) return false
+    const { data } = await this.ours.run({ prefix: 'osd getcrushmap' })
+    const repair = (side: Side): Promise<Reply> =>
+      isCrush
+        ? side.run({ prefix: 'osd setcrushmap' }, data)
+        : side.run({ prefix: 'auth rm', entity: step['entity'] })
+    await Promise.all([this.ours, this.real].map(repair))
+    return (await this.compareViews(step)).every(isDerived)
+  }
+
+  private async compareState(step: Step): Promise<readonly Difference[]> {
+    if (step.prefix.startsWith('mon ')) await Promise.all([this.ours.ready(), this.real.ready()])
+    let found = await this.compareViews(step)
+    for (const ms of /^(fs|mds|mon|beacon|boot|health|osd force)/.test(step.prefix) ? SETTLE_MS : []) {
+      if (found.every((each) => noteOf(step, each) !== undefined)) break
+      await sleep(ms)
+      found = await this.compareViews(step)
+    }
+    return found
+  }
+
+  /** Of several maps that differ only the first counts: the others depend on it. */
+  private async compareViews({ prefix }: Step): Promise<readonly Difference[]> {
+    const views = VIEWS.find(([pattern]) => pattern.test(prefix))?.[1] ?? []
+    const found = (await Promise.all(views.map((view) => this.compareView(view)))).map((some) =>
+      some.map(({ kind, detail }) => ({ kind: `after ${prefix}: ${kind}`, detail })),
+    )
+    return found.find((some) => !some.every(isDerived)) ?? found.flat()
+  }
+
+  private async compareView(prefix: string): Promise<readonly Difference[]> {
+    const step = prefix === 'health' ? { prefix, detail: 'detail' } : { prefix }
+    const [ours, real] = await Promise.all([this.ours.run(step), this.real.run(step)])
+    if (ours.code !== 0 || real.code !== 0) return this.compareReplies(step, ours, real)
+    const view = parsed(ours.data)
+    this.views.set(prefix, view)
+    return ours.data.equals(real.data) ? [] : outputDifferences(prefix, view, parsed(real.data))
+  }
+}

@@ -1,0 +1,85 @@
+/** Runs a sequence on a new pair of clusters, and shrinks the steps that lead to a difference. */
+import type { CephRelease } from '../harness/real/ceph-release.ts'
+import { generator, OSD_STEPS, STRETCH_STEPS } from './generate.ts'
+import { type Difference, type Outcome, Pair } from './pair.ts'
+import type { Model, Step } from './step.ts'
+
+export interface Setting {
+  readonly ceph: CephRelease
+  /** The first of ten ports. */
+  readonly port: number
+  /** Three monitors in stretch mode, instead of one. */
+  readonly isStretched: boolean
+}
+
+export interface Finding extends Difference {
+  readonly steps: readonly Step[]
+}
+
+type Listener = (step: Step, outcome: Outcome) => void
+
+/** Runs steps until `next` has no more, or the clusters have diverged. */
+const run = async (
+  { ceph, port, isStretched }: Setting,
+  next: (index: number, model: Model) => Step | undefined,
+  onStep?: Listener,
+): Promise<readonly Finding[]> => {
+  const pair = new Pair(port, ceph, isStretched ? 3 : 1)
+  const findings: Finding[] = []
+  try {
+    await pair.start()
+    for (let index = 0, step; (step = next(index, pair.model)) !== undefined; index++) {
+      const before = pair.writes.length
+      const outcome = await pair.run(step)
+      onStep?.(step, outcome)
+      for (const each of outcome.differences)
+        findings.push({ ...each, steps: [...pair.writes.slice(0, before), step] })
+      if (outcome.hasDiverged) break
+    }
+  } finally {
+    await pair.stop()
+  }
+  return findings
+}
+
+export const runSteps = (
+  setting: Setting,
+  steps: readonly Step[],
+  onStep?: Listener,
+): Promise<readonly Finding[]> => run(setting, (index) => steps[index], onStep)
+
+export const runSeed = (
+  setting: Setting,
+  seed: number,
+  length: number,
+  onStep?: Listener,
+): Promise<readonly Finding[]> => {
+  const first = [...OSD_STEPS, ...(setting.isStretched ? STRETCH_STEPS : [])]
+  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed, !setting.isStretched)
+  return run(
+    setting,
+    (index, model) => (index < length ? (first[index] ?? generate(model)) : undefined),
+    onStep,
+  )
+}
+
+/** Delta debugging: removes ever smaller chunks of steps while the difference remains. Each attempt needs new clusters. */
+export const shrink = async (
+  setting: Setting,
+  finding: Finding,
+  onAttempt: (length: number) => void,
+): Promise<Finding> => {
+  let best = finding
+  for (let size = best.steps.length - 1; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
+    for (let at = 0; at < best.steps.length - 1;) {
+      const steps = [
+        ...best.steps.slice(0, at),
+        ...best.steps.slice(Math.min(at + size, best.steps.length - 1)),
+      ]
+      const again = (await runSteps(setting, steps)).find(({ kind }) => kind === finding.kind)
+      if (again === undefined) at += size
+      else best = again
+      onAttempt(best.steps.length)
+    }
+  return best
+}

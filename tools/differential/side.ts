@@ -1,0 +1,242 @@
+/** One of the two clusters that are compared: its monitors, and the sessions through which steps reach them. */
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type CryptoKey, parseCryptoKey } from '../../src/auth/crypto-key.ts'
+import { parseKeyring } from '../../src/auth/keyring.ts'
+import { known } from '../../src/base/assert.ts'
+import { type EntityAddrvec, entityAddr } from '../../src/codec/type/entity-addr.ts'
+import { parseEntityName } from '../../src/codec/type/entity-name.ts'
+import { releaseName } from '../../src/codec/type/release.ts'
+import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
+import { defaultCompatOf, withInlineData } from '../../src/map/fs-map/compat.ts'
+import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
+import { factsOfRelease } from '../../src/map/release.ts'
+import type { Message } from '../../src/message/message.ts'
+import type { CephRelease } from '../harness/real/ceph-release.ts'
+import {
+  type MonitorProgram,
+  monmapMaker,
+  type QuorumCluster,
+  startQuorum,
+} from '../harness/real/quorum-cluster.ts'
+import { type Identity, NO_REPLY, NOTHING, type Reply, Session } from './session.ts'
+import { CLIENTS, type FsDump, type OsdDump, type Step } from './step.ts'
+
+/** Commits are not delayed, and nothing changes because time passes. */
+const SETTINGS = [
+  'paxos propose interval = 0',
+  'paxos min wait = 0',
+  'mon tick interval = 100000',
+  'mds beacon grace = 100000',
+  'mon clock drift allowed = 100',
+  'mon osd prime pg temp = false',
+  'clog to monitors = false',
+  'mon client log interval = 100000',
+  'mon cluster log to file = false',
+  'mon health to clog = false',
+  'mon compact on trim = false',
+  'mon cpu threads = 1',
+  'ms async op threads = 1',
+  'debug mon = 0/0',
+  'debug paxos = 0/0',
+  'ms mon service mode = crc secure',
+  'osd pool default size = 3',
+  'osd pool default min size = 0',
+  'osd pool default pg num = 4',
+  'osd crush chooseleaf type = 1',
+  'mon warn on pool no redundancy = true',
+  'mon max pg per osd = 60',
+  'mon auth allow insecure key = true',
+]
+
+const NEXT_STATE: Readonly<Record<string, number>> = {
+  'up:creating': MDS_STATE.ACTIVE,
+  'up:starting': MDS_STATE.ACTIVE,
+  'up:replay': MDS_STATE.RECONNECT,
+  'up:reconnect': MDS_STATE.REJOIN,
+  'up:rejoin': MDS_STATE.ACTIVE,
+  'up:stopping': MDS_STATE.STOPPED,
+}
+const ADMIN = 'client.admin'
+const DONE: Reply = { code: 0, text: '', data: NOTHING }
+const START_MS = 60_000
+
+export class Side {
+  readonly cluster: QuorumCluster
+  readonly release: number
+  private readonly port: number
+  private readonly fsid: string
+  private readonly adminKey: CryptoKey
+  private readonly sessions = new Map<string, Session>()
+  private serial = 0
+  /** Ceph's monitor removes its file when it aborts, and may hang afterwards. */
+  private readonly pidFiles: readonly (readonly [path: string, content: Buffer])[]
+
+  constructor(port: number, ceph: CephRelease, monitors: readonly MonitorProgram[], settings = SETTINGS) {
+    this.port = port
+    this.release = Number.parseInt(ceph.version, 10)
+    const release = `monclave release = ${releaseName(this.release)}`
+    this.cluster = startQuorum(port, monitors, [...settings, release], 'v2', monmapMaker(ceph))
+    this.pidFiles = this.cluster.names
+      .map((name) => join(this.cluster.folder, `mon.${name}.pid`))
+      .map((path) => [path, readFileSync(path)])
+    this.fsid = known(/fsid = (.*)/.exec(readFileSync(this.cluster.conf, 'utf8'))?.[1], 'an fsid')
+    const keyring = parseKeyring(readFileSync(join(this.cluster.folder, 'keyring')))
+    assert.ok(E.isRight(keyring))
+    this.adminKey = known(
+      [...keyring.right.values()].find(({ name }) => name.id === 'admin'),
+      ADMIN,
+    ).auth.key
+  }
+
+  /** Waits until all monitors are in the quorum. */
+  async ready(): Promise<void> {
+    for (const end = Date.now() + START_MS; Date.now() < end;) {
+      const { code, data } = await this.run({ prefix: 'quorum_status' })
+      const quorum = code === 0 ? (JSON.parse(data.toString()) as { quorum: unknown[] }).quorum : []
+      if (quorum.length === this.cluster.names.length) return
+      await sleep(50)
+    }
+    assert.fail(`no quorum in ${this.cluster.folder}`)
+  }
+
+  async run({ as = ADMIN, input = '', ...step }: Step, bytes?: Buffer): Promise<Reply> {
+    if (step.prefix === 'boot') return this.boot(Number(step['id']))
+    if (step.prefix === 'beacon') return this.beacon(Number(step['id']))
+    const session = await this.sessionOf(as)
+    const head = { version: 0n, fsid: this.fsid }
+    if (step.prefix === 'pool-op') {
+      const [pool, op, name] = [Number(step['pool']), Number(step['op']), String(step['name'])]
+      const snapId = BigInt(Number(step['snap']))
+      return session.ask({ _tag: 'MPoolOp', ...head, pool, op, name, snapId, crushRule: -1 })
+    }
+    const data =
+      bytes ??
+      (input === 'crushmap' ? (await this.run({ prefix: 'osd getcrushmap' })).data : Buffer.from(input))
+    // Ceph 16 takes no integer for an argument of type CephFloat.
+    const json = JSON.stringify({ format: 'json', ...step }).replace(
+      /((?:weight|ratio)":\[?\d+)(?=[,}\]])/g,
+      '$1.0',
+    )
+    return session.ask({ _tag: 'MMonCommand', ...head, cmd: [json], data })
+  }
+
+  async json<A>(prefix: string): Promise<A> {
+    const { code, text, data } = await this.run({ prefix })
+    assert.equal(code, 0, `${prefix}: ${text}`)
+    return parseJson(data.toString()) as A
+  }
+
+  /** The line of a monitor's log that says why it has ended. */
+  abortLine(): string | undefined {
+    const logs = this.cluster.names.map(this.cluster.log).join('')
+    return /[\w.]+: \d+: (FAILED ceph_assert|ceph_abort).*|(?<=\n \d+: \()\w*(Monitor|Map|Wrapper|Handler)::\w+/.exec(
+      logs,
+    )?.[0]
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.sessions.values()].map((session) => session.close()))
+    for (const [path, content] of this.pidFiles) writeFileSync(path, content)
+    this.cluster.stop()
+  }
+
+  private async open(entity: string, cap: string, daemon?: Identity['daemon']): Promise<Session> {
+    const request = { prefix: 'auth get-or-create-key', entity, caps: ['mon', cap], format: 'plain' }
+    // Ceph sends the reply with a new key before it accepts the key.
+    if (daemon !== undefined) await this.run(request)
+    const key =
+      entity === ADMIN ? this.adminKey : parseCryptoKey((await this.run(request)).data.toString().trim())
+    return new Session([entityAddr('msgr2', '127.0.0.1', this.port, 0)], {
+      entityName: known(parseEntityName(entity), entity),
+      key: known(key, `the key of ${entity}`),
+      features: factsOfRelease(this.release).connectionFeatures,
+      daemon,
+    })
+  }
+
+  private async sessionOf(entity: string): Promise<Session> {
+    const old = this.sessions.get(entity)
+    if (old?.isClosed === false) return old
+    await old?.close()
+    const session = await this.open(entity, CLIENTS[entity] ?? '')
+    this.sessions.set(entity, session)
+    return session
+  }
+
+  /** Sends a daemon's message, which has no reliable reply, and then a write, whose reply follows the message's commit. */
+  private async sendAs(entity: string, daemon: Identity['daemon'], message: Message): Promise<Reply> {
+    const session = await this.open(entity, 'allow *', daemon)
+    session.send(message)
+    const cmd = [JSON.stringify({ prefix: 'config-key set', key: 'barrier', val: '' })]
+    const barrier: Message = { _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data: NOTHING }
+    const first = await session.ask(barrier)
+    // The message may have had to wait for the first commit.
+    const reply = first.code === NO_REPLY ? first : await session.ask(barrier)
+    await session.close()
+    return reply
+  }
+
+  private async boot(id: number): Promise<Reply> {
+    const { epoch, osds } = await this.json<OsdDump>('osd dump')
+    const osd = osds.find((each) => each.osd === id)
+    if (osd?.up !== 0) return DONE
+    const nonce = ++this.serial
+    const at = (offset: number): EntityAddrvec => daemonAddrs(4 * id + offset, nonce)
+    const { connectionFeatures, version } = factsOfRelease(this.release)
+    return this.sendAs(
+      `osd.${id}`,
+      { num: BigInt(id), addrs: at(0) },
+      {
+        _tag: 'MOSDBoot',
+        version: BigInt(epoch),
+        superblock: {
+          ...{ clusterFsid: this.fsid, whoami: id, osdFsid: osd.uuid, weight: 0, cleanThru: 0, mounted: 0 },
+          ...{ currentEpoch: epoch, oldestMap: 1, newestMap: epoch, mapTrimLowerBound: 1 },
+          compatFeatures: { compat: new Map(), roCompat: new Map(), incompat: new Map() },
+          purgedSnapsLast: 0,
+          lastPurgedSnapsScrub: UTIME_ZERO,
+        },
+        ...{ clusterAddrs: at(1), hbBackAddrs: at(2), hbFrontAddrs: at(3), bootEpoch: 0 },
+        metadata: new Map(
+          Object.entries({ ceph_version_short: version, hostname: `h${id}`, osd_objectstore: 'bluestore' }),
+        ),
+        osdFeatures: connectionFeatures,
+      },
+    )
+  }
+
+  private async beacon(id: number): Promise<Reply> {
+    const name = `m${id}`
+    const { filesystems, standbys } = await this.json<FsDump>('fs dump')
+    const held = filesystems
+      .flatMap(({ mdsmap }) => Object.values(mdsmap.info).map((info) => ({ ...info, epoch: mdsmap.epoch })))
+      .find((info) => info.name === name)
+    const state = held === undefined ? MDS_STATE.BOOT : NEXT_STATE[held.state]
+    if (state === undefined || standbys.some((info) => info.name === name)) return DONE
+    const seq = ++this.serial
+    const gid = held?.gid ?? 1000 + seq
+    return this.sendAs(
+      `mds.${name}`,
+      { num: -1n, addrs: daemonAddrs(100 + id, gid) },
+      {
+        _tag: 'MMDSBeacon',
+        ...{ version: BigInt(held?.epoch ?? 0), fsid: this.fsid, globalId: BigInt(gid), seq: BigInt(seq) },
+        ...{ state, name, health: [], fs: '', sysInfo: new Map([['hostname', name]]) },
+        compat: withInlineData(defaultCompatOf(this.release)),
+        mdsFeatures: factsOfRelease(this.release).connectionFeatures,
+      },
+    )
+  }
+}
+
+/** Only for the maps: monitors do not connect to daemons. */
+const daemonAddrs = (offset: number, nonce: number): EntityAddrvec => [
+  entityAddr('msgr2', '127.0.0.1', 6800 + offset, nonce),
+]
+
+/** Ceph writes numbers that JSON lacks. */
+export const parseJson = (text: string): unknown => JSON.parse(text.replace(/":-?(inf|nan)\b/g, '":null'))

@@ -1,0 +1,116 @@
+/**
+ * The table of what works in docs/works.md: numbers from the tables that the monitor itself uses, releases from the last run of
+ * `make check-cluster`, and for each line the tests that show it.
+ */
+import { readFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import { RELEASE } from '../../src/codec/type/release.ts'
+import options from '../../src/config/options.json' with { type: 'json' }
+import { monCommands } from '../../src/monitor/command/registry.ts'
+import { tellCommands } from '../../src/monitor/tell/commands.ts'
+import { listed, table } from './markdown.ts'
+
+/** The number of Ceph's commands; `mon set-min-release` is Monclave's own. */
+const commandCount = (release: number): number =>
+  monCommands(release).filter(({ signature }) => !signature.startsWith('mon set-min-release ')).length
+
+/** The releases with which `make check-cluster` was run. */
+const testedReleases = (): string =>
+  listed([...new Set(resultsIn(readFileSync('docs/releases.md', 'utf8')).match(/\d+\.\d+\.\d+/g))].sort())
+
+const resultsIn = (page: string): string => page.slice(page.indexOf('<!-- results -->'))
+
+interface Work {
+  readonly part: string
+  readonly works: string
+  /** Test files or folders of tests. */
+  readonly shownBy: readonly string[]
+}
+
+const works = (): readonly Work[] => [
+  {
+    part: 'quorum',
+    works: 'elections by all three strategies, fail-over, members that join and leave, copies of a store',
+    shownBy: [
+      'test/interop/failover.test.ts',
+      'test/interop/membership.test.ts',
+      'test/interop/chaos.test.ts',
+      'test/interop/network.test.ts',
+    ],
+  },
+  {
+    part: 'beside real `ceph-mon`',
+    works: `one quorum with those of ${testedReleases()}, as peon and as leader; data folders go back and forth`,
+    shownBy: ['test/interop/mixed-quorum.test.ts', 'test/interop/daemons/newer-quorum.test.ts'],
+  },
+  {
+    part: 'clients',
+    works: 'the stock `ceph`, librados and all daemons, over msgr v2.1 and v1, with cephx',
+    shownBy: [
+      'test/interop/cephx.test.ts',
+      'test/interop/daemons/releases.test.ts',
+      'test/interop/daemons/legacy.test.ts',
+    ],
+  },
+  {
+    part: 'kernel clients',
+    works: 'rbd and CephFS of Linux 6.1, with `ms_mode` legacy, crc and secure',
+    shownBy: ['test/cluster/kernel.test.ts'],
+  },
+  {
+    part: 'commands',
+    works:
+      `all ${commandCount(RELEASE.pacific)} of 16.2.15, all ${commandCount(RELEASE.tentacle)} of 20.2.4, ` +
+      `and the ${tellCommands(RELEASE.pacific).length} that one monitor is told`,
+    shownBy: ['test/interop/daemons/lines.test.ts', 'test/unit/service/command-table.test.ts'],
+  },
+  {
+    part: 'options',
+    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the cluster's database, run-time changes`,
+    shownBy: ['test/interop/ceph-mon.test.ts'],
+  },
+  {
+    part: 'pools and OSDs',
+    works: 'replicated and erasure-coded pools, CRUSH, cache tiers, upmap, stretch mode; `rbd`, `radosgw`',
+    shownBy: [
+      'test/interop/daemons/data.test.ts',
+      'test/interop/placement.test.ts',
+      'test/interop/daemons/stretch.test.ts',
+    ],
+  },
+  {
+    part: 'managers',
+    works: 'fail-over, modules with their options and commands, health, `df`, progress',
+    shownBy: ['test/interop/daemons/manager.test.ts'],
+  },
+  {
+    part: 'file systems',
+    works: 'several of them, with several ranks, standby-replay and fail-over',
+    shownBy: ['test/interop/daemons/metadata-server.test.ts'],
+  },
+  {
+    part: 'disasters',
+    works:
+      'backups and a vault; the loss of a majority or of all monitors; new addresses for all at once; a trash for pools',
+    shownBy: [
+      'test/interop/daemons/backup-page.test.ts',
+      'test/interop/daemons/recover.test.ts',
+      'test/interop/daemons/move.test.ts',
+      'test/interop/daemons/trim-and-trash.test.ts',
+    ],
+  },
+  {
+    part: 'upgrades',
+    works: 'a running cluster of real 16.2.15 monitors becomes one of 20.2.4',
+    shownBy: ['test/interop/daemons/upgrade.test.ts'],
+  },
+]
+
+/** Without a link: the package, which has this page too, has no tests. */
+const nameOf = (path: string): string => `\`${basename(path, '.test.ts')}\``
+
+export const worksTable = (): string =>
+  table(
+    ['', 'what works', 'shown by the tests'],
+    works().map(({ part, works: what, shownBy }) => [part, what, shownBy.map(nameOf).join(', ')]),
+  )

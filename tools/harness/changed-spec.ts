@@ -1,0 +1,34 @@
+/** The specification with a change that the code does not have. */
+import { ok } from 'node:assert/strict'
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import type { TextGraph } from '../../conformance/graph/graph.ts'
+
+const SPEC = join(import.meta.dirname, '..', '..', 'spec')
+const MODULE = /\.(tla|cfg)$/
+
+/** The graph of the specification whose `module` says `to` where it said `from`, which must be there once. */
+export const changedSpec = async (
+  module: string,
+  from: string,
+  to: string,
+  graphOf: (folder: string) => Promise<E.Either<string, TextGraph>>,
+): Promise<TextGraph> => {
+  const folder = await mkdtemp(join(tmpdir(), 'monclave-changed-spec-'))
+  try {
+    await cp(SPEC, folder, {
+      recursive: true,
+      filter: (source) => source === SPEC || MODULE.test(source),
+    })
+    const text = await readFile(join(folder, module), 'utf8')
+    ok(text.split(from).length === 2, `${module} has ${text.split(from).length - 1} times ${from}`)
+    await writeFile(join(folder, module), text.replace(from, to))
+    const graph = await graphOf(folder)
+    ok(E.isRight(graph), E.isLeft(graph) ? graph.left : '')
+    return graph.right
+  } finally {
+    await rm(folder, { recursive: true, force: true })
+  }
+}

@@ -1,0 +1,57 @@
+/** One monitor as an immutable value, for which no time passes. Given one command at a time, it is the oracle of a history. */
+import { known } from '../../../src/base/assert.ts'
+import { encodeMessage } from '../../../src/message/message.ts'
+import type { Stamp } from '../../../src/monitor/event.ts'
+import type { MonitorState } from '../../../src/monitor/state.ts'
+import { step } from '../../../src/monitor/step.ts'
+import type { Happening } from '../../../src/node/event-queue.ts'
+import { SimulatedQuorum } from '../simulated/simulated-quorum.ts'
+import { messageOf, outcomeIn } from './message.ts'
+import { type Fields, OPTIONS } from './workload.ts'
+
+export interface SingleMonitor {
+  readonly state: MonitorState
+  readonly stamp: Stamp
+  readonly connection: number
+}
+
+export const singleMonitor = (): SingleMonitor => {
+  const quorum = new SimulatedQuorum({ size: 1, seed: 1, options: OPTIONS })
+  const mon = quorum.mon(0)
+  quorum.startAll()
+  quorum.wait(11_000)
+  const { connection } = quorum.client(0)
+  quorum.until(() => mon.state.writes.length === 0)
+  return { state: mon.state, stamp: quorum.stampOf(mon), connection }
+}
+
+/** All `commands` arrive before the first write ends. Gives the monitor when it is idle again, and their outcomes. */
+export const execute = (
+  monitor: SingleMonitor,
+  commands: readonly Fields[],
+  onStep?: (before: MonitorState, after: MonitorState) => void,
+): readonly [SingleMonitor, readonly string[]] => {
+  const { stamp, connection } = monitor
+  let { state } = monitor
+  const outcomes: (string | undefined)[] = []
+  const events = commands.map(messageOf).map((message, i): Happening => ({
+    _tag: 'MessageReceived',
+    connection,
+    message,
+    raw: encodeMessage(message, { tid: BigInt(i + 1) }),
+  }))
+  for (const event of events) {
+    const [next, effects] = step(state, { ...event, ...stamp })
+    onStep?.(state, next)
+    state = next
+    for (const effect of effects)
+      if (effect._tag === 'Write') events.push({ _tag: 'WriteDone', write: effect.write })
+      else if (effect._tag === 'StartTimer' && effect.ms === 0)
+        events.push({ _tag: 'TimerFired', timer: effect.timer })
+      else if (effect._tag === 'Send') {
+        const i = Number(effect.tid) - 1
+        outcomes[i] = outcomeIn(known(commands[i], 'a command'), effect.message)
+      }
+  }
+  return [{ ...monitor, state }, commands.map(({ prefix }, i) => known(outcomes[i], `a reply to ${prefix}`))]
+}

@@ -1,0 +1,7 @@
+/** The item in the middle by its figure; of two in the middle, the higher one. */
+import { known } from '../../src/base/assert.ts'
+
+export const medianBy = <A>(items: readonly A[], figureOf: (item: A) => number): A =>
+  known(items.toSorted((a, b) => figureOf(a) - figureOf(b))[items.length >> 1], 'a measurement')
+
+export const median = (figures: readonly number[]): number => medianBy(figures, (figure) => figure)

@@ -1,0 +1,59 @@
+/** The releases of Ceph whose programs tests start: the system's, and newer ones in folders made by tools/ci/ceph-root. */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { resolve } from 'node:path'
+
+/** Gives the command that starts a program of one release; its process becomes that program. */
+export type CephPrograms = (
+  program: string,
+  args: readonly string[],
+) => readonly [program: string, args: readonly string[]]
+
+export interface CephRelease {
+  /** `16.2.15` */
+  readonly version: string
+  readonly programs: CephPrograms
+}
+
+export const NEWER_SUITES = ['trixie', 'forky']
+
+const TIMEOUT_MS = 60_000
+const ROOTS = resolve(import.meta.dirname, '../../../.cache/ceph-root')
+// Only the new process sees the other release's /usr; all other folders are the system's. An OSD of Debian 13 looks for
+// its classes below the working directory, which is / for services.
+const WITH_OTHER_USR = 'mount --bind "$0/usr" /usr && cd / && exec "$@"'
+
+export const systemPrograms: CephPrograms = (program, args) => [program, args]
+
+const programsIn =
+  (root: string): CephPrograms =>
+  (program, args) => ['unshare', ['--mount', 'sh', '-c', WITH_OTHER_USR, root, program, ...args]]
+
+/** Output of a program that must succeed; its stderr is shown only when it fails. */
+export const runProgram = (
+  programs: CephPrograms,
+  program: string,
+  args: readonly string[],
+  input?: string,
+): string => {
+  const done = spawnSync(...programs(program, args), {
+    encoding: 'utf8',
+    timeout: TIMEOUT_MS,
+    ...(input === undefined ? {} : { input }),
+  })
+  assert.equal(done.status, 0, `${program} ${args.join(' ')}: ${done.stderr}`)
+  return done.stdout
+}
+
+/** Undefined when the programs cannot be started. */
+const releaseOf = (programs: CephPrograms): CephRelease | undefined => {
+  const said = spawnSync(...programs('ceph-osd', ['--version']), { encoding: 'utf8' })
+  const version = /version (\S+)/.exec(said.stdout)?.[1]
+  return version === undefined ? undefined : { version, programs }
+}
+
+/** The installed ones of these releases, oldest first: the system's, Debian 13's and Debian testing's. */
+export const cephReleases = (): readonly CephRelease[] =>
+  [systemPrograms, ...NEWER_SUITES.map((suite) => programsIn(resolve(ROOTS, suite)))].flatMap(
+    (programs) => releaseOf(programs) ?? [],
+  )

@@ -1,0 +1,62 @@
+/** OSDs as a test of the osdmap service sees them: their addresses, sessions and boots. */
+import { type EntityAddr, entityAddr } from '../../../src/codec/type/entity-addr.ts'
+import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
+import type { MOSDBoot } from '../../../src/message/osd-boot.ts'
+import type { Session } from '../../../src/service/contract.ts'
+import { FSID, type Harness, testSession } from './context.ts'
+import { freshOsdmap } from './transcript.ts'
+
+const OSD_TYPE = 4
+export const UUID = '9120b76e-31a3-47a8-a66e-f6e5ebc852b5'
+
+export const addrOf = (osd: number, use: number): EntityAddr =>
+  entityAddr('msgr2', '127.0.0.1', 6800 + 8 * (osd % 7000) + use, 1)
+
+export const sessionOf = (osd: number): Session => {
+  const admin = testSession()
+  return {
+    ...admin,
+    peerType: OSD_TYPE,
+    num: BigInt(osd),
+    identity: { ...admin.identity, entityName: { type: OSD_TYPE, id: String(osd) } },
+    addrs: [addrOf(osd, 0)],
+    socketAddr: addrOf(osd, 0),
+  }
+}
+
+export const bootOf = (osd: number, changes: Partial<MOSDBoot['superblock']> = {}): MOSDBoot => ({
+  _tag: 'MOSDBoot',
+  version: 1n,
+  superblock: {
+    clusterFsid: FSID,
+    whoami: osd,
+    currentEpoch: 1,
+    oldestMap: 0,
+    newestMap: 0,
+    weight: 0,
+    compatFeatures: { compat: new Map(), roCompat: new Map(), incompat: new Map() },
+    cleanThru: 0,
+    mounted: 0,
+    osdFsid: UUID,
+    purgedSnapsLast: 0,
+    lastPurgedSnapsScrub: UTIME_ZERO,
+    mapTrimLowerBound: 0,
+    ...changes,
+  },
+  hbBackAddrs: [addrOf(osd, 1)],
+  clusterAddrs: [addrOf(osd, 2)],
+  bootEpoch: 0,
+  hbFrontAddrs: [addrOf(osd, 3)],
+  metadata: new Map([['hostname', 'h1']]),
+  osdFeatures: 0x3f01cfbdfffdffffn,
+})
+
+/** Ids start at 0, and all OSDs have the same uuid unless its boot message has another. */
+export const withOsdsUp = (count: number, fields?: Parameters<typeof freshOsdmap>[0]): Harness<'osdmap'> => {
+  const harness = freshOsdmap(fields)
+  for (let osd = 0; osd < count; osd++) {
+    harness.command({ prefix: 'osd create' })
+    harness.message(bootOf(osd), sessionOf(osd))
+  }
+  return harness
+}

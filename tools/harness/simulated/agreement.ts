@@ -1,0 +1,51 @@
+/** Invariants across all monitors, checked after every step. */
+import assert from 'node:assert/strict'
+import type { MonitorState } from '../../../src/monitor/state.ts'
+import { SERVICE_ORDER } from '../../../src/service/contract.ts'
+
+export class Agreement {
+  /** Paxos version → the value that was first seen committed. */
+  readonly chosen = new Map<bigint, Buffer>()
+  /** Election epoch → name of its leader. */
+  readonly leaders = new Map<number, string>()
+
+  /** Checks a step of the monitor `name`. */
+  check(name: string, before: MonitorState, after: MonitorState): void {
+    if (after.paxos.mode === 'leader.active' && before.paxos.mode !== 'leader.active')
+      this.checkLeader(name, after.quorum.epoch)
+    for (let v = before.paxos.stored.lastCommitted + 1n; v <= after.paxos.stored.lastCommitted; v++)
+      this.checkValue(name, v, after.store.get('paxos', v.toString()))
+    if (after.quorum.ranks.length > 0 && after.paxos.stored.lastCommitted > before.paxos.stored.lastCommitted)
+      this.checkServices(name, after)
+  }
+
+  /** No service misses a commit. */
+  private checkServices(name: string, { services, store, monmap }: MonitorState): void {
+    // A peer in an election hands over a newer monmap before Paxos does.
+    const isAhead = monmap.epoch > services.monmap.map.epoch
+    for (const service of SERVICE_ORDER.filter((one) => one !== 'monmap' || !isAhead))
+      assert.equal(
+        services[service].lastCommitted,
+        store.u64(service, 'last_committed'),
+        `${service} of mon.${name}`,
+      )
+  }
+
+  /**
+   * Two monitors can win the same epoch if a voter's first candidate does not hear of the second one. They share no peon, so
+   * only one of them becomes an active leader.
+   */
+  private checkLeader(name: string, epoch: number): void {
+    const known = this.leaders.get(epoch) ?? name
+    assert.equal(known, name, `mon.${known} and mon.${name} lead in epoch ${epoch}`)
+    this.leaders.set(epoch, known)
+  }
+
+  // A copied store may lack values that others have trimmed.
+  private checkValue(name: string, version: bigint, value: Buffer | undefined): void {
+    if (value === undefined) return
+    const chosen = this.chosen.get(version) ?? value
+    assert.ok(value.equals(chosen), `mon.${name} has another value of paxos version ${version}`)
+    this.chosen.set(version, chosen)
+  }
+}

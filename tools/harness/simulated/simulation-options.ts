@@ -1,0 +1,27 @@
+import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
+import type { StoreView } from '../../../src/store/view.ts'
+
+/** Options of a simulated quorum; its seed decides everything else. */
+export interface SimulationOptions {
+  readonly size: number
+  /** How many of them are in the first monmap; all when left out. */
+  readonly founders?: number
+  readonly seed: number
+  /** Fields of the monmap with which the cluster is created. */
+  readonly monmap?: Partial<MonMap>
+  /** What mkfs has left, in place of a store with only a monmap. */
+  readonly firstStore?: StoreView
+  readonly options?: Readonly<Record<string, string>>
+  /** The longest write of each monitor's disk; drawn from the seed when left out. */
+  readonly writeMsMax?: readonly number[]
+  /** Fraction of the store reads that have to wait for the disk. */
+  readonly missChance?: number
+  /** How fast each monitor's clocks run: 1.1 is a tenth too fast. */
+  readonly clockRates?: readonly number[]
+  /** Monitors whose addresses are in everyone's `mon_host`; none when left out. */
+  readonly hosts?: readonly number[]
+  /** Whether a monitor whose monmap has it elsewhere believes that its machine has moved. */
+  readonly haveMoved?: boolean
+  /** Whether a monitor starts at the addresses that its monmap has for it; otherwise always at its first ones. */
+  readonly followsMonmap?: boolean
+}

@@ -1,0 +1,12 @@
+import type { Message } from '../../../src/message/message.ts'
+import type { MonitorEffect } from '../../../src/monitor/effect.ts'
+import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { SimulatedMon } from './simulated-mon.ts'
+
+/** Sees what simulated monitors do, and throws when that breaks a rule. */
+export interface Watcher {
+  /** `mon.state` is the state after the step; its effects have not been run. */
+  readonly stepped?: (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]) => void
+  /** A message leaves for a peer monitor, perhaps long after the step that made it. */
+  readonly sent?: (mon: SimulatedMon, message: Message) => void
+}

@@ -1,0 +1,52 @@
+/** A store that lives as long as its process: for tests and simulations. */
+import * as E from 'fp-ts/lib/Either.js'
+import { combinedKey, splitKey } from '../../../src/store/key.ts'
+import type { Kv, StoreError } from '../../../src/store/kv.ts'
+import { StoreMeasures } from '../../../src/store/store-measures.ts'
+import { mustRead } from '../../../src/store/unread.ts'
+import { StoreView } from '../../../src/store/view.ts'
+
+/** A store with the contents of `view`, empty by default. */
+export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
+  let current = view
+  let isOpen = true
+  const readCounts = { memory: 0, disk: 0 }
+  const read = <A>(run: () => A): A => {
+    readCounts.memory += 1
+    return mustRead(whenOpen(run))
+  }
+  const whenOpen = <A>(run: () => A): E.Either<StoreError, A> =>
+    isOpen ? E.right(run()) : E.left({ _tag: 'StoreClosed', path: 'memory' })
+  const later =
+    <A>(run: () => A) =>
+    (): Promise<E.Either<StoreError, A>> =>
+      Promise.resolve(whenOpen(run))
+  return {
+    disk: {
+      get: (key) => read(() => current.get(...splitKey(key))),
+      has: (key) => read(() => current.has(...splitKey(key))),
+      *entries(from) {
+        const view = mustRead(whenOpen(() => current))
+        const position = from.includes('\0') ? splitKey(from) : ([from, ''] as const)
+        const first = view.get(...position)
+        if (first !== undefined) yield { key: combinedKey(...position), value: () => first }
+        for (const [prefix, key, value] of view.after(position))
+          yield { key: combinedKey(prefix, key), value: () => value }
+      },
+    },
+    readsWait: () => undefined,
+    readCounts,
+    measures: new StoreMeasures(),
+    load: () => later(() => undefined),
+    commit: (transaction) =>
+      later(() => {
+        current = current.apply(transaction)
+      }),
+    dropCaches: later(() => undefined),
+    compact: later(() => undefined),
+    checkpoint: () => later(() => undefined),
+    close: later(() => {
+      isOpen = false
+    }),
+  }
+}

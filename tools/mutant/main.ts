@@ -1,0 +1,144 @@
+/**
+ * `make mutants`: puts known bugs into a copy of the source, one at a time, and prints which test finds each.
+ *
+ *   npx tsx tools/mutant/main.ts [--only REGEXP] [--jobs N] [--remember]
+ *
+ * REGEXP selects by the name of a bug or of its kind. A test that finds one is run without a bug too, and must pass then.
+ * finder.json has the test, with its seed, that has found each bug before: it runs first, and the other checks of the kind only
+ * if it passes. `--remember` updates that file.
+ * The exit code is 1 when a bug of safety is not found, or fewer than 95 % of all.
+ */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { wholeNumber } from '../harness/whole-number.ts'
+import finders from './finder.json' with { type: 'json' }
+import { KINDS } from './kinds.ts'
+import type { Check, Mutant, MutantKind } from './mutant.ts'
+import { type Failure, makeCopy, runCheck, startsMonitors } from './run-check.ts'
+
+const SHARE_MIN = 0.95
+
+const { values: options } = parseArgs({
+  options: {
+    only: { type: 'string', default: '' },
+    jobs: { type: 'string', default: String(availableParallelism()) },
+    remember: { type: 'boolean', default: false },
+  },
+})
+
+interface Result {
+  readonly kind: MutantKind
+  readonly mutant: Mutant
+  readonly found: Failure | undefined
+}
+
+const finderOf = new Map<string, Check>(Object.entries(finders))
+
+let portsFree: Promise<unknown> = Promise.resolve()
+
+/** A test's monitors have fixed ports, so such tests run one at a time. */
+const outcomeOf = (folder: string, check: Check): Promise<Failure | number> => {
+  if (!startsMonitors(check)) return runCheck(folder, check)
+  const outcome = portsFree.then(() => runCheck(folder, check))
+  portsFree = Promise.allSettled([outcome])
+  return outcome
+}
+
+const failureOf = async (folder: string, check: Check): Promise<Failure | undefined> => {
+  const outcome = await outcomeOf(folder, check)
+  if (outcome === 0) throw new Error(`${check.join(' ')} was skipped: tools/ci/packages says what is missing`)
+  return typeof outcome === 'number' ? undefined : outcome
+}
+
+const firstFinding = async (
+  folder: string,
+  kind: MutantKind,
+  mutant: Mutant,
+): Promise<Failure | undefined> => {
+  const finder = finderOf.get(mutant.name)
+  // A test of that title may no longer exist.
+  const outcome = finder === undefined ? 0 : await outcomeOf(folder, finder)
+  if (typeof outcome !== 'number') return outcome
+  for (const check of kind.checks) {
+    const failure = await failureOf(folder, check)
+    if (failure !== undefined) return failure
+  }
+  return undefined
+}
+
+/** By the words of a check: how it fails without a bug. */
+const ownFailures = new Map<string, Promise<Failure | undefined>>()
+
+const tryMutant = async (folder: string, kind: MutantKind, mutant: Mutant): Promise<Result> => {
+  const file = join(folder, 'src', mutant.file)
+  const text = readFileSync(file, 'utf8')
+  writeFileSync(
+    file,
+    text.replaceAll(mutant.from, () => mutant.to),
+  )
+  const found = await firstFinding(folder, kind, mutant)
+  writeFileSync(file, text)
+  if (found === undefined) return { kind, mutant, found }
+  const words = found.by.join(' ')
+  if (!ownFailures.has(words)) ownFailures.set(words, failureOf(folder, found.by))
+  const own = await ownFailures.get(words)
+  if (own !== undefined) throw new Error(`${words} fails without a bug too: ${own.says}`)
+  return { kind, mutant, found }
+}
+
+const nameOf = ([file = '', , title = '']: Check): string => {
+  const [, world] = /the world ("\w+")/.exec(title) ?? []
+  return world === undefined ? file : `simulation ${world}`
+}
+
+const howFound = ({ by, says }: Failure): string =>
+  `${nameOf(by)}${/ with seed \d+/.exec(by.join(' '))?.[0] ?? ''}: ${says.slice(0, 100)}`
+
+const remember = (mutant: Mutant, { by }: Failure): void => {
+  finderOf.set(mutant.name, by)
+  const names = KINDS.flatMap(({ mutants }) => mutants.map(({ name }) => name))
+  const lines = names.flatMap((name) =>
+    finderOf.has(name) ? [`  "${name}": ${JSON.stringify(finderOf.get(name))}`] : [],
+  )
+  writeFileSync(join(import.meta.dirname, 'finder.json'), `{\n${lines.join(',\n')}\n}\n`)
+}
+
+const chosen = KINDS.flatMap((kind) => kind.mutants.map((mutant) => ({ kind, mutant }))).filter(
+  ({ kind, mutant }) => [kind.title, mutant.name].some((name) => new RegExp(options.only).test(name)),
+)
+if (chosen.length === 0)
+  throw new Error(
+    `--only ${options.only} matches no bug; the kinds are ${KINDS.map(({ title }) => title).join(', ')}`,
+  )
+const results: Result[] = []
+const queue = chosen.values()
+await Promise.all(
+  Array.from({ length: wholeNumber('jobs', options.jobs) }, async (_, job) => {
+    const folder = makeCopy(String(job))
+    for (const { kind, mutant } of queue) {
+      const result = await tryMutant(folder, kind, mutant)
+      const how = result.found === undefined ? 'NOT FOUND' : howFound(result.found)
+      if (options.remember && result.found !== undefined) remember(mutant, result.found)
+      console.log(`${results.push(result)}/${chosen.length} ${kind.title}, ${mutant.name}: ${how}`)
+    }
+  }),
+)
+
+const share = (of: readonly Result[]): string => `${of.filter(({ found }) => found).length} of ${of.length}`
+const ofSafety = (of: readonly Result[]): readonly Result[] =>
+  of.filter(({ mutant }) => mutant.isLiveness !== true)
+console.log(`\n${'kind'.padEnd(20)}${'found'.padEnd(12)}${'of safety'.padEnd(12)}found by`)
+for (const kind of KINDS) {
+  const own = results.filter((result) => result.kind === kind)
+  const names = own.flatMap(({ found }) => (found === undefined ? [] : [nameOf(found.by)]))
+  const by = [...new Set(names)].map((name) => `${name} ${names.filter((other) => other === name).length}`)
+  if (own.length > 0)
+    console.log(
+      `${kind.title.padEnd(20)}${share(own).padEnd(12)}${share(ofSafety(own)).padEnd(12)}${by.join(', ')}`,
+    )
+}
+console.log(`${'all'.padEnd(20)}${share(results).padEnd(12)}${share(ofSafety(results))}`)
+const missed = results.filter(({ found }) => found === undefined)
+process.exitCode = ofSafety(missed).length > 0 || missed.length > (1 - SHARE_MIN) * results.length ? 1 : 0

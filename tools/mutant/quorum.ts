@@ -1,0 +1,158 @@
+/** Bugs of elections, Paxos, what joins the two, changing monmaps and repeated requests. */
+import { inFile, type MutantKind, world } from './mutant.ts'
+
+const bootstrap = inFile('monitor/quorum/bootstrap.ts')
+const paxos = inFile('monitor/commit/paxos.ts')
+const ping = inFile('monitor/quorum/ping.ts')
+
+export const MONMAPS: MutantKind = {
+  title: 'monmaps',
+  checks: [
+    world('monmap'),
+    world('move'),
+    ['test/unit/monitor/address-change.test.ts', 'test/unit/monitor/new-monitor.test.ts'],
+  ],
+  mutants: [
+    bootstrap('RankStays', 'if (rank !== state.rank) {', 'if (state.rank < 0 && rank >= 0) {'),
+    bootstrap('RankNotAnnounced', "    turn.emit({ _tag: 'SetRank', rank })\n", '', 'liveness'),
+    bootstrap('ElectionKeepsSize', 'Math.max(map.ranks.length, 1)', 'Math.max(turn.state.election.size, 1)'),
+    bootstrap(
+      'OlderMonmapTaken',
+      'decoded.right.epoch <= monmap.epoch && (',
+      'decoded.right.epoch === monmap.epoch && (',
+    ),
+    bootstrap('NewMonitorTakesAnyMonmap', 'hasEverJoined || hasTakenMonmap', 'hasEverJoined', 'liveness'),
+    bootstrap(
+      'MonmapSortedAgain',
+      'if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks',
+      'turn.update({ monmap: { ...monmap, ranks',
+    ),
+    bootstrap(
+      'NewAddressForgotten',
+      "put('mon_sync', 'temp_newer_monmap', monMapBytes(state.monmap))",
+      '',
+      'liveness',
+    ),
+    ping('ScoresKeepRanks', '...(isFirst\n', '...(isFirst || tracker.rank === rank\n', 'liveness'),
+    ping(
+      'ScoresOnlyFollowSize',
+      'pings.ranks.join() === monmap.ranks.join()',
+      'pings.ranks.length === monmap.ranks.length',
+      'liveness',
+    ),
+    inFile('monitor/commit/refresh.ts')(
+      'QuorumOutlivesMonmap',
+      "  else turn.defer({ _tag: 'Bootstrap'",
+      "  else if (turn.state.phase === 'leader') turn.defer({ _tag: 'Bootstrap'",
+    ),
+    paxos('MajorityOfQuorum', 'monCount: monmap.ranks.length', 'monCount: quorum.length'),
+    inFile('monitor/quorum/election-message.ts')(
+      'VotesUnderOlderMonmap',
+      'peerMap.right.epoch > state.monmap.epoch',
+      'false',
+    ),
+  ],
+}
+
+const last = inFile('paxos/last.ts')
+const commit = inFile('paxos/commit.ts')
+const collect = inFile('paxos/collect.ts')
+const handler = inFile('election/handler.ts')
+
+export const CONSENSUS: MutantKind = {
+  title: 'election and Paxos',
+  checks: [
+    ['test/unit/paxos/*.test.ts', 'test/unit/election/step.test.ts'],
+    world('plain'),
+    ['test/long/paxos/projection.test.ts'],
+    ['test/long/election/projection.test.ts'],
+  ],
+  mutants: [
+    commit(
+      'CommitByMajority',
+      'sameRanks(acceptedBy, state.term.quorum)',
+      '2 * acceptedBy.length > state.term.monCount',
+    ),
+    commit('OldAcceptCounts', 'message.pn === acceptedPn && ', ''),
+    last('UncommittedByArrival', 'message.uncommittedPn >= uncommitted.pn && ', ''),
+    last(
+      'UncommittedDropped',
+      'uncommitted?.version === state.stored.lastCommitted + 1n',
+      'uncommitted !== undefined && false',
+    ),
+    last('OldPromiseCounts', 'if (message.pn < acceptedPn) return', 'if (false) return'),
+    collect('LastCarriesNewNumber', 'uncommittedPn: stored.accepted.pn', 'uncommittedPn: stored.acceptedPn'),
+    collect(
+      'UncommittedWithheld',
+      'leaderLastCommitted > stored.lastCommitted',
+      'leaderLastCommitted !== stored.lastCommitted',
+    ),
+    inFile('paxos/lease.ts')(
+      'LeaseForAnotherVersion',
+      'message.lastCommitted !== lastCommitted || isOvertaken',
+      'false',
+    ),
+    inFile('paxos/lease.ts')('RepeatedLeaseCounts', ' || isOvertaken', ''),
+    handler('RestartForgetsEpoch', 'initialEpoch(event.persistedEpoch)', 'initialEpoch(epoch(0))'),
+    handler('VotesOutliveEpoch', 'storedEpoch: to, ackedMe: OUTSIDE.ackedMe,', 'storedEpoch: to,'),
+    handler(
+      'VoterKeepsOwnVotes',
+      '  leaderScores: senderScores,\n  ackedMe: OUTSIDE.ackedMe,\n',
+      '  leaderScores: senderScores,\n',
+    ),
+  ],
+}
+
+const election = inFile('monitor/quorum/election.ts')
+
+export const PHASES: MutantKind = {
+  title: 'phases',
+  checks: [['test/long/monitor/quorum/projection.test.ts']],
+  mutants: [
+    election(
+      'TermOutlivesQuorum',
+      '  leaveQuorum(turn)\n',
+      "  if (turn.state.phase !== 'peon') leaveQuorum(turn)\n",
+    ),
+    election('ProbeTimerStays', "  turn.emit({ _tag: 'StopTimer', timer: 'probe' })\n", '', 'liveness'),
+    paxos('MissedElectionIgnored', 'if (m.epoch > state.election.epoch) {', 'if (false) {', 'liveness'),
+    paxos(
+      'OldTermEndsQuorum',
+      'if (m.epoch > state.election.epoch) {',
+      'if (m.epoch !== state.election.epoch) {',
+      'liveness',
+    ),
+    bootstrap(
+      'QuorumNotJoined',
+      'if (m.quorum.size > 0) joinQuorum(turn, m)',
+      'if (m.quorum.size > 0) return',
+      'liveness',
+    ),
+    bootstrap('ProbesWaitForAll', '>= minQuorum(monmap.ranks.length)', '>= monmap.ranks.length', 'liveness'),
+    bootstrap('BootstrapKeepsTerm', '  leaveQuorum(turn)\n', ''),
+    election(
+      'LonelyCandidateNeverProbes',
+      'ranks.length) probePeers(turn)',
+      'ranks.length) void 0',
+      'liveness',
+    ),
+    inFile('monitor/order.ts')('ProposalOutlivesQuorum', '  endProposals,\n  forgetHealth', '  forgetHealth'),
+  ],
+}
+
+const forward = inFile('monitor/request/forward.ts')
+const once = inFile('monitor/request/once.ts')
+
+export const REQUESTS: MutantKind = {
+  title: 'requests',
+  checks: [
+    ['once', 'late-request', 'forward'].map((name) => `test/unit/monitor/${name}.test.ts`),
+    world('plain'),
+  ],
+  mutants: [
+    once('PendingIgnored', "prepared.has(id) ? 'Pending' : undefined", 'undefined'),
+    once('AnswersForgotten', 'answers.byId.get(id)', 'answers.byId.get(-1n)'),
+    forward('OldForwardHandled', ' || !quorum.ranks.some((member) => member === from)', ''),
+    forward('ForwardNotRepeated', '  sendUnsent(turn, 0n)\n', '', 'liveness'),
+  ],
+}

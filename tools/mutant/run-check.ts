@@ -1,0 +1,81 @@
+/** Runs tests in a copy of the source. */
+import { execFile } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
+import { promisify } from 'node:util'
+import type { Check } from './mutant.ts'
+
+const ROOT = resolve(import.meta.dirname, '../..')
+const COPIED = ['src', 'test', 'spec', 'conformance', 'bin', 'docs', 'tools', 'package.json', 'tsconfig.json']
+const CHECK_MS_MAX = 900_000
+
+export interface Failure {
+  /** Selects only the test that has failed. */
+  readonly by: Check
+  /** The first line of its message. */
+  readonly says: string
+}
+
+/** The same folder each time, so that tsx finds what it has compiled before. */
+export const makeCopy = (job: string): string => {
+  const folder = join(ROOT, '.cache/mutant', job)
+  rmSync(folder, { recursive: true, force: true })
+  for (const name of COPIED) cpSync(join(ROOT, name), join(folder, name), { recursive: true })
+  mkdirSync(join(ROOT, '.cache/graph'), { recursive: true })
+  mkdirSync(join(folder, '.cache'))
+  for (const name of ['node_modules', '.cache/graph']) symlinkSync(join(ROOT, name), join(folder, name))
+  return folder
+}
+
+interface Report {
+  readonly stats: { readonly passes: number }
+  readonly failures: readonly {
+    readonly file?: string
+    readonly fullTitle: string
+    readonly err: { readonly message?: string }
+  }[]
+}
+
+export const startsMonitors = (check: Check): boolean =>
+  check.some((word) => word.startsWith('test/interop/'))
+
+/** The first failure, or how many tests have passed. Errors: mocha has no result, as with a mutant that does not compile. */
+export const runCheck = async (
+  folder: string,
+  check: Check,
+  timeoutMs = CHECK_MS_MAX,
+): Promise<Failure | number> => {
+  const run = (...args: readonly string[]): Promise<unknown> =>
+    promisify(execFile)(process.execPath, args, {
+      cwd: folder,
+      timeout: timeoutMs,
+      killSignal: 'SIGKILL',
+      maxBuffer: 1 << 28,
+    })
+  if (startsMonitors(check)) await run('tools/build/build.mjs')
+  const output = join(folder, 'report.json')
+  rmSync(output, { force: true })
+  const mocha = [
+    'node_modules/mocha/bin/mocha.js',
+    '--no-config',
+    '--bail',
+    '--exit',
+    '--timeout=300000',
+    '--reporter=json',
+  ]
+  const error = await run('--import=tsx', ...mocha, `--reporter-option=output=${output}`, ...check).then(
+    () => undefined,
+    (cause: unknown) => cause,
+  )
+  if (!existsSync(output)) throw new Error(`${check.join(' ')} has not come to its end`, { cause: error })
+  // Mocha has written it.
+  const { stats, failures } = JSON.parse(readFileSync(output, 'utf8')) as Report
+  const [first] = failures
+  if (first === undefined) return stats.passes
+  const { file, fullTitle, err } = first
+  const isTest = file !== undefined && !/"(?:before|after) (?:all|each)" hook/.test(fullTitle)
+  return {
+    by: isTest ? [relative(folder, file), '--fgrep', fullTitle] : check,
+    says: err.message?.split('\n')[0] ?? '',
+  }
+}

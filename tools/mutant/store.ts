@@ -1,0 +1,169 @@
+/** Bugs on the way to the disk: lost syncs, store copies, and caches. */
+import { inFile, type MutantKind, world } from './mutant.ts'
+
+const drop = inFile('monitor/sync/drop.ts')
+const requester = inFile('monitor/sync/requester.ts')
+const provider = inFile('monitor/sync/provider.ts')
+const runtime = inFile('node/runtime.ts')
+const rocksKv = inFile('store/rocks-kv.ts')
+
+export const SYNCS: MutantKind = {
+  title: 'syncs',
+  checks: [
+    world('plain'),
+    ['test/long/store/power-failure.test.ts'],
+    ['test/long/sim/long-copy.test.ts'],
+    world('monmap'),
+    ['test/interop/synced.test.ts'],
+  ],
+  mutants: [
+    inFile('monitor/quorum/election.ts')(
+      'EpochNotSynced',
+      '        ],\n        true,',
+      '        ],\n        false,',
+    ),
+    inFile('monitor/lease/lease.ts')('RuleNotSynced', 'quorum.epoch))], true)', 'quorum.epoch))], false)'),
+    inFile('monitor/lease/lease.ts')(
+      'LeaseOvertakesRule',
+      '!writes.some(({ write }) => write === lease.noteWrite)',
+      'true',
+    ),
+    inFile('paxos/begin.ts')(
+      'AcceptNotSynced',
+      'accepted), durable: true, then: undefined',
+      'accepted), durable: false, then: undefined',
+    ),
+    inFile('paxos/begin.ts')('BeginNotSynced', '        durable: true,\n', '        durable: false,\n'),
+    inFile('paxos/collect.ts')(
+      'PromiseNotSynced',
+      '          durable: true,\n',
+      '          durable: false,\n',
+    ),
+    inFile('monitor/commit/paxos.ts')('CommitAloneNotSynced', 'quorum.length === 1)', 'quorum.length === 0)'),
+    inFile('monitor/quorum/joined.ts')('JoinedNotSynced', '1n)], true)', '1n)], false)'),
+    inFile('monitor/quorum/bootstrap.ts')(
+      'NewAddressNotSynced',
+      'state.monmap))], true)',
+      'state.monmap))], false)',
+    ),
+    drop('MarkNotSynced', 'paxos.stored)], true)', 'paxos.stored)], false)'),
+    drop('EndOfCopyNotSynced', "erase('mon_sync', key)),\n    true,", "erase('mon_sync', key)),\n    false,"),
+    inFile('node/mon-sender.ts')('SentBeforeSync', 'holds: durable ||', 'holds:'),
+    inFile('node/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
+    rocksKv('GroupSyncsIfAllAsk', 'group.some((one) => one.sync)', 'group.every((one) => one.sync)'),
+    rocksKv('GroupSyncsIfLastAsks', 'group.some((one) => one.sync)', 'group.at(-1)?.sync === true'),
+    inFile('store/rocks-db.ts')(
+      'NeverSynced',
+      'sync ? library.syncedWrite : library.plainWrite',
+      'library.plainWrite',
+    ),
+    runtime('ShellIgnoresDurable', '{ sync: durable }', '{ sync: false }'),
+    runtime('ShellSendsAtOnce', '    else this.sender.post(depart)\n', '    else depart()\n'),
+  ],
+}
+
+export const COPIES: MutantKind = {
+  title: 'store copies',
+  checks: [['test/long/sim/long-copy.test.ts'], world('copy'), ['test/unit/monitor/store-sync.test.ts']],
+  mutants: [
+    requester('NotMarked', "    putU64('mon_sync', 'in_sync', 1n),\n", ''),
+    drop(
+      'NotDropped',
+      '  ...ERASE_SYNCED,\n',
+      "  ...ERASE_SYNCED.filter(({ prefix }) => prefix === 'paxos'),\n",
+    ),
+    requester('ValuesNotApplied', 'isFull ? requester.startVersion', 'isFull ? m.lastCommitted'),
+    provider('TrimIgnored', "|| phase === 'synchronizing' || trimmed", "|| phase === 'synchronizing'"),
+    requester('KeepsAccepted', 'isFull ? [notAccepted(m.lastCommitted)] : []', '[]'),
+    requester('TakesPromise', "'last_pn', 'accepted_pn', ", "'last_pn', "),
+    drop('DropForgetsPromise', "  putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),\n", ''),
+    inFile('monitor/start.ts')('HalfCopyKept', '  dropHalfCopied(turn)\n', ''),
+    requester('AbortedCopyKept', '  if (requester.full) dropStore(turn)\n', ''),
+    inFile('monitor/sync/state.ts')('PrefixLeftOut', "  'health',\n", ''),
+    // The requester would apply one value more, to the same result. It is found because MonSync begins at the store's version.
+    provider(
+      'CookieOfPaxosVersion',
+      'lastCommitted: last } = versionsIn(store)',
+      'lastCommitted: last } = turn.state.paxos.stored',
+    ),
+    provider(
+      'ChunkOfPaxosVersion',
+      'lastCommitted } = versionsIn(store)',
+      'lastCommitted } = turn.state.paxos.stored',
+    ),
+    provider('EndsBeforeLastValue', '!more && lastCommitted >= paxosLast', '!more'),
+    requester('ChunkDoesNotExtendTimeout', '  else restartTimeout(turn)\n', '', 'liveness'),
+    provider(
+      'ProviderForgetsSlowPeer',
+      '{ ...chunk.provider, deadlineMs: deadlineMs(turn) }',
+      'chunk.provider',
+      'liveness',
+    ),
+    inFile('monitor/quorum/bootstrap.ts')(
+      'ProbeTimerEndsCopy',
+      "  turn.emit({ _tag: 'StopTimer', timer: 'probe' })\n",
+      '',
+      'liveness',
+    ),
+  ],
+}
+
+const small = inFile('store/small-values.ts')
+const names = inFile('store/key-names.ts')
+const view = inFile('store/view.ts')
+
+export const CACHES: MutantKind = {
+  title: 'caches',
+  checks: [
+    ['test/unit/store/caches.test.ts'],
+    ['test/unit/store/memory-kv.test.ts'],
+    ['test/unit/monitor/busy-tick.test.ts'],
+  ],
+  mutants: [
+    small(
+      'RangeStaysCached',
+      "op.type === 'eraseRange') this.found.clear()",
+      "op.type === 'eraseRange') continue",
+    ),
+    small('ErasedStaysCached', 'else this.found.delete', "else if (op.type === 'put') this.found.delete"),
+    small(
+      'LargeValueLeavesSmallOne',
+      'else this.found.delete',
+      "else if (op.type !== 'put' || op.value.length <= VALUE_BYTES_MAX) this.found.delete",
+    ),
+    names('WritesDuringListingLost', '    for (const op of written) change(names, op)\n', ''),
+    names(
+      'FirstListingIgnoresWrites',
+      'this.listed.size + this.listings.size === 0',
+      'this.listed.size === 0',
+    ),
+    names(
+      'RangeStaysListed',
+      "else if (op.type === 'eraseRange') names.deleteRange",
+      'else if (false) names.deleteRange',
+    ),
+    inFile('store/rocks-disk.ts')(
+      'MissIsAbsence',
+      'if (disk.wait) return found',
+      'if (disk.wait) return found\n      if (E.isLeft(found)) return E.right(undefined as A)',
+    ),
+    view('FlushDropsLaterWrite', 'if (tree.get(key) === written) tree.delete(key)', 'tree.delete(key)'),
+    view(
+      'ErasedRangeShowsDisk',
+      'return this.isErased(combined) ? undefined : this.disk',
+      'return this.disk',
+    ),
+    inFile('monitor/leader/tick-services.ts')(
+      'EveryEventWaitsForTick',
+      "    turn.update({ lateTick: 'next' })\n",
+      '    tickServices(turn)\n',
+      'liveness',
+    ),
+    inFile('monitor/request/waiter.ts')(
+      'PaxosWaitsForReaders',
+      'turn.serve(work)',
+      'turn.spend(work)',
+      'liveness',
+    ),
+  ],
+}

@@ -1,0 +1,75 @@
+#!/usr/bin/env bash
+# tools/package/build.sh DIRECTORY: makes the executable and the .deb for this machine's architecture, from a built checkout.
+set -euo pipefail
+NODE_VERSION=24.21.0
+
+if ! getconf GNU_LIBC_VERSION >/dev/null 2>&1; then
+  echo 'No executable and no .deb: they are built on Linux with glibc'
+  exit
+fi
+out=$(realpath -m "${1:?usage: tools/package/build.sh DIRECTORY}")
+cd "$(dirname "$0")/../.."
+version=$(node -p 'require("./package.json").version')
+arch=$(node -p process.arch)
+node=$(tools/ci/fetch-node $NODE_VERSION)
+bin/monclave fetch
+rocksdb=$(node --import=tsx --input-type=module -e "
+  import { cached, cacheFolders } from './src/node/cache-folder.ts'
+  import { FILES, keptNameOf, platformName } from './src/node/rocksdb-file.ts'
+  console.log(cached(cacheFolders('rocksdb'), keptNameOf(FILES[platformName()])))")
+
+umask 022
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+root=$work/root
+tree=$root/usr/lib/monclave
+mkdir -p "$out" "$tree"/{bin,.cache/rocksdb} "$root"/{DEBIAN,usr/bin}
+tar -c --exclude='*.cjs.[0-9]*' --exclude='musl_*' package.json LICENSE NOTICE dist/{cli,report,watch,licenses.txt} \
+  docs/*.md docs/deploy/*.{service,target} node_modules/{koffi/LICENSE.txt,@node-rs/crc32/LICENSE} \
+  "node_modules/@koromix/koffi-linux-$arch" "node_modules/@node-rs/crc32-linux-$arch-gnu" | tar -x -C "$tree"
+cp "$node" "$tree"
+cp "${node%/bin/node}/LICENSE" "$tree/LICENSE.node"
+cp "$rocksdb" "$tree/.cache/rocksdb"
+# shellcheck disable=SC2016
+sed 's|${MONCLAVE_NODE:-node}|${MONCLAVE_NODE:-${program%/dist/*}/node}|' bin/ceph-mon >"$tree/bin/ceph-mon"
+# Both a shell script and a module: `run --detach` gives this file to Node.js.
+cat - <(tail -n +2 bin/monclave) >"$tree/bin/monclave" <<'END'
+#!/bin/sh
+':' //; self=$(readlink -f "$0"); exec "${self%/bin/*}/node" "$0" "$@"
+END
+chmod +x "$tree"/bin/*
+chmod -R a+rX,go-w "$tree"
+
+tar -cz --owner=0 --group=0 -f "$work/archive" -C "$tree" .
+executable=$out/monclave-$version-linux-$arch
+sed -e "s/@ID@/$version-$(sha256sum <"$work/archive" | cut -c-12)/; s/@LINE@/$(($(wc -l <tools/package/header.sh) + 1))/" \
+  -e "s/@SYSTEM@/$(uname -sm)/g; s/@MEGABYTES@/$(du -sm "$tree" | cut -f1)/" tools/package/header.sh | cat - "$work/archive" >"$executable"
+chmod +x "$executable"
+echo "For a machine without Node.js: $executable"
+
+if ! command -v dpkg-deb >/dev/null; then
+  echo 'No .deb: dpkg-deb is not installed'
+  exit
+fi
+# Unpacked, so that services need no writable cache. /usr/bin/ceph-mon and the units belong to Ceph's packages.
+ln -s ../lib/monclave/bin/monclave "$root/usr/bin/monclave"
+cat >"$root/DEBIAN/control" <<END
+Package: monclave
+Version: $version
+Architecture: $(dpkg --print-architecture)
+Maintainer: The Monclave authors
+Installed-Size: $(du -sk "$tree" | cut -f1)
+Depends: libc6 (>= 2.28), libstdc++6
+Suggests: ceph-osd, ceph-mgr, ceph-mds, radosgw
+Section: admin
+Priority: optional
+Description: Ceph monitor, and Ceph clusters for tests
+END
+install /dev/stdin "$root/DEBIAN/prerm" <<'END'
+#!/bin/sh
+# The code cache of monitors that root has run.
+rm -f "${DPKG_ROOT-}"/usr/lib/monclave/dist/cli/*.cjs.[0-9]*
+END
+deb=$out/monclave_${version}_$(dpkg --print-architecture).deb
+dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$deb" >/dev/null
+echo "For Debian and Ubuntu: $deb"

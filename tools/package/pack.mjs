@@ -1,0 +1,100 @@
+/**
+ * Creates the npm package in .cache/. Its package.json says where the project is, if the address of this checkout's remote
+ * `origin` is one that others can use.
+ */
+import { execFileSync } from 'node:child_process'
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { isIP } from 'node:net'
+import { tmpdir } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
+import { URL } from 'node:url'
+
+const CACHE = resolve('.cache')
+/** Top-level names that mean another machine in each network, and names without a dot. */
+const PRIVATE_HOST = /(^|\.)(localhost|localdomain|local|internal|intranet|lan|home|corp|home\.arpa)$|^[^.]+$/
+
+/**
+ * The fields of package.json for the project at a git address; undefined when others cannot use the address. Names and
+ * passwords in it are left out.
+ */
+export const addressFields = (address) => {
+  const short = /^[\w.-]+@([\w.-]+):(?!\/)(.+)$/.exec(address)
+  const text = short === null ? address : `ssh://${short[1]}/${short[2]}`
+  if (!URL.canParse(text)) return undefined
+  const { protocol, hostname, host, pathname } = new URL(text)
+  const isPublic = !PRIVATE_HOST.test(hostname) && isIP(hostname.replace(/^\[|\]$/g, '')) === 0
+  if (!/^(https|ssh):$/.test(protocol) || !isPublic || pathname.length < 2) return undefined
+  // The port of ssh is not that of the web pages.
+  const page = `https://${protocol === 'ssh:' ? hostname : host}${pathname.replace(/\/$/, '').replace(/\.git$/, '')}`
+  return {
+    repository: { type: 'git', url: `git+${page}.git` },
+    homepage: `${page}#readme`,
+    bugs: { url: `${page}/issues` },
+  }
+}
+
+const git = (...args) => {
+  try {
+    return execFileSync('git', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim()
+  } catch {
+    return ''
+  }
+}
+
+/** Empty when there is none; a folder inside another project's checkout has not the address of that project. */
+const origin = () => {
+  const top = git('rev-parse', '--show-toplevel')
+  return top !== '' && realpathSync(top) === realpathSync('.') ? git('remote', 'get-url', 'origin') : ''
+}
+
+const npmPack = (folder, ...args) => {
+  const all = ['pack', '--json', '--ignore-scripts', ...args]
+  const [packed] = JSON.parse(
+    execFileSync('npm', all, { cwd: folder, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }),
+  )
+  return packed
+}
+
+const pack = () => {
+  execFileSync(process.execPath, ['tools/build/prepare.mjs'], { stdio: 'inherit' })
+  const fields = addressFields(origin())
+  // A copy, so that this checkout's package.json stays as it is.
+  const copy = mkdtempSync(join(tmpdir(), 'monclave-package-'))
+  try {
+    for (const { path } of npmPack('.', '--dry-run').files) {
+      mkdirSync(join(copy, dirname(path)), { recursive: true })
+      copyFileSync(path, join(copy, path))
+    }
+    const source = JSON.parse(readFileSync('package.json', 'utf8'))
+    // What serves to build the package has no use in it, and npm warns of scripts.
+    const {
+      name,
+      version,
+      description,
+      scripts: _scripts,
+      devDependencies: _compilers,
+      prettier: _style,
+      ...rest
+    } = source
+    const text = JSON.stringify({ name, version, description, ...fields, ...rest }, undefined, 2)
+    writeFileSync(join(copy, 'package.json'), `${text}\n`)
+    mkdirSync(CACHE, { recursive: true })
+    const { filename } = npmPack(copy, '--pack-destination', CACHE)
+    const unknown = 'without repository, homepage and bugs: the git remote `origin` has no public address\n'
+    process.stdout.write(
+      `${fields === undefined ? unknown : ''}To use it in another project: npm install ${join(CACHE, filename)}\n`,
+    )
+  } finally {
+    rmSync(copy, { recursive: true, force: true })
+  }
+}
+
+if (process.argv[1] === import.meta.filename) pack()

@@ -1,0 +1,216 @@
+/**
+ * The invariants of spec/MCMonLease.tla, in the simulation's true time and after every step. They fail as soon as a lease is
+ * longer than what backs it, long before a client could see a stale read.
+ */
+import assert from 'node:assert/strict'
+import { isReadable } from '../../../src/monitor/request/may-read.ts'
+import { isHasty } from '../../../src/monitor/lease/presence.ts'
+import type { MonitorState } from '../../../src/monitor/state.ts'
+import { Turn } from '../../../src/monitor/turn.ts'
+import type { Message } from '../../../src/message/message.ts'
+import { ELECTION_OP } from '../../../src/message/mon-election.ts'
+import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
+import type { MonitorEffect } from '../../../src/monitor/effect.ts'
+import type { SimulatedMon } from '../../harness/simulated/simulated-mon.ts'
+import type { SimulatedQuorum } from '../../harness/simulated/simulated-quorum.ts'
+import type { Watcher } from '../../harness/simulated/watcher.ts'
+
+/** Sums of times are not exact. */
+const ROUNDING_MS = 0.01
+/** docs/leases.md: how long Ceph's timers stay in force after a quorum with Ceph's rule. */
+const CAUTION_MS = 15_000
+const CEPHS_ELECTION_MS = 5000
+
+const isAccept = (effect: MonitorEffect): boolean =>
+  effect._tag === 'SendToMon' && effect.message._tag === 'MMonPaxos' && effect.message.op === PAXOS_OP.ACCEPT
+
+const isHastyElection = (effect: MonitorEffect): boolean =>
+  effect._tag === 'StartTimer' && effect.timer === 'election' && effect.ms < CEPHS_ELECTION_MS
+
+const namesIn = ({ quorum, monmap }: MonitorState): readonly (string | undefined)[] =>
+  quorum.ranks.map((rank) => monmap.ranks[rank])
+
+export class LeaseRules implements Watcher {
+  private readonly quorum: SimulatedQuorum
+  private newest = 0n
+  /** The epoch of the quorum that has committed `newest`. */
+  private newestEpoch = 0
+  /** Index → the last time at which that monitor could read by Ceph's rule although a later quorum had committed. */
+  private readonly outlastingMs = new Map<number, number>()
+  /** Name → the last time at which that monitor followed Ceph's rule. */
+  private readonly cephsMs = new Map<string, number>()
+  /** Name and epoch of a vote → from when that voter allows an election with short timers. */
+  private readonly hastyFromMs = new Map<string, number>()
+  /** Name → for whom that monitor has promised to wait, and until when by its own clock. */
+  private readonly promises = new Map<string, MonitorState['lease']['readers']>()
+
+  /** Name and number of a confirmation → `newest` when it began. */
+  private readonly knownAtConfirmation = new Map<string, bigint>()
+
+  constructor(quorum: SimulatedQuorum) {
+    this.quorum = quorum
+  }
+
+  readonly stepped = (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]): void => {
+    const { paxos, lease } = mon.state
+    const running = this.quorum.mons.filter(({ up }) => up)
+    const isNews = paxos.stored.lastCommitted > this.newest
+    if (isNews)
+      [this.newest, this.newestEpoch] = [
+        paxos.stored.lastCommitted,
+        Math.max(paxos.term.epoch, before.paxos.term.epoch),
+      ]
+    const { started } = lease.confirmations
+    if (started !== before.lease.confirmations.started)
+      this.knownAtConfirmation.set(`${mon.name} ${started}`, this.newest)
+    for (const reader of isNews ? running : [mon]) this.noStaleRead(reader)
+    if (lease !== before.lease) for (const reader of running) this.leaseIsBacked(reader)
+    if (lease !== before.lease) this.promisesStay(mon)
+    if (lease.sent !== before.lease.sent) this.answersOnce(mon, before)
+    if (effects.some(isAccept) || this.countsOwnAccept(mon, before)) this.mayAccept(mon)
+    if (lease.rule !== before.lease.rule) this.ruleFitsMembers(mon)
+    this.isCautious(mon, before)
+    if (effects.some(isHastyElection)) this.votersAllowHaste(mon)
+  }
+
+  readonly sent = ({ name, state, machine }: SimulatedMon, message: Message): void => {
+    if (message._tag !== 'MMonElection' || message.op !== ELECTION_OP.ACK) return
+    const cautiousMs = (this.cephsMs.get(name) ?? -Infinity) + CAUTION_MS / machine.rate
+    this.hastyFromMs.set(
+      `${name} ${message.epoch}`,
+      state.config.options.bool('monclave_strict_lease') ? cautiousMs : Infinity,
+    )
+  }
+
+  /** For how long the strict rule lets a monitor read. */
+  private readsForMs({ state, machine }: SimulatedMon): number {
+    if (state.lease.rule !== 'strict') return 0
+    return (state.lease.readUntilMs - machine.bootMs(this.quorum.now)) / machine.rate
+  }
+
+  /** For how long `mon` accepts nothing without `reader`, at least. */
+  private holdsForMs({ state: { lease }, machine }: SimulatedMon, reader: string): number {
+    const untilMs = Math.max(lease.readers.get(reader) ?? 0, lease.unknownReadersUntilMs)
+    return (untilMs - machine.awakeMs(this.quorum.now)) / machine.rate
+  }
+
+  /**
+   * Whether a lease of Ceph's rule has outlasted an election at this monitor since `fromMs`. MonLease assumes that none does, but
+   * that rule cannot exclude it. `votersAllowHaste` shows that the election has taken Ceph's time.
+   */
+  hasOutlasted(index: number, fromMs: number): boolean {
+    return (this.outlastingMs.get(index) ?? -Infinity) >= fromMs
+  }
+
+  private noStaleRead(mon: SimulatedMon): void {
+    const { state, name, index } = mon
+    const { lastCommitted } = state.paxos.stored
+    const { done } = state.lease.confirmations
+    // Under a lease every read may be answered, otherwise those that arrived before the last confirmation began.
+    const confirmation =
+      lastCommitted < (this.knownAtConfirmation.get(`${name} ${done}`) ?? 0n) ? done : Infinity
+    const read = { _tag: 'Readable', service: 'monmap', version: 0n, confirmation } as const
+    if (lastCommitted === this.newest || !isReadable(new Turn(state, this.quorum.stampOf(mon)), read)) return
+    assert.ok(
+      state.lease.rule === 'ceph' && state.quorum.epoch < this.newestEpoch,
+      `NoStaleRead: mon.${name} may read version ${lastCommitted}, and ${this.newest} is committed`,
+    )
+    this.outlastingMs.set(index, this.quorum.now)
+  }
+
+  /** How many monitors `hasOutlasted` is true for, at any time. */
+  get outlastedCount(): number {
+    return this.outlastingMs.size
+  }
+
+  /** A monitor that is down backs everything; it is checked when it starts. */
+  private leaseIsBacked(reader: SimulatedMon): void {
+    const ms = this.readsForMs(reader)
+    if (ms <= 0) return
+    const { ranks } = reader.state.monmap
+    const backers = this.quorum.mons.filter(
+      (mon) =>
+        ranks.includes(mon.name) &&
+        (mon === reader || !mon.up || this.holdsForMs(mon, reader.name) >= ms - ROUNDING_MS),
+    )
+    assert.ok(
+      2 * backers.length > ranks.length,
+      `LeaseIsBacked: mon.${reader.name} may read for ${ms} ms, and only ${backers.map(({ name }) => name).join()} would wait`,
+    )
+  }
+
+  /** Only time ends a promise: a restart does not, once the disk says that there may be any. Source: spec RestartWaitsEnough. */
+  private promisesStay(mon: SimulatedMon): void {
+    const { name, state, machine } = mon
+    const given = state.store.u64('monitor', 'strict_lease_epoch') > 0n ? this.promises.get(name) : undefined
+    const open = [...(given ?? [])].filter(([, untilMs]) => untilMs > machine.awakeMs(this.quorum.now))
+    for (const [reader, untilMs] of open) {
+      const earlyMs =
+        untilMs - Math.max(state.lease.readers.get(reader) ?? 0, state.lease.unknownReadersUntilMs)
+      assert.ok(earlyMs <= 0, `PromisesStay: mon.${name} ends its wait for mon.${reader} ${earlyMs} ms early`)
+    }
+    const later = [...state.lease.readers].filter(([reader, untilMs]) => untilMs > (given?.get(reader) ?? 0))
+    this.promises.set(name, new Map([...open, ...later]))
+  }
+
+  /** A grant names an answer by its number, so a number must stand for one moment. Source: spec TakeLeaseAgain. */
+  private answersOnce({ name, state }: SimulatedMon, before: MonitorState): void {
+    const [last, next] = [before.lease.sent.at(-1), state.lease.sent.at(-1)]
+    if (last === undefined || next === undefined || state.quorum.epoch !== before.quorum.epoch) return
+    assert.ok(
+      next.number > last.number,
+      `AnswersOnce: mon.${name} counts from LEASE ${next.number} after LEASE ${last.number}`,
+    )
+  }
+
+  private countsOwnAccept({ state: { paxos, rank } }: SimulatedMon, before: MonitorState): boolean {
+    const hasOwn = ({ proposing }: typeof paxos): boolean =>
+      proposing?.acceptedBy.some((by) => by === rank) === true
+    const hasCommitted =
+      before.paxos.proposing !== undefined && paxos.stored.lastCommitted > before.paxos.stored.lastCommitted
+    return (
+      !hasOwn(before.paxos) && (hasOwn(paxos) || hasCommitted) && paxos.term.epoch === before.paxos.term.epoch
+    )
+  }
+
+  private mayAccept(mon: SimulatedMon): void {
+    const inside = namesIn(mon.state)
+    // The step has ended the quorum too. A monitor that was removed keeps its ranks, which are not those of its new monmap.
+    if (inside.length === 0 || mon.state.phase === 'shutdown') return
+    for (const name of mon.state.monmap.ranks)
+      assert.ok(
+        inside.includes(name) || this.holdsForMs(mon, name) <= 0,
+        `MayAccept: mon.${mon.name} accepts a value while mon.${name} may read`,
+      )
+  }
+
+  /** Source: spec Mixed. */
+  private ruleFitsMembers({ state, name }: SimulatedMon): void {
+    if (state.lease.rule !== 'strict') return
+    assert.ok(
+      state.config.options.bool('monclave_strict_lease'),
+      `Mixed: mon.${name} follows the strict rule against its options`,
+    )
+  }
+
+  private votersAllowHaste({ name, state: { election, monmap } }: SimulatedMon): void {
+    for (const voter of [...election.ackedMe.keys()].map((rank) => monmap.ranks[rank]))
+      assert.ok(
+        this.quorum.now >= (this.hastyFromMs.get(`${String(voter)} ${election.epoch}`) ?? 0) - ROUNDING_MS,
+        `CephLease: mon.${name} shortens an election in which mon.${String(voter)} needs Ceph's timers`,
+      )
+  }
+
+  private isCautious(mon: SimulatedMon, before: MonitorState): void {
+    const { now } = this.quorum
+    if (before.lease.rule === 'ceph' || mon.state.lease.rule === 'ceph') this.cephsMs.set(mon.name, now)
+    // The election of that quorum has taken Ceph's time.
+    if (mon.state.lease.rule === 'strict') this.cephsMs.delete(mon.name)
+    const sinceMs = (now - (this.cephsMs.get(mon.name) ?? -Infinity)) * mon.machine.rate
+    if (mon.state.lease.rule === 'ceph' || sinceMs >= CAUTION_MS - ROUNDING_MS) return
+    assert.ok(
+      !isHasty(new Turn(mon.state, this.quorum.stampOf(mon))),
+      `CephLease: mon.${mon.name} shortens its timers ${sinceMs} ms after a quorum with Ceph's rule`,
+    )
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * A store that is not marked as half copied is exactly the result of the committed values up to its version. This is checked when
+ * a monitor starts, when a copy changes its version, and at the end of a run. What a provider sends is checked too, because the
+ * requester may be a ceph-mon, which applies it as it is.
+ *
+ * Source: spec/MCMonSync.tla WholeOrMarked, NothingAccepted, PromiseStays.
+ */
+import assert from 'node:assert/strict'
+import { known } from '../../../src/base/assert.ts'
+import { type MMonSync, SYNC_OP } from '../../../src/message/mon-sync.ts'
+import type { MonitorEffect } from '../../../src/monitor/effect.ts'
+import type { MonitorState } from '../../../src/monitor/state.ts'
+import { isHalfCopied } from '../../../src/monitor/sync/drop.ts'
+import { decodeTransaction } from '../../../src/store/transaction.ts'
+import { StoreView } from '../../../src/store/view.ts'
+import { decoded } from '../../harness/decoded.ts'
+import type { SimulatedMon } from '../../harness/simulated/simulated-mon.ts'
+import type { SimulatedQuorum } from '../../harness/simulated/simulated-quorum.ts'
+import type { Watcher } from '../../harness/simulated/watcher.ts'
+
+/** Prefixes that each monitor has for itself, or that a copy leaves out. All others are compared, also future ones. */
+const OWN: ReadonlySet<string> = new Set([
+  'mkfs',
+  'monitor',
+  'mon_sync',
+  'monitor_store',
+  'monclave_request',
+  'paxos',
+])
+
+const contentsOf = (store: StoreView): ReadonlyMap<string, Buffer> => {
+  const contents = new Map<string, Buffer>()
+  for (const [prefix, key, value] of store.after(undefined))
+    if (!OWN.has(prefix)) contents.set(`${prefix} ${key}`, value)
+  // Each monitor writes this one for itself, after the commit.
+  contents.delete('osdmap full_latest')
+  return contents
+}
+
+export class StoreRules implements Watcher {
+  private readonly quorum: SimulatedQuorum
+  /** The store at each version. */
+  private readonly stores = [StoreView.empty]
+
+  constructor(quorum: SimulatedQuorum) {
+    this.quorum = quorum
+  }
+
+  readonly stepped = (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]): void => {
+    const { paxos, sync } = mon.state
+    for (const effect of effects)
+      if (effect._tag === 'Send' && effect.message._tag === 'MMonSync') this.checkAnswer(mon, effect.message)
+    const wasCopying = before.sync.requester !== undefined
+    const isNewer = paxos.stored.lastCommitted !== before.paxos.stored.lastCommitted
+    if (before.election.mode === 'down' || (wasCopying && (isNewer || sync.requester === undefined)))
+      this.check(mon)
+    if (wasCopying)
+      assert.equal(
+        paxos.stored.acceptedPn,
+        before.paxos.stored.acceptedPn,
+        `PromiseStays: a copy changes the promise of mon.${mon.name}`,
+      )
+    if (wasCopying && isNewer)
+      assert.equal(
+        paxos.stored.accepted,
+        undefined,
+        `NothingAccepted: mon.${mon.name} has copied a value that is not committed`,
+      )
+  }
+
+  /** Source: spec/MonSync.tla SyncStart, TakeValue, SyncFinish. */
+  private checkAnswer({ name, state: { store, sync } }: SimulatedMon, m: MMonSync): void {
+    const last = store.u64('paxos', 'last_committed')
+    const beginsFull = m.op === SYNC_OP.COOKIE && sync.providers.get(m.cookie)?.full === true
+    if (beginsFull || m.op === SYNC_OP.LAST_CHUNK)
+      assert.ok(
+        m.lastCommitted >= last,
+        `CopyIsOfStore: mon.${name} names version ${m.lastCommitted}, and its store is at ${last}`,
+      )
+    if (m.op !== SYNC_OP.CHUNK && m.op !== SYNC_OP.LAST_CHUNK) return
+    for (const op of decoded(decodeTransaction, m.chunk).ops)
+      if (op.type === 'put' && op.prefix === 'paxos' && /^\d+$/.test(op.key) && BigInt(op.key) <= last)
+        assert.ok(
+          op.value.equals(this.quorum.agreement.chosen.get(BigInt(op.key)) ?? op.value),
+          `CopyIsOfStore: mon.${name} sends ${op.value.length} bytes that are not the value of version ${op.key}`,
+        )
+  }
+
+  check({ name, state: { store } }: SimulatedMon): void {
+    if (isHalfCopied(store)) return
+    const [first, last] = [store.u64('paxos', 'first_committed'), store.u64('paxos', 'last_committed')]
+    const wrong = (what: string): string => `WholeOrMarked: mon.${name} at version ${last} ${what}`
+    const [own, due] = [contentsOf(store), contentsOf(this.storeAt(last))]
+    // A peer in an election hands over a newer monmap before Paxos does.
+    const isAhead = store.u64('monmap', 'last_committed') > this.storeAt(last).u64('monmap', 'last_committed')
+    for (const key of new Set([...own.keys(), ...due.keys()])) {
+      if (key.startsWith('monmap ') && (isAhead || !due.has(key))) continue
+      assert.ok(due.has(key), wrong(`has ${key}`))
+      assert.ok(own.get(key)?.equals(known(due.get(key), key)), wrong(`has not the right ${key}`))
+    }
+    if (store.has('paxos', `${last + 1n}`))
+      assert.equal(
+        store.u64('paxos', 'pending_v'),
+        last + 1n,
+        `NothingAccepted: mon.${name} has a value that it has not accepted`,
+      )
+    for (let version = first > 0n ? first : 1n; version <= last; version++)
+      assert.ok(
+        store.get('paxos', `${version}`)?.equals(this.valueOf(version)),
+        wrong(`lacks the value of ${version}`),
+      )
+  }
+
+  private valueOf(version: bigint): Buffer {
+    return known(this.quorum.agreement.chosen.get(version), `the committed value of version ${version}`)
+  }
+
+  private storeAt(version: bigint): StoreView {
+    const { stores } = this
+    while (stores.length <= version) {
+      const transaction = decoded(decodeTransaction, this.valueOf(BigInt(stores.length)))
+      stores.push(known(stores.at(-1), 'a store').apply(transaction))
+    }
+    return known(stores[Number(version)], `the store at version ${version}`)
+  }
+}

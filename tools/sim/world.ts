@@ -1,0 +1,250 @@
+/**
+ * The worlds of random runs. A kind of world leans on one subject, and its seed draws the rest: a run with a few kinds of faults
+ * goes deeper than one with all of them. In `all` and `live` the seed draws from everything.
+ */
+import { ELECTION_STRATEGY } from '../../src/map/mon-map/mon-map.ts'
+import type { SimulationOptions } from '../harness/simulated/simulation-options.ts'
+import { Random } from '../harness/random.ts'
+import { ALL_TOPICS, type Fields, OPTIONS, usesOsdmap } from '../harness/contract/workload.ts'
+import type { Workload } from './contract-clients.ts'
+import type { FaultName } from './fault.ts'
+
+export interface World {
+  readonly simulation: SimulationOptions
+  /** Each round has one of them; one that is listed twice is twice as likely. */
+  readonly faults: readonly FaultName[]
+  /** Writes, and reads, in a round. */
+  readonly requests: number
+  readonly workload?: Workload
+  /** Commands for the whole quorum, before the first fault. */
+  readonly setup?: readonly Fields[]
+  /** After the last round only a majority is healed, and it must serve. */
+  readonly checksLiveness?: boolean
+  readonly lateness?: { readonly chance: number; readonly msMax: number }
+}
+
+export const WORLD_KINDS = [
+  'plain',
+  'lease',
+  'mixed',
+  'copy',
+  'monmap',
+  'cold',
+  'overlap',
+  'move',
+  'slow',
+  'all',
+  'live',
+] as const
+export type WorldKind = (typeof WORLD_KINDS)[number]
+
+/** The machines of a world whose monmap changes. Each has a second place, where `mon set-addrs` can move it. */
+export const MACHINES = 7
+export const secondPlace = (index: number): number => MACHINES + index
+
+const OUTAGES: readonly FaultName[] = ['crash', 'startAll', 'startAll', 'powerFailure', 'stop', 'none']
+const CUTS: readonly FaultName[] = ['partition', 'heal', 'heal', 'cutPair', 'cutWire', 'shutOut', 'shutOut']
+const OF_LEASES: readonly FaultName[] = [
+  'suspend',
+  'setClock',
+  'restartOthers',
+  'leaseLength',
+  'leaseLength',
+  'repeat',
+  'startAll',
+  'heal',
+]
+const OF_MONMAPS: readonly FaultName[] = [
+  'add',
+  'add',
+  'add',
+  'join',
+  'remove',
+  'remove',
+  'move',
+  'rank',
+  'startAll',
+  'startAll',
+  'heal',
+]
+
+/** Keeps few versions, and copies stores in small chunks. */
+const small = (keys: number): Readonly<Record<string, string>> => ({
+  paxos_min: '5',
+  paxos_trim_min: '3',
+  paxos_max_join_drift: '4',
+  mon_sync_max_payload_keys: String(keys),
+})
+
+/** Each clock is as fast or as slow as the option allows. */
+const drifting = (random: Random, size: number): Pick<SimulationOptions, 'options' | 'clockRates'> => {
+  const drift = random.pick([0.01, 0.1, 0.2])
+  return {
+    options: { monclave_clock_drift: String(drift) },
+    clockRates: Array.from({ length: size }, () => 1 + random.pick([-drift, drift])),
+  }
+}
+
+/** More machines than monitors, and two places for each. */
+const movable = (random: Random, seed: number, founders: number): SimulationOptions => ({
+  size: MACHINES,
+  founders,
+  seed,
+  options: random.chance(0.5) ? small(7) : {},
+  monmap: { strategy: random.pick([ELECTION_STRATEGY.classic, ELECTION_STRATEGY.connectivity]) },
+  hosts: Array.from({ length: 2 * MACHINES }, (_, place) => place),
+  followsMonmap: true,
+})
+
+/** Two sites, and the last monitor as their tiebreaker. */
+const stretchSetup = (size: number): readonly Fields[] => {
+  const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
+  return [
+    ...[0, 1].flatMap((id) => [
+      { prefix: 'osd create' },
+      { prefix: 'osd crush add', id, weight: 1, args: ['root=default', `datacenter=s${id}`, `host=h${id}`] },
+    ]),
+    { prefix: 'mon set election_strategy', strategy: 'connectivity' },
+    ...names.map((name, i) => ({
+      prefix: 'mon set_location',
+      name,
+      args: [`datacenter=s${i === size - 1 ? 2 : i % 2}`],
+    })),
+    {
+      prefix: 'mon enable_stretch_mode',
+      tiebreaker_mon: names.at(-1),
+      new_crush_rule: 'replicated_rule',
+      dividing_bucket: 'datacenter',
+    },
+  ]
+}
+
+const OF_ANY: readonly FaultName[] = [
+  ...OUTAGES,
+  ...CUTS,
+  ...OF_LEASES,
+  'oneAfterAnother',
+  'fallBehind',
+  'isolate',
+  'isolate',
+  'slowDisk',
+  'slowSyncs',
+  'far',
+  'overload',
+]
+
+/** Options are the defaults, except that half of the seeds keep few versions, so that full copies occur. */
+const everything = (random: Random, seed: number, size: number): World => {
+  const shape = random.pick(['fixed', 'fixed', 'changing', 'relocating', 'stretched', 'mixed'] as const)
+  const own: Partial<Record<typeof shape, readonly FaultName[]>> = {
+    changing: OF_MONMAPS,
+    relocating: ['relocate', 'relocate', 'rank'],
+    stretched: ['rank'],
+    mixed: ['otherRule', 'otherRule'],
+  }
+  // Ceph's rule needs clocks that agree. The oracle is mon.a alone, and cannot be stretched.
+  const faults = OF_ANY.filter((name) => random.chance(0.5) && !(shape === 'mixed' && name === 'setClock'))
+  const topics = ALL_TOPICS.filter(
+    (topic) => !(shape === 'changing' && topic === 'monmap') && !(shape === 'stretched' && usesOsdmap(topic)),
+  )
+  const simulation = movable(random, seed, size)
+  return {
+    simulation: {
+      ...simulation,
+      options: { ...OPTIONS, ...(random.chance(0.5) && small(random.pick([50, 2000]))) },
+      haveMoved: true,
+      missChance: random.pick([0, 0, 0, 0.02]),
+      clockRates: Array.from({ length: MACHINES }, () => random.pick([0.99, 1.01])),
+    },
+    faults: [...faults, ...(own[shape] ?? []), 'startAll', 'heal'],
+    requests: 1,
+    lateness: { chance: random.pick([0, 0.005]), msMax: random.pick([300, 2000]) },
+    workload: { topics: [1, 2, 3].map(() => random.pick(topics)), pauseMs: random.pick([50, 300, 1000]) },
+    setup: shape === 'stretched' ? stretchSetup(size) : [],
+  }
+}
+
+export const worldOf = (kind: WorldKind, seed: number): World => {
+  const random = new Random(seed * 31 + WORLD_KINDS.indexOf(kind))
+  const size = random.pick([3, 3, 5])
+  if (kind === 'all' || kind === 'live')
+    return { ...everything(random, seed, size), checksLiveness: kind === 'live' }
+  return focused(kind, random, seed, size)
+}
+
+const focused = (
+  kind: Exclude<WorldKind, 'all' | 'live'>,
+  random: Random,
+  seed: number,
+  size: number,
+): World => {
+  const faults = [...OUTAGES, ...CUTS]
+  switch (kind) {
+    case 'plain':
+      return { simulation: { size, seed }, faults, requests: 3 }
+    case 'lease':
+      return {
+        simulation: { size, seed, ...drifting(random, size) },
+        faults: [...faults, ...OF_LEASES],
+        requests: 3,
+        lateness: { chance: random.pick([0.005, 0.02]), msMax: random.pick([300, 800, 2000]) },
+      }
+    case 'mixed':
+      return {
+        simulation: { size, seed },
+        faults: [...faults, 'otherRule', 'otherRule', 'restartOthers'],
+        requests: 2,
+      }
+    case 'copy':
+      return {
+        simulation: {
+          size,
+          seed,
+          options: { ...small(random.pick([1, 2, 7])), mon_sync_timeout: random.pick(['2', '60']) },
+        },
+        faults: [...faults, 'fallBehind', 'fallBehind', 'fallBehind', 'slowDisk', 'startAll'],
+        requests: 4,
+        lateness: { chance: random.pick([0, 0.01]), msMax: 3000 },
+      }
+    case 'monmap':
+      return {
+        simulation: movable(random, seed, random.pick([1, 3])),
+        faults: [...faults, ...OF_MONMAPS],
+        requests: 2,
+      }
+    case 'cold':
+      return {
+        simulation: { size: 3, seed, options: small(7), missChance: 0.1 },
+        faults: [...faults, 'fallBehind'],
+        requests: 3,
+      }
+    case 'overlap':
+      return {
+        simulation: { size: 5, seed, ...drifting(random, 5), writeMsMax: [4, 4, 4, 4, 4] },
+        faults: ['oneAfterAnother', 'restartUnderLongLease', 'leaseLength', 'repeat'],
+        requests: 2,
+      }
+    case 'slow':
+      return {
+        simulation: { size, seed },
+        faults: [
+          ...faults,
+          'far',
+          'far',
+          'slowSyncs',
+          'slowSyncs',
+          'slowSyncs',
+          'repeat',
+          'startAll',
+          'heal',
+        ],
+        requests: 3,
+      }
+    case 'move':
+      return {
+        simulation: movable(random, seed, 3),
+        faults: [...OUTAGES, 'moveWhileDown', 'move'],
+        requests: 2,
+      }
+  }
+}

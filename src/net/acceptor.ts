@@ -74,18 +74,19 @@ export class Acceptor {
     askAuth: (attempt, { peerType, request }) => {
       const { id, link } = attempt
       const { method, modes, payload } = request
-      attempt.isUrgent = this.host.isLossless(peerType)
       const socketAddr = link.peerAddr
-      this.net.emit(
-        { _tag: 'AuthRequestReceived', attempt: id, peerType, socketAddr, method, modes, payload },
-        attempt.isUrgent,
-      )
+      this.net.emit({
+        _tag: 'AuthRequestReceived',
+        attempt: id,
+        peerType,
+        socketAddr,
+        method,
+        modes,
+        payload,
+      })
     },
-    askAuthMore: ({ id, link, isUrgent }, payload) =>
-      this.net.emit(
-        { _tag: 'AuthRequestMoreReceived', attempt: id, socketAddr: link.peerAddr, payload },
-        isUrgent,
-      ),
+    askAuthMore: ({ id, link }, payload) =>
+      this.net.emit({ _tag: 'AuthRequestMoreReceived', attempt: id, socketAddr: link.peerAddr, payload }),
     learnAddr: () => undefined,
     openSession: () => ({ type: 'SessionRefused', reason: 'only the connecting side opens a session' }),
     judgeSession: (attempt, frame, peerType) => this.judge(attempt, frame, peerType),

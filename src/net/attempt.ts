@@ -49,8 +49,6 @@ export class Attempt implements LinkHandler {
   identity: AuthIdentity | undefined
   /** Accepting: the node was asked to authenticate the peer, and must be told when the attempt ends. */
   asked = false
-  /** Accepting: the peer says that it is a monitor, which goes before clients. */
-  isUrgent = false
   /** Accepting: hands the socket to its connection, once the session is accepted. */
   adoption: (() => void) | undefined
   private readonly host: AttemptHost
@@ -106,10 +104,6 @@ export class Attempt implements LinkHandler {
   frameReceived(frame: Frame): void {
     this.host.progressed(this)
     this.feed(handshakeEventOf(frame))
-  }
-
-  chunkDone(): void {
-    // Only an established connection acts after a chunk.
   }
 
   linkLost(reason: string): void {

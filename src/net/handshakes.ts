@@ -4,10 +4,26 @@
  * At the limit, one must end before another begins: one whose peer has been silent for too long. That is soon for peers that have
  * sent nothing useful, so that an attacker who only opens sockets does not keep others out. Clients that are only slow must
  * not push each other out, because all would begin again, and none would log in.
+ *
+ * New sockets wait in an accept queue. The newest is next, because a client gives up after three seconds.
+ *
+ * Limits: ARRIVALS_MAX sockets wait. At the limit, the oldest one is closed.
+ * Source: ceph src/mon/MonClient.cc MonClient::tick, schedule_tick; option mon_client_hunt_interval.
  */
+import type { Duplex } from 'node:stream'
 import { printAddr, type EntityAddr } from '../codec/type/entity-addr.ts'
 import type { ConnectionId } from './contract.ts'
+import { ARRIVALS_MAX } from './limit.ts'
 import type { NetContext } from './net-context.ts'
+import { park } from './parked-socket.ts'
+import type { Pump } from './pump.ts'
+
+interface Arrival {
+  readonly socket: Duplex
+  readonly begin: () => void
+  readonly unpark: () => void
+  readonly sinceMs: number
+}
 
 interface Handshake {
   readonly id: ConnectionId
@@ -22,14 +38,20 @@ const SILENT_MS = 1000
 const UNHEARD_MS = 100
 
 export class Handshakes {
-  private readonly net: NetContext
+  private readonly net: Pick<NetContext, 'limits' | 'log' | 'emit'>
+  private readonly pump: Pump
+  /** The accept queue, oldest first. */
+  private readonly arrivals: Arrival[] = []
+  /** Silence is measured up to this time: what has arrived since may not have been read. */
+  private polledMs = -Infinity
   private readonly open = new Map<ConnectionId, Handshake>()
   /** Those whose peer has not sent a valid banner, with the time of their beginning; oldest first. */
   private readonly unheard = new Map<Handshake, number>()
   /** The others, with the time of their last frame; the one that has been silent for the longest time first. */
   private readonly heard = new Map<Handshake, number>()
 
-  constructor(net: NetContext) {
+  constructor(net: Handshakes['net'], pump: Pump) {
+    this.pump = pump
     this.net = net
   }
 
@@ -37,13 +59,33 @@ export class Handshakes {
     return this.open.get(id)
   }
 
-  get hasRoom(): boolean {
-    return this.open.size < this.net.limits.handshakesMax
+  /** Calls `begin` when the handshake may begin, unless the socket is closed before. */
+  accept(socket: Duplex, begin: () => void): void {
+    this.arrivals.push({ socket, begin, unpark: park(socket), sinceMs: this.pump.awakeMs() })
+    if (this.arrivals.length > ARRIVALS_MAX) this.arrivals.shift()?.socket.destroy()
+    this.pump.add('handshake', this.beginNewest)
   }
 
-  /** Whether one more may begin; to make room, another one may end. To be called when the sockets have been read. */
-  makeRoom(): boolean {
-    if (this.hasRoom) return true
+  private readonly beginNewest = (): void => {
+    const newest = this.arrivals.at(-1)
+    if (newest === undefined) return
+    const awakeMs = this.pump.awakeMs()
+    if (newest.socket.destroyed || awakeMs - newest.sinceMs > this.net.limits.readyTimeoutMs)
+      newest.socket.destroy()
+    else if (this.open.size < this.net.limits.handshakesMax || this.dropSilent()) {
+      newest.unpark()
+      newest.begin()
+      newest.socket.resume()
+    } else {
+      setImmediate(() => (this.polledMs = awakeMs))
+      this.pump.retry('handshake', this.beginNewest)
+      return
+    }
+    this.arrivals.pop()
+    this.pump.add('handshake', this.beginNewest)
+  }
+
+  private dropSilent(): boolean {
     const dropped = this.silentFor(UNHEARD_MS, this.unheard) ?? this.silentFor(SILENT_MS, this.heard)
     if (dropped === undefined) return false
     dropped.abandon()
@@ -53,12 +95,12 @@ export class Handshakes {
 
   private silentFor(ms: number, handshakes: ReadonlyMap<Handshake, number>): Handshake | undefined {
     const [first] = handshakes
-    return first !== undefined && this.net.clock.awakeMs() - first[1] >= ms ? first[0] : undefined
+    return first !== undefined && this.polledMs - first[1] >= ms ? first[0] : undefined
   }
 
   add(handshake: Handshake): void {
     this.open.set(handshake.id, handshake)
-    this.unheard.set(handshake, this.net.clock.awakeMs())
+    this.unheard.set(handshake, this.pump.awakeMs())
   }
 
   /** The peer has sent a valid banner or frame. */
@@ -66,7 +108,7 @@ export class Handshakes {
     if (!this.open.has(handshake.id)) return
     this.unheard.delete(handshake)
     this.heard.delete(handshake)
-    this.heard.set(handshake, this.net.clock.awakeMs())
+    this.heard.set(handshake, this.pump.awakeMs())
   }
 
   /** The handshake has become a connection. */
@@ -83,6 +125,7 @@ export class Handshakes {
   }
 
   dropAll(): void {
+    for (const { socket } of this.arrivals.splice(0)) socket.destroy()
     for (const handshake of [...this.open.values()]) {
       handshake.abandon()
       this.ended(handshake)

@@ -1,55 +1,66 @@
 /**
- * Limits the bytes that all sockets hold together: incomplete frames and unsent data. Each peer has its own limit too, but
- * thousands of peers below it could still take all memory. Above the common limit, those that hold the most are closed.
+ * Limits the bytes that all sockets buffer in one direction. While it `isFull`, clients are paused (socket-link.ts).
+ *
+ * That does not help against peers that never read, or never finish a frame. So the sockets that hold the most are closed when
+ * it stays full for the stall timeout, or reaches twice its limit.
  */
+import type { Pump } from './pump.ts'
 
-/** The sockets are checked whenever this many bytes have moved, so the limit may be exceeded by as much. */
-const STEP_BYTES = 8 * 1024 * 1024
+/** The sum is computed whenever this fraction of the limit has been added. */
+const STEP = 1 / 32
 
-/** A socket whose bytes are counted. */
 export interface Holder {
-  readonly heldBytes: number
-  readonly giveWay: (reason: string) => void
+  readonly bytes: () => number
+  /** It waits for this monitor, not for its peer, so the stall timeout does not run. */
+  readonly isBlocked?: () => boolean
+  readonly close: (reason: string) => void
 }
 
 export class HeldBytes {
-  /** Those whose bytes have moved since they last held none: most sockets are idle. */
+  /** While it is full: the socket that holds the most. */
+  largest: Holder | undefined
+  /** Without idle sockets, which are the most. */
   private readonly holders = new Set<Holder>()
-  private readonly bytesMax: number
-  private movedBytes = 0
+  private readonly pump: Pump
+  private readonly limits: { readonly heldBytesMax: number; readonly stallTimeoutMs: number }
+  private addedBytes = 0
+  private fullSinceMs: number | undefined
 
-  constructor(bytesMax: number) {
-    this.bytesMax = bytesMax
+  constructor(pump: Pump, limits: HeldBytes['limits']) {
+    this.pump = pump
+    this.limits = limits
   }
 
-  /** The socket is closed, or its peer is a monitor, which has its own limits. */
-  remove(holder: Holder): void {
-    this.holders.delete(holder)
+  get isFull(): boolean {
+    return this.largest !== undefined
   }
 
-  /** Counts bytes that were received or are to be sent. */
-  moved(holder: Holder, bytes: number): void {
+  add(holder: Holder, bytes: number): void {
     this.holders.add(holder)
-    this.movedBytes += bytes
-    if (this.movedBytes < Math.min(STEP_BYTES, this.bytesMax)) return
-    this.movedBytes = 0
-    this.enforce()
+    this.addedBytes += bytes
+    if (this.addedBytes >= STEP * this.limits.heldBytesMax) this.check()
   }
 
-  private enforce(): void {
-    let total = 0
-    for (const holder of this.holders) {
-      const { heldBytes } = holder
-      if (heldBytes === 0) this.holders.delete(holder)
-      total += heldBytes
-    }
-    if (total <= this.bytesMax) return
-    const held = [...this.holders].map((holder) => ({ holder, bytes: holder.heldBytes }))
-    held.sort((a, b) => b.bytes - a.bytes)
+  remove(holder: Holder): void {
+    if (this.holders.delete(holder) && holder === this.largest) this.fullSinceMs = undefined
+  }
+
+  private readonly check = (): void => {
+    const { heldBytesMax, stallTimeoutMs } = this.limits
+    const held = [...this.holders].map((holder) => ({ holder, bytes: holder.bytes() }))
+    for (const { holder, bytes } of held) if (bytes === 0) this.holders.delete(holder)
+    let total = held.reduce((sum, { bytes }) => sum + bytes, 0)
+    this.addedBytes = 0
+    this.largest = total > heldBytesMax ? held.sort((a, b) => b.bytes - a.bytes)[0]?.holder : undefined
+    if (!this.isFull || this.largest?.isBlocked?.() === true) this.fullSinceMs = undefined
+    if (!this.isFull) return
+    this.pump.retry('bulk', this.check)
+    this.fullSinceMs ??= this.pump.awakeMs()
+    if (this.pump.awakeMs() - this.fullSinceMs < stallTimeoutMs && total <= 2 * heldBytesMax) return
     for (const { holder, bytes } of held) {
-      if (total <= this.bytesMax) return
+      if (total <= heldBytesMax) return
       total -= bytes
-      holder.giveWay(`all sockets together buffer more than ${this.bytesMax} bytes, this one ${bytes} bytes`)
+      holder.close(`all sockets together buffer more than ${heldBytesMax} bytes, this one ${bytes} bytes`)
     }
   }
 }

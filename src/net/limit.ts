@@ -62,15 +62,12 @@ export const ACK_DELAY_MS = 4000
 export const ACK_MESSAGES_MAX = 32
 /** How long a message that can wait is held back, to be sent in one write with the next message to the same peer. */
 export const LATE_MS = 5
-/** Unsent bytes for a lossy peer, including those that wait for the connection to be established. `report` of 10,000 OSDs has 60 MB. */
+/** Unsent bytes for a client or daemon. At an eighth it is paused, at the limit closed. `report` of 10,000 OSDs has 60 MB. */
 export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
-/**
- * Bytes held by all sockets together, except those to monitors: incomplete frames and unsent data. The socket that holds the
- * most is closed. Source of the purpose: ceph mon_client_bytes, ms_dispatch_throttle_bytes.
- */
-export const HELD_BYTES_MAX = 256 * 1024 * 1024
-/** Bytes of large frames that are sent to clients in one turn of the event loop: about 5 ms of work. */
-export const BULK_BYTES_PER_TURN = 8 * 1024 * 1024
+/** Unsent bytes of all clients and daemons together, and likewise their large incomplete frames. Beyond it, clients are paused. */
+export const HELD_BYTES_MAX = 160 * 1024 * 1024
+/** After this time above HELD_BYTES_MAX, or at twice as many bytes, the sockets that hold the most are closed. */
+export const STALL_TIMEOUT_MS = 5000
 /** Full sockets, beyond which large frames for further clients wait, and for how long a full socket counts. */
 export const BLOCKED_MAX = 128
 export const BLOCKED_MS = 1000
@@ -78,17 +75,12 @@ export const BLOCKED_MS = 1000
 export const CONNECTIONS_MAX = 16_384
 /** Sockets during their handshake. At the limit, a new one replaces the one whose peer has been silent for the longest time. */
 export const HANDSHAKES_MAX = 1024
-/** Handshakes that begin in one turn of the event loop. About five times as many are under way when thousands wait. */
-export const BEGUN_PER_TURN = 8
 /** Sockets whose handshake has not begun. At the limit, the oldest one is closed. */
 export const ARRIVALS_MAX = 4096
 
-/** How long the events of clients are handled before peer monitors are read again. */
-export const CLIENTS_MS = 20
-/** Events of clients that wait meanwhile, and the bytes of their messages. From half as many on, further frames stay unread. */
-export const WAITING_EVENTS_MAX = 1024
-export const WAITING_BYTES_MAX = 32 * 1024 * 1024
-/** Bytes of one client that wait unread then. Beyond that, its socket is paused. */
+/** How long clients, large frames and handshakes are served before the sockets of peer monitors are polled again. */
+export const SLICE_MS = 20
+/** Bytes of one client or daemon that wait to be parsed. Beyond that, its socket is paused. */
 export const UNREAD_BYTES_MAX = 64 * 1024
 
 /**

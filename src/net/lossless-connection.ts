@@ -38,7 +38,6 @@ interface Identified {
 const DEAF: LinkHandler = {
   bannerReceived: () => undefined,
   frameReceived: () => undefined,
-  chunkDone: () => undefined,
   linkLost: () => undefined,
 }
 

@@ -97,7 +97,13 @@ export class LossyConnection implements Connection, LinkHandler {
     this.outSeq = numbering?.outSeq ?? 0n
     this.incoming = peer.incoming
     link.handOver(this)
-    link.readInTurn(this.net.postpones, this.peerType === ENTITY_TYPE.client ? this.net.throttle : undefined)
+    // Only the accepting side pauses: if both did, each could wait for the other.
+    if (peer.incoming)
+      link.serve({
+        isClient: this.peerType === ENTITY_TYPE.client,
+        mustWait: () => this.net.mustWait?.(this.id) === true,
+        throttle: this.net.throttle,
+      })
     this.net.log.debug('connection established', {
       connection: this.id,
       peer: printAddrvec(peer.addrs),
@@ -134,10 +140,6 @@ export class LossyConnection implements Connection, LinkHandler {
       case 'ACK':
         return undefined
     }
-  }
-
-  chunkDone(): void {
-    // A lossy peer is not sent acknowledgements.
   }
 
   linkLost(reason: string): void {

@@ -3,7 +3,7 @@
  * lossless session (monitors) or a lossy connection (all other peers). A peer whose data is malformed or too large, or that
  * is too slow or half open, loses its socket, with a reason in the log. Other peers are not affected.
  *
- * `onEvent` is called from a microtask or a turn of its own, never from inside a method of this class. Every connection that was
+ * `onEvent` is called by the pump, never from inside a method of this class. Every connection that was
  * announced, by ConnectionReady or as the result of `connectTo`, ends with exactly one ConnectionClosed.
  *
  * Source: ceph src/msg/async/AsyncMessenger.cc, AsyncConnection.cc.
@@ -28,14 +28,10 @@ import {
 import { ENTITY_TYPE, entityTypeName } from '../codec/type/entity-name.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { Acceptor, type AcceptorHost } from './acceptor.ts'
-import { BulkTurns } from './bulk-turns.ts'
 import type { ConnectionId, NetError, NetEvent } from './contract.ts'
-import { Delivery } from './delivery.ts'
 import { dialler } from './dial.ts'
-import { Entrance } from './entrance.ts'
 import type { EarlyPort } from './early-port.ts'
 import { Handshakes } from './handshakes.ts'
-import { HeldBytes } from './held-bytes.ts'
 import { LegacyAcceptor } from './msgr1/legacy-acceptor.ts'
 import { LosslessConnection } from './lossless-connection.ts'
 import { LossyConnection } from './lossy-connection.ts'
@@ -44,7 +40,8 @@ import { peerKey } from './msgr2/session-table.ts'
 import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } from './net-context.ts'
 import { NetCounts } from './net-counts.ts'
 import { legacyAddrFor, Ports } from './ports.ts'
-import { NO_POST, Shifts } from './shifts.ts'
+import { Pump } from './pump.ts'
+import { socketPool } from './socket-link.ts'
 
 /** How many times per idle timeout the messenger looks for idle connections. */
 const IDLE_SWEEPS = 8
@@ -58,8 +55,6 @@ export class Messenger {
   private readonly options: MessengerOptions
   private readonly net: NetContext
   private readonly handshakes: Handshakes
-  private readonly shifts: Shifts
-  private readonly entrance: Entrance
   private readonly acceptor: Acceptor
   private readonly legacyAcceptor: LegacyAcceptor
   private readonly connections = new Map<ConnectionId, Connection>()
@@ -78,7 +73,7 @@ export class Messenger {
    */
   private globalSeq: bigint
   private nextId: ConnectionId = 1
-  private readonly delivery: Delivery
+  private readonly pump: Pump
   /** Connections that the node has closed, until it receives their ConnectionClosed. */
   private readonly muted = new Set<ConnectionId>()
   private stopped = false
@@ -87,21 +82,14 @@ export class Messenger {
 
   constructor(options: MessengerOptions) {
     this.options = options
-    this.delivery = new Delivery(options.clock.awakeMs, (event) => this.deliver(event))
+    this.pump = new Pump(options.clock.awakeMs)
     this.ownNum = options.num
     this.ownAddrs = options.addrs
     this.ownFeatures = options.featuresSupported
     this.globalSeq = BigInt(Math.floor(options.clock.now()))
     const limits = { ...NET_LIMITS, ...options.limits }
     this.net = this.context(limits)
-    this.handshakes = new Handshakes(this.net)
-    this.shifts = new Shifts(options.clock, options.post ?? (() => NO_POST))
-    this.entrance = new Entrance({
-      awakeMs: options.clock.awakeMs,
-      patienceMs: limits.readyTimeoutMs,
-      hasRoom: () => this.handshakes.hasRoom,
-      makeRoom: () => this.handshakes.makeRoom(),
-    })
+    this.handshakes = new Handshakes(this.net, this.pump)
     const host: AcceptorHost = {
       ownType: options.entityType,
       isLossless: (peerType) => this.isLossless(peerType),
@@ -173,7 +161,7 @@ export class Messenger {
     this.connections.get(connection)?.sendKeepalive()
   }
 
-  /** When the last bytes arrived from the peer, milliseconds since 1970; undefined without an established socket. */
+  /** When the last bytes arrived from the peer, by the monotonic clock; undefined without an established socket. */
   heardMs(connection: ConnectionId): number | undefined {
     return this.connections.get(connection)?.heardMs
   }
@@ -246,12 +234,10 @@ export class Messenger {
     return async () => {
       this.stopped = true
       for (const sweep of this.sweeps) clearInterval(sweep)
-      this.shifts.close()
-      this.entrance.close()
       this.handshakes.dropAll()
       this.drop([...this.connections.values()], 'shutdown')
       await this.ports.close()
-      this.delivery.clear()
+      this.pump.clear()
     }
   }
 
@@ -266,14 +252,12 @@ export class Messenger {
       addr.type === ADDR_TYPE.legacy
         ? this.legacyAcceptor.accept(socket, known)
         : this.acceptor.accept(socket)
-    this.shifts.arrive(socket, () => this.entrance.arrive(socket, begin))
+    this.handshakes.accept(socket, begin)
   }
 
   private context(limits: NetContext['limits']): NetContext {
     const { clock, log, random, authClientFor, entityType, gcm = NODE_GCM } = this.options
-    const { unsentBytesMax, heldBytesMax, optionalCrcs } = limits
-    const [held, turns] = [new HeldBytes(heldBytesMax), new BulkTurns(clock.awakeMs)]
-    const socketOptions = { awakeMs: clock.awakeMs, unsentBytesMax, held, turns, gcm, optionalCrcs }
+    const socketOptions = { pool: socketPool(this.pump, limits), gcm, optionalCrcs: limits.optionalCrcs }
     return {
       clock,
       log,
@@ -286,9 +270,10 @@ export class Messenger {
         featuresSupported: this.ownFeatures,
         featuresRequired: this.options.featuresRequired(peerType),
       }),
-      emit: (event, isUrgent = false) => this.delivery.add(event, isUrgent),
+      emit: (event, isUrgent = false) =>
+        this.pump.add(isUrgent ? 'peerEvent' : 'event', () => this.deliver(event)),
       throttle: this.options.throttle,
-      postpones: this.delivery.postpones,
+      mustWait: this.options.mustWait,
       nextGlobalSeq: (above = 0n) => {
         this.globalSeq = (above > this.globalSeq ? above : this.globalSeq) + 1n
         return this.globalSeq
@@ -349,7 +334,7 @@ export class Messenger {
       reason,
     })
     const isUrgent = connection instanceof LosslessConnection
-    this.delivery.add({ _tag: 'ConnectionClosed', connection: connection.id, reason }, isUrgent)
+    this.net.emit({ _tag: 'ConnectionClosed', connection: connection.id, reason }, isUrgent)
   }
 
   private drop(connections: readonly Connection[], reason: string): void {

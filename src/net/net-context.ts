@@ -4,7 +4,6 @@ import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { Attempt, AttemptHost } from './attempt.ts'
 import type { AuthClientFor, ConnectionId, NetEvent } from './contract.ts'
-import type { HeldBytes } from './held-bytes.ts'
 import {
   CONNECT_TIMEOUT_MS,
   CONNECTIONS_MAX,
@@ -14,14 +13,14 @@ import {
   KEEPALIVE_MS,
   type OptionalCrcs,
   READY_TIMEOUT_MS,
+  STALL_TIMEOUT_MS,
   UNSENT_BYTES_MAX,
 } from './limit.ts'
 import type { Own } from './msgr2/session.ts'
 import type { Opening } from './msgr2/session-opening.ts'
-import type { BulkTurns } from './bulk-turns.ts'
 import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
-import type { Post } from './shifts.ts'
+import type { SocketPool } from './socket-link.ts'
 import type { Throttle } from './throttle.ts'
 
 export interface NetLimits {
@@ -31,6 +30,7 @@ export interface NetLimits {
   readonly idleTimeoutMs: number
   readonly unsentBytesMax: number
   readonly heldBytesMax: number
+  readonly stallTimeoutMs: number
   readonly connectionsMax: number
   readonly handshakesMax: number
   readonly optionalCrcs: OptionalCrcs
@@ -43,6 +43,7 @@ export const NET_LIMITS: NetLimits = {
   idleTimeoutMs: IDLE_TIMEOUT_MS,
   unsentBytesMax: UNSENT_BYTES_MAX,
   heldBytesMax: HELD_BYTES_MAX,
+  stallTimeoutMs: STALL_TIMEOUT_MS,
   connectionsMax: CONNECTIONS_MAX,
   handshakesMax: HANDSHAKES_MAX,
   optionalCrcs: {},
@@ -63,8 +64,8 @@ export interface MessengerOptions {
   readonly authClientFor: AuthClientFor
   readonly onEvent: (event: NetEvent) => void
   readonly limits?: Partial<NetLimits>
-  /** Of a monitor; see shifts.ts. */
-  readonly post?: () => Post
+  /** Back pressure: whether the node takes no message of this client or daemon now. */
+  readonly mustWait?: (connection: ConnectionId) => boolean
   /** For clients; daemons are never throttled. */
   readonly throttle?: Throttle
   /** Seals and opens frames; NODE_GCM by default. */
@@ -78,18 +79,16 @@ export interface NetContext {
   readonly counts: NetCounts
   /** For every socket. */
   readonly socketOptions: {
-    readonly awakeMs: () => number
-    readonly unsentBytesMax: number
-    readonly held: HeldBytes
-    readonly turns: BulkTurns
+    readonly pool: SocketPool
     readonly gcm: Gcm
+    readonly optionalCrcs: OptionalCrcs
   }
   /** What we tell a peer of this type about ourselves. */
   readonly own: (peerType: number) => Own
-  /** `isUrgent`: of a peer monitor; see delivery.ts. */
+  /** `isUrgent`: of a peer monitor; see pump.ts. */
   readonly emit: (event: NetEvent, isUrgent?: boolean) => void
   readonly throttle: Throttle | undefined
-  readonly postpones: (read: () => void) => boolean
+  readonly mustWait: MessengerOptions['mustWait']
   /** Greater than every earlier one and than `above`. */
   readonly nextGlobalSeq: (above?: bigint) => bigint
   /** Random, not 0. */
@@ -115,7 +114,7 @@ export interface NetContext {
 export interface Connection {
   readonly id: ConnectionId
   readonly peerType: number
-  /** When the last bytes arrived from the peer, milliseconds since 1970; undefined without an established socket. */
+  /** When the last bytes arrived from the peer, by the monotonic clock; undefined without an established socket. */
   readonly heardMs: number | undefined
   /** Messages kept for the peer. */
   readonly queuedCount: number

@@ -1,13 +1,15 @@
 /**
  * What one socket has yet to send, in order. Small frames go to the socket at once and together. A large one, and all that
- * follows it, waits here for its turn (bulk-turns.ts) and for room in the socket.
+ * follows it, waits here for the bulk queue and for space in the socket.
  */
 import type { Socket } from 'node:net'
-import type { BulkSender, BulkTurns } from './bulk-turns.ts'
+import { type BulkQueue, CHUNK_BYTES } from './bulk-queue.ts'
 import { type Bulk, BULK_BYTES_MIN, type Outgoing, PlainBulk } from './outgoing.ts'
 
 /** Up to this many bytes, buffers are joined and written as one. */
 const COALESCE_BYTES_MAX = 16 * 1024
+/** What one task of the pump sends. */
+const TASK_BYTES = 4 * CHUNK_BYTES
 
 /** A large part, and the small ones that follow it. */
 interface Waiting {
@@ -15,20 +17,20 @@ interface Waiting {
   readonly after: Buffer[]
 }
 
-export class Outbox implements BulkSender {
-  /** Does not wait for turns: the peer is a monitor. */
+export class Outbox {
+  /** Bypasses the bulk queue: the peer is a monitor. */
   isUrgent = false
   private readonly socket: Socket
-  private readonly turns: BulkTurns
+  private readonly bulkQueue: BulkQueue
   private waiting: Waiting[] = []
   private waitingBytes = 0
   /** Of these, the bytes of small parts. */
   private smallBytes = 0
   private whenEmpty: (() => void) | undefined
 
-  constructor(socket: Socket, turns: BulkTurns) {
+  constructor(socket: Socket, bulkQueue: BulkQueue) {
     this.socket = socket
-    this.turns = turns
+    this.bulkQueue = bulkQueue
   }
 
   /** Bytes that the operating system has not accepted yet. */
@@ -39,7 +41,7 @@ export class Outbox implements BulkSender {
   /** The memory that these take. */
   get heldBytes(): number {
     const own = this.socket.writableLength + this.smallBytes
-    return this.waiting.reduce((sum, { bulk }) => sum + this.turns.shareOf(bulk.sources), own)
+    return this.waiting.reduce((sum, { bulk }) => sum + this.bulkQueue.shareOf(bulk.sources), own)
   }
 
   send(parts: readonly Outgoing[]): void {
@@ -70,66 +72,58 @@ export class Outbox implements BulkSender {
   drop(): void {
     for (const { bulk } of this.waiting) {
       bulk.drop()
-      this.turns.use(bulk.sources, -1)
+      this.bulkQueue.use(bulk.sources, -1)
     }
     this.waiting = []
     this.waitingBytes = 0
     this.smallBytes = 0
-    this.turns.leave(this)
+    this.bulkQueue.remove(this.sendSome)
   }
 
-  takeTurn(bytesMax: number): number {
-    let sent = 0
+  private readonly sendSome = (): void => {
+    const before = this.waitingBytes
     for (let [next] = this.waiting; next !== undefined; [next] = this.waiting) {
-      if (sent >= bytesMax) {
-        this.turns.ask(this, true)
-        return sent
-      }
-      const before = this.waitingBytes
-      const isTaken = this.writePiece(next)
-      sent += before - this.waitingBytes
-      if (!isTaken) return sent
+      if (!this.isUrgent && before - this.waitingBytes >= TASK_BYTES) return void this.resume(true)
+      if (!this.writeChunk(next)) return
     }
-    this.turns.leave(this)
     this.whenEmpty?.()
-    return sent
   }
 
   private queue(bulk: Bulk): void {
     this.waiting.push({ bulk, after: [] })
     this.waitingBytes += bulk.length
-    this.turns.use(bulk.sources, 1)
+    this.bulkQueue.use(bulk.sources, 1)
   }
 
   private resume(hasBegun: boolean): void {
-    if (this.isUrgent) this.takeTurn(Infinity)
-    else this.turns.ask(this, hasBegun)
+    if (this.isUrgent) this.sendSome()
+    else this.bulkQueue.add(this.sendSome, hasBegun)
   }
 
-  /** False when the socket is full; sending continues when it has room again. */
-  private writePiece({ bulk, after }: Waiting): boolean {
+  /** False when the socket is full; sending continues when it has drained. */
+  private writeChunk({ bulk, after }: Waiting): boolean {
     if (bulk.length === 0) {
       const bytes = this.write(after)
       this.waitingBytes -= bytes
       this.smallBytes -= bytes
       this.waiting.shift()
-      this.turns.use(bulk.sources, -1)
+      this.bulkQueue.use(bulk.sources, -1)
       return true
     }
-    const room = this.turns.takeRoom()
-    const piece = bulk.take(room)
-    this.waitingBytes -= piece.length
+    const buffer = this.bulkQueue.takeBuffer()
+    const chunk = bulk.take(buffer)
+    this.waitingBytes -= chunk.length
     let isFull = false
     // Node.js calls this in a later tick, also when the system has taken all bytes at once.
-    this.socket.write(piece, (error) => {
+    this.socket.write(chunk, (error) => {
       if (!isFull || (error ?? undefined) !== undefined || this.socket.destroyed) return
-      this.turns.returnRoom(room)
+      this.bulkQueue.returnBuffer(buffer)
       this.resume(true)
     })
     // A socket that has failed is dropped when it reports its end.
     isFull = this.socket.writableLength > 0 || !this.socket.writable
-    if (!isFull) this.turns.returnRoom(room)
-    else if (!this.isUrgent) this.turns.block(this)
+    if (!isFull) this.bulkQueue.returnBuffer(buffer)
+    else if (!this.isUrgent) this.bulkQueue.block(this.sendSome)
     return !isFull
   }
 

@@ -1,89 +1,117 @@
 /**
  * One socket, for either protocol: reads bytes, writes buffers, and reports the loss of the socket. What is written in one
- * turn of the event loop is sent in one write.
+ * run of the pump is sent in one write.
  *
- * Limits: the unsent bytes of one socket, and the bytes that all sockets hold together; see limit.ts.
+ * Back pressure: no frame of a peer is read while the node has too many of its requests, or too many replies are unsent. Its
+ * socket is then paused, and TCP slows the sender. Peer monitors are never paused. The limits are in limit.ts.
  */
 import type { Socket } from 'node:net'
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
-import { BulkTurns, PIECE_BYTES } from './bulk-turns.ts'
-import type { HeldBytes } from './held-bytes.ts'
-import { LATE_MS, type OptionalCrcs, UNREAD_BYTES_MAX, UNSENT_BYTES_MAX } from './limit.ts'
+import { BulkQueue, CHUNK_BYTES } from './bulk-queue.ts'
+import { HeldBytes, type Holder } from './held-bytes.ts'
+import { LATE_MS, type OptionalCrcs, UNREAD_BYTES_MAX } from './limit.ts'
+import type { NetLimits } from './net-context.ts'
 import { Outbox } from './outbox.ts'
-import type { Outgoing } from './outgoing.ts'
+import { BULK_BYTES_MIN, type Outgoing } from './outgoing.ts'
+import type { Pump, Queue } from './pump.ts'
 import type { Throttle } from './throttle.ts'
 
 /** Handles what a link reads. The handler may be replaced while the frames of one chunk are read. */
 export interface ChunkHandler {
-  /** All frames of a chunk have been handed over. */
-  readonly chunkDone: () => void
+  /** Of a peer monitor: all frames that have arrived have been handed over. */
+  readonly chunkDone?: () => void
   /** The socket is closed, or its stream is invalid. Called once, unless `close` or `abandon` was called first. */
   readonly linkLost: (reason: string) => void
 }
 
-export interface LinkOptions<Handler extends ChunkHandler> {
-  readonly optionalCrcs?: OptionalCrcs
-  readonly handler: Handler
-  readonly awakeMs: () => number
-  readonly peerAddr?: EntityAddr
-  readonly unsentBytesMax?: number
-  readonly held?: HeldBytes
-  readonly turns?: BulkTurns
+/** What the sockets of a messenger share. */
+export interface SocketPool {
+  readonly pump: Pump
+  readonly bulkQueue: BulkQueue
+  /** Large incomplete frames, and unsent bytes. */
+  readonly input: HeldBytes
+  readonly output: HeldBytes
+  readonly unsentBytesMax: number
 }
 
+export const socketPool = (pump: Pump, limits: NetLimits): SocketPool => ({
+  pump,
+  bulkQueue: new BulkQueue(pump),
+  input: new HeldBytes(pump, limits),
+  output: new HeldBytes(pump, limits),
+  unsentBytesMax: limits.unsentBytesMax,
+})
+
+export interface LinkOptions<Handler extends ChunkHandler> {
+  readonly pool: SocketPool
+  readonly optionalCrcs?: OptionalCrcs
+  readonly handler: Handler
+  readonly peerAddr?: EntityAddr
+}
+
+interface BackPressure {
+  /** Daemons are not paused for what other sockets buffer: their beacons must arrive. */
+  readonly isClient: boolean
+  readonly mustWait: () => boolean
+  readonly throttle: Throttle | undefined
+}
+
+/** This much of an incomplete frame is always read, and does not count as held. */
+const SMALL_FRAME_BYTES = 2 * UNREAD_BYTES_MAX
+/** Node.js reads up to this much at a time. */
+const READ_BYTES = 64 * 1024
+/** The fraction of its limit of unsent bytes at which a peer is paused. The rest is for requests that are under way. */
+const UNSENT_PAUSE = 1 / 8
 /** A closing socket whose peer does not take the last bytes is destroyed after this. */
 const LINGER_MS = 2_000
 
 export abstract class SocketLink<Handler extends ChunkHandler> {
   /** The peer's address, with nonce 0. */
   readonly peerAddr: EntityAddr
-  /** When the last bytes arrived, milliseconds since 1970. */
+  /** When the last bytes arrived, by the monotonic clock. */
   heardMs: number
   protected handler: Handler
-  /** To be sent at the end of this turn. */
+  /** To be sent by the next flush. */
   protected out: Outgoing[] = []
   private readonly socket: Socket
   private readonly outbox: Outbox
   private closed = false
   private isTrusted = false
-  /** See `readInTurn`. */
-  private postpones: ((read: () => void) => boolean) | undefined
-  private isPostponed = false
-  private throttle: Throttle | undefined
+  private readonly pool: SocketPool
+  private queue: Queue = 'handshake'
+  private pressure: BackPressure | undefined
   private isThrottled = false
+  /** Why the socket has closed. The frames that arrived before are still read. */
+  private endCause: string | undefined
+  /** The size of the first `outCount` parts of `out`. */
+  private outBytes = 0
+  private outCount = 0
   private flushScheduled = false
   private lateFlush: NodeJS.Timeout | undefined
-  private readonly unsentBytesMax: number
-  /** Undefined when this socket no longer counts. */
-  private held: HeldBytes | undefined
+  private readonly input: Holder = {
+    bytes: () => Math.max(0, this.pendingBytes - SMALL_FRAME_BYTES - READ_BYTES),
+    isBlocked: () => this.isThrottled || this.pressure?.mustWait() === true,
+    close: (reason) => this.lose(reason),
+  }
+  private readonly output: Holder = { bytes: () => this.outbox.heldBytes, close: this.input.close }
 
   constructor(socket: Socket, addrType: AddrType, options: LinkOptions<Handler>) {
+    // The listeners must not refer to `options`: its handler is the handshake, with all of its frames.
+    const { pool } = options
     this.socket = socket
-    this.outbox = new Outbox(socket, options.turns ?? new BulkTurns(options.awakeMs))
+    this.pool = pool
+    this.outbox = new Outbox(socket, pool.bulkQueue)
     this.handler = options.handler
-    this.unsentBytesMax = options.unsentBytesMax ?? UNSENT_BYTES_MAX
-    this.held = options.held
     this.peerAddr = options.peerAddr ?? socketAddr(socket, addrType)
-    // The listeners must not refer to `options`: its handler is the handshake, with all the frames of it.
-    const { awakeMs } = options
-    this.heardMs = awakeMs()
+    this.heardMs = pool.pump.awakeMs()
     let cause = 'peer closed the socket'
     socket.setNoDelay(true)
-    socket.on('data', (chunk) => {
-      this.heardMs = awakeMs()
-      this.pauseFor(this.throttle?.(chunk.length) ?? 0)
-      this.push(chunk)
-      this.isPostponed ||= this.postpones?.(this.readPostponed) === true
-      if (!this.isPostponed) this.readAll()
-      else if (this.pendingBytes > UNREAD_BYTES_MAX) socket.pause()
-      this.held?.moved(this, chunk.length)
-    })
+    socket.on('data', (chunk) => this.receive(chunk))
     socket.on('error', (error) => (cause = error.message))
     socket.on('close', () => {
-      if (this.isPostponed) this.readAll()
-      this.uncount()
-      this.outbox.drop()
-      this.lose(cause)
+      this.endCause = cause
+      this.release()
+      this.scheduleRead()
     })
   }
 
@@ -98,26 +126,17 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return this.closed
   }
 
-  /** Bytes held for this socket: incomplete frames and unsent data. */
-  get heldBytes(): number {
-    return this.pendingBytes + this.outbox.heldBytes
-  }
-
-  giveWay(reason: string): void {
-    this.lose(reason)
-  }
-
-  /** The peer is a monitor: its session has its own limits. */
+  /** The peer is a monitor: it is read at once, and its session has its own limits. */
   trust(): void {
-    this.uncount()
+    this.pool.output.remove(this.output)
     this.isTrusted = true
     this.outbox.isUrgent = true
   }
 
-  /** The peer is a client, whose frames may have to wait; see `postpones` in delivery.ts. */
-  readInTurn(postpones: (read: () => void) => boolean, throttle?: Throttle): void {
-    this.postpones = postpones
-    this.throttle = throttle
+  /** The peer is a client or a daemon that has logged in. */
+  serve(pressure: BackPressure): void {
+    this.queue = 'read'
+    this.pressure = pressure
   }
 
   /** Sends what was written, then closes. The handler is not called again. */
@@ -125,6 +144,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     if (this.closed) return
     this.flush()
     this.closed = true
+    this.socket.resume()
     this.outbox.afterAll(() => this.socket.destroySoon())
     const linger = setTimeout(() => this.socket.destroy(), LINGER_MS).unref()
     this.socket.once('close', () => clearTimeout(linger))
@@ -133,7 +153,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   /** Closes at once. The handler is not called again. */
   abandon(): void {
     this.closed = true
-    this.outbox.drop()
+    this.release()
     this.socket.destroy()
   }
 
@@ -144,30 +164,77 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   }
 
   protected scheduleFlush(): void {
+    // Large frames count towards the limits before the next request is read.
+    while (this.outCount < this.out.length) this.outBytes += this.out[this.outCount++]?.length ?? 0
+    if (!this.isTrusted && this.outBytes >= BULK_BYTES_MIN) this.pool.pump.add('event', this.flush)
     if (this.flushScheduled || this.closed) return
     this.flushScheduled = true
-    const flush = (): void => {
-      this.flushScheduled = false
-      this.flush()
-    }
     // When one event sends both, answers to clients leave before messages to peer monitors, which no client waits for.
-    queueMicrotask(this.isTrusted ? () => queueMicrotask(flush) : flush)
+    queueMicrotask(this.isTrusted ? () => queueMicrotask(this.flush) : this.flush)
   }
 
   /** For data that can wait to be sent together with the next write. */
   protected scheduleLateFlush(): void {
-    this.lateFlush ??= setTimeout(() => this.flush(), LATE_MS)
+    this.lateFlush ??= setTimeout(this.flush, LATE_MS)
+  }
+
+  private receive(chunk: Buffer): void {
+    if (this.closed) return
+    this.heardMs = this.pool.pump.awakeMs()
+    this.push(chunk)
+    if (this.pressure?.isClient === true) this.pauseFor(this.pressure.throttle?.(chunk.length) ?? 0)
+    if (!this.isTrusted && this.pendingBytes > UNREAD_BYTES_MAX) {
+      this.socket.pause()
+      this.pool.input.add(this.input, chunk.length)
+    }
+    this.scheduleRead()
+  }
+
+  private scheduleRead(): void {
+    if (this.isTrusted) this.readAll()
+    else this.pool.pump.add(this.queue, this.readNext)
   }
 
   private readAll(): void {
     while (!this.closed && this.readOne());
-    if (!this.closed) this.handler.chunkDone()
+    if (!this.closed) this.handler.chunkDone?.()
+    this.awaitBytes()
   }
 
-  private readonly readPostponed = (): void => {
-    this.isPostponed = false
-    this.readAll()
-    if (!this.isThrottled) this.socket.resume()
+  private readonly readNext = (): void => {
+    if (this.closed) return
+    if (this.isBlocked()) this.retryRead()
+    else if (this.readOne()) {
+      this.pool.input.remove(this.input)
+      if (this.pendingBytes > 0) this.scheduleRead()
+      else this.awaitBytes()
+    } else if (this.mayBufferMore()) this.awaitBytes()
+    else this.retryRead()
+  }
+
+  private isBlocked(): boolean {
+    const { pressure, pool } = this
+    if (pressure === undefined) return false
+    if (this.outbox.unsentBytes > UNSENT_PAUSE * pool.unsentBytesMax) return true
+    return (pressure.isClient && pool.output.isFull) || pressure.mustWait()
+  }
+
+  /** The largest incomplete frame always continues: if all waited, none would ever free its memory. */
+  private mayBufferMore(): boolean {
+    const { largest = this.input } = this.pool.input
+    return (
+      largest === this.input || this.pendingBytes <= SMALL_FRAME_BYTES || this.pressure?.isClient !== true
+    )
+  }
+
+  private retryRead(): void {
+    if (this.endCause !== undefined) this.lose(this.endCause)
+    else this.pool.pump.retry(this.queue, this.readNext)
+  }
+
+  private awaitBytes(): void {
+    if (this.endCause !== undefined) this.lose(this.endCause)
+    else if (!this.isThrottled) this.socket.resume()
   }
 
   private pauseFor(ms: number): void {
@@ -176,32 +243,33 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.socket.pause()
     setTimeout(() => {
       this.isThrottled = false
-      if (!this.isPostponed) this.socket.resume()
+      this.scheduleRead()
     }, ms).unref()
   }
 
-  private uncount(): void {
-    this.held?.remove(this)
-    this.held = undefined
+  private release(): void {
+    this.pool.input.remove(this.input)
+    this.pool.output.remove(this.output)
+    this.outbox.drop()
   }
 
-  private flush(): void {
+  private readonly flush = (): void => {
+    this.flushScheduled = false
     clearTimeout(this.lateFlush)
     this.lateFlush = undefined
     if (this.closed || this.out.length === 0) return
     const out = this.out
     this.out = []
+    this.outBytes = this.outCount = 0
+    if (this.endCause !== undefined) return
     const { heldBytes } = this.outbox
     this.outbox.send(out)
     const { unsentBytes } = this.outbox
-    if (!this.isTrusted && unsentBytes > this.unsentBytesMax)
-      this.lose(`too many unsent bytes: ${unsentBytes}`)
-    // A large frame that others are sending too takes memory only for one piece.
-    if (unsentBytes > 0)
-      this.held?.moved(
-        this,
-        Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, PIECE_BYTES),
-      )
+    if (this.isTrusted || unsentBytes === 0) return
+    // A large frame that others are sending too takes memory only for one chunk.
+    const added = Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, CHUNK_BYTES)
+    if (unsentBytes > this.pool.unsentBytesMax) this.lose(`too many unsent bytes: ${unsentBytes}`)
+    else this.pool.output.add(this.output, added)
   }
 }
 

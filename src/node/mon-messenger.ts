@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { requiredFeaturesOf } from '../codec/type/feature.ts'
 import { ownRelease } from '../monitor/release.ts'
+import { mustWait } from '../monitor/request/request-bytes.ts'
 import { ownAuthorizer } from '../monitor/session/own-authorizer.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { NetEvent } from '../net/contract.ts'
@@ -14,7 +15,6 @@ import type { EntropyPool } from './entropy-pool.ts'
 import { printFields } from './log/logger.ts'
 import { awakeMs, now } from './os/clock.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
-import { postOf } from './post.ts'
 import type { MonitorSetup } from './setup.ts'
 
 const isLowOnMemory = ({ memoryShortage, services, quorum }: MonitorState): boolean =>
@@ -45,7 +45,7 @@ export const monMessenger = (
     onEvent,
     gcm: fastestGcm(),
     throttle: clientThrottle(() => isLowOnMemory(state()), awakeMs),
-    post: () => postOf(state()),
+    mustWait: (connection) => mustWait(state(), connection),
     limits: {
       keepaliveMs: options.ms('monclave_keepalive'),
       readyTimeoutMs: options.ms('ms_connection_ready_timeout') || READY_TIMEOUT_MS,

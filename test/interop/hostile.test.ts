@@ -27,6 +27,7 @@ import {
   openRawSession,
   wireBytesOf,
 } from '../unit/net/raw-session.ts'
+import { until } from '../unit/net/loopback.ts'
 import { recorded } from '../unit/net/msgr1/recorded.ts'
 import { Random } from '../../tools/harness/random.ts'
 import { BANNER, BEFORE_LOGIN, crcOf, hello, preamble } from './hostile-frames.ts'
@@ -258,7 +259,7 @@ describe('a quorum of ours with hostile peers', function () {
     }
   })
 
-  it('drops clients that never read their answers, and clients that leave large frames unfinished', async () => {
+  it('pauses a client that does not read its replies, and drops clients that leave large frames unfinished', async () => {
     const id = fsid()
     const port = known(ports[2], 'a port')
     const deaf = await openRawSession(port, clientOf('reader'))
@@ -266,7 +267,11 @@ describe('a quorum of ours with hostile peers', function () {
     const echoed = 'x'.repeat(1_000_000)
     const count = (1.4 * UNSENT_BYTES_MAX) / (2 * echoed.length)
     for (let i = 1; i <= count; i++) deaf.write(messageBytesOf({ ...command(echoed, id), seq: BigInt(i) }))
-    await assertLogged('c', /too many unsent bytes: \d+/)
+    for (let i = 0; i < 20; i++) await getMonmap(port)
+    assert.ok(deaf.writableLength > 0, 'requests stay with the client')
+    let received = 0
+    deaf.on('data', (chunk: Buffer) => (received += chunk.length)).resume()
+    await until(() => received > UNSENT_BYTES_MAX, 'the replies', 120_000)
     deaf.destroy()
 
     const part = Buffer.alloc(40 * 1024 * 1024)

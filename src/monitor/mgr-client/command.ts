@@ -16,7 +16,6 @@ import type { CommandReply, ParsedCommand, Request } from '../../service/contrac
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
 import { contained } from '../request/contain.ts'
-import { makeRoom } from '../request/request-bytes.ts'
 import { bytesOf } from '../request/request-table.ts'
 import { reply } from '../request/service-effect.ts'
 import type { Turn } from '../turn.ts'
@@ -42,7 +41,6 @@ export const askMgr = (
     finish(turn, request, message, failed(ERRNO.EAGAIN, 'hit limit on proxied mgr commands'))
     return
   }
-  if (!makeRoom(turn, request)) return
   const { mgrClient } = turn.state
   const tid = mgrClient.nextTid
   const kept = { request, message, json: judgedJson(command), sinceMs: turn.steadyMs, sendCount: 0 }

@@ -10,7 +10,6 @@
  * sends only UNREAD_MAX more than the leader has read, and keeps the others back. Answers do not show what the leader has read,
  * because it leaves reports of failures unanswered for minutes. The reply to a ping does, also from Ceph's monitors.
  *
- * Limits: ROUTED_MAX forwarded requests, sent or not; one more ends its client's session.
  * Source: ceph src/mon/Monitor.cc forward_request_leader, handle_forward, handle_route, resend_routed_requests;
  *         src/mon/Elector.cc Elector::handle_ping.
  */
@@ -32,13 +31,11 @@ import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import { ping } from '../quorum/ping.ts'
 import { answerInPortions } from './answers-due.ts'
 import { noteEnd } from './op-history.ts'
-import { makeRoom } from './request-bytes.ts'
 import { bytesOf, RequestTable } from './request-table.ts'
 import { NO_FORWARDING } from './state.ts'
 import { waitInFront } from './waiter.ts'
 import type { Turn } from '../turn.ts'
 
-const ROUTED_MAX = 50_000
 /** In small requests. A large one counts once more for every WEIGHT_BYTES. */
 export const UNREAD_MAX = 1024
 const WEIGHT_BYTES = 16 * 1024
@@ -48,12 +45,6 @@ export const forwardToLeader = (turn: Turn<'request'>, request: Request): void =
   const { state } = turn
   const { session } = request
   if (session.isRouted || (session.peerType === ENTITY_TYPE.mon && session.id >= 0)) return
-  if (state.routed.size >= ROUTED_MAX) {
-    turn.log(0, `more than ${ROUTED_MAX} requests wait for the leader; closing the session of the newest`)
-    turn.emit({ _tag: 'CloseConnection', connection: session.id, reason: 'too many forwarded requests' })
-    return
-  }
-  if (!makeRoom(turn, request)) return
   const tid = state.nextRoutedTid
   turn.update({ nextRoutedTid: tid + 1n, routed: state.routed.with(tid, { tid, request }) })
   turn.log(10, () => `forward_request ${tid} ${describeRequest(request)} to mon.${state.quorum.leader}`)

@@ -1,48 +1,31 @@
 /**
- * Limits the memory of unanswered requests. Clients and daemons have a limit each; when it is exceeded, the session whose
- * requests use the most memory is disconnected.
+ * Back pressure on sessions whose requests wait: the messenger asks before it reads each frame. Clients and daemons have a
+ * limit of bytes each, and share a limit of requests. What a peon forwards is limited by that peon.
  *
- * Differs (safe): when the unanswered requests of clients or daemons use too much memory, Ceph stops reading from all peers of
- *          that kind until there is room again, so one peer can block the others; this monitor disconnects the session that
- *          uses the most.
- * Source: ceph options mon_client_bytes, mon_daemon_bytes.
+ * Differs (safe): At `mon_client_bytes` or `mon_daemon_bytes`, Ceph stops reading from all peers of that kind. This monitor
+ *          still reads those without a pending request, up to twice the limit.
  */
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
-import type { Request } from '../../service/contract.ts'
-import { bytesOf, limitOf, type LimitOption } from './request-table.ts'
 import type { MonitorState } from '../state.ts'
-import type { Turn } from '../turn.ts'
+import { limitOf, type LimitOption } from './request-table.ts'
+
+/**
+ * Beyond this, sessions with more than an equal share are paused. It exceeds the failure reports that a leader holds
+ * (held-report.ts): these may end only by further messages of their senders.
+ */
+export const REQUESTS_MAX = 60_000
 
 /** The bytes of all unanswered requests under this limit. */
 export const keptBytes = ({ waiters, routed, mgrClient }: MonitorState, option: LimitOption): number =>
   waiters.bytesUnder(option) + routed.bytesUnder(option) + mgrClient.commands.bytesUnder(option)
 
-/** Makes room for one more request to be kept. False when the request's own session is disconnected. */
-export const makeRoom = (turn: Turn, request: Request): boolean => {
-  const option = limitOf(request)
-  if (option === undefined || request.session.peerType === ENTITY_TYPE.mon) return true
-  const total = bytesOf(request) + keptBytes(turn.state, option)
-  if (total <= turn.state.config.options.int(option)) return true
-  const heaviest = heaviestSession([...keptRequests(turn.state, option), request])
-  turn.log(
-    0,
-    `requests use ${total} bytes, more than ${option}; closing session ${heaviest}, which uses the most`,
-  )
-  turn.emit({ _tag: 'CloseConnection', connection: heaviest, reason: `${option} exceeded` })
-  return heaviest !== request.session.id
-}
-
-const keptRequests = (
-  { waiters, routed, mgrClient }: MonitorState,
-  option: LimitOption,
-): readonly Request[] =>
-  [...waiters.values(), ...routed.values(), ...mgrClient.commands.values()]
-    .map(({ request }) => request)
-    .filter((request) => limitOf(request) === option)
-
-const heaviestSession = (requests: readonly Request[]): number => {
-  const bytes = new Map<number, number>()
-  for (const request of requests)
-    bytes.set(request.session.id, (bytes.get(request.session.id) ?? 0) + bytesOf(request))
-  return [...bytes].reduce((a, b) => (b[1] > a[1] ? b : a))[0]
+export const mustWait = (state: MonitorState, connection: number): boolean => {
+  const { sessions, waiters, routed, config } = state
+  const count = waiters.size + routed.size
+  const session = count === 0 ? undefined : sessions.get(connection)
+  const option = session === undefined ? undefined : limitOf({ session })
+  if (option === undefined) return false
+  const own = waiters.countOfSession(connection) + routed.countOfSession(connection)
+  if (count >= REQUESTS_MAX && own * sessions.size >= REQUESTS_MAX) return true
+  const bytesMax = config.options.int(option)
+  return bytesMax > 0 && keptBytes(state, option) >= (own > 0 ? bytesMax : 2 * bytesMax)
 }

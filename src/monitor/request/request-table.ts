@@ -11,7 +11,7 @@ import type { Request } from '../../service/contract.ts'
 export type LimitOption = 'mon_client_bytes' | 'mon_daemon_bytes'
 
 /** Undefined for requests of this monitor, and for those that a peon forwarded: the peon counts them itself. */
-export const limitOf = ({ session }: Request): LimitOption | undefined => {
+export const limitOf = ({ session }: Pick<Request, 'session'>): LimitOption | undefined => {
   if (session.id < 0) return undefined
   return session.peerType === ENTITY_TYPE.client ? 'mon_client_bytes' : 'mon_daemon_bytes'
 }
@@ -112,6 +112,10 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
       sessions: left === undefined || left.size === 0 ? sessions.without(id) : sessions.with(id, left),
       bytes: counted(bytes, request, -1),
     })
+  }
+
+  countOfSession(id: number): number {
+    return this.parts.sessions.get(id)?.size ?? 0
   }
 
   /** The numbers of a session's requests. */

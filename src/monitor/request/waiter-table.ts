@@ -84,6 +84,10 @@ export class WaiterTable {
     })
   }
 
+  countOfSession(id: number): number {
+    return this.parts.requests.countOfSession(id)
+  }
+
   withoutSession(id: number): WaiterTable {
     return this.without(this.parts.requests.keysOfSession(id))
   }

@@ -1,13 +1,11 @@
 /**
  * Waiting requests, stored as data with the condition that each waits for. The end of every step checks the conditions.
  *
- * Limits: WAITERS_MAX requests wait; one more ends its client's session, so that the client connects to another monitor.
- *         Requests that peons forwarded are limited by the peons. Their memory is limited in request-bytes.ts.
+ * Limits: see request-bytes.ts.
  */
 import { EMPTY_FIFO } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
 import type { Request } from '../../service/contract.ts'
-import { makeRoom } from './request-bytes.ts'
 import type { Condition, Waiter } from './state.ts'
 import { requestsUnderWay } from './under-way.ts'
 import { WaiterTable } from './waiter-table.ts'
@@ -67,22 +65,8 @@ export const mustQueue = (turn: Turn): boolean => turn.state.wakingCount > 0 && 
 export const isBatchOpen = ({ state }: Turn): boolean =>
   state.wakingCount > 0 && state.wakingCount < BATCH_MAX
 
-/** The maximum number of waiting requests. */
-export const WAITERS_MAX = 50_000
-
 /** Keeps a request until a condition holds. */
 export const wait = (turn: Turn<'request'>, until: Condition, request: Request): void => {
-  // Each peon limits the requests that it forwards; if one were dropped here, its client would wait in vain.
-  if (turn.state.waiters.size >= WAITERS_MAX && !request.session.isRouted) {
-    turn.log(0, `more than ${WAITERS_MAX} requests are waiting; closing the session of the newest`)
-    turn.emit({
-      _tag: 'CloseConnection',
-      connection: request.session.id,
-      reason: 'too many waiting requests',
-    })
-    return
-  }
-  if (!makeRoom(turn, request)) return
   // A request that conflicts keeps its position, so that its sender's later ones do not overtake it.
   const position =
     until._tag === 'Unblocked' || until._tag === 'Unlocked' ? turn.woken?.get(request) : undefined

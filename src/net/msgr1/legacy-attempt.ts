@@ -114,10 +114,6 @@ export class LegacyAttempt implements LoginHandler {
     this.host.loginMessage(this, this.peer, message)
   }
 
-  chunkDone(): void {
-    // Only a lossless connection acts after a chunk.
-  }
-
   linkLost(reason: string): void {
     this.fail(reason)
   }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { growth } from '../../../tools/harness/cpu-time.ts'
-import { WAITERS_MAX } from '../../../src/monitor/request/waiter.ts'
 import { SESSIONS_MAX } from '../../../src/monitor/session/session.ts'
 import type { SimulatedMon } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -268,29 +267,6 @@ describe('limits', () => {
     }
     return reasons
   }
-
-  it('on waiting requests close the session that exceeds them', () => {
-    const quorum = new SimulatedQuorum({ size: 3, seed: 13 })
-    quorum.start(0)
-    const mon = quorum.mon(0)
-    const client = quorum.client(0)
-    client.setKey('a', 'b')
-    quorum.wait(100)
-    const [waiter] = mon.state.waiters.values()
-    assert.ok(waiter !== undefined)
-    mon.state = {
-      ...mon.state,
-      waiters: Array.from({ length: WAITERS_MAX }, () => waiter).reduce(
-        (all, one) => all.with(one),
-        mon.state.waiters,
-      ),
-    }
-    const reasons = close(mon, quorum)
-    client.setKey('one', 'more')
-    quorum.wait(10)
-    assert.deepEqual(reasons, ['too many waiting requests'])
-    assert.equal(mon.state.waiters.size, 0)
-  })
 
   it('on sessions reject new ones', () => {
     const quorum = formed(14)

@@ -1,24 +1,51 @@
 import assert from 'node:assert/strict'
+import { mustWait, REQUESTS_MAX } from '../../../src/monitor/request/request-bytes.ts'
+import { WaiterTable } from '../../../src/monitor/request/waiter-table.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const LIMIT = 1_000_000
 
 describe('requests that wait for a quorum', () => {
-  it('use at most mon_client_bytes: beyond that, the session that uses the most is closed', () => {
-    const quorum = new SimulatedQuorum({ size: 3, seed: 1, options: { mon_client_bytes: String(LIMIT) } })
+  const begin = (bytesMax: number) => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 1, options: { mon_client_bytes: String(bytesMax) } })
     quorum.start(0)
-    const modest = quorum.client(0, adminPeer(1))
-    const greedy = quorum.client(0, adminPeer(2))
-    const late = quorum.client(0, adminPeer(3))
-    modest.setKey('a', 'x'.repeat(1000))
-    for (let i = 0; i < 3; i++) greedy.setKey(`b${i}`, 'x'.repeat(300_000))
-    quorum.wait(100)
-    assert.equal(quorum.mon(0).state.waiters.size, 4)
-    late.setKey('c', 'x'.repeat(200_000))
-    quorum.wait(100)
-    assert.equal(greedy.closed, 'mon_client_bytes exceeded')
-    assert.deepEqual([modest.closed, late.closed], [undefined, undefined])
-    assert.equal(quorum.mon(0).state.waiters.size, 2)
+    const clients = [1, 2, 3].map((id) => quorum.client(0, adminPeer(id)))
+    const mon = quorum.mon(0)
+    const write = (client: number, bytes: number): void => {
+      clients[client]?.setKey('a', 'x'.repeat(bytes))
+      quorum.wait(100)
+    }
+    const paused = () => [...mon.state.sessions].map(([connection]) => mustWait(mon.state, connection))
+    return { clients, mon, write, paused }
+  }
+
+  it('pause their senders at mon_client_bytes, all clients at twice as much, and close none', () => {
+    const { clients, mon, write, paused } = begin(LIMIT)
+    write(0, 0.9 * LIMIT)
+    assert.deepEqual(paused(), [false, false, false])
+    write(0, 0.2 * LIMIT)
+    assert.deepEqual(paused(), [true, false, false])
+    write(1, LIMIT)
+    assert.deepEqual(paused(), [true, true, true])
+    assert.deepEqual(
+      clients.map(({ closed }) => closed),
+      [undefined, undefined, undefined],
+    )
+    assert.equal(mon.state.waiters.size, 3)
+  })
+
+  it('pause the session with more than its share when they are too many, also without a limit of bytes', () => {
+    const { mon, write, paused } = begin(0)
+    write(0, 1)
+    const [waiter] = mon.state.waiters.values()
+    assert.ok(waiter !== undefined)
+    mon.state = {
+      ...mon.state,
+      waiters: WaiterTable.of(Array.from({ length: REQUESTS_MAX - 1 }, () => waiter)),
+    }
+    assert.deepEqual(paused(), [false, false, false])
+    write(1, 1)
+    assert.deepEqual(paused(), [true, false, false])
   })
 })

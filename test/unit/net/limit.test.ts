@@ -6,8 +6,9 @@ import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { HeldBytes, type Holder } from '../../../src/net/held-bytes.ts'
 import { FRONT_BYTES_MAX } from '../../../src/net/limit.ts'
 import type { NetLimits } from '../../../src/net/net-context.ts'
+import { Pump } from '../../../src/net/pump.ts'
 import { listeningPeer, testAuthClient, testMessage, testPeer, until, type TestPeer } from './loopback.ts'
-import { closedByPeer, frameBytesOf, messageBytesOf, openRawSession } from './raw-session.ts'
+import { closedByPeer, messageBytesOf, openRawSession } from './raw-session.ts'
 
 describe('limits of the messenger', () => {
   const peers: TestPeer[] = []
@@ -22,23 +23,8 @@ describe('limits of the messenger', () => {
     peers.length = 0
   })
 
-  it('disconnect a peer that requests keepalives but does not read the replies', async () => {
-    const mon = await listen({ unsentBytesMax: 200_000 })
-    const socket = await openRawSession(portOfPeer(mon), testAuthClient('crc'))
-    const keepalives = Buffer.concat(
-      Array.from({ length: 2000 }, () => frameBytesOf({ _tag: 'KEEPALIVE2', stamp: { sec: 1, nsec: 0 } })),
-    )
-    for (let i = 0; i < 2000 && mon.of('ConnectionClosed').length === 0; i++) {
-      socket.write(keepalives)
-      await new Promise((resolve) => setImmediate(resolve))
-    }
-    assert.match(mon.of('ConnectionClosed')[0]?.reason ?? '', /too many unsent bytes/)
-    socket.destroy()
-    // Some hundred thousand replies fill the buffers of the operating system first.
-  }).timeout(60_000)
-
-  it('disconnect the peer with the most buffered bytes when all together have too many', async () => {
-    const mon = await listen({ heldBytesMax: 3_000_000 })
+  it('disconnect the peer with the most buffered bytes when all together stall with too many', async () => {
+    const mon = await listen({ heldBytesMax: 2_500_000, stallTimeoutMs: 100 })
     const whole = messageBytesOf({ ...testMessage('x'), seq: 1n, data: Buffer.alloc(2_000_000) })
     const sockets: Socket[] = []
     for (let i = 0; i < 3; i++) sockets.push(await openRawSession(portOfPeer(mon), testAuthClient('crc')))
@@ -96,33 +82,49 @@ describe('limits of the messenger', () => {
 })
 
 describe('HeldBytes', () => {
-  it('evicts the largest holders until the rest fits, and ignores removed ones', () => {
-    const gone: number[] = []
-    const holder = (heldBytes: number): Holder => ({ heldBytes, giveWay: () => gone.push(heldBytes) })
-    const held = new HeldBytes(100)
-    const trusted = holder(1000)
-    for (const one of [holder(30), holder(90), trusted, holder(60), holder(20)]) held.moved(one, 1)
-    held.remove(trusted)
-    held.moved(holder(0), 94)
-    assert.deepEqual(gone, [])
-    held.moved(holder(0), 1)
-    assert.deepEqual(gone, [90, 60])
+  let nowMs: number
+  let closed: number[]
+  let pump: Pump
+  let held: HeldBytes
+  const add = (bytes: number, isBlocked = false): Holder => {
+    const holder = { bytes: () => bytes, isBlocked: () => isBlocked, close: () => closed.push(bytes) }
+    held.add(holder, 100)
+    return holder
+  }
+  const closedAt = (ms: number): readonly number[] => {
+    nowMs = ms
+    add(0)
+    return closed
+  }
+  beforeEach(() => {
+    ;[nowMs, closed, pump] = [0, [], new Pump(() => nowMs)]
+    held = new HeldBytes(pump, { heldBytesMax: 100, stallTimeoutMs: 1000 })
+  })
+  afterEach(() => pump.clear())
+
+  it('closes the largest holders after the stall timeout, until the rest fits', () => {
+    for (const bytes of [30, 90, 60, 20]) add(bytes)
+    assert.deepEqual([held.isFull, closedAt(999)], [true, []])
+    assert.deepEqual(closedAt(1000), [90, 60])
   })
 
-  it('looks at an idle holder only once, until its bytes move again', () => {
-    let looks = 0
-    const idle: Holder = {
-      get heldBytes() {
-        looks++
-        return 0
-      },
-      giveWay: () => assert.fail('it holds nothing'),
-    }
-    const held = new HeldBytes(100)
-    held.moved(idle, 1)
-    for (let i = 0; i < 5; i++) held.moved({ heldBytes: 1, giveWay: idle.giveWay }, 100)
-    assert.equal(looks, 1)
-    held.moved(idle, 100)
-    assert.equal(looks, 2)
+  it('closes them at once beyond twice the limit', () => {
+    for (const bytes of [150, 51]) add(bytes)
+    assert.deepEqual(closed, [150])
+  })
+
+  it('restarts the timeout when the largest has finished, and while it waits for the monitor', () => {
+    for (const bytes of [55, 50]) add(bytes)
+    held.remove(add(60))
+    assert.deepEqual(closedAt(1000), [])
+    add(70, true)
+    assert.deepEqual(closedAt(9000), [])
+  })
+
+  it('looks at an idle holder only once', () => {
+    const sizes = [0, 1000]
+    held.add({ bytes: () => sizes.shift() ?? 0, close: (reason) => assert.fail(reason) }, 1)
+    for (const bytes of [1, 2]) add(bytes)
+    assert.deepEqual(sizes, [1000])
   })
 })

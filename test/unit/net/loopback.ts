@@ -69,6 +69,7 @@ export interface TestPeerOptions {
   readonly limits?: Partial<NetLimits>
   /** The time of day. */
   readonly now?: () => number
+  readonly mustWait?: () => boolean
   readonly throttle?: Throttle
   /** Replaces the test's own authentication. */
   readonly authClientFor?: () => AuthClient
@@ -98,6 +99,7 @@ export const testPeer = (options: TestPeerOptions): TestPeer => {
     authClientFor: options.authClientFor ?? (() => testAuthClient(mode)),
     ...(options.limits === undefined ? {} : { limits: options.limits }),
     ...(options.throttle === undefined ? {} : { throttle: options.throttle }),
+    mustWait: options.mustWait ?? (() => false),
     onEvent: (event) => {
       events.push(event)
       if (event._tag === 'AuthRequestReceived')

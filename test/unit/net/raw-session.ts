@@ -15,7 +15,10 @@ import { encodeFrame, type Frame } from '../../../src/net/msgr2/frame.ts'
 import { ask, judgeAnswer, type Opening } from '../../../src/net/msgr2/session-opening.ts'
 import { connecting, newSession } from '../../../src/net/msgr2/session.ts'
 import type { WireFrame } from '../../../src/net/msgr2/wire-frame.ts'
+import { NET_LIMITS } from '../../../src/net/net-context.ts'
+import { Pump } from '../../../src/net/pump.ts'
 import { messageFrame } from '../../../src/net/ready-frame.ts'
+import { socketPool } from '../../../src/net/socket-link.ts'
 
 /** The bytes of a frame whose segments may be anything. */
 export const wireBytesOf = (frame: WireFrame): Buffer => {
@@ -60,7 +63,12 @@ export const openRawSession = (port: number, authClient: AuthClient, timeoutMs =
         request: authClient.request,
       }),
       timeoutMs,
-      makeLink: (handler) => new Link(socket, { handler, awakeMs: Date.now, peerAddr: target }),
+      makeLink: (handler) =>
+        new Link(socket, {
+          handler,
+          pool: socketPool(new Pump(() => performance.now()), NET_LIMITS),
+          peerAddr: target,
+        }),
       host: {
         progressed: () => undefined,
         askAuth: () => undefined,
@@ -74,7 +82,8 @@ export const openRawSession = (port: number, authClient: AuthClient, timeoutMs =
         },
         adopt: () => {
           socket.removeAllListeners('data')
-          socket.pause()
+          // The link resumes its socket after each frame.
+          queueMicrotask(() => socket.pause())
           socket.on('error', () => undefined)
           resolve(socket)
         },

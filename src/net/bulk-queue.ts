@@ -1,0 +1,84 @@
+/**
+ * The sockets that have large frames to send. When thousands of peers ask for a map at once, they get it one after the other.
+ *
+ * Limits: A full socket holds a chunk and the kernel's buffer, so no further one begins while BLOCKED_MAX are full. After
+ *         BLOCKED_MS it no longer counts: peers that have stopped reading must not hold up the others.
+ */
+import { BLOCKED_MAX, BLOCKED_MS } from './limit.ts'
+import { BULK_BYTES_MIN } from './outgoing.ts'
+import { type Pump, takeFirst } from './pump.ts'
+
+export const CHUNK_BYTES = 128 * 1024
+/** Buffers for chunks are reused: a new one costs more than encrypting its content. */
+const SPARE_MAX = 8
+
+/** Sends a few chunks, and adds itself again if it has more. */
+type Sender = () => void
+
+export class BulkQueue {
+  private readonly pump: Pump
+  private readonly continuing = new Set<Sender>()
+  private readonly beginning = new Set<Sender>()
+  /** Since when each full socket has been full; oldest first. */
+  private readonly blocked = new Map<Sender, number>()
+  /** How many sockets are sending each large buffer. */
+  private readonly users = new Map<Buffer, number>()
+  private readonly spare: Buffer[] = []
+
+  constructor(pump: Pump) {
+    this.pump = pump
+  }
+
+  add(sender: Sender, hasBegun: boolean): void {
+    this.blocked.delete(sender)
+    ;(hasBegun ? this.continuing : this.beginning).add(sender)
+    this.pump.add('bulk', this.sendNext)
+  }
+
+  /** The socket is full. */
+  block(sender: Sender): void {
+    this.blocked.set(sender, this.pump.awakeMs())
+  }
+
+  remove(sender: Sender): void {
+    for (const senders of [this.continuing, this.beginning, this.blocked]) senders.delete(sender)
+  }
+
+  takeBuffer(): Buffer {
+    return this.spare.pop() ?? Buffer.allocUnsafeSlow(CHUNK_BYTES)
+  }
+
+  returnBuffer(buffer: Buffer): void {
+    if (this.spare.length < SPARE_MAX) this.spare.push(buffer)
+  }
+
+  /** A socket begins (+1) or ceases (-1) to hold these buffers. */
+  use(sources: readonly Buffer[], change: 1 | -1): void {
+    for (const source of sources) {
+      if (source.length < BULK_BYTES_MIN / 2) continue
+      const count = (this.users.get(source) ?? 0) + change
+      if (count > 0) this.users.set(source, count)
+      else this.users.delete(source)
+    }
+  }
+
+  /** One socket's part of the memory of these buffers. */
+  shareOf(sources: readonly Buffer[]): number {
+    return sources.reduce((sum, source) => sum + Math.ceil(source.length / (this.users.get(source) ?? 1)), 0)
+  }
+
+  private readonly sendNext = (): void => {
+    const send = takeFirst(this.continuing) ?? (this.mayBegin() ? takeFirst(this.beginning) : undefined)
+    send?.()
+    if (send !== undefined) this.pump.add('bulk', this.sendNext)
+    else if (this.beginning.size > 0) this.pump.retry('bulk', this.sendNext)
+  }
+
+  private mayBegin(): boolean {
+    for (const [sender, sinceMs] of this.blocked) {
+      if (this.pump.awakeMs() - sinceMs < BLOCKED_MS) break
+      this.blocked.delete(sender)
+    }
+    return this.blocked.size < BLOCKED_MAX
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * The messenger's scheduler. Events of peer monitors are delivered at once, so that a lease never waits behind clients. All
+ * other work shares one deadline, SLICE_MS in each iteration of the event loop, after which the sockets are polled again.
+ *
+ * A task is small: it reads one frame, begins one handshake, or sends a few chunks. Its events are delivered before the next
+ * task runs, so a backlog stays in the sockets, and back pressure sees the effect of every message.
+ */
+import { SLICE_MS } from './limit.ts'
+
+type Task = () => void
+export type Queue = 'peerEvent' | 'event' | 'read' | 'handshake' | 'bulk'
+
+/** These queues are served round robin. */
+const AFTER = { read: 'handshake', handshake: 'bulk', bulk: 'read' } as const
+const RETRY_MS = 20
+
+export class Pump {
+  readonly awakeMs: () => number
+  private readonly queues: Record<Queue, Set<Task>> = {
+    peerEvent: new Set(),
+    event: new Set(),
+    read: new Set(),
+    handshake: new Set(),
+    bulk: new Set(),
+  }
+  private readonly blocked = new Map<Task, Queue>()
+  private served: keyof typeof AFTER = 'bulk'
+  private deadlineMs: number | undefined
+  private isScheduled = false
+
+  constructor(awakeMs: () => number) {
+    this.awakeMs = awakeMs
+  }
+
+  /** The task never runs inside this call. One that is queued already keeps its position. */
+  add(queue: Queue, task: Task): void {
+    this.queues[queue].add(task)
+    if (this.isScheduled) return
+    this.isScheduled = true
+    queueMicrotask(this.run)
+  }
+
+  /** Adds a task that cannot proceed now again within RETRY_MS. With polling, no wake-up can be lost. */
+  retry(queue: Queue, task: Task): void {
+    if (this.blocked.size === 0)
+      setTimeout(() => {
+        for (const [each, its] of this.blocked) this.add(its, each)
+        this.blocked.clear()
+      }, RETRY_MS).unref()
+    this.blocked.set(task, queue)
+  }
+
+  clear(): void {
+    for (const tasks of [...Object.values(this.queues), this.blocked]) tasks.clear()
+  }
+
+  private readonly run = (): void => {
+    this.isScheduled = true
+    try {
+      for (let task = this.next(); task !== undefined; task = this.next()) task()
+    } finally {
+      this.isScheduled = false
+    }
+  }
+
+  private next(): Task | undefined {
+    const { peerEvent, event, read, handshake, bulk } = this.queues
+    if (peerEvent.size > 0) return takeFirst(peerEvent)
+    if (event.size + read.size + handshake.size + bulk.size === 0 || !this.hasTime()) return undefined
+    if (event.size > 0) return takeFirst(event)
+    do this.served = AFTER[this.served]
+    while (this.queues[this.served].size === 0)
+    return takeFirst(this.queues[this.served])
+  }
+
+  private hasTime(): boolean {
+    if (this.deadlineMs !== undefined) return this.awakeMs() < this.deadlineMs
+    this.deadlineMs = this.awakeMs() + SLICE_MS
+    setImmediate(() => {
+      this.deadlineMs = undefined
+      this.run()
+    })
+    return true
+  }
+}
+
+export const takeFirst = <A>(items: Set<A>): A | undefined => {
+  const [first] = items
+  if (first !== undefined) items.delete(first)
+  return first
+}

@@ -1,0 +1,101 @@
+/** Overload pauses clients and does not close them, over real sockets. */
+import assert from 'node:assert/strict'
+import type { Socket } from 'node:net'
+import { portOf } from '../../../src/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import {
+  listeningPeer,
+  testAuthClient,
+  testMessage,
+  type TestPeer,
+  type TestPeerOptions,
+  textOfMessage,
+  until,
+} from './loopback.ts'
+import { messageBytesOf, openRawSession } from './raw-session.ts'
+
+const MB = 1_000_000
+
+describe('back pressure', () => {
+  const peers: TestPeer[] = []
+  const sockets: Socket[] = []
+  let mon: TestPeer
+
+  const listen = async (clients: number, options: Partial<TestPeerOptions>): Promise<void> => {
+    const limits = { stallTimeoutMs: Infinity, ...options.limits }
+    peers.push((mon = await listeningPeer({ type: 'mon', num: 0n, ...options, limits })))
+    for (let i = 0; i < clients; i++)
+      sockets.push(await openRawSession(portOf(mon.messenger.addrs[0]!), testAuthClient('crc')))
+  }
+  const sendFromEach = (count: number, data = Buffer.alloc(0)): void => {
+    for (const socket of sockets)
+      for (let i = 1; i <= count; i++)
+        socket.write(messageBytesOf({ ...testMessage('request'), seq: BigInt(i), data }))
+  }
+  const countOf = (text: string): number => mon.messages().filter((one) => textOfMessage(one) === text).length
+  /** Takes many iterations of the event loop, in which clients would be read too. */
+  const hearFrom = async (type: 'mon' | 'osd'): Promise<void> => {
+    const peer = await listeningPeer({ type, num: 1n })
+    peers.push(peer)
+    const connection = peer.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
+    for (let i = 1; i <= 10; i++) {
+      peer.messenger.send(connection, testMessage(type))
+      await until(() => countOf(type) === i, `a message of the ${type}`)
+    }
+  }
+  const assertAllArrive = async (count: number): Promise<void> => {
+    await until(
+      () => countOf('request') === count || mon.of('ConnectionClosed').length > 0,
+      'all requests',
+      50_000,
+    )
+    assert.deepEqual(mon.of('ConnectionClosed'), [])
+  }
+
+  afterEach(async () => {
+    for (const socket of sockets.splice(0)) socket.destroy()
+    for (const { messenger } of peers.splice(0)) await messenger.shutdown()()
+  })
+
+  it('stops at the very message that the node cannot take, and never for a peer monitor', async () => {
+    let countMax = 3
+    await listen(1, { mustWait: () => countOf('request') >= countMax })
+    sendFromEach(400, Buffer.alloc(MB / 10))
+    await hearFrom('mon')
+    await until(() => countOf('request') >= countMax, 'the first requests')
+    assert.equal(countOf('request'), countMax)
+    assert.ok(sockets[0]!.writableLength > 0, 'the rest stays with the client')
+    countMax = Infinity
+    await assertAllArrive(400)
+  })
+
+  it('notices that a paused client has left, and drops its requests', async () => {
+    await listen(1, { mustWait: () => true })
+    sendFromEach(2)
+    sockets[0]!.end()
+    await until(() => mon.of('ConnectionClosed').length === 1, 'the end')
+    assert.equal(countOf('request'), 0)
+  })
+
+  for (const limit of ['unsentBytesMax', 'heldBytesMax'])
+    it(`pauses clients at ${limit} until they read their replies, and serves daemons meanwhile`, async () => {
+      await listen(2, {
+        limits: { [limit]: 20 * MB },
+        onEvent: (event, messenger) => {
+          if (event._tag === 'MessageReceived' && textOfMessage(event.message) === 'request')
+            messenger.send(event.connection, testMessage(Buffer.alloc(MB)))
+        },
+      })
+      sendFromEach(60)
+      await hearFrom('osd')
+      assert.ok(countOf('request') < 60, `${countOf('request')} replies were made`)
+      for (const socket of sockets) socket.resume()
+      await assertAllArrive(120)
+    })
+
+  it('reads large frames one after the other when they do not fit together', async () => {
+    await listen(8, { limits: { heldBytesMax: 8 * MB } })
+    sendFromEach(2, Buffer.alloc(5 * MB))
+    await assertAllArrive(16)
+  })
+}).timeout(60_000)

@@ -11,7 +11,7 @@ const valueOf = (env: Environment, name: string): string | undefined =>
 
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' }
 
-export const portOfUrl = ({ port, protocol }: URL): string =>
+const portOfUrl = ({ port, protocol }: URL): string =>
   port === '' ? (DEFAULT_PORTS[protocol] ?? '') : port
 
 /** Errors: the variable whose value is not a URL of a proxy. The value may have a password, so it is not in the text. */

@@ -86,8 +86,8 @@ describe('a download', function () {
       for (const one of [onward, socket]) one.on('error', () => onward.destroy())
     })
     const proxy = await listen(server)
-    const fetched = async (env: NodeJS.ProcessEnv): Promise<string> => {
-      const args = ['--import=tsx', 'test/unit/node/fetch-one.ts', 'https://mirror.test/thing']
+    const fetched = async (env: NodeJS.ProcessEnv, host = 'mirror.test'): Promise<string> => {
+      const args = ['--import=tsx', 'test/unit/node/fetch-one.ts', `https://${host}/thing`]
       const proxied = { ...process.env, https_proxy: `${LOGIN}@127.0.0.1:${proxy}`, ...env }
       return (await promisify(execFile)(process.execPath, args, { env: proxied })).stdout
     }
@@ -97,6 +97,8 @@ describe('a download', function () {
       ['mirror.test:443', HEADER],
       ['mirror.test:443', HEADER],
     ])
+    // The certificate has the name localhost, and no address.
+    assert.match(await fetched({ NODE_EXTRA_CA_CERTS: CERTIFICATE }, `127.0.0.1:${mirror}`), /IP: 127.0.0.1 is not in/)
   })
 
   it('that a proxy refuses is reported without its password', async () => {
@@ -130,6 +132,8 @@ describe('a download', function () {
       [JAR, HEADER],
       [JAR, HEADER],
     ])
+    // The certificate has the name localhost, and no address.
+    assert.match(await fetched({ NODE_EXTRA_CA_CERTS: CERTIFICATE }, `127.0.0.1:${mirror}`), /IP: 127.0.0.1 is not in/)
     status = 403
     assert.deepEqual(await fetchJar(ARTIFACT), E.left(`http://127.0.0.1:${port}${JAR}: HTTP 403`))
     process.env['MVNW_REPOURL'] = `htp://user:${SECRET}@mirror`

@@ -18,7 +18,7 @@ import {
   type ElectionWorld,
 } from './world.ts'
 import { equalScores, type Scores } from '../../src/election/scores.ts'
-import { random } from '../trace/random.ts'
+import { Random } from '../../tools/harness/random.ts'
 
 /** Names of the monitors, in the order of their ranks. */
 export const NAMES = ['a', 'b', 'c', 'd', 'e'] as const
@@ -61,7 +61,7 @@ export const simulate = (
   step: ElectionStep = electionStep,
   views: readonly Scores[] = [equalScores(size)],
 ): Simulation => {
-  const { below } = random(seed)
+  const random = new Random(seed)
   let world = initialWorld(size)
   const lines: string[][] = Array.from({ length: size }, () => [])
   const started = new Set<number>()
@@ -69,7 +69,7 @@ export const simulate = (
   for (let made = 0; made < moveCount; made++) {
     const moves = movesOf(world, views).filter((move) => isAllowed(world, move, started))
     const total = moves.reduce((sum, { action }) => sum + WEIGHT[action], 0)
-    let ticket = below(total)
+    let ticket = random.below(total)
     const move = known(
       moves.find(({ action }) => (ticket -= WEIGHT[action]) < 0),
       'a move to make',

@@ -4,7 +4,7 @@
 import { corrupt, CORRUPTION_KINDS, type CorruptionKind } from './corrupt.ts'
 import { known } from '../../src/base/assert.ts'
 import { legality } from './legal-damage.ts'
-import { random } from './random.ts'
+import { Random } from '../../tools/harness/random.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { walk, type Adapter, type WalkReport } from './walk.ts'
 
@@ -24,7 +24,7 @@ export const checkCorruptions = <World>(
   copies: number,
   seed: number,
 ): CorruptionReport => {
-  const source = random(seed)
+  const source = new Random(seed)
   const madeCount = new Map<CorruptionKind, number>()
   const survivors: string[] = []
   const legal: string[] = []

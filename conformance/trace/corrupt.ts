@@ -4,7 +4,7 @@
  * Lines are renumbered after the damage, so that only the model can notice it.
  */
 import { known } from '../../src/base/assert.ts'
-import type { Random } from './random.ts'
+import type { Random } from '../../tools/harness/random.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
 export type CorruptionKind = 'drop' | 'duplicate' | 'swap' | 'alter' | 'forge'

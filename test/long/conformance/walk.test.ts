@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { corrupt, CORRUPTION_KINDS } from '../../../conformance/trace/corrupt.ts'
 import { electionAdapter } from '../../../conformance/election/adapter.ts'
 import type { ElectionStep } from '../../../conformance/election/world.ts'
-import { random } from '../../../conformance/trace/random.ts'
+import { Random } from '../../../tools/harness/random.ts'
 import { NAMES, simulate } from '../../../conformance/election/simulate.ts'
 import { parseTraceLines, type TraceLine } from '../../../src/trace/line.ts'
 import { walk, type WalkReport } from '../../../conformance/trace/walk.ts'
@@ -57,7 +57,7 @@ describe('walk', function () {
   })
 
   it('rejects nearly every damaged copy of a trace', () => {
-    const source = random(1)
+    const source = new Random(1)
     let made = 0
     let missed = 0
     for (let seed = 1; seed <= 8; seed++) {
@@ -76,7 +76,7 @@ describe('walk', function () {
 
   it('explains a violation with the value that differs', () => {
     const perNode = traceOf(3, 200)
-    const damaged = corrupt(perNode, 'forge', 'election', random(5))
+    const damaged = corrupt(perNode, 'forge', 'election', new Random(5))
     ok(damaged !== null)
     const { verdict, explanation } = check(damaged.perNode)
     equal(verdict, 'violates')

@@ -1,9 +1,8 @@
 /** What every adapter of the store must do; run on each of them. */
 import * as fc from 'fast-check'
-import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { combinedKey } from '../../../src/store/key.ts'
-import type { Kv, StoreError } from '../../../src/store/kv.ts'
+import type { Kv } from '../../../src/store/kv.ts'
 import { erase, eraseRange, put, transactionOf, type Op } from '../../../src/store/transaction.ts'
 import { UnreadError } from '../../../src/store/unread.ts'
 import { StoreView } from '../../../src/store/view.ts'

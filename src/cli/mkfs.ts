@@ -35,7 +35,7 @@ import { networkInterfaces } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isUsableKey, parseCryptoKey } from '../auth/crypto-key.ts'
 import { capsMapOf, keyMapOf, type KeyMap } from '../auth/entity-auth.ts'
-import { parseKeyring, printKeyring } from '../auth/keyring.ts'
+import { printKeyring } from '../auth/keyring.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { encodeCompatSet } from '../codec/type/compat-set.ts'
@@ -62,6 +62,7 @@ import { addrsTaken, neighbours } from './neighbour.ts'
 import { MADE_BY_FILES, madeByFiles } from './made-by.ts'
 import { withPublicAddr } from './public-network.ts'
 import { systemError } from '../node/os/system-error.ts'
+import { readKeyring } from '../client/keyring-file.ts'
 
 export const STORE_MAGIC = 'ceph mon volume v012\n'
 
@@ -234,12 +235,8 @@ const seedKeyring = (options: Options): E.Either<MkfsEnd, KeyMap | undefined> =>
   if (!isKeyringRequired(options)) return E.right(undefined)
   const path = keyringPath(options)
   if (path === undefined) return keyringOfKey(options)
-  const bytes = readInput(path)
-  if (E.isLeft(bytes)) return endUnmade(`unable to load initial keyring ${path}: ${bytes.left}`, ERRNO.EIO)
-  const keyring = parseKeyring(bytes.right)
-  return E.isLeft(keyring)
-    ? endUnmade(`unable to load initial keyring ${path}: ${keyring.left.what}`, ERRNO.EIO)
-    : E.right(keyring.right)
+  const keyring = readKeyring(path)
+  return E.isLeft(keyring) ? endUnmade(`unable to load initial keyring ${keyring.left}`, ERRNO.EIO) : keyring
 }
 
 const keyringOfKey = (options: Options): E.Either<MkfsEnd, KeyMap> => {

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path'
 import { isUsableKey } from '../../auth/crypto-key.ts'
 import { entryOf } from '../../auth/entity-auth.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
-import { parseKeyring } from '../../auth/keyring.ts'
+import { readKeyring } from '../../client/keyring-file.ts'
 import { isKeyringRequired, STORE, writeStore } from '../../cli/mkfs.ts'
 import { keyringPath } from '../../client/keyring-path.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
@@ -64,16 +64,18 @@ const checkFiles = async (path: string, { files, sha256 = {} }: Manifest): Promi
 }
 
 /** As the monitor will look for it. */
-const checkKeyring = async ({ options }: Setting, path: string): Promise<void> => {
+const checkKeyring = ({ options }: Setting, path: string): void => {
   if (!isKeyringRequired(options)) return
   const own = join(path, 'keyring')
   const file = existsSync(own) ? own : keyringPath(options)
   // One in the data directory is set aside with it.
   const isKept = file === own || file?.startsWith(join(options.string('mon_data'), '/')) === false
-  const keys = file !== undefined && isKept ? parseKeyring(await fs.readFile(file)) : undefined
-  const auth = keys !== undefined && E.isRight(keys) ? entryOf(keys.right, MON_ENTITY) : undefined
+  const keys = file !== undefined && isKept ? readKeyring(file) : undefined
+  const remedy = `${own} is missing or damaged: put a keyring with the key of mon. there`
+  if (keys !== undefined && E.isLeft(keys)) throw new Error(`${remedy} (${keys.left})`)
+  const auth = keys && entryOf(keys.right, MON_ENTITY)
   if (auth === undefined || !isUsableKey(auth.key))
-    throw new Error(`${own} is missing or damaged: put a keyring with the key of mon. there`)
+    throw new Error(remedy)
 }
 
 const openStore = ({ scope, order, say }: Setting, store: string, isStrict: boolean) =>
@@ -90,7 +92,7 @@ export const directorySource = async (setting: Setting, given: string): Promise<
   const path = await fs.realpath(given)
   const manifest = existsSync(join(path, MANIFEST)) ? rightOf(await readManifest(path)) : undefined
   if (manifest !== undefined) await checkFiles(path, manifest)
-  await checkKeyring(setting, path)
+  checkKeyring(setting, path)
   // The log of a checkpoint may end within a commit that began after it (github.com/facebook/rocksdb/pull/12671).
   const isStrict = manifest?.sha256 === undefined
   const store = StoreView.over((await openStore(setting, join(path, STORE), isStrict)).disk)

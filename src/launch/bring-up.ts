@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { awakeMs } from '../node/os/clock.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
-import { describeStep, HEALTHY, isDone, stateOf, stepsOf } from './cluster-state.ts'
+import { describeStep, isDone, stateOf, stepsOf } from './cluster-state.ts'
 import { startGateway } from './gateway.ts'
 import { type ClusterFiles, disabledModules } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
@@ -123,8 +123,8 @@ const awaitHealth = async (
         }
       const rest = steps.filter((step) => !isDone(step))
       // Health counts only when all steps are done: until then the monitors' report may be outdated.
-      if (rest.length === 0 && state.health === HEALTHY) {
-        screen.say(`${HEALTHY} after ${seconds()}`)
+      if (rest.length === 0 && state.isSettled) {
+        screen.say(`${state.health} after ${seconds()}`)
         return E.right(undefined)
       }
       // The lack of a manager is a lasting warning.

@@ -16,6 +16,8 @@ export interface ClusterState {
   readonly pgs: { readonly total: number; readonly clean: number } | undefined
   /** `HEALTH_OK`, or why not. */
   readonly health: string
+  /** No health check is left that waiting could clear: those of weak key types are permanent. */
+  readonly isSettled: boolean
 }
 
 /** A condition to wait for. */
@@ -26,8 +28,6 @@ interface Step {
   /** While this is 0, the step is not done. */
   readonly wanted: number
 }
-
-export const HEALTHY = 'HEALTH_OK'
 
 const CLEAN = 'active+clean'
 const MANAGER_ANSWER_S = 5
@@ -80,6 +80,7 @@ export const stateOf = async (
     hasFileSystem: inState('mds', (state) => state === 'up:active') > 0,
     pgs: hasManager ? await pgsOf(folder) : undefined,
     health: healthOf(status.health),
+    isSettled: Object.keys(status.health.checks).every((code) => code.startsWith('AUTH_INSECURE_')),
   }
 }
 

@@ -214,7 +214,7 @@ keyring = ${folder}/keyring
 run dir = ${folder}
 admin socket = ${folder}/$cluster-$name.asok
 log file = ${folder}/$name.log
-mon cluster log file = ${folder}/$cluster.log
+mon cluster log file = ${folder}/$cluster.$id.log
 mon data = ${folder}/mon.$id
 mon backup path = ${folder}/backup/mon.$id
 mgr data = ${folder}/mgr.$id
@@ -232,6 +232,9 @@ monclave data avail enough = 10G
 mgr initial modules = iostat nfs
 rgw thread pool size = 32
 
+[mon.a]
+# Each monitor writes the whole cluster log.
+mon cluster log file = ${folder}/$cluster.log
 [client]
 # Clients of one name would compete for one socket.
 admin socket =

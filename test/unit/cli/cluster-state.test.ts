@@ -5,6 +5,7 @@ describe('what a starting cluster waits for', () => {
   const STATE: ClusterState = {
     ready: { mgr: 1, osd: 3, mds: 1 },
     hasFileSystem: false,
+    isSettled: false,
     pgs: { total: 32, clean: 7 },
     health: 'HEALTH_OK',
   }

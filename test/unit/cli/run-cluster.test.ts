@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -51,12 +51,22 @@ describe('monclave run', function () {
         encoding: 'utf8',
       }).stdout
       const [, page = ''] = /mon\.a {2}(http:\S+)/.exec(text) ?? []
+      // Answered when the line is committed.
+      spawnSync(process.execPath, ['bin/monclave', 'ceph', '-d', join(folder, 'cluster'), 'log', 'a line'])
       metrics = await (await fetch(`${page}metrics`)).text()
     })
     assert.match(said, /quorum after .*services:\s+mon: 3 daemons, quorum a,b,c/s)
     assert.match(status, /mon\.a .* leader +3 of 3 in quorum\n/)
     assert.match(metrics, /^monclave_quorum_monitors 3$/m)
     assert.equal(code, 0)
+  })
+
+  it('gives each monitor its own file for the cluster log', () => {
+    for (const name of ['ceph.log', 'ceph.b.log', 'ceph.c.log']) {
+      const lines = readFileSync(join(folder, 'cluster', name), 'utf8').split('\n')
+      assert.ok(lines.length > 1)
+      assert.deepEqual(lines, [...new Set(lines)])
+    }
   })
 
   it('starts a cluster in a moved folder, and suggests monclave ceph when Ceph’s client is missing', async () => {

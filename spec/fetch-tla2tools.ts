@@ -12,7 +12,7 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { cached, cacheFolders } from '../src/node/cache-folder.ts'
+import { cached, cacheDirectories } from '../src/node/cache-directory.ts'
 import { fetchJar, fetchUrl, keep, sha256Of } from '../src/node/download.ts'
 
 const run = promisify(execFile)
@@ -41,7 +41,7 @@ const SOURCES: readonly Source[] = [
   },
 ]
 
-const FOLDERS = cacheFolders('tla')
+const FOLDERS = cacheDirectories('tla')
 
 /** Fetches one source into the cache; keeps it only when the hash is the pinned one. */
 const obtain = async (source: Source): Promise<E.Either<string, string>> => {

@@ -128,11 +128,11 @@ const check = async (
 
 /** Prints the result and gives the exit code. The monitors' ranks must be in the order of their names. Errors: a file that is not a trace. */
 export const checkTraces = async (
-  folder: string,
+  directory: string,
   say: (text: string) => void,
 ): Promise<E.Either<string, number>> => {
-  const paths = await tracesIn(folder)
+  const paths = await tracesIn(directory)
   if (E.isLeft(paths)) return paths
-  if (paths.right.size === 0) return E.left(`${folder}: no traces found; see monclave run --monclave-trace`)
-  return reading(folder, check(paths.right, say))
+  if (paths.right.size === 0) return E.left(`${directory}: no traces found; see monclave run --monclave-trace`)
+  return reading(directory, check(paths.right, say))
 }

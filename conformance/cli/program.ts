@@ -23,7 +23,7 @@ export const wholeProgram = (finish: (code: number) => void): Command => {
         'The monitors must log with debug_mon = 10, debug_paxos = 10, debug_ms = 1.\n' +
         'Exit code: 0 if the logs conform, 1 if they do not, 2 if they or a part of them cannot be checked.',
     )
-    .argument('<log...>', 'the files of all monitors, also rotated ones and .gz, or their folder')
+    .argument('<log...>', 'the files of all monitors, also rotated ones and .gz, or their directory')
     .option('--since <time>', 'skip earlier lines; a time as in the logs')
     .option('--until <time>', 'skip later lines')
     .action(async (logs: readonly string[], options: CheckOptions) => {
@@ -34,10 +34,10 @@ export const wholeProgram = (finish: (code: number) => void): Command => {
   program
     .command('check-traces')
     .description('check traces of any length against the specification; exit codes as those of check-logs')
-    .argument('<folder>', 'with one trace of each monitor, from its first start on')
-    .action(async (folder: string) => {
+    .argument('<directory>', 'with one trace of each monitor, from its first start on')
+    .action(async (directory: string) => {
       const { checkTraces } = await import('../../conformance/cli/check-traces.ts')
-      finish(checked(await checkTraces(folder, write)))
+      finish(checked(await checkTraces(directory, write)))
     })
   return program
 }

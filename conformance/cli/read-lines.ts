@@ -44,7 +44,7 @@ const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
 }
 
 /**
- * The lines, in portions, without trailing white space and without a byte order mark. The file may be UTF-8 or UTF-16, and packed with gzip.
+ * The lines, in chunks, without trailing white space and without a byte order mark. The file may be UTF-8 or UTF-16, and packed with gzip.
  * A last line without a newline is left out: a crash or a copy has cut it short.
  *
  * Errors: rejects with those of the system, and when the file cannot be unpacked.

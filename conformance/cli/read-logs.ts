@@ -71,17 +71,17 @@ const ownerOf = async (file: string): Promise<Owned | undefined> => {
 /** Ceph names a log `ceph-mon.NAME.log`. Beside it are those of other daemons, which may be large. */
 const MONITOR_FILE = /\bmon\./
 
-const ownedInFolder = async (
-  folder: string,
+const ownedInDirectory = async (
+  directory: string,
   say: (text: string) => void,
 ): Promise<E.Either<string, readonly Owned[]>> => {
-  const names = (await readdir(folder, { withFileTypes: true }))
+  const names = (await readdir(directory, { withFileTypes: true }))
     .filter((entry) => entry.isFile() || entry.isSymbolicLink())
     .map(({ name }) => name)
     .sort()
   const likely = names.filter((name) => MONITOR_FILE.test(name))
   const owned: Owned[] = []
-  for (const file of (likely.length > 0 ? likely : names).map((name) => join(folder, name))) {
+  for (const file of (likely.length > 0 ? likely : names).map((name) => join(directory, name))) {
     const read = stat(file).then((stats) => (stats.isFile() ? ownerOf(file) : undefined))
     const owner = await reading(file, read.then(E.right))
     if (E.isLeft(owner)) return owner
@@ -91,7 +91,7 @@ const ownedInFolder = async (
   return owned.length > 0
     ? E.right(owned)
     : E.left(
-        `${folder}: has no log of a ceph-mon; name the files or their own folder, such as /var/log/ceph/FSID under cephadm`,
+        `${directory}: has no log of a ceph-mon; name the files or their own directory, such as /var/log/ceph/FSID under cephadm`,
       )
 }
 
@@ -101,7 +101,7 @@ const ownedAt = async (
   say: (text: string) => void,
 ): Promise<E.Either<string, readonly Owned[]>> => {
   const stats = await stat(path)
-  if (stats.isDirectory()) return ownedInFolder(path, say)
+  if (stats.isDirectory()) return ownedInDirectory(path, say)
   if (!stats.isFile())
     return E.left(`${path}: not a file, and a log is read several times; save it to a file first`)
   const owner = await ownerOf(path)
@@ -136,7 +136,7 @@ const surveyed = async (
   return E.right({ name, rank: survey.rank, files, survey })
 }
 
-/** The logs in these files and folders, by rank. Errors: the first file that cannot be read, is not a monitor's log, or has too little detail. */
+/** The logs in these files and directories, by rank. Errors: the first file that cannot be read, is not a monitor's log, or has too little detail. */
 export const surveyLogs = async (
   paths: readonly string[],
   period: Period,

@@ -1,4 +1,4 @@
-/** Whether anybody listens where a monitor of a lost cluster should be. */
+/** Probes the addresses of a lost cluster's monitors. */
 import { connect } from 'node:net'
 import { ipOf, portOf, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'

@@ -1,4 +1,4 @@
-/** What a store has. */
+/** The maps and keys in a store. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { KeyServerData } from '../auth/key-server-data.ts'
 import type { FsMap } from '../map/fs-map/fs-map.ts'

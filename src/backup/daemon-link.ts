@@ -30,7 +30,7 @@ export type AskDaemon = <A>(
 ) => Promise<A | undefined>
 
 /** An OSD remembers what it has sent on a connection, so each question has its own. */
-export const daemonAsker =
+export const daemonClient =
   ({ monmap, keys }: Contents, options: Options): AskDaemon =>
   async (peer, message, pick) => {
     const auth = authOptions(options, monmap.ciphers)

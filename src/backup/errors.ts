@@ -1,4 +1,4 @@
-/** The functions of this directory throw or reject with an Error for people, as the libraries that they use do. */
+/** The functions of this directory throw or reject with an Error with a message for the user, as the libraries that they use do. */
 import * as E from 'fp-ts/lib/Either.js'
 
 export type Say = (text: string) => void

@@ -17,7 +17,7 @@ const Status = t.intersection([t.type({ whoami: t.number }), t.partial({ fs_name
 
 type RunningMds = t.TypeOf<typeof Status> & { readonly gid: bigint }
 
-/** Those of the map's daemons that answer. */
+/** The status of each MDS in the map that replies. */
 export const askMdss = async (map: FsMap, fsid: string, ask: AskDaemon): Promise<readonly RunningMds[]> => {
   const daemons = [
     ...map.standbyDaemons,
@@ -112,7 +112,7 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
   ]
 }
 
-/** The mended map, and what to tell the operator. `others` are of further stores: an earlier restore may have found more ranks. */
+/** The repaired map, and what to tell the operator. `others` are of further stores: an earlier restore may have found more ranks. */
 export const reconcile = (
   old: FsMap,
   osdmap: OsdMap,

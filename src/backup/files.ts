@@ -17,7 +17,7 @@ export interface Owner {
 const treeOf = (directory: string): readonly string[] =>
   [...readdirSync(directory, { recursive: true, encoding: 'utf8' }), ''].map((name) => join(directory, name))
 
-/** Only root can; the files of another user are that user's. */
+/** Only root can change owners; any other user already owns the files that it creates. */
 export const giveTo = ({ uid, gid }: Owner, directory: string): void => {
   if (process.getuid?.() === 0) for (const path of treeOf(directory)) lchownSync(path, uid, gid)
 }
@@ -31,7 +31,7 @@ export const syncTree = async (directory: string): Promise<void> => {
   for (const path of treeOf(directory)) await sync(path)
 }
 
-/** With its parents, and durably. */
+/** Creates the directory and its parents, and syncs them. */
 export const makeDirectory = async (directory: string, mode: number): Promise<void> => {
   const first = await fs.mkdir(resolve(directory), { recursive: true, mode })
   if (first === undefined) return

@@ -1,4 +1,4 @@
-/** The flags that `restore` and `recover` share; see Order in preflight.ts. */
+/** The flags that `restore` and `recover` share; see CommonOptions in preflight.ts. */
 import type { Command } from 'commander'
 
 export const withCommonFlags = (command: Command): Command =>

@@ -13,7 +13,7 @@ import { HELD, markedOsds } from '../service/osdmap/restored.ts'
 import { erase, type Op, put, putU64 } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 
-/** The osdmaps that one place has. */
+/** The osdmaps of one source: a store, a vault or an OSD. */
 export interface Maps {
   readonly name: string
   /** Epochs with full maps from which a history may begin, ascending. */
@@ -37,7 +37,7 @@ export const mapsIn = (store: StoreView, name: string): Maps => {
   return {
     name,
     starts: [...new Set([...fulls.slice(0, 1), ...fulls.slice(-1)])],
-    // The gap of an earlier restore is still one.
+    // Epochs that an earlier restore skipped still count as missing.
     neededFrom: markedOsds(store, HELD, 1).length > 0 ? 0 : Number(store.u64('osdmap', 'first_committed')),
     last: epochsOf(/^(?:full_)?(\d+)$/).at(-1) ?? 0,
     full: (epoch) => store.get('osdmap', `full_${epoch}`),
@@ -110,7 +110,7 @@ export const historyOf = (
   ].sort((a, b) => Math.max(a.first, neededFrom) - Math.max(b.first, neededFrom))
   let best: History | undefined
   for (const { first, keptTo } of candidates) {
-    // It would end where the best one does.
+    // A history from this epoch would reach no further than the best one so far.
     if (best !== undefined && first <= best.newest.epoch) continue
     for (const { map } of walk(sources, keptTo ?? first))
       best = { sources, first, keptTo, newest: map, isWhole: first <= neededFrom }
@@ -132,7 +132,7 @@ export function* epochOps({ sources, first, keptTo }: History): Generator<readon
   }
 }
 
-/** Makes the epochs that `epochOps` has written those of the store. */
+/** Sets the store's first and last osdmap to the epochs that `epochOps` has written. */
 export const boundOps = (store: StoreView, { first, keptTo, newest }: History): readonly Op[] => [
   ...[...store.keys('osdmap')].flatMap((key) => {
     const epoch = Number(key.replace('full_', ''))

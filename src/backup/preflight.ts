@@ -24,17 +24,17 @@ import { ABSENT, UNCONFIRMED } from '../service/osdmap/restored.ts'
 import type { StoreView } from '../store/view.ts'
 import { isListening } from './alive.ts'
 import { type Contents, contentsOf } from './contents.ts'
-import { daemonAsker } from './daemon-link.ts'
+import { daemonClient } from './daemon-link.ts'
 import { rightOf, type Say } from './errors.ts'
 import { askMdss, reconcile } from './file-systems.ts'
 import { conflictOf, type History, historyOf, type Maps, mapsIn } from './history.ts'
-import { readOsd } from './osd-folder.ts'
+import { readOsd } from './osd-directory.ts'
 import { askOsds, listeningOsds, printSurvey, type Survey } from './running-osds.ts'
 import type { Scope } from './scope.ts'
 import { listed, osdNames, type Row } from './text.ts'
 
 /** The flags that both commands have. */
-export interface Order {
+export interface CommonOptions {
   readonly id: string
   readonly conf?: string
   readonly cluster?: string
@@ -46,16 +46,16 @@ export interface Order {
 }
 
 export interface Setting {
-  readonly order: Order
+  readonly request: CommonOptions
   readonly options: Options
   readonly conf: ConfFile
   readonly scope: Scope
   readonly say: Say
 }
 
-export const settingOf = (order: Order, scope: Scope, say: Say): Setting => ({
-  ...rightOf(loadOptions({ ...order, settings: [], problems: [] }, process.env)),
-  order,
+export const settingOf = (request: CommonOptions, scope: Scope, say: Say): Setting => ({
+  ...rightOf(loadOptions({ ...request, settings: [], problems: [] }, process.env)),
+  request,
   scope,
   say,
 })
@@ -65,7 +65,7 @@ export interface Origin {
   readonly name: string
   readonly store: StoreView
   readonly contents: Contents
-  /** Those of a vault, whose store has only the newest one. */
+  /** The osdmaps of a vault, whose store has only the newest. */
   readonly osdmaps?: Maps
 }
 
@@ -76,19 +76,19 @@ const endpointOf = (addr: EntityAddr): string => `${ipOf(addr)} port ${portOf(ad
  * may run: they were added later.
  */
 export const checkCluster = async (
-  { order, options, conf, say }: Setting,
+  { request, options, conf, say }: Setting,
   { name, contents: { monmap } }: Origin,
   other?: MonMap,
 ): Promise<readonly MonInfo[]> => {
   const fsid = options.string('fsid')
   if (fsid !== UUID_ZERO && fsid !== monmap.fsid)
     throw new Error(`${name} is of cluster ${monmap.fsid}, and the configuration has fsid ${fsid}`)
-  if (!monmap.mons.has(order.id))
-    throw new Error(`the cluster of ${name} has no mon.${order.id}, but ${monmap.ranks.join(', ')}`)
+  if (!monmap.mons.has(request.id))
+    throw new Error(`the cluster of ${name} has no mon.${request.id}, but ${monmap.ranks.join(', ')}`)
   const configured = await buildMonMap(options, conf, UTIME_ZERO)()
   if (E.isLeft(configured)) {
     const why = `the monitors of mon_host cannot be asked: ${configured.left}`
-    if (!order.acceptLoss)
+    if (!request.acceptLoss)
       throw new Error(`${why}. Correct it, or make sure that none runs and add --accept-loss`)
     say(why)
   }
@@ -118,26 +118,26 @@ export interface Findings {
 
 /** Asks the OSDs and MDSs what has happened since; `rows` say it to the operator. */
 export const examine = async (
-  { order, options, scope, say }: Setting,
+  { request, options, scope, say }: Setting,
   origin: Origin,
   later: readonly StoreView[] = [],
 ): Promise<Findings & { readonly osdsEpoch: number; readonly rows: readonly Row[] }> => {
   const { osdmap, monmap, fsMap } = origin.contents
-  const ask = daemonAsker(origin.contents, options)
+  const ask = daemonClient(origin.contents, options)
   const [survey, mdss] = await Promise.all([
     askOsds(osdmap, ask),
     fsMap === undefined ? [] : askMdss(fsMap, monmap.fsid, ask),
   ])
   const osds = [...survey.answers]
-  for (const directory of order.osd ?? []) osds.push(await readOsd(scope, directory, monmap.fsid, say))
-  const history = joinHistories(origin, osds, order.acceptLoss)
+  for (const directory of request.osd ?? []) osds.push(await readOsd(scope, directory, monmap.fsid, say))
+  const history = joinHistories(origin, osds, request.acceptLoss)
   const ahead = osds.find(({ last }) => last > history.newest.epoch)
-  if (ahead !== undefined && !order.acceptLoss)
+  if (ahead !== undefined && !request.acceptLoss)
     throw new Error(
       `${ahead.name} has osdmap ${ahead.last}, and does not give those after ${history.newest.epoch}. ${BETTER}. To go on without them, add --accept-loss`,
     )
   const fsMaps = later.flatMap((store) => contentsOf(store).fsMap ?? [])
-  const mended = fsMap && reconcile(fsMap, history.newest, mdss, order.ranks ?? [], fsMaps)
+  const mended = fsMap && reconcile(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
   const listening = hasHalf(survey) ? await listeningOsds(history.newest) : undefined
   const findings = { history, ...guardsOf(origin.store, history, osds, listening), fsMap: mended?.map }
   const rows: readonly Row[] = [

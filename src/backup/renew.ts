@@ -71,13 +71,13 @@ export interface Renewal extends Findings {
 export const renew = async (
   kv: Kv,
   store: StoreView,
-  order: Renewal,
+  request: Renewal,
   first: readonly Op[],
   say: Say,
 ): Promise<void> => {
-  const last = [...first, ...renewal(store, order)]
+  const last = [...first, ...renewal(store, request)]
   let count = 0
-  for (const ops of epochOps(order.history)) {
+  for (const ops of epochOps(request.history)) {
     rightOf(await kv.commit(transactionOf(ops), { sync: false })(), describeStoreError)
     if (++count % EPOCHS_PER_LINE === 0) say(`${count} osdmaps written`)
   }
@@ -93,9 +93,9 @@ const highest = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) =>
  * Numbers go beyond those of every store at hand. An earlier restore of the same backup may have left none, so they also grow with
  * the age of the monmap: versions by one a second, global ids by a thousand.
  */
-export const renewal = (store: StoreView, order: Renewal): readonly Op[] => {
+export const renewal = (store: StoreView, request: Renewal): readonly Op[] => {
   const { monmap, osdmap, maxGlobalId } = contentsOf(store)
-  const { history, later, nowMs } = order
+  const { history, later, nowMs } = request
   const ageMs = BigInt(Math.floor(Math.min(Math.max(0, nowMs - msOfUtime(monmap.lastChanged)), AGE_MS_MAX)))
   const ahead: Ahead = (prefix, step = AHEAD) =>
     step +
@@ -105,11 +105,11 @@ export const renewal = (store: StoreView, order: Renewal): readonly Op[] => {
     ])
   return [
     ...paxosAhead(ahead),
-    ...monmapAlone(monmap, order, ahead),
+    ...monmapAlone(monmap, request, ahead),
     ...boundOps(store, history),
     ...(history.newest.epoch === osdmap.epoch ? [] : [allCreated(history.newest)]),
-    ...marks(store, order),
-    ...mapsAhead(store, order.fsMap, ahead),
+    ...marks(store, request),
+    ...mapsAhead(store, request.fsMap, ahead),
     ...countersAhead(store, ahead),
     ...globalIdsAhead(
       store,

@@ -23,7 +23,7 @@ export interface Survey {
   readonly asked: number
   readonly answers: readonly (Maps & { readonly osd: number })[]
   readonly unreachable: readonly number[]
-  /** They accept connections, but give no maps. */
+  /** OSDs that accept connections, but send no maps. */
   readonly listening: readonly number[]
 }
 
@@ -82,7 +82,7 @@ export const askOsds = async (osdmap: OsdMap, ask: AskDaemon): Promise<Survey> =
 
 const CONNECTIONS_MAX = 500
 
-/** Those that are up, and at whose addresses connections are accepted. */
+/** The OSDs that are up and accept connections. */
 export const listeningOsds = async (osdmap: OsdMap): Promise<ReadonlySet<number>> => {
   const listening = new Set<number>()
   const queue = osdIds(osdmap)
@@ -122,7 +122,7 @@ const emptyRead = (epoch: number): RawMessage => {
   return { ...OSD_OP, seq: 0n, tid: 1n, priority: PRIORITY.default, front, middle: NOTHING, data: NOTHING }
 }
 
-/** What the running OSDs have said, for people. */
+/** A summary of the OSDs' replies, for the user. */
 export const printSurvey = ({ asked, answers, unreachable, listening }: Survey): string =>
   asked === 0
     ? 'none was up'

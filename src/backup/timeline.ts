@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import type { StoreView } from '../store/view.ts'
 
-/** That of a cluster that was never restored. */
+/** The timeline of a cluster that was never restored. */
 export const FIRST_TIMELINE = '0'.repeat(16)
 
 /** A config-key: the version of Paxos from which this timeline went on. A restore from a vault has none, as it skips nothing there. */

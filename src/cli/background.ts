@@ -1,6 +1,6 @@
 /**
  * `monclave run --detach`: the same command in a session of its own. Until the cluster can be used, this process waits and shows
- * what the other one says, which is also in `monclave.log` in the cluster's folder.
+ * what the other one says, which is also in `monclave.log` in the cluster's directory.
  */
 import { spawn } from 'node:child_process'
 import { appendFileSync, closeSync } from 'node:fs'
@@ -12,13 +12,13 @@ import { systemError } from '../node/os/system-error.ts'
 import { missingIn, runnerOf } from '../client/run-file.ts'
 import { screenOn, type Screen } from '../launch/screen.ts'
 
-/** The descriptor on which the process in the background speaks until it is ready. */
+/** The descriptor on which the process in the background writes its output until it is ready. */
 const VOICE = 3
 
 /** Starts `monclave` with `args` in the background; resolves when the cluster can be used, or with its exit code. */
 export const runInBackground = async (
   args: readonly string[],
-  folder: string,
+  directory: string,
   { say }: Screen,
 ): Promise<number> => {
   // Fetched here, where the user sees the progress.
@@ -40,7 +40,7 @@ export const runInBackground = async (
   })
   for await (const chunk of child.stdio[VOICE] as Readable) process.stdout.write(chunk as Buffer)
   // The process closes the descriptor when it is ready, or when it ends.
-  if (missingIn(folder) === '' && runnerOf(folder) === child.pid) {
+  if (missingIn(directory) === '' && runnerOf(directory) === child.pid) {
     child.unref()
     return 0
   }
@@ -49,15 +49,15 @@ export const runInBackground = async (
 
 /** For the process in the background: its screen, and what it does when the cluster can be used. */
 export const backgroundScreen = (
-  folder: string,
+  directory: string,
 ): { readonly screen: Screen; readonly onReady: () => void } => {
   let voice: Screen | undefined = screenOn(VOICE, () => undefined)
   return {
     screen: {
       say: (text) => {
         voice?.say(text)
-        // There is no folder yet when the command was refused.
-        systemError(() => appendFileSync(join(folder, 'monclave.log'), `${text}\n`))
+        // There is no directory yet when the command was refused.
+        systemError(() => appendFileSync(join(directory, 'monclave.log'), `${text}\n`))
       },
       show: () => undefined,
     },

@@ -1,7 +1,7 @@
 /**
  * The monitor daemon's program: carries out the command line, in the same order as Ceph's own.
  *
- * Exit codes: 0 success, or the data folder existed already; 10 no fsid for a new data folder; 28 the disk is full; 1 any
+ * Exit codes: 0 success, or the data directory existed already; 10 no fsid for a new data directory; 28 the disk is full; 1 any
  * other error. Source: ceph src/ceph_mon.cc main.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -14,7 +14,7 @@ import { giveBack, isBackground } from '../node/os/daemonize.ts'
 import { keepFilesPrivate } from '../node/os/file-mode.ts'
 import { loggerOf } from '../node/log/logger.ts'
 import { orUnread } from '../store/unread.ts'
-import { failed, problem } from './check-folder.ts'
+import { failed, problem } from './check-directory.ts'
 import { argumentsOf, type Environment } from '../client/find-conf.ts'
 import { loadOptions, type LoadedOptions } from '../client/load-options.ts'
 import { parseMonArguments, type MonArguments } from '../client/mon-arguments.ts'

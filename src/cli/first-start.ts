@@ -53,7 +53,7 @@ export const knownCluster = (
 
 const LOOKUP_MS = 1000
 
-// A name that is not resolved in time names nobody: the monmap has the addresses that matter.
+// A host name that is not resolved in time is ignored: the monmap has the addresses that matter.
 const briefLookup: Lookup = (name) =>
   Promise.race([systemLookup(name).catch(() => []), sleep(LOOKUP_MS, [], { ref: false })])
 
@@ -65,7 +65,7 @@ const hostsOf = (options: Options, conf: ConfFile) => async (): Promise<readonly
 /**
  * Whether a monitor that is alone in its monmap may create the cluster.
  *
- * Differs (refuses): A monitor that is alone in its first monmap does not start if another monitor's data folder beside its own
+ * Differs (refuses): A monitor that is alone in its first monmap does not start if another monitor's data directory beside its own
  *          belongs to the same cluster. Ceph's monitor creates a second cluster with the same fsid.
  */
 const mayFound = (
@@ -83,7 +83,7 @@ const mayFound = (
   if (owner === undefined) return TE.right(undefined)
   return async () => {
     const found = await neighbours(options, monmap.fsid)()
-    // A folder in which this monitor is alone too is an earlier one of its own.
+    // A directory in which this monitor is alone too is an earlier one of its own.
     const isOwn = ({ mons }: MonMap): boolean => mons.size === 1 && mons.has(name)
     const founded = found.find((other) => other.monmap.epoch > 0 && !isOwn(other.monmap))
     return founded === undefined
@@ -91,9 +91,9 @@ const mayFound = (
       : {
           _tag: 'Left',
           left:
-            `cluster ${monmap.fsid} exists already: ${founded.folder} belongs to it, and mon.${name} would create another one\n` +
+            `cluster ${monmap.fsid} exists already: ${founded.directory} belongs to it, and mon.${name} would create another one\n` +
             `make mon.${name} again with the cluster's monmap ('ceph mon getmap -o FILE', then --mkfs --monmap FILE) and an ` +
-            `address of its own (--public-addr); if that cluster is gone for good, move ${founded.folder} elsewhere`,
+            `address of its own (--public-addr); if that cluster is gone for good, move ${founded.directory} elsewhere`,
         }
   }
 }

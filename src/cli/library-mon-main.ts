@@ -9,31 +9,31 @@ import { endAtOnce } from '../node/os/end-at-once.ts'
 import { redirectStderr } from '../node/os/redirect-stderr.ts'
 import { sizeThreadPool } from '../node/os/thread-pool.ts'
 import { wakeWhenLeft } from '../node/os/wake-when-left.ts'
-import { IS_FREE, LOG_MODE, type MonitorOrder } from '../launch/monitor-order.ts'
-import { runOrder } from './run-order.ts'
+import { IS_FREE, LOG_MODE, type StartRequest } from '../launch/monitor-request.ts'
+import { runRequest } from './run-request.ts'
 
-/** The other monitors end at the same time and may still write to the folder. */
+/** The other monitors end at the same time and may still write to the directory. */
 const REMOVE_TRIES = 10
 
-let current: MonitorOrder | undefined
+let current: StartRequest | undefined
 /** Current log; at first that of the monitor for which this process was started. */
 let [, , log] = process.argv
 
 sizeThreadPool()
 process.on('disconnect', () => {
   if (current?.isTemporary === true)
-    rmSync(current.folder, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
+    rmSync(current.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
   endAtOnce(1)
 })
-process.on('message', (order: MonitorOrder) => void serve(order))
+process.on('message', (request: StartRequest) => void serve(request))
 
-const serve = async (order: MonitorOrder): Promise<void> => {
-  current = order
-  if (order.log !== log) redirectStderr(order.log, LOG_MODE)
-  log = order.log
+const serve = async (request: StartRequest): Promise<void> => {
+  current = request
+  if (request.log !== log) redirectStderr(request.log, LOG_MODE)
+  log = request.log
   // `wakeWhenLeft` must run after the store is open: the store configures koffi, which is impossible once koffi has loaded a
   // library.
-  const code = await runOrder(order, wakeWhenLeft)
+  const code = await runRequest(request, wakeWhenLeft)
   // The cause may also make the next monitor fail.
   if (code !== 0) endAtOnce(code)
   current = undefined

@@ -1,10 +1,10 @@
 /**
  * A thread that runs monitors for a program that calls `startCluster({ inProcess: true })`, one after another. For its
- * orders see MonitorThread.
+ * requests see MonitorThread.
  */
 import { parentPort, workerData } from 'node:worker_threads'
-import { GATE, type Gate, IS_FREE, type ThreadOrder } from '../launch/monitor-order.ts'
-import { runOrder } from './run-order.ts'
+import { GATE, type Gate, IS_FREE, type ThreadRequest } from '../launch/monitor-request.ts'
+import { runRequest } from './run-request.ts'
 
 // Only MonitorThread starts this thread, and it passes the gate.
 const gate = workerData as Gate
@@ -19,11 +19,11 @@ const end = (): void => {
   if (!process.emit('SIGTERM', 'SIGTERM')) setTimeout(end, AGAIN_MS)
 }
 
-parentPort?.on('message', (order: ThreadOrder) => {
-  if (order === 'end') end()
-  else if (order === 'wait') Atomics.wait(gate, 0, GATE.closed)
+parentPort?.on('message', (request: ThreadRequest) => {
+  if (request === 'end') end()
+  else if (request === 'wait') Atomics.wait(gate, 0, GATE.closed)
   else
-    void runOrder(order).then((code) => {
+    void runRequest(request).then((code) => {
       if (code !== 0) process.exit(code)
       parentPort?.postMessage(IS_FREE)
     })

@@ -1,7 +1,7 @@
 /**
- * Which release made a data folder, and when: two files beside the store, which `ceph mon metadata` shows.
+ * Which release made a data directory, and when: two files beside the store, which `ceph mon metadata` shows.
  *
- * Folders that a release before 18 has made lack them.
+ * Directories that a release before 18 has made lack them.
  * Source: ceph src/mon/MonitorDBStore.h MonitorDBStore::create_and_open; src/mon/Monitor.cc Monitor::collect_metadata.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -14,7 +14,7 @@ import { systemError } from '../node/os/system-error.ts'
 
 export const MADE_BY_FILES = ['ceph_version_when_created', 'created_at'] as const
 
-/** Name → text of the files for a folder that is made now. */
+/** Name → text of the files for a directory that is made now. */
 export const madeByFiles = (facts: ReleaseFacts, nowMs: number): readonly (readonly [string, string])[] =>
   facts.release < RELEASE.reef
     ? []
@@ -23,9 +23,9 @@ export const madeByFiles = (facts: ReleaseFacts, nowMs: number): readonly (reado
         ['created_at', `${printUtimeZ(utimeOfMs(nowMs))}\n`],
       ]
 
-/** Name and text of each of the files that exists in a folder. */
-export const readMadeBy = (folder: string): readonly (readonly [string, string])[] =>
+/** Name and text of each of the files that exists in a directory. */
+export const readMadeBy = (directory: string): readonly (readonly [string, string])[] =>
   MADE_BY_FILES.flatMap((name) => {
-    const text = systemError(() => readFileSync(join(folder, name), 'utf8'))
+    const text = systemError(() => readFileSync(join(directory, name), 'utf8'))
     return E.isLeft(text) ? [] : [[name, text.right.trimEnd()] as const]
   })

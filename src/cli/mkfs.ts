@@ -1,17 +1,17 @@
 /**
- * Making a monitor's data folder: `ceph-mon --mkfs`.
+ * Making a monitor's data directory: `ceph-mon --mkfs`.
  *
  *   store.db     monitor/magic, monitor/feature_set, monitor/cluster_uuid, mkfs/monmap, mkfs/keyring, mkfs/osdmap
  *   keyring      the key that monitors share (`mon.`); all other keys go into the store and from there to the cluster
  *   kv_backend   "rocksdb"
  *   ceph_version_when_created, created_at   from release 18 on; see made-by.ts
  *
- * The store is created under another name and renamed as the last step, so a folder with a store.db is complete. The next
+ * The store is created under another name and renamed as the last step, so a directory with a store.db is complete. The next
  * --mkfs recreates what an interrupted one has left.
  *
- * Differs (refuses): When the data folder is not empty, `ceph-mon --mkfs` reports an existing monitor and exits with 0 only if
- * the folder has a complete store; it recreates a folder that an interrupted --mkfs has left, and refuses any other. Ceph exits
- * with 0 for every folder that is not empty, even for its own incomplete ones, which its monitor then cannot read.
+ * Differs (refuses): When the data directory is not empty, `ceph-mon --mkfs` reports an existing monitor and exits with 0 only if
+ * the directory has a complete store; it recreates a directory that an interrupted --mkfs has left, and refuses any other. Ceph exits
+ * with 0 for every directory that is not empty, even for its own incomplete ones, which its monitor then cannot read.
  *
  * Source: ceph src/ceph_mon.cc main, src/mon/Monitor.cc Monitor::mkfs, extract_save_mon_key, src/mon/MonitorDBStore.h.
  */
@@ -50,7 +50,7 @@ import { decodeMonMap, monMapBytes, type MonMap } from '../map/mon-map/mon-map.t
 import { decodeOsdMap } from '../map/osd-map/codec.ts'
 import { factsOfRelease, releaseOfCluster } from '../map/release.ts'
 import { now } from '../node/os/clock.ts'
-import { closeFolder } from '../node/os/private-folder.ts'
+import { closeDirectory } from '../node/os/private-directory.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { requiredMethods } from '../service/auth/auth-options.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
@@ -69,12 +69,12 @@ export const STORE_MAGIC = 'ceph mon volume v012\n'
 export const STORE = 'store.db'
 /** Name of the store until it is complete. */
 export const UNFINISHED_STORE = 'store.db.mkfs'
-/** Every RocksDB folder has this file. */
+/** Every RocksDB directory has this file. */
 const CURRENT = 'CURRENT'
 const KEYRING = 'keyring'
 const KV_BACKEND = 'kv_backend'
 
-/** Why no data folder was created: exit code and message. */
+/** Why no data directory was created: exit code and message. */
 interface MkfsEnd {
   readonly code: number
   readonly text: string
@@ -83,16 +83,16 @@ interface MkfsEnd {
 const end = (text: string, code = 1): E.Either<MkfsEnd, never> => E.left({ code, text })
 
 const EXIT_NO_FSID = 10
-const FOLDER_MODE = 0o700
+const DIRECTORY_MODE = 0o700
 const FILE_MODE = 0o600
 const MON_NAME = { type: ENTITY_TYPE.mon, id: '' }
 
 export const hasStore = (options: Options): boolean => existsSync(join(options.string('mon_data'), STORE))
 
 /**
- * Creates the data folder that `options` name; `warn` gets the problems that do not prevent this.
+ * Creates the data directory that `options` name; `warn` gets the problems that do not prevent this.
  *
- * Errors: exit code 0 when the data folder exists already, else what is wrong.
+ * Errors: exit code 0 when the data directory exists already, else what is wrong.
  */
 export const mkfs = (
   options: Options,
@@ -100,14 +100,14 @@ export const mkfs = (
   osdmapPath: string | undefined,
   warn: (text: string) => void,
 ): TE.TaskEither<MkfsEnd, void> => {
-  const folder = options.string('mon_data')
+  const directory = options.string('mon_data')
   return pipe(
-    TE.fromEither(usableFolder(folder, warn)),
+    TE.fromEither(usableDirectory(directory, warn)),
     TE.bind('monmap', () => seedMonMap(options, conf, warn)),
     TE.bind('osdmap', () => TE.fromEither(seedOsdMap(osdmapPath))),
     TE.bind('keyring', () => TE.fromEither(seedKeyring(options))),
     TE.tap(({ monmap, osdmap, keyring }) =>
-      writeStore(join(folder, UNFINISHED_STORE), [
+      writeStore(join(directory, UNFINISHED_STORE), [
         ...identityOps(monmap.fsid),
         put('mkfs', 'monmap', monMapBytes(monmap)),
         seed('osdmap', osdmap),
@@ -115,7 +115,7 @@ export const mkfs = (
       ]),
     ),
     TE.flatMapEither(({ keyring, monmap }) =>
-      finishFolder(folder, keyring, madeByFiles(factsOfRelease(releaseOfCluster(monmap, options)), now())),
+      finishDirectory(directory, keyring, madeByFiles(factsOfRelease(releaseOfCluster(monmap, options)), now())),
     ),
   )
 }
@@ -135,26 +135,26 @@ export const identityOps = (fsid: string): readonly Op[] => [
 const seed = (key: string, value: Buffer | undefined): Op =>
   value === undefined ? erase('mkfs', key) : put('mkfs', key, value)
 
-const usableFolder = (folder: string, warn: (text: string) => void): E.Either<MkfsEnd, object> => {
-  if (!existsSync(folder)) {
-    const made = systemError(() => mkdirSync(folder, { mode: FOLDER_MODE }))
-    return E.isLeft(made) ? end(`mkdir(${folder}) : ${made.left}`) : E.right({})
+const usableDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsEnd, object> => {
+  if (!existsSync(directory)) {
+    const made = systemError(() => mkdirSync(directory, { mode: DIRECTORY_MODE }))
+    return E.isLeft(made) ? end(`mkdir(${directory}) : ${made.left}`) : E.right({})
   }
-  const names = systemError(() => readdirSync(folder))
-  if (E.isLeft(names)) return end(`error opening '${folder}': ${names.left}`)
-  if (names.right.every((name) => name === KV_BACKEND)) return closedFolder(folder, warn)
-  if (existsSync(join(folder, STORE, CURRENT)))
-    return end(`'${folder}' already exists and is not empty: monitor may already exist`, 0)
+  const names = systemError(() => readdirSync(directory))
+  if (E.isLeft(names)) return end(`error opening '${directory}': ${names.left}`)
+  if (names.right.every((name) => name === KV_BACKEND)) return closedDirectory(directory, warn)
+  if (existsSync(join(directory, STORE, CURRENT)))
+    return end(`'${directory}' already exists and is not empty: monitor may already exist`, 0)
   if (!isUnfinished(names.right))
-    return end(`'${folder}' is not empty and does not contain a monitor: empty it and run 'mkfs' again`)
-  warn(`an earlier 'mkfs' of '${folder}' was interrupted: starting it again`)
-  return closedFolder(folder, warn)
+    return end(`'${directory}' is not empty and does not contain a monitor: empty it and run 'mkfs' again`)
+  warn(`an earlier 'mkfs' of '${directory}' was interrupted: starting it again`)
+  return closedDirectory(directory, warn)
 }
 
-// Other users may have access to a folder that existed before, and to the files that an earlier attempt left in it.
-const closedFolder = (folder: string, warn: (text: string) => void): E.Either<MkfsEnd, object> => {
-  const { problem } = closeFolder(folder)
-  if (problem !== undefined) warn(`others may read the keys in '${folder}': ${problem}`)
+// Other users may have access to a directory that existed before, and to the files that an earlier attempt left in it.
+const closedDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsEnd, object> => {
+  const { problem } = closeDirectory(directory)
+  if (problem !== undefined) warn(`others may read the keys in '${directory}': ${problem}`)
   return E.right({})
 }
 
@@ -254,7 +254,7 @@ const endUnmade = (text: string, errno: number): E.Either<MkfsEnd, never> =>
 
 const OWN_KEY = entityNameKey(MON_NAME)
 
-// The monitors' own key stays in the folder's keyring file; the other keys go to the cluster.
+// The monitors' own key stays in the directory's keyring file; the other keys go to the cluster.
 const clusterKeys = (keyring: KeyMap): string =>
   printKeyring(new Map([...keyring].filter(([name]) => name !== OWN_KEY)))
 
@@ -274,19 +274,19 @@ export const writeStore = (path: string, ops: readonly Op[]): TE.TaskEither<Mkfs
   )
 
 /** Writes the files beside the store, then gives the store its final name. */
-const finishFolder = (
-  folder: string,
+const finishDirectory = (
+  directory: string,
   keyring: KeyMap | undefined,
   more: readonly (readonly [name: string, text: string])[],
 ): E.Either<MkfsEnd, void> => {
   const own = keyring?.get(OWN_KEY)
   const done = systemError(() => {
-    if (own === undefined) rmSync(join(folder, KEYRING), { force: true })
-    else writeDurably(join(folder, KEYRING), printKeyring(new Map([[OWN_KEY, own]])))
+    if (own === undefined) rmSync(join(directory, KEYRING), { force: true })
+    else writeDurably(join(directory, KEYRING), printKeyring(new Map([[OWN_KEY, own]])))
     for (const [name, text] of [[KV_BACKEND, 'rocksdb\n'] as const, ...more])
-      writeDurably(join(folder, name), text)
-    renameSync(join(folder, UNFINISHED_STORE), join(folder, STORE))
-    syncFolder(folder)
+      writeDurably(join(directory, name), text)
+    renameSync(join(directory, UNFINISHED_STORE), join(directory, STORE))
+    syncDirectory(directory)
   })
   return E.isLeft(done) ? end(`ceph-mon: error creating monfs: ${done.left}`) : E.right(undefined)
 }
@@ -295,8 +295,8 @@ const writeDurably = (path: string, text: string): void => {
   writeFileSync(path, text, { mode: FILE_MODE, flush: true })
 }
 
-const syncFolder = (folder: string): void => {
-  const descriptor = openSync(folder, 'r')
+const syncDirectory = (directory: string): void => {
+  const descriptor = openSync(directory, 'r')
   fsyncSync(descriptor)
   closeSync(descriptor)
 }

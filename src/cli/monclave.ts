@@ -46,7 +46,7 @@ export const monclave = (finish: (code: number) => void): Command => {
   program
     .command('status')
     .description('show the state of each monitor of a running cluster')
-    .option('-d, --dir <folder>', 'folder of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
     .action(async ({ dir }: { dir: string }) => {
       finish(await status(resolve(dir)))
     })
@@ -55,7 +55,7 @@ export const monclave = (finish: (code: number) => void): Command => {
   program
     .command('top')
     .description('show the monitors of a running cluster, updated every two seconds')
-    .option('-d, --dir <folder>', 'folder of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
     .action(async ({ dir }: { dir: string }) => {
       const cluster = clusterIn(resolve(dir))
       finish(cluster === undefined ? 1 : await top(cluster))
@@ -85,7 +85,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .summary('send a command to the quorum, as with Ceph’s own client, such as -s; -h lists the commands')
     .description(
       'send a command to the quorum, as with Ceph’s own client: monclave ceph osd pool create rbd 8\n\n' +
-        'Options, anywhere among the words: -d FOLDER (of monclave run), -c CONF, -m ADDR, -n NAME, --id ID, ' +
+        'Options, anywhere among the words: -d DIRECTORY (of monclave run), -c CONF, -m ADDR, -n NAME, --id ID, ' +
         '-k KEYRING, -f FORMAT, -i FILE, -o FILE, --connect-timeout SECONDS, -s, -h [WORD…] (lists commands)\n\n' +
         'Without -d, -c and CEPH_CONF: the cluster in ./cluster, else /etc/ceph/ceph.conf.',
     )
@@ -111,7 +111,7 @@ const addReport = (program: Command, finish: (code: number) => void): void => {
   program
     .command('report')
     .description('create an HTML page from traces of monitors (see monclave run --monclave-trace)')
-    .argument('<trace...>', 'trace files, or folders with traces')
+    .argument('<trace...>', 'trace files, or directories with traces')
     .option('-o, --out <file>', 'the page', 'report.html')
     .action(async (traces: readonly string[], { out }: { out: string }) => {
       // Loaded only here: no other command needs the page generator.
@@ -127,7 +127,7 @@ const addRunning = (program: Command, finish: (code: number) => void): void => {
   program
     .command('wait')
     .description('wait until pools can be created in a cluster that `run` is starting')
-    .option('-d, --dir <folder>', 'folder of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
     .option('-t, --timeout <seconds>', 'how long to wait at most', '300')
     .action(async ({ dir, timeout }: { dir: string; timeout: string }) => {
       const seconds = Number(timeout)
@@ -137,22 +137,22 @@ const addRunning = (program: Command, finish: (code: number) => void): void => {
   program
     .command('stop')
     .description('stop a cluster that `run` has started, and keep its data')
-    .option('-d, --dir <folder>', 'folder of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
     .action(async ({ dir }: { dir: string }) => {
       finish(await stopCluster(resolve(dir), sayError))
     })
 }
 
 /** Prints an error and gives undefined when there is no cluster. */
-const clusterIn = (folder: string): LocalCluster | undefined => {
-  const cluster = findCluster(folder)
+const clusterIn = (directory: string): LocalCluster | undefined => {
+  const cluster = findCluster(directory)
   if (E.isRight(cluster) && cluster.right !== undefined) return cluster.right
-  write(E.isLeft(cluster) ? cluster.left : `there is no cluster in ${folder}`, STDERR)
+  write(E.isLeft(cluster) ? cluster.left : `there is no cluster in ${directory}`, STDERR)
   return undefined
 }
 
-const status = async (folder: string): Promise<number> => {
-  const cluster = clusterIn(folder)
+const status = async (directory: string): Promise<number> => {
+  const cluster = clusterIn(directory)
   if (cluster === undefined) return 1
   const { monitors } = cluster
   const statuses = await Promise.all(monitors.map(statusOf))

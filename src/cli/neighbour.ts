@@ -1,8 +1,8 @@
 /**
- * Monitors of the same cluster whose data folders are beside this monitor's, as in /var/lib/ceph/mon. Their monmaps show which
+ * Monitors of the same cluster whose data directories are beside this monitor's, as in /var/lib/ceph/mon. Their monmaps show which
  * addresses of this host are theirs, even while they are stopped.
  *
- * Limits: NEIGHBOURS_MAX folders are read.
+ * Limits: NEIGHBOURS_MAX directories are read.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as T from 'fp-ts/lib/Task.js'
@@ -21,18 +21,18 @@ const NEIGHBOURS_MAX = 32
 const STORE = 'store.db'
 
 interface Neighbour {
-  readonly folder: string
+  readonly directory: string
   readonly monmap: MonMap
 }
 
-/** The neighbours in cluster `fsid`. A folder that cannot be read is left out. */
+/** The neighbours in cluster `fsid`. A directory that cannot be read is left out. */
 export const neighbours =
   (options: Options, fsid: string): T.Task<readonly Neighbour[]> =>
   async () => {
     const found: Neighbour[] = []
-    for (const folder of foldersBeside(options.string('mon_data')).slice(0, NEIGHBOURS_MAX)) {
-      const monmap = await monmapIn(join(folder, STORE))
-      if (monmap?.fsid === fsid) found.push({ folder, monmap })
+    for (const directory of directoriesBeside(options.string('mon_data')).slice(0, NEIGHBOURS_MAX)) {
+      const monmap = await monmapIn(join(directory, STORE))
+      if (monmap?.fsid === fsid) found.push({ directory, monmap })
     }
     return found
   }
@@ -45,13 +45,13 @@ export const addrsTaken = (found: readonly Neighbour[], name: string): EntityAdd
       .flatMap(({ publicAddrs }) => publicAddrs),
   )
 
-const foldersBeside = (own: string): readonly string[] => {
+const directoriesBeside = (own: string): readonly string[] => {
   const parent = dirname(own)
   const names = E.getOrElse((): string[] => [])(systemError(() => readdirSync(parent)))
   const self = E.getOrElse(() => own)(systemError(() => realpathSync(own)))
   return names
     .map((name) => join(parent, name))
-    .filter((folder) => existsSync(join(folder, STORE, 'CURRENT')) && realpathSync(folder) !== self)
+    .filter((directory) => existsSync(join(directory, STORE, 'CURRENT')) && realpathSync(directory) !== self)
 }
 
 const monmapIn = async (path: string): Promise<MonMap | undefined> => {

@@ -28,7 +28,7 @@ const MONITOR = /^([A-Za-z0-9][\w.-]*)=(\S+)$/
 export const newCommand = (finish: (code: number) => void, say: (text: string) => void): Command =>
   new Command('new')
     .description('create the files of a new cluster for several machines: ceph.conf, ceph.keyring, monmap')
-    .option('-d, --dir <folder>', 'where to', '.')
+    .option('-d, --dir <directory>', 'where to', '.')
     .argument('<monitor...>', 'name and IP address of each: a=192.0.2.1 b=192.0.2.2 c=192.0.2.3')
     .action((monitors: readonly string[], { dir }: { dir: string }) => {
       const made = writeNewCluster(resolve(dir), monitors)
@@ -37,7 +37,7 @@ export const newCommand = (finish: (code: number) => void, say: (text: string) =
     })
 
 /** Gives a sentence that says what was done. Errors: a sentence; an existing file is never overwritten. */
-const writeNewCluster = (folder: string, texts: readonly string[]): E.Either<string, string> => {
+const writeNewCluster = (directory: string, texts: readonly string[]): E.Either<string, string> => {
   const mons = texts.map(monitorOf)
   const wrong = mons.find(E.isLeft)
   if (wrong !== undefined) return wrong
@@ -52,16 +52,16 @@ const writeNewCluster = (folder: string, texts: readonly string[]): E.Either<str
     ['ceph.keyring', newKeyring(CRYPTO_TYPE.aes), SECRET_MODE],
     ['monmap', monMapBytes(initialMonMap(fsid, infos, utimeOfMs(now()))), 0o644],
   ]
-  const found = files.map(([name]) => join(folder, name)).find((path) => existsSync(path))
-  if (found !== undefined) return E.left(`${found} already exists and was not changed: choose another folder`)
+  const found = files.map(([name]) => join(directory, name)).find((path) => existsSync(path))
+  if (found !== undefined) return E.left(`${found} already exists and was not changed: choose another directory`)
   return E.bimap(
-    (why: string) => `${folder}: ${why}`,
-    () => `created ceph.conf, ceph.keyring and monmap of cluster ${fsid} in ${folder}`,
+    (why: string) => `${directory}: ${why}`,
+    () => `created ceph.conf, ceph.keyring and monmap of cluster ${fsid} in ${directory}`,
   )(
     systemError(() => {
-      mkdirSync(folder, { recursive: true })
+      mkdirSync(directory, { recursive: true })
       for (const [name, content, mode] of files)
-        writeFileSync(join(folder, name), content, { mode, flag: 'wx' })
+        writeFileSync(join(directory, name), content, { mode, flag: 'wx' })
     }),
   )
 }

@@ -3,7 +3,7 @@
  * monitor can answer. Clients and peers that connect in the meantime wait. If they were refused, they would retry only after
  * a delay that doubles each time, up to 15 s.
  *
- * The table of options is not loaded for this, as that takes too long. If the table would give another folder, this finds no
+ * The table of options is not loaded for this, as that takes too long. If the table would give another directory, this finds no
  * ports, or ports that the monitor closes again: the monitor listens on the addresses in its monmap.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -16,7 +16,7 @@ import { readLastPorts } from '../node/last-ports.ts'
 import {
   argumentsOf,
   clusterOfConf,
-  defaultDataFolder,
+  defaultDataDirectory,
   findConf,
   type Environment,
 } from '../client/find-conf.ts'
@@ -30,19 +30,19 @@ export const openLastPorts = async (
   env: Environment,
 ): Promise<readonly EarlyPort[]> => {
   const args = argumentsOf(env, argv)
-  const folder = args.some((arg) => ERRAND.test(argumentWord(arg).name)) ? undefined : dataFolderOf(args, env)
-  const places = folder === undefined ? [] : readLastPorts(folder)
+  const directory = args.some((arg) => ERRAND.test(argumentWord(arg).name)) ? undefined : dataDirectoryOf(args, env)
+  const places = directory === undefined ? [] : readLastPorts(directory)
   const ports = await Promise.all(places.map(({ host, port }) => EarlyPort.open(host, port)))
   return ports.filter((port) => port !== undefined)
 }
 
-/** The data folder of the monitor that these arguments start. */
-export const dataFolderOf = (args: readonly string[], env: Environment): string | undefined => {
+/** The data directory of the monitor that these arguments start. */
+export const dataDirectoryOf = (args: readonly string[], env: Environment): string | undefined => {
   const id = valueOf(args, '-i', '--id', '--user') ?? valueOf(args, '-n', '--name')?.replace(/^mon[.]/, '')
   const cluster = valueOf(args, '--cluster')
   const given = valueOf(args, '--mon_data')
-  const dataFolder = given ?? defaultDataFolder(cluster, id)
-  const found = findConf({ conf: valueOf(args, '-c', '--conf'), cluster, dataFolder }, env)
+  const dataDirectory = given ?? defaultDataDirectory(cluster, id)
+  const found = findConf({ conf: valueOf(args, '-c', '--conf'), cluster, dataDirectory }, env)
   if (id === undefined || E.isLeft(found)) return undefined
   const { conf, path } = found.right
   const values = confValues(conf, [`mon.${id}`, 'mon', 'global'])
@@ -54,12 +54,12 @@ export const dataFolderOf = (args: readonly string[], env: Environment): string 
     pid: process.pid,
     home: env['HOME'] ?? '',
   }
-  const folder =
+  const directory =
     given ??
     values.get('mon_data') ??
     valueOf(args, '--default_mon_data') ??
-    defaultDataFolder(identity.cluster, id)
-  return expand(folder, identity, (name) => values.get(name))
+    defaultDataDirectory(identity.cluster, id)
+  return expand(directory, identity, (name) => values.get(name))
 }
 
 /** Value of the last argument with one of these names: `--name value` or `--name=value`. */

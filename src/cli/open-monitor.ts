@@ -29,7 +29,7 @@ import { openKv } from '../node/open-kv.ts'
 import { StoreView } from '../store/view.ts'
 import { walDamage } from '../store/wal-damage.ts'
 import type { Logger } from '../node/log/logger.ts'
-import { problem, type StartProblem } from './check-folder.ts'
+import { problem, type StartProblem } from './check-directory.ts'
 import { buildMonMap, ownAddrs, ownMonAddrs } from '../client/initial-monmap.ts'
 import { knownCluster } from './first-start.ts'
 import { keyringPath } from '../client/keyring-path.ts'
@@ -45,19 +45,19 @@ export interface OpenStore {
   readonly store: StoreView
 }
 
-/** Opens the store of the data folder; checks that it is a monitor's and that no newer release has written it. */
+/** Opens the store of the data directory; checks that it is a monitor's and that no newer release has written it. */
 export const openStore = (options: Options, logger: Logger): TE.TaskEither<StartProblem, OpenStore> => {
-  const folder = options.string('mon_data')
+  const directory = options.string('mon_data')
   return pipe(
-    openKv(join(folder, STORE), { create: false }),
+    openKv(join(directory, STORE), { create: false }),
     TE.mapLeft((error) => ({
       ...problem(
-        `error opening mon data directory at '${folder}': ${describeStoreError(error)}${remedy(error, folder)}`,
+        `error opening mon data directory at '${directory}': ${describeStoreError(error)}${remedy(error, directory)}`,
       ),
       isCrash: error._tag === 'StoreFailed',
     })),
     TE.flatMap((kv) => {
-      reportWalDamage(join(folder, STORE), logger)
+      reportWalDamage(join(directory, STORE), logger)
       const store = StoreView.over(kv.disk)
       const wrong = checkStore(store)
       if (wrong === undefined) return TE.right({ kv, store })
@@ -85,9 +85,9 @@ const reportWalDamage = (path: string, logger: Logger): void => {
     )
 }
 
-const remedy = ({ _tag }: StoreError, folder: string): string => {
+const remedy = ({ _tag }: StoreError, directory: string): string => {
   if (_tag !== 'StoreMissing') return ''
-  return existsSync(join(folder, UNFINISHED_STORE))
+  return existsSync(join(directory, UNFINISHED_STORE))
     ? "; its 'mkfs' was interrupted: run it again"
     : ": have you run 'mkfs'?"
 }
@@ -96,7 +96,7 @@ const checkStore = (store: StoreView): StartProblem | undefined => {
   const magic = store.get('monitor', 'magic')?.toString() ?? ''
   if (magic === '')
     return problem(
-      "unable to read magic from mon data; its 'mkfs' was interrupted: empty the folder and run it again",
+      "unable to read magic from mon data; its 'mkfs' was interrupted: empty the directory and run it again",
     )
   if (magic !== STORE_MAGIC)
     return problem(`mon fs magic '${magic.trimEnd()}' != current '${STORE_MAGIC.trimEnd()}'`)
@@ -165,7 +165,7 @@ const checkMembership = (
       )
 }
 
-// A monmap of another cluster may have been put into the folder. Source: ceph src/mon/Monitor.cc Monitor::check_fsid.
+// A monmap of another cluster may have been put into the directory. Source: ceph src/mon/Monitor.cc Monitor::check_fsid.
 const checkFsid = (store: StoreView, { fsid }: MonMap): E.Either<StartProblem, void> => {
   const [written] = store.get('monitor', 'cluster_uuid')?.toString().split('\n') ?? []
   return written === undefined || written === fsid
@@ -197,8 +197,8 @@ const addrsOf = (
 
 export const ownKeyring = (options: Options): E.Either<StartProblem, KeyMap> => {
   if (!isKeyringRequired(options)) return E.right(NO_ENTRIES)
-  const inFolder = join(options.string('mon_data'), 'keyring')
-  const path = existsSync(inFolder) ? inFolder : keyringPath(options)
+  const inDirectory = join(options.string('mon_data'), 'keyring')
+  const path = existsSync(inDirectory) ? inDirectory : keyringPath(options)
   if (path === undefined)
     return E.left(problem(`unable to load initial keyring ${options.string('keyring')}`))
   return pipe(

@@ -31,21 +31,21 @@ import { supervise, type Supervision } from './supervise.ts'
 
 interface RunOptions {
   /** Absolute. */
-  readonly folder: string
+  readonly directory: string
   /** Undefined: as many as exist, or three in a new cluster. */
   readonly monitors: number | undefined
   readonly port: number | undefined
   /** Of a new cluster; an existing one takes only the settings. */
   readonly kind: ClusterKind
   readonly daemons: DaemonCounts
-  /** Root folder of another system whose Ceph daemons are used; undefined: the same as last time. */
+  /** Root directory of another system whose Ceph daemons are used; undefined: the same as last time. */
   readonly cephRoot: string | undefined
   /** Of new OSDs. */
   readonly store: OsdStore
-  /** A folder for a trace of each monitor; undefined for none. */
-  readonly traceFolder: string | undefined
+  /** A directory for a trace of each monitor; undefined for none. */
+  readonly traceDirectory: string | undefined
   /** The same for monclave_recorder. */
-  readonly recorderFolder: string | undefined
+  readonly recorderDirectory: string | undefined
   readonly screen: Screen
   readonly isTemporary: boolean
   readonly pools: Supervision['pools']
@@ -57,13 +57,13 @@ interface RunOptions {
 
 const MONITORS_DEFAULT = 3
 const PORT_DEFAULT = 3300
-const OTHER_PORTS = 'choose others: --port N --dir FOLDER, or PORT=N DIR=FOLDER with make'
-/** Where a cluster keeps the path of the folder that its daemons were taken from. */
+const OTHER_PORTS = 'choose others: --port N --dir DIRECTORY, or PORT=N DIR=DIRECTORY with make'
+/** Where a cluster keeps the path of the directory that its daemons were taken from. */
 const ROOT_FILE = 'ceph-root'
 
 /** Runs until SIGINT, SIGTERM or SIGHUP, or until every monitor has ended; gives the exit code. */
 export const runCluster = async (options: RunOptions): Promise<number> => {
-  const { traceFolder, recorderFolder, screen } = options
+  const { traceDirectory, recorderDirectory, screen } = options
   const began = awakeMs()
   const cluster = await readyCluster(options)
   const daemons = E.isLeft(cluster) ? cluster : plannedDaemons(cluster.right, options.daemons)
@@ -71,9 +71,9 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
     screen.say(E.isLeft(cluster) ? cluster.left : E.isLeft(daemons) ? daemons.left : '')
     return 1
   }
-  const traced = systemError(() => traceFolder === undefined || mkdirSync(traceFolder, { recursive: true }))
+  const traced = systemError(() => traceDirectory === undefined || mkdirSync(traceDirectory, { recursive: true }))
   if (E.isLeft(traced)) {
-    screen.say(`${traceFolder ?? ''}: ${traced.left}`)
+    screen.say(`${traceDirectory ?? ''}: ${traced.left}`)
     return 1
   }
   const plan = await planOf(options, cluster.right, daemons.right)
@@ -94,8 +94,8 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
       ...creationOptions(cluster.right),
       ...(options.isTemporary ? TEMPORARY_OPTIONS : []),
       ...['--monclave-metrics-addr', pages.get(name) ?? ''],
-      ...(traceFolder === undefined ? [] : ['--monclave-trace', join(traceFolder, `${name}.trace.ndjson`)]),
-      ...(recorderFolder === undefined ? [] : ['--monclave-recorder', recorderFolder]),
+      ...(traceDirectory === undefined ? [] : ['--monclave-trace', join(traceDirectory, `${name}.trace.ndjson`)]),
+      ...(recorderDirectory === undefined ? [] : ['--monclave-recorder', recorderDirectory]),
     ],
   })
 }
@@ -107,7 +107,7 @@ const planOf = async (
   daemons: readonly LocalDaemon[],
 ): Promise<DaemonPlan | string | undefined> => {
   if (daemons.length === 0) return undefined
-  const rootFile = join(cluster.folder, ROOT_FILE)
+  const rootFile = join(cluster.directory, ROOT_FILE)
   const kept = systemError(() => cephRoot === undefined || writeFileSync(rootFile, cephRoot))
   if (E.isLeft(kept)) return `${rootFile}: ${kept.left}`
   const root = existsSync(rootFile) ? readFileSync(rootFile, 'utf8') : undefined
@@ -118,7 +118,7 @@ const planOf = async (
 }
 
 const readyCluster = async (options: RunOptions): Promise<E.Either<string, LocalCluster>> => {
-  const found = findCluster(options.folder)
+  const found = findCluster(options.directory)
   if (E.isLeft(found)) return found
   // Fetched here, where the user sees it, and once for all monitors.
   const library = await rocksdbLibrary()
@@ -127,46 +127,46 @@ const readyCluster = async (options: RunOptions): Promise<E.Either<string, Local
 }
 
 const newCluster = async ({
-  folder,
+  directory,
   monitors: count = MONITORS_DEFAULT,
   port = PORT_DEFAULT,
   kind,
   screen,
 }: RunOptions): Promise<E.Either<string, LocalCluster>> => {
-  const wrong = badPlace(folder, count, port)
+  const wrong = badPlace(directory, count, port)
   if (wrong !== undefined) return E.left(wrong)
   const taken = await takenPort(portsOf(count, port).flat())
   if (taken !== undefined) return E.left(`${taken}; ${OTHER_PORTS}`)
-  const created = createCluster(folder, count, port, kind)
+  const created = createCluster(directory, count, port, kind)
   if (E.isLeft(created)) return created
-  screen.say(`created a cluster of ${count} in ${folder}`)
+  screen.say(`created a cluster of ${count} in ${directory}`)
   return created
 }
 
 const existingCluster = async (
-  { monitors, port, folder, screen, kind }: RunOptions,
+  { monitors, port, directory, screen, kind }: RunOptions,
   cluster: LocalCluster,
 ): Promise<E.Either<string, LocalCluster>> => {
   const first = cluster.monitors[0]?.port
   if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || (port ?? first) !== first)
     return E.left(
-      `${folder} already has a cluster of ${cluster.monitors.length} with ports from ${first ?? 0}; ` +
-        'start it without --monitors and --port (N and PORT of make), or create another in a different folder',
+      `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${first ?? 0}; ` +
+        'start it without --monitors and --port (N and PORT of make), or create another in a different directory',
     )
   const running = await runningMonitor(cluster)
   if (running !== undefined)
     return E.left(
-      `the cluster in ${folder} is running already: mon.${running.name} answers.\n` +
-        (runnerOf(folder) === undefined
-          ? `If it does not run in a terminal, stop it with: kill $(cat ${folder}/mon.*.pid)`
-          : `To stop it: monclave stop --dir ${folder}`),
+      `the cluster in ${directory} is running already: mon.${running.name} answers.\n` +
+        (runnerOf(directory) === undefined
+          ? `If it does not run in a terminal, stop it with: kill $(cat ${directory}/mon.*.pid)`
+          : `To stop it: monclave stop --dir ${directory}`),
     )
   const taken = await takenPort(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
   if (taken !== undefined) return E.left(`${taken}; ${OTHER_PORTS}`)
   const former = settleCluster(cluster)
   if (E.isLeft(former)) return former
   if (former.right !== undefined)
-    screen.say(`this cluster was moved from ${former.right}; its ceph.conf now uses ${folder}`)
+    screen.say(`this cluster was moved from ${former.right}; its ceph.conf now uses ${directory}`)
   return E.as(saveSettings(cluster.conf, kind.settings ?? []), cluster)
 }
 

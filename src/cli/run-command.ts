@@ -56,7 +56,7 @@ export const runCommand = (finish: (code: number) => void): Command =>
         'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports.',
     )
     .argument('[command...]', 'a command to run beside the cluster, after --')
-    .option('-d, --dir <folder>', 'folder of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
     .option('-n, --monitors <number>', 'number of monitors of a new cluster (default: 3)')
     .option('-p, --port <port>', 'first port of a new cluster (default: 3300)')
     .addOption(new Option('--release <name>', 'Ceph release of a new cluster').choices(RELEASE_NAMES))
@@ -82,17 +82,17 @@ export const runCommand = (finish: (code: number) => void): Command =>
     )
     .option('--osd-size <bytes>', 'size of a new OSD; it uses disk space only as needed', '10G')
     .addOption(
-      new Option('--ceph-root <folder>', 'use the daemons of the Ceph installed in this root folder').env(
+      new Option('--ceph-root <directory>', 'use the daemons of the Ceph installed in this root directory').env(
         'CEPH_ROOT',
       ),
     )
     .option(
-      '--monclave-trace <folder>',
-      'record traces of the monitors in this folder, for the conformance check',
+      '--monclave-trace <directory>',
+      'record traces of the monitors in this directory, for the conformance check',
     )
     .option(
-      '--monclave-recorder <folder>',
-      'keep the last events of the monitors in this folder, for monclave replay',
+      '--monclave-recorder <directory>',
+      'keep the last events of the monitors in this directory, for monclave replay',
     )
     .option('--detach', 'run in the background; return when the cluster can be used (see monclave stop)')
     .addOption(new Option('--detached').hideHelp())
@@ -115,17 +115,17 @@ const runTemporary = async (args: RunArguments, words: readonly string[]): Promi
 }
 
 const run = async (args: RunArguments, words?: readonly string[], isTemporary = false): Promise<number> => {
-  const folder = resolve(args.dir)
+  const directory = resolve(args.dir)
   // The output of the user's command stays free of other lines.
   const terminal = screenOn(words === undefined ? STDOUT : STDERR, () => process.stdout.columns)
   if (args.detach === true)
     return runInBackground(
       process.argv.slice(2).map((one) => (one === '--detach' ? '--detached' : one)),
-      folder,
+      directory,
       terminal,
     )
   const { screen, onReady } =
-    args.detached === true ? backgroundScreen(folder) : { screen: terminal, onReady: () => undefined }
+    args.detached === true ? backgroundScreen(directory) : { screen: terminal, onReady: () => undefined }
   const refuse = (why: string): number => {
     screen.say(why)
     return 1
@@ -142,11 +142,11 @@ const run = async (args: RunArguments, words?: readonly string[], isTemporary = 
   return runCluster({
     isTemporary,
     pools,
-    folder,
+    directory,
     command: words,
     needsAll: words !== undefined || args.detached === true,
     onReady,
-    howToStop: args.detached === true ? `monclave stop --dir ${folder}` : 'Ctrl-C',
+    howToStop: args.detached === true ? `monclave stop --dir ${directory}` : 'Ctrl-C',
     kind: { ...kind, settings: settings.right },
     monitors: numberOf(args.monitors),
     port: numberOf(args.port),
@@ -158,8 +158,8 @@ const run = async (args: RunArguments, words?: readonly string[], isTemporary = 
     },
     cephRoot: absolute(args.cephRoot),
     store: { kind: args.osdStore, bytes: size.right },
-    traceFolder: absolute(args.monclaveTrace),
-    recorderFolder: absolute(args.monclaveRecorder),
+    traceDirectory: absolute(args.monclaveTrace),
+    recorderDirectory: absolute(args.monclaveRecorder),
     screen,
   })
 }

@@ -1,4 +1,4 @@
-/** Runs a monitor: from the check of its data folder to its end. */
+/** Runs a monitor: from the check of its data directory to its end. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -18,14 +18,14 @@ import { loggerOf, type Logger } from '../node/log/logger.ts'
 import type { EarlyPort } from '../net/early-port.ts'
 import { startMonitor } from '../node/runtime.ts'
 import type { MonitorSetup } from '../node/setup.ts'
-import { closeFolder, isOpenToOthers } from '../node/os/private-folder.ts'
+import { closeDirectory, isOpenToOthers } from '../node/os/private-directory.ts'
 import { handleSignals } from '../node/os/signals.ts'
 import { systemError } from '../node/os/system-error.ts'
 import { parseLocation } from '../service/monmap/location.ts'
 import { describeStoreError, type StoreError } from '../store/kv.ts'
 import { erase, putU64, transactionOf } from '../store/transaction.ts'
 import { UnreadError } from '../store/unread.ts'
-import { checkFolder, failed, problem, type StartProblem } from './check-folder.ts'
+import { checkDirectory, failed, problem, type StartProblem } from './check-directory.ts'
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
 import { openStore, setupOf, type OpenStore } from './open-monitor.ts'
@@ -47,9 +47,9 @@ export const runMonitor = async (
   context: ProcessContext,
 ): Promise<number> => {
   const logger = loggerOf(loaded.options)
-  const wrong = checkFolder(loaded.options)
+  const wrong = checkDirectory(loaded.options)
   if (wrong !== undefined) return failed(logger, wrong)
-  closeDataFolder(loaded.options.string('mon_data'), logger)
+  closeDataDirectory(loaded.options.string('mon_data'), logger)
   return runUntilEnd(args, loaded, logger, context).catch((error: unknown) => {
     if (error instanceof UnreadError) return crashed(loaded, logger, error.message, error)
     logInternalError(logger, error)
@@ -94,10 +94,10 @@ const runUntilEnd = async (
 /** Returned instead of an exit code when the monitor must be started again. */
 const AGAIN = 'again'
 
-/** Ceph makes data folders that every user of the machine can read. */
-const closeDataFolder = (folder: string, logger: Logger): void => {
-  const { mode, openCount, problem } = closeFolder(folder)
-  const before = `mon_data '${folder}' had mode 0${mode.toString(8)}`
+/** Ceph makes data directories that every user of the machine can read. */
+const closeDataDirectory = (directory: string, logger: Logger): void => {
+  const { mode, openCount, problem } = closeDirectory(directory)
+  const before = `mon_data '${directory}' had mode 0${mode.toString(8)}`
   if (isOpenToOthers(mode) && openCount > 0)
     logger.error(
       `${before}: other users of this machine may have read the keys in it; docs/keys.md says how to change them`,
@@ -108,7 +108,7 @@ const closeDataFolder = (folder: string, logger: Logger): void => {
       0,
       `${before}, with ${openCount} open files in it: file modes are restricted now, and none of them was readable`,
     )
-  if (problem !== undefined) logger.error(`WARNING: other users may read the keys in '${folder}': ${problem}`)
+  if (problem !== undefined) logger.error(`WARNING: other users may read the keys in '${directory}': ${problem}`)
 }
 
 const runDaemon = async (
@@ -162,7 +162,7 @@ const runDaemon = async (
   const { code, reason, again } = await running.right.ended
   ignoreSignals()
   process.off('uncaughtException', running.right.crash)
-  // A fatal error is on stderr already. So must be any other end that nobody has asked for.
+  // A fatal error is on stderr already. Any other unrequested exit must be reported there too.
   logger.log('mon', code === 0 && !again && reason !== SHUTDOWN_REQUESTED ? -1 : 0, `ended: ${reason}`)
   removePidFile()
   return again ? AGAIN : code

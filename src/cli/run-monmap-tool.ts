@@ -1,7 +1,7 @@
 /** Extracts or replaces the monmap of a stopped monitor. */
 import * as E from 'fp-ts/lib/Either.js'
 import { loggerOf, type Logger } from '../node/log/logger.ts'
-import { checkFolder, failed } from './check-folder.ts'
+import { checkDirectory, failed } from './check-directory.ts'
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
 import { extractMonMap, injectMonMap } from './monmap-file.ts'
@@ -10,7 +10,7 @@ import { openStore, type OpenStore } from './open-monitor.ts'
 /** Gives the exit code. */
 export const runMonmapTool = async (args: MonArguments, { options }: LoadedOptions): Promise<number> => {
   const logger = loggerOf(options)
-  const wrong = checkFolder(options)
+  const wrong = checkDirectory(options)
   if (wrong !== undefined) return failed(logger, wrong)
   const open = await openStore(options, logger)()
   return E.isLeft(open) ? failed(logger, open.left) : editMonMap(args, open.right, logger)

@@ -10,27 +10,27 @@ const STOP_MS = 60_000
 type Say = (text: string) => void
 
 /** Waits until pools can be created in the cluster, which need not exist yet; gives the exit code. */
-export const awaitCluster = async (folder: string, seconds: number, say: Say): Promise<number> => {
+export const awaitCluster = async (directory: string, seconds: number, say: Say): Promise<number> => {
   const end = awakeMs() + seconds * 1000
   let wasRunning = false
   for (;;) {
-    const missing = missingIn(folder)
+    const missing = missingIn(directory)
     if (missing === '') return 0
     if (missing !== undefined) {
-      say(`the cluster in ${folder} is not complete: ${missing}`)
+      say(`the cluster in ${directory} is not complete: ${missing}`)
       return 1
     }
-    const isRunning = runnerOf(folder) !== undefined
+    const isRunning = runnerOf(directory) !== undefined
     if (wasRunning && !isRunning) {
-      say(`the cluster in ${folder} has ended`)
+      say(`the cluster in ${directory} has ended`)
       return 1
     }
     wasRunning = isRunning
     if (awakeMs() >= end) {
       say(
         isRunning
-          ? `the cluster in ${folder} is not ready after ${seconds} s; see the logs there`
-          : `no cluster is running in ${folder} after ${seconds} s; start one with: monclave run --dir ${folder}`,
+          ? `the cluster in ${directory} is not ready after ${seconds} s; see the logs there`
+          : `no cluster is running in ${directory} after ${seconds} s; start one with: monclave run --dir ${directory}`,
       )
       return 1
     }
@@ -39,17 +39,17 @@ export const awaitCluster = async (folder: string, seconds: number, say: Say): P
 }
 
 /** Stops the cluster and waits for its end; gives the exit code. */
-export const stopCluster = async (folder: string, say: Say): Promise<number> => {
-  const runner = runnerOf(folder)
+export const stopCluster = async (directory: string, say: Say): Promise<number> => {
+  const runner = runnerOf(directory)
   if (runner === undefined) {
-    say(`no cluster is running in ${folder}`)
+    say(`no cluster is running in ${directory}`)
     return 0
   }
   process.kill(runner, 'SIGTERM')
   const end = awakeMs() + STOP_MS
-  while (runnerOf(folder) === runner) {
+  while (runnerOf(directory) === runner) {
     if (awakeMs() >= end) {
-      say(`the cluster in ${folder} has not stopped after ${STOP_MS / 1000} s: process ${runner}`)
+      say(`the cluster in ${directory} has not stopped after ${STOP_MS / 1000} s: process ${runner}`)
       return 1
     }
     await sleep(POLL_MS)

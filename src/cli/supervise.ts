@@ -23,8 +23,8 @@ const QUORUM_WAIT_MS = 60_000
 const STATUS_WAIT_MS = 10_000
 const POLL_MS = 100
 /** Signals from the user, who may repeat them to stop waiting. */
-const ORDERS = ['SIGINT', 'SIGTERM'] as const
-/** In the place of what is missing, when the cluster must stop before it is complete. */
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const
+/** The reason that is reported when the cluster must stop before it is complete. */
 const STOPPED = 'stopped'
 /** How often to check whether the terminal still exists. */
 const TERMINAL_POLL_MS = 500
@@ -60,7 +60,7 @@ export interface Supervision {
 export const supervise = async (supervision: Supervision): Promise<number> => {
   const { cluster, screen, optionsOf, command } = supervision
   const group = new ProcessGroup(screen.say)
-  noteRunning(cluster.folder)
+  noteRunning(cluster.directory)
   const monitors = cluster.monitors.map((monitor) => {
     const name = `mon.${monitor.name}`
     const onLine = (line: string): void => {
@@ -80,10 +80,10 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   const stopped = Promise.race(ends).then(() => undefined)
   const missing = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
   if (missing === undefined) {
-    noteReady(cluster.folder)
+    noteReady(cluster.directory)
     supervision.onReady()
   } else if (missing !== STOPPED) {
-    noteIncomplete(cluster.folder, missing)
+    noteIncomplete(cluster.directory, missing)
     if (supervision.needsAll) screen.say(missing)
   }
   let code: number | undefined
@@ -91,12 +91,12 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   else if (command === undefined) await stopped
   else code = await runBeside(supervision, command, group, stopped)
   watch.abort()
-  noteStopping(cluster.folder)
+  noteStopping(cluster.directory)
   const isRunning = group.running('mon').length > 0
   if (isRunning && command === undefined) screen.say('\nstopping')
   await group.stop()
   signals.ignore()
-  noteEnded(cluster.folder)
+  noteEnded(cluster.directory)
   if (!isRunning) screen.say('every monitor has ended')
   return code ?? (isRunning ? 0 : 1)
 }
@@ -116,7 +116,7 @@ const runBeside = async (
 }
 
 /**
- * `first` resolves at the first signal; `again` is called for each further signal of ORDERS. SIGHUP never counts as a
+ * `first` resolves at the first signal; `again` is called for each further signal of STOP_SIGNALS. SIGHUP never counts as a
  * repetition: a closing terminal sends it twice, once by its shell and once by the kernel.
  */
 const onSignals = (again: () => void): { readonly first: Promise<void>; readonly ignore: () => void } => {
@@ -129,17 +129,17 @@ const onSignals = (again: () => void): { readonly first: Promise<void>; readonly
     isHeard = true
     heard()
   }
-  const order = (): void => {
+  const onSignal = (): void => {
     if (isHeard) again()
     hangUp()
   }
   process.on('SIGHUP', hangUp)
-  for (const signal of ORDERS) process.on(signal, order)
+  for (const signal of STOP_SIGNALS) process.on(signal, onSignal)
   return {
     first,
     ignore: () => {
       process.off('SIGHUP', hangUp)
-      for (const signal of ORDERS) process.off(signal, order)
+      for (const signal of STOP_SIGNALS) process.off(signal, onSignal)
     },
   }
 }
@@ -176,7 +176,7 @@ const bringUp = async (supervision: Supervision, group: ProcessGroup): Promise<s
   if (missing !== undefined) screen.say(`${missing}\n`)
   const what = hasDaemons ? 'the cluster; its' : 'the monitors; their'
   if (supervision.command === undefined)
-    screen.say(`${supervision.howToStop} stops ${what} data stays in ${cluster.folder}.`)
+    screen.say(`${supervision.howToStop} stops ${what} data stays in ${cluster.directory}.`)
   return hasQuorum ? missing : 'the monitors have no quorum'
 }
 
@@ -222,7 +222,7 @@ const awaitQuorum = async (
 const statusText = async (cluster: LocalCluster): Promise<string> => {
   const until = awakeMs() + STATUS_WAIT_MS
   const ask = (): Promise<Said> =>
-    cephCommand({ folder: cluster.folder, help: false, words: ['status'] }, {}, Buffer.alloc(0))
+    cephCommand({ directory: cluster.directory, help: false, words: ['status'] }, {}, Buffer.alloc(0))
   let said = await ask()
   while (said.code !== 0 && awakeMs() < until) {
     await sleep(POLL_MS)

@@ -49,9 +49,9 @@ const countersOf = async ({ adminSocket }: LocalMonitor): Promise<t.TypeOf<typeo
   return E.isRight(counters) ? counters.right : undefined
 }
 
-const sampleOf = async ({ folder, monitors }: LocalCluster): Promise<Sample> => {
+const sampleOf = async ({ directory, monitors }: LocalCluster): Promise<Sample> => {
   const [health, ...found] = await Promise.all([
-    askQuorum(folder, ['health'], { connectTimeoutS: HEALTH_WAIT_S }),
+    askQuorum(directory, ['health'], { connectTimeoutS: HEALTH_WAIT_S }),
     ...monitors.map(async (monitor) => {
       const [status, counters] = await Promise.all([statusOf(monitor), countersOf(monitor)])
       return { name: monitor.name, port: monitor.port, status, counters }
@@ -119,7 +119,7 @@ export const top = async (cluster: LocalCluster): Promise<number> => {
     write(OTHER_SCREEN)
     let before: Sample | undefined
     do {
-      draw(topLines(sample, before), cluster.folder)
+      draw(topLines(sample, before), cluster.directory)
       before = sample
       if (await asked.within(PERIOD_MS)) break
       sample = await sampleOf(cluster)
@@ -132,11 +132,11 @@ export const top = async (cluster: LocalCluster): Promise<number> => {
     : 1
 }
 
-const draw = (lines: readonly string[], folder: string): void => {
+const draw = (lines: readonly string[], directory: string): void => {
   const { columns, rows } = process.stdout
   const width = columns > 0 ? columns : COLUMNS_DEFAULT
   const height = rows > 0 ? rows : ROWS_DEFAULT
-  const all = [`monclave top (q to quit)  ${folder}`, ...lines]
+  const all = [`monclave top (q to quit)  ${directory}`, ...lines]
   // After the last line the cursor is in the next one.
   const text = all
     .slice(0, height - 1)

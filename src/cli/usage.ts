@@ -10,7 +10,7 @@ export const CEPH_MON_USAGE = `usage: ceph-mon -i ID [options]
   -v, --version                print the version
 
 Making and repairing a monitor, which must not be running:
-  --mkfs                       make the data folder
+  --mkfs                       make the data directory
   --monmap FILE                  with this monmap
   --keyring FILE                 with these keys
   --fsid UUID                    of this cluster
@@ -28,7 +28,7 @@ allow them: ceph config set mon auth_allow_insecure_global_id_reclaim true
 
 Every option of the configuration can be given as --NAME VALUE, --NAME=VALUE or, when it is a yes or no, --NAME and
 --no-NAME; for example:
-  --mon-data FOLDER            where the monitor keeps its store and keyring
+  --mon-data DIRECTORY            where the monitor keeps its store and keyring
   --public-addr ADDR           where it listens
   --debug-mon LEVEL            how much it logs
 `

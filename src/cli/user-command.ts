@@ -18,7 +18,7 @@ const SIGNALLED = 128
 
 const isInPath = (program: string): boolean =>
   program.includes('/') ||
-  (process.env['PATH'] ?? '').split(delimiter).some((folder) => existsSync(join(folder, program)))
+  (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
 
 /** Starts it in this terminal, with further environment variables. */
 export const startUserCommand = (
@@ -29,10 +29,10 @@ export const startUserCommand = (
   const child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...variables } })
   const ended = new Promise<number>((resolve) => {
     child.once('error', (error: NodeJS.ErrnoException) => {
-      // Also the error for a program that does not exist, when PATH names a folder that this user may not read.
+      // Also the error for a program that does not exist, when PATH names a directory that this user may not read.
       const isHidden = error.code === 'EACCES' && !isInPath(program)
       const why = isHidden
-        ? 'No such file in the folders of PATH that can be read'
+        ? 'No such file in the directories of PATH that can be read'
         : describeSystemError(error)
       say(`${program} cannot be started: ${why}`)
       resolve(error.code === 'ENOENT' || isHidden ? NOT_FOUND : NOT_STARTED)

@@ -32,12 +32,12 @@ interface Traces {
 const read = (path: string): E.Either<string, string> =>
   E.mapLeft((problem: string) => `${path}: ${problem}`)(systemError(() => readFileSync(path, 'utf8')))
 
-/** The files that `paths` name; for a folder, the traces in it. */
+/** The files that `paths` name; for a directory, the traces in it. */
 const filesOf = async (paths: readonly string[]): Promise<E.Either<string, readonly string[]>> => {
   const files: string[] = []
   for (const path of paths) {
-    const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
-    const found = isFolder ? await tracesIn(path) : E.right(new Map([[path, path]]))
+    const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+    const found = isDirectory ? await tracesIn(path) : E.right(new Map([[path, path]]))
     if (E.isLeft(found)) return found
     if (found.right.size === 0) return E.left(`${path}: no traces found`)
     append(files, found.right.values())
@@ -65,7 +65,7 @@ const readAll = async (
   return E.right({ monitors: [...traces.keys()], perNode: [...traces.values()] })
 }
 
-/** The verdict in the traces' folder; undefined when there is none about these traces. */
+/** The verdict in the traces' directory; undefined when there is none about these traces. */
 const verdictOn = (file: string, traces: Traces, say: (text: string) => void): Verdict | undefined => {
   const path = join(dirname(file), VERDICT_FILE)
   const text = systemError(() => readFileSync(path, 'utf8'))
@@ -88,7 +88,7 @@ const specText = (): E.Either<string, SpecText> => {
 }
 
 /**
- * Writes the page of the traces that `paths` name, files or folders, to `out`; gives a summary for the user.
+ * Writes the page of the traces that `paths` name, files or directories, to `out`; gives a summary for the user.
  *
  * Errors: the first file that cannot be read or written, or is not a trace.
  */

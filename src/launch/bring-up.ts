@@ -90,15 +90,15 @@ export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.
 
 /** Creates a file system for the metadata servers when the cluster has none. */
 const makeFileSystem = async (
-  { folder }: ClusterFiles,
+  { directory }: ClusterFiles,
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, unknown>> => {
   if (!daemons.some(({ kind }) => kind === 'mds')) return E.right(undefined)
-  const found = await askQuorum(folder, ['fs', 'ls'], { format: 'json' })
+  const found = await askQuorum(directory, ['fs', 'ls'], { format: 'json' })
   if (E.isLeft(found) || found.right.trim() !== '[]') return found
   const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
-  const made = await Promise.all(pools.map((pool) => askQuorum(folder, ['osd', 'pool', 'create', pool, PGS])))
-  return made.find(E.isLeft) ?? askQuorum(folder, ['fs', 'new', FILE_SYSTEM, ...pools])
+  const made = await Promise.all(pools.map((pool) => askQuorum(directory, ['osd', 'pool', 'create', pool, PGS])))
+  return made.find(E.isLeft) ?? askQuorum(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 
 const awaitHealth = async (
@@ -113,7 +113,7 @@ const awaitHealth = async (
   let completeSince: number | undefined
   let missing = 'an answer of the monitors'
   while (!group.isStopping() && awakeMs() < end) {
-    const state = await stateOf(cluster.folder, daemons)
+    const state = await stateOf(cluster.directory, daemons)
     if (state !== undefined) {
       const steps = stepsOf(state, counts)
       for (const step of steps)

@@ -1,6 +1,6 @@
 /**
- * Ceph's own programs: those of this system, or those of another system whose files are in a folder (`CEPH_ROOT`). The
- * latter run with that system's /usr in place of this one's; all other folders stay the same.
+ * Ceph's own programs: those of this system, or those of another system whose files are in a directory (`CEPH_ROOT`). The
+ * latter run with that system's /usr in place of this one's; all other directories stay the same.
  */
 import { execFile, type ChildProcess } from 'node:child_process'
 import { closeSync, existsSync, openSync } from 'node:fs'
@@ -12,7 +12,7 @@ import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
 export interface CephPrograms {
-  /** The folder of the other system; undefined for this one. */
+  /** The directory of the other system; undefined for this one. */
   readonly root: string | undefined
   /** `16.2.15` */
   readonly release: string
@@ -44,7 +44,7 @@ export const findPrograms = async (
 
 /** Whether a shell would find `program`. */
 export const isInstalled = (program: string): boolean =>
-  (process.env['PATH'] ?? '').split(delimiter).some((folder) => existsSync(join(folder, program)))
+  (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
 
 const listed = (programs: readonly string[]): string =>
   `${programs.join(', ')} ${programs.length === 1 ? 'is' : 'are'}`

@@ -44,12 +44,12 @@ export const startProcess = (command: readonly string[], stdio: StdioOptions, cw
 export const hasEnded = (child: Child): boolean =>
   child.exitCode !== null || child.signalCode !== null || child.pid === undefined
 
-/** Ends a process and waits for it; one that has not ended `patienceMs` after SIGTERM is killed. */
-export const stopProcess = async (child: Child, patienceMs = 10_000): Promise<void> => {
+/** Ends a process and waits for it; one that has not ended `timeoutMs` after SIGTERM is killed. */
+export const stopProcess = async (child: Child, timeoutMs = 10_000): Promise<void> => {
   if (hasEnded(child)) return
   const ended = new Promise((resolve) => void child.once('exit', resolve))
   child.kill('SIGTERM')
-  const killer = setTimeout(() => child.kill('SIGKILL'), patienceMs)
+  const killer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
   await ended
   clearTimeout(killer)
 }

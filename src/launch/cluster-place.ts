@@ -1,4 +1,4 @@
-/** Checks the folder and the ports for a new cluster. */
+/** Checks the directory and the ports for a new cluster. */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomInt } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
@@ -10,9 +10,9 @@ import { portProblem } from './monitor-process.ts'
 export const PORT_MIN = 10_000
 const PORT_TRIES = 100
 
-/** Why `folder`, or the ports from `port` on, cannot be used for a new cluster of `count` monitors, in a sentence. */
-export const badPlace = (folder: string, count: number, port: number): string | undefined =>
-  badNumbers(count, port) ?? badFolder(folder)
+/** Why `directory`, or the ports from `port` on, cannot be used for a new cluster of `count` monitors, in a sentence. */
+export const badPlace = (directory: string, count: number, port: number): string | undefined =>
+  badNumbers(count, port) ?? badDirectory(directory)
 
 const badNumbers = (count: number, port: number): string | undefined => {
   if (!Number.isInteger(count) || count < 1 || count > MONITORS_MAX)
@@ -22,16 +22,16 @@ const badNumbers = (count: number, port: number): string | undefined => {
   return undefined
 }
 
-const badFolder = (folder: string): string | undefined => {
+const badDirectory = (directory: string): string | undefined => {
   // These characters have a special meaning in ceph.conf and in lists of files.
-  if (/[,;#$"\\\n]/.test(folder))
-    return `${folder}: the name of a cluster's folder must not contain any of , ; # $ " \\`
-  if (!existsSync(folder)) return undefined
-  const names = systemError(() => readdirSync(folder))
-  if (E.isLeft(names)) return `${folder}: ${names.left}`
+  if (/[,;#$"\\\n]/.test(directory))
+    return `${directory}: the name of a cluster's directory must not contain any of , ; # $ " \\`
+  if (!existsSync(directory)) return undefined
+  const names = systemError(() => readdirSync(directory))
+  if (E.isLeft(names)) return `${directory}: ${names.left}`
   return names.right.length === 0
     ? undefined
-    : `${folder} is not empty and does not contain a cluster; choose another folder`
+    : `${directory} is not empty and does not contain a cluster; choose another directory`
 }
 
 /** The first of `ports` that cannot be listened on now, and why. */

@@ -58,11 +58,11 @@ const decoded = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined =
 
 /** Asks monitors and daemons; undefined while there is no quorum. */
 export const stateOf = async (
-  folder: string,
+  directory: string,
   daemons: readonly LocalDaemon[],
 ): Promise<ClusterState | undefined> => {
   const [said, states] = await Promise.all([
-    askQuorum(folder, ['status'], { format: 'json' }),
+    askQuorum(directory, ['status'], { format: 'json' }),
     Promise.all(daemons.map(daemonState)),
   ])
   const status = E.isRight(said) ? decoded(Status, said.right) : undefined
@@ -78,16 +78,16 @@ export const stateOf = async (
       mds: inState('mds', (state) => state === 'up:active' || state.startsWith('up:standby')),
     },
     hasFileSystem: inState('mds', (state) => state === 'up:active') > 0,
-    pgs: hasManager ? await pgsOf(folder) : undefined,
+    pgs: hasManager ? await pgsOf(directory) : undefined,
     health: healthOf(status.health),
     isSettled: Object.keys(status.health.checks).every((code) => code.startsWith('AUTH_INSECURE_')),
   }
 }
 
 // Asks the manager: the monitors' copy may come from the previous one.
-const pgsOf = async (folder: string): Promise<ClusterState['pgs']> => {
+const pgsOf = async (directory: string): Promise<ClusterState['pgs']> => {
   const options = { format: 'json', connectTimeoutS: MANAGER_ANSWER_S }
-  const said = await askQuorum(folder, ['pg', 'stat'], options)
+  const said = await askQuorum(directory, ['pg', 'stat'], options)
   const stat = E.isRight(said) ? decoded(PgStat, said.right) : undefined
   if (stat?.pg_ready !== true) return undefined
   const { num_pgs: total, num_pg_by_state: states } = stat.pg_summary

@@ -24,7 +24,7 @@ const POLL_MS = 100
 
 type Variables = Readonly<Record<string, string>>
 
-export const gatewayFile = ({ folder }: ClusterFiles): string => join(folder, 's3.env')
+export const gatewayFile = ({ directory }: ClusterFiles): string => join(directory, 's3.env')
 
 /** A cluster keeps its gateway, like its other daemons. */
 export const hasGateway = (cluster: ClusterFiles): boolean => existsSync(gatewayFile(cluster))
@@ -73,11 +73,11 @@ export const startGateway = async (
   cluster: ClusterFiles,
   group: ProcessGroup,
 ): Promise<E.Either<string, string>> => {
-  const [data, log] = [join(cluster.folder, 'rgw'), join(cluster.folder, `${ENTITY}.log`)]
+  const [data, log] = [join(cluster.directory, 'rgw'), join(cluster.directory, `${ENTITY}.log`)]
   const mayHaveUser = hasGateway(cluster)
   const [variables, key, pools] = await Promise.all([
     chooseVariables(cluster),
-    askQuorum(cluster.folder, ['auth', 'get-or-create', ENTITY, ...CAPS]),
+    askQuorum(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
     makePools(
       cluster,
       POOLS.map((pool) => `default.rgw.${pool}:rgw`),

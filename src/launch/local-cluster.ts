@@ -1,8 +1,8 @@
 /**
- * A cluster of monitors on this machine, as files in one folder. `monclave run` creates them the first time and uses them
+ * A cluster of monitors on this machine, as files in one directory. `monclave run` creates them the first time and uses them
  * again every time after.
  *
- *   ceph.conf   for monitors and clients        mon.a, mon.b, …   the data folders
+ *   ceph.conf   for monitors and clients        mon.a, mon.b, …   the data directories
  *   keyring     `mon.` and `client.admin`       mon.a.log, …      their logs
  *   monmap      the monitors                    ceph-mon.a.asok   their admin sockets, while they run
  */
@@ -31,8 +31,8 @@ export interface LocalMonitor {
   /** Where it listens for msgr v2. */
   readonly port: number
   readonly addrs: EntityAddrvec
-  /** Its data folder. */
-  readonly folder: string
+  /** Its data directory. */
+  readonly directory: string
   readonly adminSocket: string
   readonly log: string
 }
@@ -40,7 +40,7 @@ export interface LocalMonitor {
 /** What daemons and clients need to know of a cluster. */
 export interface ClusterFiles {
   /** Absolute. */
-  readonly folder: string
+  readonly directory: string
   readonly conf: string
 }
 
@@ -70,27 +70,27 @@ const UNUSED_MODULES =
   'alerts cephadm diskprediction_local influx insights k8sevents localpool restful rook selftest ' +
   'telegraf test_orchestrator zabbix'
 const SECRET_MODE = 0o600
-const FOLDER_MODE = 0o700
+const DIRECTORY_MODE = 0o700
 const ENTROPY_BYTES = 32
 // sockaddr_un has room for 108 bytes, the last of which is 0.
 const SOCKET_PATH_BYTES_MAX = 107
 
-/** The cluster in `folder`; undefined when there is none yet. Errors: a sentence. */
-export const findCluster = (folder: string): E.Either<string, LocalCluster | undefined> => {
-  const path = join(folder, 'monmap')
+/** The cluster in `directory`; undefined when there is none yet. Errors: a sentence. */
+export const findCluster = (directory: string): E.Either<string, LocalCluster | undefined> => {
+  const path = join(directory, 'monmap')
   if (!existsSync(path)) return E.right(undefined)
   const bytes = systemError(() => readFileSync(path))
   if (E.isLeft(bytes)) return E.left(`${path}: ${bytes.left}`)
   return E.bimap(
     (error: Parameters<typeof describeDecodeError>[0]) => `${path}: ${describeDecodeError(error)}`,
     (map: ReturnType<typeof decodeMonMap>) => {
-      const monitors = map.ranks.map((name) => monitorIn(folder, name, map.mons.get(name)?.publicAddrs ?? []))
-      return clusterIn(folder, map.fsid, monitors)
+      const monitors = map.ranks.map((name) => monitorIn(directory, name, map.mons.get(name)?.publicAddrs ?? []))
+      return clusterIn(directory, map.fsid, monitors)
     },
   )(decodeFrom(decodeMonMap, bytes.right))
 }
 
-/** Options of `ceph-mon` with which a monitor of the cluster creates its data folder at its first start. */
+/** Options of `ceph-mon` with which a monitor of the cluster creates its data directory at its first start. */
 export const creationOptions = ({ monmap }: LocalCluster): readonly string[] => [
   '--monclave-mkfs',
   '--monmap',
@@ -100,33 +100,33 @@ export const creationOptions = ({ monmap }: LocalCluster): readonly string[] => 
 /** For the monitors of a temporary cluster. As a default, `ceph config set` can change it. */
 export const TEMPORARY_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
 
-const clusterIn = (folder: string, fsid: string, monitors: readonly LocalMonitor[]): LocalCluster => ({
-  folder,
-  conf: join(folder, 'ceph.conf'),
-  keyring: join(folder, 'keyring'),
-  monmap: join(folder, 'monmap'),
+const clusterIn = (directory: string, fsid: string, monitors: readonly LocalMonitor[]): LocalCluster => ({
+  directory,
+  conf: join(directory, 'ceph.conf'),
+  keyring: join(directory, 'keyring'),
+  monmap: join(directory, 'monmap'),
   fsid,
   monitors,
 })
 
-const monitorIn = (folder: string, name: string, addrs: EntityAddrvec): LocalMonitor => ({
+const monitorIn = (directory: string, name: string, addrs: EntityAddrvec): LocalMonitor => ({
   name,
   port: portOf(known(msgr2Addr(addrs), `a v2 address of mon.${name}`)),
   addrs,
-  folder: join(folder, `mon.${name}`),
-  adminSocket: join(folder, `ceph-mon.${name}.asok`),
-  log: logIn(folder, name),
+  directory: join(directory, `mon.${name}`),
+  adminSocket: join(directory, `ceph-mon.${name}.asok`),
+  log: logIn(directory, name),
 })
 
-const logIn = (folder: string, name: string): string => join(folder, `mon.${name}.log`)
+const logIn = (directory: string, name: string): string => join(directory, `mon.${name}.log`)
 
 /** The names of the first `count` monitors: a, b, c. */
 const firstNames = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, i) => String.fromCharCode('a'.charCodeAt(0) + i))
 
 /** The log files of the monitors of a new cluster. */
-export const logsOf = (folder: string, count: number): readonly string[] =>
-  firstNames(count).map((name) => logIn(folder, name))
+export const logsOf = (directory: string, count: number): readonly string[] =>
+  firstNames(count).map((name) => logIn(directory, name))
 
 /** Ports of a new cluster of `count` monitors: one each for msgr v2, then one each for the legacy protocol. */
 export const portsOf = (count: number, port: number): readonly (readonly [v2: number, v1: number])[] =>
@@ -134,7 +134,7 @@ export const portsOf = (count: number, port: number): readonly (readonly [v2: nu
 
 /** Makes the files of a new cluster of `count` monitors on the ports from `port` on. Errors: a sentence. */
 export const createCluster = (
-  folder: string,
+  directory: string,
   count: number,
   port: number,
   kind: ClusterKind = { release: undefined, keyType: CRYPTO_TYPE.aes },
@@ -142,46 +142,46 @@ export const createCluster = (
   const ports = portsOf(count, port)
   const monitors = firstNames(count).map((name, i) => {
     const [v2, v1] = known(ports[i], `ports of mon.${name}`)
-    return monitorIn(folder, name, [entityAddr('msgr2', HOST, v2), entityAddr('legacy', HOST, v1)])
+    return monitorIn(directory, name, [entityAddr('msgr2', HOST, v2), entityAddr('legacy', HOST, v1)])
   })
-  const cluster = clusterIn(folder, randomUUID(), monitors)
+  const cluster = clusterIn(directory, randomUUID(), monitors)
   const wrong = socketProblem(cluster)
   if (wrong !== undefined) return E.left(wrong)
   const written = systemError(() => writeCluster(cluster, kind))
   if (E.isRight(written)) return E.right(cluster)
-  // Otherwise the next run would refuse the folder, as it is not empty.
+  // Otherwise the next run would refuse the directory, as it is not empty.
   for (const path of [cluster.conf, cluster.keyring, cluster.monmap])
     systemError(() => rmSync(path, { force: true }))
-  return E.left(`cannot write the cluster's files to ${folder}: ${written.left}`)
+  return E.left(`cannot write the cluster's files to ${directory}: ${written.left}`)
 }
 
 const socketProblem = ({ monitors }: LocalCluster): string | undefined => {
   const tooLong = monitors.find(({ adminSocket }) => Buffer.byteLength(adminSocket) > SOCKET_PATH_BYTES_MAX)
   return tooLong === undefined
     ? undefined
-    : `${tooLong.adminSocket} is too long for the path of a socket; choose a folder with a shorter path`
+    : `${tooLong.adminSocket} is too long for the path of a socket; choose a directory with a shorter path`
 }
 
 const MON_DATA = /^mon data = (.+)\/mon\.\$id$/m
 
 /**
  * Updates the ceph.conf of a cluster that was moved or copied; otherwise its monitors would use the data in the former
- * folder. Gives the former folder; undefined when the folder has not changed. Errors: a sentence.
+ * directory. Gives the former directory; undefined when the directory has not changed. Errors: a sentence.
  */
 export const settleCluster = (cluster: LocalCluster): E.Either<string, string | undefined> => {
-  const { conf, folder } = cluster
+  const { conf, directory } = cluster
   const text = systemError(() => readFileSync(conf, 'utf8'))
   if (E.isLeft(text)) return E.left(`${conf}: ${text.left}`)
   const former = MON_DATA.exec(text.right)?.[1]
   if (former === undefined)
-    return E.left(`${conf} does not belong to a cluster of 'monclave run'; choose another folder`)
-  if (former === folder) return E.right(undefined)
+    return E.left(`${conf} does not belong to a cluster of 'monclave run'; choose another directory`)
+  if (former === directory) return E.right(undefined)
   const wrong = socketProblem(cluster)
   if (wrong !== undefined) return E.left(wrong)
   const lines = text.right.split('\n').map((line) => {
     const [name = '', value = ''] = line.split(' = ', 2)
     const isInside = value === former || value.startsWith(`${former}/`)
-    return isInside ? `${name} = ${folder}${value.slice(former.length)}` : line
+    return isInside ? `${name} = ${directory}${value.slice(former.length)}` : line
   })
   return E.map(() => former)(systemError(() => writeFileSync(conf, lines.join('\n'))))
 }
@@ -189,39 +189,39 @@ export const settleCluster = (cluster: LocalCluster): E.Either<string, string | 
 const writeCluster = (cluster: LocalCluster, { release, keyType, settings }: ClusterKind): void => {
   const time = utimeOfMs(now())
   const infos = cluster.monitors.map(({ name, addrs }) => monInfo(name, addrs))
-  mkdirSync(dirname(cluster.folder), { recursive: true })
-  if (!existsSync(cluster.folder)) mkdirSync(cluster.folder, { mode: FOLDER_MODE })
+  mkdirSync(dirname(cluster.directory), { recursive: true })
+  if (!existsSync(cluster.directory)) mkdirSync(cluster.directory, { mode: DIRECTORY_MODE })
   writeFileSync(
     cluster.conf,
     withSettings(confOf(cluster), [...releaseSetting(release), ...(settings ?? [])]),
   )
   writeFileSync(cluster.keyring, newKeyring(keyType), { mode: SECRET_MODE })
-  // Written last: a folder with a monmap counts as a cluster.
+  // Written last: a directory with a monmap counts as a cluster.
   writeFileSync(cluster.monmap, monMapBytes(initialMonMap(cluster.fsid, infos, time)))
 }
 
 const releaseSetting = (release: string | undefined): readonly (readonly [string, string])[] =>
   release === undefined ? [] : [['monclave release', release]]
 
-/** As its ceph.conf lists them. */
+/** The manager modules that the cluster's ceph.conf disables. */
 export const disabledModules = ({ conf }: ClusterFiles): string =>
   /^mgr.disabled.modules = (.*)$/m.exec(readFileSync(conf, 'utf8'))?.[1] ?? ''
 
-const confOf = ({ folder, fsid, monitors }: LocalCluster): string => `[global]
+const confOf = ({ directory, fsid, monitors }: LocalCluster): string => `[global]
 fsid = ${fsid}
 mon host = ${monitors.map(({ addrs }) => printAddrvec(addrs)).join(' ')}
-keyring = ${folder}/keyring
-run dir = ${folder}
-admin socket = ${folder}/$cluster-$name.asok
-log file = ${folder}/$name.log
-mon cluster log file = ${folder}/$cluster.$id.log
-mon data = ${folder}/mon.$id
-mon backup path = ${folder}/backup/mon.$id
-mgr data = ${folder}/mgr.$id
-osd data = ${folder}/osd.$id
-mds data = ${folder}/mds.$id
-crash dir = ${folder}/crash
-pid file = ${folder}/$name.pid
+keyring = ${directory}/keyring
+run dir = ${directory}
+admin socket = ${directory}/$cluster-$name.asok
+log file = ${directory}/$name.log
+mon cluster log file = ${directory}/$cluster.$id.log
+mon data = ${directory}/mon.$id
+mon backup path = ${directory}/backup/mon.$id
+mgr data = ${directory}/mgr.$id
+osd data = ${directory}/osd.$id
+mds data = ${directory}/mds.$id
+crash dir = ${directory}/crash
+pid file = ${directory}/$name.pid
 
 # All of it is on one machine, which has other things to do.
 osd crush chooseleaf type = 0
@@ -234,7 +234,7 @@ rgw thread pool size = 32
 
 [mon.a]
 # Each monitor writes the whole cluster log.
-mon cluster log file = ${folder}/$cluster.log
+mon cluster log file = ${directory}/$cluster.log
 [client]
 # Clients of one name would compete for one socket.
 admin socket =

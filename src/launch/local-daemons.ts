@@ -1,6 +1,6 @@
 /**
  * Ceph's own daemons beside the monitors of a cluster on this machine: those that exist, and those to be created. Each has
- * a folder in the cluster's folder, like a monitor:
+ * a directory in the cluster's directory, like a monitor:
  *
  *   mgr.x, mgr.y, …   managers          osd.0, osd.1, …   OSDs          mds.a, mds.b, …   metadata servers
  */
@@ -18,8 +18,8 @@ export interface LocalDaemon {
   readonly name: string
   /** `0` */
   readonly id: string
-  /** Its data folder. */
-  readonly folder: string
+  /** Its data directory. */
+  readonly directory: string
   readonly keyring: string
   readonly adminSocket: string
   readonly log: string
@@ -57,24 +57,24 @@ const KINDS: Readonly<Record<DaemonKind, Kind>> = {
 const ORDER: readonly DaemonKind[] = ['mgr', 'osd', 'mds']
 
 /**
- * The planned daemons of `cluster`: those in its folder, and new ones up to `counts`. A kind without a count gets one daemon
+ * The planned daemons of `cluster`: those in its directory, and new ones up to `counts`. A kind without a count gets one daemon
  * when another kind needs it: a manager for OSDs, an OSD for metadata servers. Errors: a sentence.
  */
 export const plannedDaemons = (
   cluster: ClusterFiles,
   counts: DaemonCounts,
 ): E.Either<string, readonly LocalDaemon[]> => {
-  const names = systemError(() => readdirSync(cluster.folder))
-  if (E.isLeft(names)) return E.left(`${cluster.folder}: ${names.left}`)
+  const names = systemError(() => readdirSync(cluster.directory))
+  if (E.isLeft(names)) return E.left(`${cluster.directory}: ${names.left}`)
   const ids = plannedIds(names.right, counts)
   return E.map((planned: DaemonIds) =>
-    ORDER.flatMap((kind) => planned[kind].map((id) => daemonIn(cluster.folder, kind, id))),
-  )(E.mapLeft((why: string) => `${cluster.folder} ${why}`)(ids))
+    ORDER.flatMap((kind) => planned[kind].map((id) => daemonIn(cluster.directory, kind, id))),
+  )(E.mapLeft((why: string) => `${cluster.directory} ${why}`)(ids))
 }
 
 type DaemonIds = Readonly<Record<DaemonKind, readonly string[]>>
 
-/** Like `plannedDaemons`, but from the names in the cluster's folder. */
+/** Like `plannedDaemons`, but from the names in the cluster's directory. */
 export const plannedIds = (names: readonly string[], counts: DaemonCounts): E.Either<string, DaemonIds> => {
   const found = (kind: DaemonKind): readonly string[] =>
     KINDS[kind].ids.filter((id) => names.includes(`${kind}.${id}`))
@@ -101,19 +101,19 @@ const countProblem = (kind: DaemonKind, found: number, wanted = found): string |
   if (!Number.isInteger(wanted) || wanted < 0 || wanted > ids.length)
     return `the number of ${what} must be from 0 to ${ids.length}, not ${wanted}`
   return wanted < found
-    ? `already has ${found} ${what}; start it without ${option}, or create another cluster in a different folder`
+    ? `already has ${found} ${what}; start it without ${option}, or create another cluster in a different directory`
     : undefined
 }
 
-const daemonIn = (folder: string, kind: DaemonKind, id: string): LocalDaemon => {
+const daemonIn = (directory: string, kind: DaemonKind, id: string): LocalDaemon => {
   const name = `${kind}.${id}`
   return {
     kind,
     name,
     id,
-    folder: join(folder, name),
-    keyring: join(folder, name, 'keyring'),
-    adminSocket: join(folder, `ceph-${name}.asok`),
-    log: join(folder, `${name}.log`),
+    directory: join(directory, name),
+    keyring: join(directory, name, 'keyring'),
+    adminSocket: join(directory, `ceph-${name}.asok`),
+    log: join(directory, `${name}.log`),
   }
 }

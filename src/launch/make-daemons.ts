@@ -1,6 +1,6 @@
 /**
  * Prepares new daemons: an OSD needs a store and an entry in the osdmap, and every daemon needs a key. The key's file is
- * written last, so a folder that has one is complete. The next start finishes the work of an interrupted one.
+ * written last, so a directory that has one is complete. The next start finishes the work of an interrupted one.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomUUID } from 'node:crypto'
@@ -21,7 +21,7 @@ export interface OsdStore {
 }
 
 const SECRET_MODE = 0o600
-const FOLDER_MODE = 0o700
+const DIRECTORY_MODE = 0o700
 /** Copies of each object, when there are enough OSDs. */
 const POOL_SIZE = 3
 
@@ -41,16 +41,16 @@ export const makeStore = async (
   osd: LocalDaemon,
   { kind, bytes }: OsdStore,
 ): Promise<E.Either<string, void>> => {
-  if (existsSync(join(osd.folder, 'ready'))) return E.right(undefined)
+  if (existsSync(join(osd.directory, 'ready'))) return E.right(undefined)
   const uuid = systemError(() => {
     // Keeps the UUID, as the monitors may already know the OSD by it.
     const known = uuidOf(osd)
-    rmSync(osd.folder, { recursive: true, force: true })
-    mkdirSync(osd.folder, { mode: FOLDER_MODE })
+    rmSync(osd.directory, { recursive: true, force: true })
+    mkdirSync(osd.directory, { mode: DIRECTORY_MODE })
     writeFileSync(uuidFile(osd), `${known}\n`)
     return known
   })
-  if (E.isLeft(uuid)) return E.left(`${osd.folder}: ${uuid.left}`)
+  if (E.isLeft(uuid)) return E.left(`${osd.directory}: ${uuid.left}`)
   const size = kind === 'bluestore' ? '--bluestore-block-size' : '--memstore-device-bytes'
   const child = startDaemon(programs, cluster, osd, [
     ...['--mkfs', '--no-mon-config', '--osd-uuid', uuid.right, '--osd-objectstore', kind],
@@ -61,26 +61,26 @@ export const makeStore = async (
     [
       `${osd.name} could not be created; from ${osd.log}:`,
       ...lastWords(osd.log).map((line) => `  ${line}`),
-      'Its folder must be on a file system with direct and asynchronous I/O: choose another with --dir (DIR of make), or',
+      'Its directory must be on a file system with direct and asynchronous I/O: choose another with --dir (DIR of make), or',
       'keep the data in memory with --osd-store memstore (OSD_STORE).',
     ].join('\n'),
   )
 }
 
-const uuidFile = ({ folder }: LocalDaemon): string => join(folder, 'fsid')
+const uuidFile = ({ directory }: LocalDaemon): string => join(directory, 'fsid')
 
 const uuidOf = (osd: LocalDaemon): string =>
   existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
 
-/** Options of a daemon that keeps running. An OSD writes its memstore to its folder only when it does not shut down fast. */
-export const lastingOptions = ({ folder }: LocalDaemon): readonly string[] => {
-  const kind = systemError(() => readFileSync(join(folder, 'type'), 'utf8').trim())
+/** Options of a daemon that keeps running. An OSD writes its memstore to its directory only when it does not shut down fast. */
+export const lastingOptions = ({ directory }: LocalDaemon): readonly string[] => {
+  const kind = systemError(() => readFileSync(join(directory, 'type'), 'utf8').trim())
   return E.isRight(kind) && kind.right === 'memstore' ? ['-f', '--osd-fast-shutdown=false'] : ['-f']
 }
 
 /** Sets the number of copies in new pools: POOL_SIZE, or fewer when there are fewer OSDs. Errors: a text for the user. */
 export const setPoolSize = async (
-  { folder }: ClusterFiles,
+  { directory }: ClusterFiles,
   osdCount: number,
 ): Promise<E.Either<string, void>> => {
   const size = Math.min(osdCount, POOL_SIZE)
@@ -90,7 +90,7 @@ export const setPoolSize = async (
       ['mon', 'mon_allow_pool_size_one', 'true'],
       ['mon', 'mon_warn_on_pool_no_redundancy', 'false'],
     )
-  const said = await Promise.all(settings.map((words) => askQuorum(folder, ['config', 'set', ...words])))
+  const said = await Promise.all(settings.map((words) => askQuorum(directory, ['config', 'set', ...words])))
   return said.find(E.isLeft) ?? E.right(undefined)
 }
 
@@ -101,13 +101,13 @@ export const registerDaemon = async (
 ): Promise<E.Either<string, void>> => {
   if (isComplete(daemon)) return E.right(undefined)
   if (daemon.kind === 'osd') {
-    const added = await askQuorum(cluster.folder, ['osd', 'new', uuidOf(daemon), daemon.id])
+    const added = await askQuorum(cluster.directory, ['osd', 'new', uuidOf(daemon), daemon.id])
     if (E.isLeft(added)) return added
   }
-  const key = await askQuorum(cluster.folder, ['auth', 'get-or-create', daemon.name, ...CAPS[daemon.kind]])
+  const key = await askQuorum(cluster.directory, ['auth', 'get-or-create', daemon.name, ...CAPS[daemon.kind]])
   if (E.isLeft(key)) return key
   return systemError(() => {
-    mkdirSync(daemon.folder, { recursive: true, mode: FOLDER_MODE })
+    mkdirSync(daemon.directory, { recursive: true, mode: DIRECTORY_MODE })
     writeFileSync(daemon.keyring, key.right, { mode: SECRET_MODE })
   })
 }

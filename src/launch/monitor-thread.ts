@@ -11,11 +11,11 @@ import { Worker } from 'node:worker_threads'
 import { systemError } from '../node/os/system-error.ts'
 import type { Child } from './child-process.ts'
 import { IdlePool } from './idle-pool.ts'
-import { GATE, type Gate, type MonitorOrder, type ThreadOrder } from './monitor-order.ts'
+import { GATE, type Gate, type StartRequest, type ThreadRequest } from './monitor-request.ts'
 
 const PROGRAM = new URL('../../dist/cli/library-mon-thread.cjs', import.meta.url)
 /** A monitor that has not ended by then is terminated, and its store stays open. */
-const PATIENCE_MS = 10_000
+const STOP_TIMEOUT_MS = 10_000
 /** No pid file: the process is the program's, and must not be killed to end a monitor. */
 const OWN_OPTIONS = ['--pid-file=']
 
@@ -39,14 +39,14 @@ export class MonitorThread extends EventEmitter implements Child {
   private code: number | null = null
   private last: NodeJS.Timeout | undefined
 
-  constructor(order: MonitorOrder) {
+  constructor(request: StartRequest) {
     super()
-    this.log = order.log
+    this.log = request.log
     const { worker } = this.thread
     worker.once('error', this.onError)
     worker.once('exit', this.onExit)
     worker.once('message', this.onFree)
-    this.order({ ...order, options: [...order.options, ...OWN_OPTIONS] })
+    this.send({ ...request, options: [...request.options, ...OWN_OPTIONS] })
   }
 
   get exitCode(): number | null {
@@ -59,19 +59,19 @@ export class MonitorThread extends EventEmitter implements Child {
     const waits = signal === 'SIGSTOP'
     Atomics.store(gate, 0, waits ? GATE.closed : GATE.open)
     Atomics.notify(gate, 0)
-    if (waits) this.order('wait')
+    if (waits) this.send('wait')
     else if (signal !== 'SIGCONT') this.end()
     return true
   }
 
   private end(): void {
     if (this.last !== undefined) return
-    this.order('end')
-    this.last = setTimeout(() => void this.thread.worker.terminate(), PATIENCE_MS)
+    this.send('end')
+    this.last = setTimeout(() => void this.thread.worker.terminate(), STOP_TIMEOUT_MS)
   }
 
-  private order(order: ThreadOrder): void {
-    this.thread.worker.postMessage(order)
+  private send(request: ThreadRequest): void {
+    this.thread.worker.postMessage(request)
   }
 
   private readonly onError = (error: Error): void => {

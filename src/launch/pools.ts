@@ -10,12 +10,12 @@ export const poolsProblem = (pools: readonly string[]): string | undefined => {
 
 /** Pools that exist keep their data. Errors: a text for the user. */
 export const makePools = async (
-  { folder }: ClusterFiles,
+  { directory }: ClusterFiles,
   pools: readonly string[],
   pgs = 8,
 ): Promise<E.Either<string, unknown>> => {
   const ask = (...words: readonly string[]) =>
-    askQuorum(folder, ['osd', 'pool', ...words], { format: 'json' })
+    askQuorum(directory, ['osd', 'pool', ...words], { format: 'json' })
   const made = await Promise.all(
     pools.map(async (pool) => {
       const [name = '', application] = pool.split(':')

@@ -82,8 +82,8 @@ export class ProcessGroup {
 
   async stop(): Promise<void> {
     this.stopping = true
-    for (const [kind, patienceMs] of STOP_ORDER)
-      await Promise.all(this.running(kind).map(({ child }) => stopProcess(child, patienceMs)))
+    for (const [kind, timeoutMs] of STOP_ORDER)
+      await Promise.all(this.running(kind).map(({ child }) => stopProcess(child, timeoutMs)))
   }
 
   /** Kills all processes except those of the kind `spared`. */

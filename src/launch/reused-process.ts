@@ -8,7 +8,7 @@ import { closeSync, openSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { startApart, type Child } from './child-process.ts'
 import { IdlePool } from './idle-pool.ts'
-import { LOG_MODE, type MonitorOrder } from './monitor-order.ts'
+import { LOG_MODE, type StartRequest } from './monitor-request.ts'
 
 const PROGRAM = fileURLToPath(new URL('../../dist/cli/library-mon-main.cjs', import.meta.url))
 
@@ -33,14 +33,14 @@ export class ReusedProcess extends EventEmitter implements Child {
   signalCode: NodeJS.Signals | null = null
   private readonly host: ChildProcess
 
-  constructor(order: MonitorOrder) {
+  constructor(request: StartRequest) {
     super()
-    this.host = takeProcess(order.log)
+    this.host = takeProcess(request.log)
     this.host.once('error', this.onError)
     this.host.once('exit', this.onExit)
     this.host.once('message', this.onFree)
     // When sending fails, the process has ended, and the 'exit' event reports that.
-    this.host.send(order, () => undefined)
+    this.host.send(request, () => undefined)
   }
 
   get pid(): number | undefined {

@@ -7,10 +7,10 @@ import { systemError } from '../node/os/system-error.ts'
 
 export type Settings = readonly (readonly [name: string, value: string])[]
 
-/** The cluster is found and started by these. */
+/** Options by which `monclave run` finds and starts the cluster. */
 const RESERVED = /^(?:fsid|mon_host|keyring|admin_socket|(?:mon|mgr|osd|mds)_data)$/
 
-/** A daemon would report these only in its log. */
+/** Validates the settings here: a daemon would report errors only in its log. */
 export const settingsProblem = (settings: Settings): string | undefined => {
   if (settings.length === 0) return undefined
   for (const [name, value] of settings) {

@@ -26,7 +26,7 @@ export interface DaemonWishes {
   readonly rgw?: boolean
   /** Pools to create, each as `NAME` or `NAME:APPLICATION`. */
   readonly pools?: readonly string[]
-  /** Root folder of another system that has these daemons. */
+  /** Root directory of another system that has these daemons. */
   readonly cephRoot?: string
 }
 
@@ -67,7 +67,7 @@ export interface Cluster extends AsyncDisposable {
   readonly quorum: (members?: readonly string[]) => Promise<Quorum>
   /** Elections and new maps from now on; begins with the current quorum and maps. */
   readonly events: () => AsyncIterableIterator<ClusterEvent>
-  /** Ends all processes; deletes the folder unless the caller has named it. */
+  /** Ends all processes; deletes the directory unless the caller has named it. */
   readonly stop: () => Promise<void>
 }
 
@@ -76,7 +76,7 @@ interface Parts {
   readonly group: ProcessGroup
   readonly members: readonly Member[]
   readonly client: Client
-  /** Whether the folder is deleted when the cluster stops. */
+  /** Whether the directory is deleted when the cluster stops. */
   readonly isTemporary: boolean
 }
 
@@ -94,9 +94,9 @@ export const runCluster = async (
   const group = new ProcessGroup(() => undefined)
   const setup = { cluster: files, group, isTemporary, inProcess }
   const members = files.monitors.map((monitor) => new Member(setup, monitor))
-  // Monitors in processes of their own delete the folder themselves.
+  // Monitors in processes of their own delete the directory themselves.
   if (inProcess && isTemporary)
-    void group.run({ name: 'folder', log: files.folder, child: removeWhenLeft(files.folder) })
+    void group.run({ name: 'directory', log: files.directory, child: removeWhenLeft(files.directory) })
   for (const member of members) member.start()
   const ended = (): Member | undefined => members.find(({ isRunning }) => !isRunning)
   const [first] = files.monitors
@@ -129,7 +129,7 @@ const whyNoQuorum = (monitor: LocalMonitor | undefined): string =>
     ? 'a cluster without monitors'
     : [`there is no quorum; log of mon.${monitor.name}:`, ...lastWords(monitor.log)].join('\n  ')
 
-/** Loads the code for daemons only when needed. A permanent folder may have daemons from an earlier run. */
+/** Loads the code for daemons only when needed. A permanent directory may have daemons from an earlier run. */
 const startDaemons = async (
   files: LocalCluster,
   group: ProcessGroup,
@@ -234,7 +234,7 @@ class RunningCluster implements Cluster {
     // A paused monitor could not shut down.
     for (const member of members) member.wake()
     await group.stop()
-    if (isTemporary) await rm(files.folder, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
+    if (isTemporary) await rm(files.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
   };
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -247,9 +247,9 @@ class RunningCluster implements Cluster {
   }
 }
 
-// The script's input ends when this process ends. Daemons end at the same time and may still write to the folder.
+// The script's input ends when this process ends. Daemons end at the same time and may still write to the directory.
 const SCRIPT = 'read -r _; rm -rf -- "$0" || { sleep 1; rm -rf -- "$0"; }'
 
-/** Starts a process that deletes `folder` when this process has ended, even by a crash. */
-const removeWhenLeft = (folder: string): ChildProcess =>
-  spawn('sh', ['-c', SCRIPT, folder], { stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', detached: true })
+/** Starts a process that deletes `directory` when this process has ended, even by a crash. */
+const removeWhenLeft = (directory: string): ChildProcess =>
+  spawn('sh', ['-c', SCRIPT, directory], { stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', detached: true })

@@ -10,7 +10,7 @@ import type { ProcessGroup } from '../launch/process-group.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import type { DaemonWishes } from './cluster.ts'
 
-/** In memory: folders for temporary files are often on file systems without direct I/O. */
+/** In memory: directories for temporary files are often on file systems without direct I/O. */
 const STORE = { kind: 'memstore', bytes: 1n << 30n } as const
 const SILENT = { say: () => undefined, show: () => undefined }
 

@@ -21,7 +21,7 @@ const OPTIONS = ['--monclave-allow-cut-off', '--err-to-stderr=false']
 interface MemberSetup {
   readonly cluster: LocalCluster
   readonly group: ProcessGroup
-  /** Whether the cluster's folder is deleted when this process ends, even by a crash. */
+  /** Whether the cluster's directory is deleted when this process ends, even by a crash. */
   readonly isTemporary: boolean
   readonly inProcess: boolean
 }
@@ -56,7 +56,7 @@ export class Member {
     const { cluster, group, isTemporary, inProcess } = this.setup
     const { name, log } = this.monitor
     const options = [...OPTIONS, ...creationOptions(cluster), ...(isTemporary ? TEMPORARY_OPTIONS : [])]
-    const order = { name, folder: cluster.folder, isTemporary, log, options }
+    const order = { name, directory: cluster.directory, isTemporary, log, options }
     this.child = inProcess ? new MonitorThread(order) : new ReusedProcess(order)
     this.isPaused = false
     this.ended = group.run({ name: `mon.${name}`, log, child: this.child })

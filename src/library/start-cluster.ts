@@ -19,8 +19,8 @@ export interface ClusterOptions extends ClusterWishes {
   /** Further options for its ceph.conf, by the names of Ceph's options. */
   readonly options?: Readonly<Record<string, string | number | boolean>>
   /**
-   * The cluster's folder. It is kept, and the next start continues with its data. Without it the cluster is in the system's
-   * folder for temporary files, and is deleted at the end.
+   * The cluster's directory. It is kept, and the next start continues with its data. Without it the cluster is in the system's
+   * directory for temporary files, and is deleted at the end.
    */
   readonly folder?: string
   /** The first port; each monitor uses two. By default free ports are chosen. */
@@ -39,11 +39,11 @@ export const startCluster = async (options: ClusterOptions = {}): Promise<Cluste
   const isTemporary = options.folder === undefined
   let why = ''
   for (let tries = 0; tries < (isTemporary && options.portBase === undefined ? TRIES : 1); tries++) {
-    const folder = isTemporary ? mkdtempSync(join(tmpdir(), 'monclave-')) : resolve(options.folder)
-    const files = await filesIn(folder, options)
+    const directory = isTemporary ? mkdtempSync(join(tmpdir(), 'monclave-')) : resolve(options.folder)
+    const files = await filesIn(directory, options)
     const started = E.isLeft(files) ? files : await runCluster(files.right, isTemporary, options)
     if (E.isRight(started)) return started.right
-    if (isTemporary) rmSync(folder, { recursive: true, force: true })
+    if (isTemporary) rmSync(directory, { recursive: true, force: true })
     why = started.left
     if (E.isLeft(files)) break
   }
@@ -52,16 +52,16 @@ export const startCluster = async (options: ClusterOptions = {}): Promise<Cluste
 
 /** Starts processes or threads that load the monitors' code while the files are created. */
 const prepare = (
-  folder: string,
+  directory: string,
   { monitors = MONITORS_DEFAULT, inProcess = false }: ClusterOptions,
 ): void => {
-  const logs = logsOf(folder, monitors)
+  const logs = logsOf(directory, monitors)
   if (inProcess) prepareThreads(logs.length)
   else prepareProcesses(logs)
 }
 
 /** The cluster's files, which are created if they do not exist. */
-const filesIn = async (folder: string, wishes: ClusterOptions): Promise<E.Either<string, LocalCluster>> => {
+const filesIn = async (directory: string, wishes: ClusterOptions): Promise<E.Either<string, LocalCluster>> => {
   const { monitors = MONITORS_DEFAULT, options = {}, portBase } = wishes
   if (!hasRocksdb()) {
     // Fetched once for all monitors. The module is loaded only when needed: the program may have its own use of koffi.
@@ -72,14 +72,14 @@ const filesIn = async (folder: string, wishes: ClusterOptions): Promise<E.Either
   const settings = Object.entries(options).map(([name, value]) => [name, String(value)] as const)
   const problem = settingsProblem(settings) ?? poolsProblem(wishes.pools ?? [])
   if (problem !== undefined) return E.left(problem)
-  const found = findCluster(folder)
+  const found = findCluster(directory)
   if (E.isLeft(found)) return found
   if (found.right !== undefined) return E.as(saveSettings(found.right.conf, settings), found.right)
-  const wrong = badPlace(folder, monitors, portBase ?? PORT_MIN)
+  const wrong = badPlace(directory, monitors, portBase ?? PORT_MIN)
   if (wrong !== undefined) return E.left(wrong)
-  if (wishes.folder === undefined) prepare(folder, wishes)
+  if (wishes.folder === undefined) prepare(directory, wishes)
   const port = portBase ?? (await freePort(monitors))
   const taken = portBase === undefined ? undefined : await takenPort(portsOf(monitors, port).flat())
   if (taken !== undefined) return E.left(taken)
-  return createCluster(folder, monitors, port, { release: undefined, keyType: CRYPTO_TYPE.aes, settings })
+  return createCluster(directory, monitors, port, { release: undefined, keyType: CRYPTO_TYPE.aes, settings })
 }

@@ -43,7 +43,7 @@ export class AdminRequests {
             this.waiting.set(id, resolve)
             happen({ _tag: 'AdminRequest', id, command: adminCommand(prefix, format, args) })
           })
-        // Who asks for `log flush`, `log dump` or `log reopen` reads the file next.
+        // After `log flush`, `log dump` or `log reopen` the client expects the file to be complete.
         const ask = prefix.startsWith('log ') ? () => run().finally(logger.flush) : run
         const wanted = args.get('output-file')
         return typeof wanted === 'string' && wanted !== ''

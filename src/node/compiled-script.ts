@@ -11,7 +11,7 @@
  * The file has code, so only users who can change the script itself may write it. A process that finds no file creates one
  * if it has permission. V8 saves the functions that have run. The first process has rarely served a client or been leader
  * when it saves them; later processes add the functions that they have run, up to RUNS_MAX processes. Node.js' own module
- * cache exists only since release 22, in a folder that all users share.
+ * cache exists only since release 22, in a directory that all users share.
  */
 import { accessSync, chmodSync, constants, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -29,12 +29,12 @@ const QUIET_LOAD_MAX = 0.2
 
 const codePathOf = (path: string): string => `${path}.${cachedDataVersionTag()}`
 
-let notKept: (() => void) | undefined
+let pendingSave: (() => void) | undefined
 
 /** Saves the code that this process has compiled, unless that is already done. */
 export const keepCompiled = (): void => {
-  notKept?.()
-  notKept = undefined
+  pendingSave?.()
+  pendingSave = undefined
 }
 
 /**
@@ -42,7 +42,7 @@ export const keepCompiled = (): void => {
  * begun the work that later processes should start faster.
  */
 export const keepWhenQuiet = (): void => {
-  if (notKept === undefined) return
+  if (pendingSave === undefined) return
   whenQuiet(keepCompiled)
   process.once('exit', keepCompiled)
 }
@@ -51,22 +51,22 @@ export const keepWhenQuiet = (): void => {
 export const runScript = (path: string): unknown => {
   const bytes = readFileSync(path)
   const codePath = codePathOf(path)
-  const kept = keptCode(codePath, bytes)
+  const cached = cachedCode(codePath, bytes)
   // Only comments have characters that are not ASCII, and a string with one byte per character takes half the memory.
   const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString('latin1')}\n})`
   const script = new Script(source, {
     filename: path,
-    ...(kept === undefined ? {} : { cachedData: kept.code }),
+    ...(cached === undefined ? {} : { cachedData: cached.code }),
   })
-  const runs = kept === undefined || script.cachedDataRejected === true ? 0 : kept.runs
-  notKept = runs < RUNS_MAX ? () => keepCode(codePath, path, bytes, script, runs + 1) : undefined
+  const runs = cached === undefined || script.cachedDataRejected === true ? 0 : cached.runs
+  pendingSave = runs < RUNS_MAX ? () => saveCode(codePath, path, bytes, script, runs + 1) : undefined
   const run = script.runInThisContext() as (...scope: readonly unknown[]) => void
   const module: { exports: unknown } = { exports: {} }
   run(module.exports, createRequire(path), module, path, dirname(path))
   return module.exports
 }
 
-interface KeptCode {
+interface CachedCode {
   readonly code: Buffer
   readonly runs: number
 }
@@ -80,7 +80,7 @@ const nodeBuild = (): Buffer => Buffer.from(`${process.version} ${statSync(proce
 const checksumOf = (code: Buffer, script: Buffer): number =>
   [code, script, nodeBuild()].reduce((crc, bytes) => crc32c(crc, bytes), CRC_SEED)
 
-const keptCode = (codePath: string, script: Buffer): KeptCode | undefined => {
+const cachedCode = (codePath: string, script: Buffer): CachedCode | undefined => {
   try {
     const file = readFileSync(codePath)
     const code = file.subarray(HEADER_BYTES)
@@ -104,7 +104,7 @@ const whenQuiet = (run: () => void): void => {
   }, QUIET_MS).unref()
 }
 
-const keepCode = (codePath: string, path: string, bytes: Buffer, script: Script, runs: number): void => {
+const saveCode = (codePath: string, path: string, bytes: Buffer, script: Script, runs: number): void => {
   try {
     accessSync(dirname(path), constants.W_OK)
     const code = script.createCachedData()

@@ -1,5 +1,5 @@
 /**
- * A folder about the fatal error of a monitor, which Ceph's service `ceph-crash` posts to the cluster:
+ * A directory about the fatal error of a monitor, which Ceph's service `ceph-crash` posts to the cluster:
  * `ceph crash ls` shows it.
  *
  * Grammar: crash_dir/CRASH_ID/{meta, log, done}; meta is JSON, and done says that the others are complete.
@@ -16,9 +16,9 @@ import type { MonitorSetup } from './setup.ts'
 import { describeSystemError } from './os/system-error.ts'
 import { isDoneWithin } from './timer.ts'
 
-const FOLDER_MODE = 0o700
+const DIRECTORY_MODE = 0o700
 const FILE_MODE = 0o600
-/** The disk that has caused the end may also hang. */
+/** A disk that caused the crash may also hang. */
 const WRITE_MS = 5000
 
 interface Crash {
@@ -72,19 +72,19 @@ const metaOf = ({ error, entityName, cephVersion, timeMs }: Crash, id: string, t
   }
 }
 
-/** Writes the folder, and returns its path. Errors: rejects when `crashDir` cannot be written. */
+/** Writes the directory, and returns its path. Errors: rejects when `crashDir` cannot be written. */
 export const writeCrash = async (crashDir: string, crash: Crash): Promise<string> => {
   // With microseconds, as the manager's module expects.
   const timestamp = new Date(crash.timeMs).toISOString().replace('Z', '000Z')
   const id = `${timestamp}_${crash.uuid}`
-  const folder = join(crashDir, id)
-  await mkdir(folder, { recursive: true, mode: FOLDER_MODE })
+  const directory = join(crashDir, id)
+  await mkdir(directory, { recursive: true, mode: DIRECTORY_MODE })
   const write = (name: string, text: string): Promise<void> =>
-    writeFile(join(folder, name), text, { mode: FILE_MODE })
+    writeFile(join(directory, name), text, { mode: FILE_MODE })
   await write('meta', `${JSON.stringify(metaOf(crash, id, timestamp), undefined, 4)}\n`)
   await write('log', crash.log)
   await write('done', '')
-  return folder
+  return directory
 }
 
 /** Logs an unexpected error with its stack, and the last lines of the log. */

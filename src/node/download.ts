@@ -3,7 +3,7 @@
  * The caller knows the file's hash and accepts no other file.
  *
  * MVNW_REPOURL names a repository to use instead of Maven Central, and MVNW_USERNAME and MVNW_PASSWORD log in to it, as for
- * Maven's own wrapper. The URL may also have the password, or be that of a folder (file:). Without a repository of the user,
+ * Maven's own wrapper. The URL may also have the password, or be that of a directory (file:). Without a repository of the user,
  * Maven is tried when Maven Central cannot be read: its settings may name a mirror.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -38,7 +38,7 @@ const FETCH_MS_MAX = 600_000
 const OK = 200
 const PARTIAL_CONTENT = 206
 const FILE_MODE = 0o644
-const FOLDER_MODE = 0o755
+const DIRECTORY_MODE = 0o755
 
 const nameOf = ({ name, version }: Artifact): string => `${name}-${version}.jar`
 
@@ -93,15 +93,15 @@ const partOf = (file: Buffer, part: Part | undefined): Buffer =>
 /** Undefined where there is no Maven. */
 const copyWithMaven = async (artifact: Artifact): Promise<E.Either<string, Buffer> | undefined> => {
   const coordinates = `${artifact.group}:${artifact.name}:${artifact.version}`
-  const folder = await mkdtemp(join(tmpdir(), 'monclave-maven-'))
+  const directory = await mkdtemp(join(tmpdir(), 'monclave-maven-'))
   try {
-    const args = ['-q', '-B', 'dependency:copy', `-Dartifact=${coordinates}`, `-DoutputDirectory=${folder}`]
-    await run('mvn', args, { cwd: folder, timeout: FETCH_MS_MAX })
-    return E.right(await readFile(join(folder, nameOf(artifact))))
+    const args = ['-q', '-B', 'dependency:copy', `-Dartifact=${coordinates}`, `-DoutputDirectory=${directory}`]
+    await run('mvn', args, { cwd: directory, timeout: FETCH_MS_MAX })
+    return E.right(await readFile(join(directory, nameOf(artifact))))
   } catch (problem) {
     return isMissing(problem) ? undefined : E.left(`mvn dependency:copy ${coordinates}: ${reason(problem)}`)
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
@@ -165,21 +165,21 @@ const reason = (problem: unknown): string => {
 export const sha256Of = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
 
 /**
- * Saves a file in the first folder that can be written; gives its path. Every user can read it, whatever the umask: root may
- * download it for a monitor with a user of its own. Errors: why no folder can be written.
+ * Saves a file in the first directory that can be written; gives its path. Every user can read it, whatever the umask: root may
+ * download it for a monitor with a user of its own. Errors: why no directory can be written.
  */
 export const keep = async (
-  folders: readonly string[],
+  directories: readonly string[],
   file: string,
   bytes: Buffer,
 ): Promise<E.Either<string, string>> => {
   const problems: string[] = []
-  for (const folder of folders) {
-    const path = join(folder, file)
+  for (const directory of directories) {
+    const path = join(directory, file)
     // Other processes may download the file at the same time, or already use it.
     const unfinished = `${path}.${process.pid}`
     try {
-      await makeFolder(folder)
+      await makeDirectory(directory)
       const written = await open(unfinished, 'w', FILE_MODE)
       try {
         await written.chmod(FILE_MODE)
@@ -198,10 +198,10 @@ export const keep = async (
   return E.left(problems.join('\n'))
 }
 
-/** Creates a folder, and its missing parent folders, that every user can read. */
-const makeFolder = async (path: string): Promise<void> => {
+/** Creates a directory, and its missing parent directories, that every user can read. */
+const makeDirectory = async (path: string): Promise<void> => {
   const first = await mkdir(path, { recursive: true })
   if (first === undefined) return
-  for (let folder = resolve(path); folder.length >= resolve(first).length; folder = dirname(folder))
-    await chmod(folder, FOLDER_MODE)
+  for (let directory = resolve(path); directory.length >= resolve(first).length; directory = dirname(directory))
+    await chmod(directory, DIRECTORY_MODE)
 }

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { cached, cacheFolders } from './cache-folder.ts'
+import { cached, cacheDirectories } from './cache-directory.ts'
 import { keptNameOf, type JarFile } from './rocksdb-file.ts'
 
 const MONCLAVE = fileURLToPath(new URL('../../bin/monclave', import.meta.url))
@@ -24,6 +24,6 @@ export const fetchElsewhere = async (file: JarFile): Promise<E.Either<Error, str
     problem += message
   })
   await new Promise((resolve) => fetching.once('close', resolve))
-  const path = cached(cacheFolders('rocksdb'), keptNameOf(file))
+  const path = cached(cacheDirectories('rocksdb'), keptNameOf(file))
   return path === undefined ? E.left(new Error(problem.trim())) : E.right(path)
 }

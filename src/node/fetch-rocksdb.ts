@@ -5,7 +5,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { inflateRawSync } from 'node:zlib'
-import { cacheFolders } from './cache-folder.ts'
+import { cacheDirectories } from './cache-directory.ts'
 import { fetchJar, jarUrl, keep, sha256Of, type Artifact, type Progress } from './download.ts'
 import { BY_NAME, JAR, keptNameOf, platformName, VERSION, type JarFile } from './rocksdb-file.ts'
 
@@ -14,7 +14,7 @@ export const fetchRocksdb = async (file: JarFile): Promise<E.Either<Error, strin
   process.stderr.write(`downloading RocksDB ${VERSION} for ${platformName()} (only once)\n`)
   const bytes = await fetchJarFile(JAR, file, progressOn(process.stderr))
   if (E.isLeft(bytes)) return E.left(new Error(withRemedy(bytes.left, file)))
-  const path = await keep(cacheFolders('rocksdb'), keptNameOf(file), bytes.right)
+  const path = await keep(cacheDirectories('rocksdb'), keptNameOf(file), bytes.right)
   return E.mapLeft(
     (why: string) =>
       new Error(`cannot save the RocksDB library:\n${why}\nrun 'monclave fetch' once as root, for all users`),
@@ -28,7 +28,7 @@ Do one of these:
   - behind a proxy: set HTTPS_PROXY=http://PROXY:PORT
   - name a mirror of Maven Central: MVNW_REPOURL=URL, with MVNW_USERNAME and MVNW_PASSWORD if it needs them
   - run 'monclave fetch' on another machine of this kind, and copy ${keptNameOf(file)}
-    from its ~/.cache/monclave (for root: /var/cache/monclave) to the same folder here
+    from its ~/.cache/monclave (for root: /var/cache/monclave) to the same directory here
   - take ${file.name} out of ${jarUrl(JAR)}, and name it: ${BY_NAME}`
 
 const MEGABYTE = 1e6

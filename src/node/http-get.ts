@@ -11,7 +11,7 @@ import { proxyFor } from './proxy.ts'
 type Headers = Readonly<Record<string, string>>
 
 const REDIRECTS_MAX = 5
-/** A server or proxy that says nothing for so long is given up. */
+/** A server or proxy that is silent for this long times out. */
 const SILENCE_MS_MAX = 30_000
 const REDIRECTS: readonly (number | undefined)[] = [301, 302, 303, 307, 308]
 

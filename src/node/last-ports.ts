@@ -1,5 +1,5 @@
 /**
- * `last_ports` in the data folder: the addresses on which the monitor last listened, a line `IP PORT` for each. The
+ * `last_ports` in the data directory: the addresses on which the monitor last listened, a line `IP PORT` for each. The
  * monitor's next process listens on them before it reads anything else. See cli/open-last-ports.ts.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -14,21 +14,21 @@ interface Place {
 
 const FILE_MODE = 0o600
 
-const pathIn = (folder: string): string => join(folder, 'last_ports')
+const pathIn = (directory: string): string => join(directory, 'last_ports')
 
 /** Empty when the file cannot be read. */
-export const readLastPorts = (folder: string): readonly Place[] =>
+export const readLastPorts = (directory: string): readonly Place[] =>
   E.match(
     () => [],
     (text: string) =>
       [...text.matchAll(/^(\S+) (\d+)$/gm)].map(([, host = '', port]) => ({ host, port: Number(port) })),
-  )(systemError(() => readFileSync(pathIn(folder), 'latin1')))
+  )(systemError(() => readFileSync(pathIn(directory), 'latin1')))
 
 /** Writes the file if it has changed. Errors: why that failed; the only effect is that the next start listens later. */
-export const writeLastPorts = (folder: string, places: readonly Place[]): E.Either<string, void> => {
+export const writeLastPorts = (directory: string, places: readonly Place[]): E.Either<string, void> => {
   const text = places.map(({ host, port }) => `${host} ${port}\n`).join('')
-  const isSame = E.getOrElse(() => '')(systemError(() => readFileSync(pathIn(folder), 'latin1'))) === text
+  const isSame = E.getOrElse(() => '')(systemError(() => readFileSync(pathIn(directory), 'latin1'))) === text
   return isSame
     ? E.right(undefined)
-    : systemError(() => writeFileSync(pathIn(folder), text, { mode: FILE_MODE }))
+    : systemError(() => writeFileSync(pathIn(directory), text, { mode: FILE_MODE }))
 }

@@ -1,7 +1,7 @@
 /** The monitor's HTTP server for metrics and the live page, when an option asks for it; else none of its code is loaded. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { MonitorState } from '../monitor/state.ts'
-import type { Lookout } from '../watch/lookout.ts'
+import type { PeerPoller } from '../watch/peer-poller.ts'
 import type { Watch } from '../watch/watch.ts'
 import { droppedLines } from './log/line-writer.ts'
 import { awakeMs, bootMs, now, threadMs } from './os/clock.ts'
@@ -14,7 +14,7 @@ const AHEAD_BYTES = 4096
 export const openWatch = async (
   { options, logger, kv }: MonitorSetup,
   state: () => MonitorState,
-  lookout: Lookout,
+  poller: PeerPoller,
 ): Promise<Watch | undefined> => {
   const address = options.string('monclave_metrics_addr')
   if (address === '') return undefined
@@ -25,7 +25,7 @@ export const openWatch = async (
     state,
     clocks: () => ({ now: now(), bootMs: bootMs(), awakeMs: awakeMs() }),
     stepClocks: { awakeMs, threadMs },
-    lookout,
+    poller,
     storeReads: kv.readCounts,
     droppedLines,
     load: (miss) => void kv.load(miss, AHEAD_BYTES)(),

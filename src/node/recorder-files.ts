@@ -1,5 +1,5 @@
 /**
- * The files of one monitor in the folder of a recording. They are written in the background, so that a slow disk holds up no
+ * The files of one monitor in the directory of a recording. They are written in the background, so that a slow disk holds up no
  * step, and only the monitor's user can read them.
  *
  * Limits: `bytesMax` bytes in FILES_MAX files, of which the oldest are removed first; BACKLOG_BYTES_MAX that wait for the disk.
@@ -12,7 +12,7 @@ import { describeSystemError } from './os/system-error.ts'
 const FILES_MAX = 256
 const BACKLOG_BYTES_MAX = 64 << 20
 const FILE_MODE = 0o600
-const FOLDER_MODE = 0o700
+const DIRECTORY_MODE = 0o700
 
 interface Written {
   readonly number: number
@@ -22,7 +22,7 @@ interface Written {
 export class RecorderFiles {
   /** Of the newest file, including what waits for the disk. */
   currentBytes = 0
-  private readonly folder: string
+  private readonly directory: string
   private readonly name: string
   private readonly bytesMax: number
   private readonly onProblem: (why: string) => void
@@ -33,8 +33,8 @@ export class RecorderFiles {
   private backlogBytes = 0
   private done: Promise<void> = Promise.resolve()
 
-  constructor(folder: string, name: string, bytesMax: number, onProblem: RecorderFiles['onProblem']) {
-    this.folder = folder
+  constructor(directory: string, name: string, bytesMax: number, onProblem: RecorderFiles['onProblem']) {
+    this.directory = directory
     this.name = name
     this.bytesMax = bytesMax
     this.onProblem = onProblem
@@ -45,7 +45,7 @@ export class RecorderFiles {
     this.currentBytes = 0
     this.later(async () => {
       await this.closeFile()
-      await mkdir(this.folder, { recursive: true, mode: FOLDER_MODE })
+      await mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
       this.files = await this.list()
       const number = (this.files.at(-1)?.number ?? 0) + 1
       this.handle = await open(this.pathOf(number), 'ax', FILE_MODE)
@@ -80,7 +80,7 @@ export class RecorderFiles {
 
   private later(work: () => Promise<void>): void {
     this.done = this.done.then(work).catch(async (error: unknown) => {
-      this.onProblem(`${describeSystemError(error)}: check the folder, or set monclave_recorder to another`)
+      this.onProblem(`${describeSystemError(error)}: check the directory, or set monclave_recorder to another`)
       // The problem is reported already.
       await this.closeFile().catch(() => undefined)
     })
@@ -107,7 +107,7 @@ export class RecorderFiles {
 
   private async list(): Promise<Written[]> {
     const files: Written[] = []
-    for (const file of (await readdir(this.folder)).sort()) {
+    for (const file of (await readdir(this.directory)).sort()) {
       const { name, number = 0 } = parseFileName(file) ?? {}
       if (name === this.name) files.push({ number, bytes: (await stat(this.pathOf(number))).size })
     }
@@ -115,6 +115,6 @@ export class RecorderFiles {
   }
 
   private pathOf(number: number): string {
-    return join(this.folder, fileName(this.name, number))
+    return join(this.directory, fileName(this.name, number))
   }
 }

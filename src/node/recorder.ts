@@ -222,7 +222,7 @@ export class Recorder {
     this.snapshot = undefined
     if (this.pausedUntilMs !== undefined) return
     this.pausedUntilMs = awakeMs() + ms
-    const folder = this.config.options.string('monclave_recorder')
-    this.log(`the recording in ${folder} pauses for ${ms / 1000} s: ${why}`)
+    const directory = this.config.options.string('monclave_recorder')
+    this.log(`the recording in ${directory} pauses for ${ms / 1000} s: ${why}`)
   }
 }

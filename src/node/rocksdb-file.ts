@@ -1,6 +1,6 @@
 /** The RocksDB file for this machine: its position in the jar with the files of all platforms, and its name in the cache. */
 import { readFileSync } from 'node:fs'
-import { cached, cacheFolders } from './cache-folder.ts'
+import { cached, cacheDirectories } from './cache-directory.ts'
 import type { Artifact, Part } from './download.ts'
 
 /** Tables of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md, 9.0.0. */
@@ -67,12 +67,12 @@ export const FILES: Readonly<Record<string, JarFile>> = {
 export const hasRocksdb = (): boolean => {
   const file = FILES[platformName()]
   const isNamed = (process.env['MONCLAVE_ROCKSDB'] ?? '') !== ''
-  return isNamed || (file !== undefined && cached(cacheFolders('rocksdb'), keptNameOf(file)) !== undefined)
+  return isNamed || (file !== undefined && cached(cacheDirectories('rocksdb'), keptNameOf(file)) !== undefined)
 }
 
 /** The path of the former library, if it is in the cache. */
 export const formerLibrary = ({ name }: JarFile): string | undefined =>
-  cached(cacheFolders('rocksdb'), `${FORMER_VERSION}-${name}`)
+  cached(cacheDirectories('rocksdb'), `${FORMER_VERSION}-${name}`)
 
 /** The file's name in the cache. */
 export const keptNameOf = ({ name }: JarFile): string => `${VERSION}-${name}`

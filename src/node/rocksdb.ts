@@ -13,7 +13,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import { loadRocksdb, type RocksdbLibrary } from '../store/rocksdb-library.ts'
-import { cached, cacheFolders } from './cache-folder.ts'
+import { cached, cacheDirectories } from './cache-directory.ts'
 import { BY_NAME, FILES, formerLibrary, type JarFile, keptNameOf, platformName } from './rocksdb-file.ts'
 
 type Fetch = (file: JarFile) => Promise<E.Either<Error, string>>
@@ -31,7 +31,7 @@ export const rocksdbFrom =
     const file = FILES[platform]
     if (file === undefined)
       return E.left(new Error(`there is no RocksDB library for ${platform}: build one and set ${BY_NAME}`))
-    const kept = cached(cacheFolders('rocksdb'), keptNameOf(file))
+    const kept = cached(cacheDirectories('rocksdb'), keptNameOf(file))
     const library = kept === undefined ? undefined : loadRocksdb(kept)
     if (library !== undefined && E.isRight(library)) return library
     return E.flatMap(loadRocksdb)(await fetch(file))

@@ -24,10 +24,10 @@ import type { Messenger } from '../net/messenger.ts'
 import { combinedKey } from '../store/key.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { UnreadError } from '../store/unread.ts'
-import { Lookout } from '../watch/lookout.ts'
+import { PeerPoller } from '../watch/peer-poller.ts'
 import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
-import { Chores } from './chores.ts'
+import { BackgroundTasks } from './background-tasks.ts'
 import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
 import { logInternalError, reportCrash } from './crash-dump.ts'
 import { cutOff } from './cut-off.ts'
@@ -65,11 +65,11 @@ class Runtime {
   private readonly trace: TraceFile
   private readonly recorder: Recorder | undefined
   private readonly clusterLog: ClusterLog
-  private readonly chores: Chores
+  private readonly chores: BackgroundTasks
   private readonly entropy = new EntropyPool()
   private readonly events: EventQueue
   private readonly admin = new AdminRequests()
-  private readonly lookout = new Lookout({
+  private readonly poller = new PeerPoller({
     state: () => this.state,
     awakeMs,
     send: (effect) => {
@@ -89,7 +89,7 @@ class Runtime {
       this.end = resolve
     })
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
-    this.chores = new Chores(setup, (happening) => this.happen(happening))
+    this.chores = new BackgroundTasks(setup, (happening) => this.happen(happening))
     this.clusterLog = new ClusterLog(() => optionsOf(this.state), setup.logger)
     const config = {
       name: options.identity.id,
@@ -140,7 +140,7 @@ class Runtime {
         (args) =>
           cutOff(this.setup.options, this.state.monmap, args, (peers) => this.messenger.cutOff(peers)),
       )
-      this.watch = await openWatch(this.setup, () => this.state, this.lookout)
+      this.watch = await openWatch(this.setup, () => this.state, this.poller)
       this.happen({ _tag: 'Started' })
       // A monitor is ready only when it has read its store.
       while (this.state.unfinished.length > 0 && !this.isEnding) await new Promise(setImmediate)
@@ -173,7 +173,7 @@ class Runtime {
       this.watch?.count('received', message.right._tag, raw)
       this.recorder?.expect(raw)
       if (event._tag === 'MessageReceived') {
-        if (!this.lookout.takes(connection, message.right, raw.tid))
+        if (!this.poller.takes(connection, message.right, raw.tid))
           this.happen({ _tag: 'MessageReceived', connection, raw, message: message.right })
       } else this.happen({ ...event, message: message.right, tid: raw.tid })
       return
@@ -201,7 +201,7 @@ class Runtime {
     this.state = state
     const done = { before, after: state, event, endedAwakeMs: awakeMs() }
     this.measurements.follow(done)
-    const proposal = this.lookout.follow(done)
+    const proposal = this.poller.follow(done)
     this.watch?.stepped(done, proposal)
     this.manager?.stepped(before, state)
     for (const effect of effects) this.run(effect)

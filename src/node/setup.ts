@@ -26,7 +26,7 @@ export interface MonitorSetup {
   readonly location?: ReadonlyMap<string, string>
   /** Where it listens; the same unless public_bind_addr says otherwise. */
   readonly bindAddrs: EntityAddrvec
-  /** The data folder's keyring. */
+  /** The data directory's keyring. */
   readonly keyring: KeyMap
   readonly metadata: ReadonlyMap<string, string>
   readonly logger: Logger

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { printErrno } from '../service/errno.ts'
 import { LineWriter, type Written } from './log/line-writer.ts'
 import { awakeMs } from './os/clock.ts'
-import { closeToOthers } from './os/private-folder.ts'
+import { closeToOthers } from './os/private-directory.ts'
 import { systemError } from './os/system-error.ts'
 import { traceLine, type TraceStep } from '../trace/record.ts'
 

@@ -16,7 +16,7 @@ const processorMs = (): number => {
   return (user + system) / 1000
 }
 
-/** Returns what stops the watch. */
+/** Returns a function that stops the measurements. */
 export const watchMemory = (
   { options, kv, logger }: MonitorSetup,
   happen: (happening: Happening) => void,

@@ -16,7 +16,7 @@ export interface StepClocks {
   readonly threadMs: () => number
 }
 
-/** As much of an event as its name needs. */
+/** The fields of an event that determine its name. */
 type Named =
   | Pick<Extract<MonitorEvent, { _tag: 'TimerFired' }>, '_tag' | 'timer'>
   | Pick<Extract<MonitorEvent, { _tag: 'MessageReceived' }>, '_tag' | 'message'>

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { Document } from './http.ts'
 
-// This path is valid from the source and from dist/, where the program is in a folder beside this one.
+// This path is valid from the source and from dist/, where the program is in a directory beside this one.
 const FILE = new URL('../watch/page.html', import.meta.url)
 
 export const readPage = (): Document => {

@@ -243,13 +243,13 @@ const PROCESS: readonly Reading[] = [
   },
   {
     name: 'disk_bytes',
-    help: 'Size of the file system with the data folder',
+    help: 'Size of the file system with the data directory',
     kind: 'gauge',
     read: ofDisk(({ totalBytes }) => totalBytes),
   },
   {
     name: 'disk_available_bytes',
-    help: 'Free space on the file system with the data folder',
+    help: 'Free space on the file system with the data directory',
     kind: 'gauge',
     read: ofDisk(({ availableBytes }) => availableBytes),
   },

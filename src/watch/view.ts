@@ -11,8 +11,8 @@ import type { MonitorState } from '../monitor/state.ts'
 import { overallHealth, type Health } from '../service/health/status.ts'
 import { medianCommitMs, mergeElections, mergeProposals } from './accounts.ts'
 import type { History, LogLine } from './history.ts'
-import type { Told } from './lookout.ts'
-import { wordOf, type Election, type Proposal, type Word } from './word.ts'
+import type { PeerReply } from './peer-poller.ts'
+import { wordOf, type Election, type Proposal, type PeerReport } from './word.ts'
 
 /** Further sessions are counted, but not listed. */
 const SESSIONS_SHOWN_MAX = 100
@@ -29,7 +29,7 @@ interface Sight {
   readonly state: MonitorState
   readonly history: History
   /** The answers of peers, by name. */
-  readonly told: ReadonlyMap<string, Told>
+  readonly told: ReadonlyMap<string, PeerReply>
   /** Undefined while it cannot be read. */
   readonly health: Health | undefined
   readonly clocks: Clocks
@@ -113,7 +113,7 @@ export const viewOf = (sight: Sight): View => {
 }
 
 /** The reports of the peers that answer. */
-const heardWords = ({ lease }: MonitorState, told: Sight['told']): readonly (readonly [string, Word])[] =>
+const heardWords = ({ lease }: MonitorState, told: Sight['told']): readonly (readonly [string, PeerReport])[] =>
   [...told].flatMap(([name, { word, isSilent }]) =>
     word === undefined || isSilent || lease.away.has(name) ? [] : [[name, word] as const],
   )
@@ -122,7 +122,7 @@ const heardWords = ({ lease }: MonitorState, told: Sight['told']): readonly (rea
  * The quorum of the highest epoch that any monitor is in. Answers from before this monitor left its own quorum are ignored:
  * they may be about that quorum, which has ended.
  */
-const newestQuorum = ({ told, history }: Sight, own: Word): Word['quorum'] => {
+const newestQuorum = ({ told, history }: Sight, own: PeerReport): PeerReport['quorum'] => {
   const others = [...told.values()].flatMap(({ word, heardMs, isSilent }) =>
     word === undefined || isSilent || heardMs <= history.leftMs ? [] : [word.quorum],
   )
@@ -133,8 +133,8 @@ const newestQuorum = ({ told, history }: Sight, own: Word): Word['quorum'] => {
 const monitorView = (
   { state, told, clocks }: Sight,
   rank: number,
-  { leader, members }: Word['quorum'],
-  word: Word | undefined,
+  { leader, members }: PeerReport['quorum'],
+  word: PeerReport | undefined,
 ): MonitorView => {
   const { monmap, services, lease, timecheck } = state
   const name = monmap.ranks[rank] ?? ''
@@ -167,7 +167,7 @@ const leaseMs = (state: MonitorState, rank: number, { now, bootMs, awakeMs }: Cl
 }
 
 /** A link is down when either end reports that: it may be cut in one direction. */
-const reachBetween = (state: MonitorState, words: ReadonlyMap<string, Word>, i: number, j: number): Reach => {
+const reachBetween = (state: MonitorState, words: ReadonlyMap<string, PeerReport>, i: number, j: number): Reach => {
   const said = [heardBy(state, words, i, j), heardBy(state, words, j, i)]
   return said.includes(false) ? 'down' : said.includes(true) ? 'up' : 'unknown'
 }
@@ -175,7 +175,7 @@ const reachBetween = (state: MonitorState, words: ReadonlyMap<string, Word>, i: 
 /** Whether the monitor of rank `by` hears that of rank `of`: by its own report, or by what this monitor knows of its pings. */
 const heardBy = (
   { monmap, lease, quorum, tracker }: MonitorState,
-  words: ReadonlyMap<string, Word>,
+  words: ReadonlyMap<string, PeerReport>,
   by: number,
   of: number,
 ): boolean | undefined => {

@@ -18,7 +18,7 @@ import { isLoopback, parseWatchAddress, type WatchAddress } from './access.ts'
 import type { Step } from './history.ts'
 import { listenHttp, type Document, type HttpServer, type StreamEvent } from './http.ts'
 import { LongSteps, type StepClocks } from './long-steps.ts'
-import type { Lookout } from './lookout.ts'
+import type { PeerPoller } from './peer-poller.ts'
 import { Metrics } from './metrics.ts'
 import { osdTreeOf } from './osd-tree.ts'
 import { readPage } from './page.ts'
@@ -38,7 +38,7 @@ interface WatchOptions {
   readonly state: () => MonitorState
   readonly clocks: () => Clocks
   readonly stepClocks: StepClocks
-  readonly lookout: Lookout
+  readonly poller: PeerPoller
   readonly storeReads: ReadCounts
   readonly droppedLines: () => number
   /** Loads into memory a value that a read of the store did not find there. */
@@ -69,13 +69,13 @@ export class Watch {
 
   private constructor(options: WatchOptions) {
     this.options = options
-    const { state, clocks, lookout, storeReads, droppedLines } = options
+    const { state, clocks, poller, storeReads, droppedLines } = options
     this.longSteps = new LongSteps(options.stepClocks)
     const { traffic, longSteps } = this
     this.metrics = new Metrics({
       state,
       clocks,
-      history: lookout.history,
+      history: poller.history,
       traffic,
       storeReads,
       droppedLines,
@@ -160,7 +160,7 @@ export class Watch {
   /** Asks the peers, and soon afterwards publishes the result to the readers. */
   private look(): void {
     if (!this.isRead) return
-    this.options.lookout.ask()
+    this.options.poller.ask()
     this.publishSoon()
   }
 
@@ -181,10 +181,10 @@ export class Watch {
   }
 
   private view(): StreamEvent {
-    const { state: read, clocks, lookout } = this.options
+    const { state: read, clocks, poller } = this.options
     const state = read()
-    const { history } = lookout
-    const sight = { state, history, told: lookout.told(), health: this.readHealth(state), clocks: clocks() }
+    const { history } = poller
+    const sight = { state, history, told: poller.told(), health: this.readHealth(state), clocks: clocks() }
     return { data: JSON.stringify(viewOf(sight)) }
   }
 

@@ -9,7 +9,7 @@ import { quorumNames } from '../monitor/status/mon-status.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { History } from './history.ts'
 
-/** Far more than a `Word` needs with the limits of `History`. */
+/** Far more than a `PeerReport` needs with the limits of `History`. */
 const WORD_BYTES_MAX = 1 << 18
 
 const MaybeMs = t.union([t.number, t.undefined])
@@ -50,7 +50,7 @@ const Proposal = t.readonly(
   }),
 )
 
-const Word = t.readonly(
+const PeerReport = t.readonly(
   t.type({
     version: t.string,
     phase: t.string,
@@ -70,17 +70,17 @@ const Word = t.readonly(
 
 export type Election = t.TypeOf<typeof Election>
 export type Proposal = t.TypeOf<typeof Proposal>
-export type Word = t.TypeOf<typeof Word>
+export type PeerReport = t.TypeOf<typeof PeerReport>
 
 /** Undefined for data that cannot be decoded, such as that of a peer of another version. */
-export const parseWord = (data: Buffer): Word | undefined => {
+export const parseWord = (data: Buffer): PeerReport | undefined => {
   if (data.length > WORD_BYTES_MAX) return undefined
   const json = E.tryCatch(() => JSON.parse(data.toString()) as unknown, String)
-  const word = E.isRight(json) ? Word.decode(json.right) : json
+  const word = E.isRight(json) ? PeerReport.decode(json.right) : json
   return E.isRight(word) ? word.right : undefined
 }
 
-export const wordOf = (state: MonitorState, { elections, proposals }: History): Word => {
+export const wordOf = (state: MonitorState, { elections, proposals }: History): PeerReport => {
   const { quorum, monmap, phase, paxos } = state
   return {
     version: ownMetadata(state).get('ceph_version_short') ?? '',

@@ -9,7 +9,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
-import { cached, cacheFolders } from '../../src/node/cache-folder.ts'
+import { cached, cacheDirectories } from '../../src/node/cache-directory.ts'
 import { FILES, keptNameOf, platformName } from '../../src/node/rocksdb-file.ts'
 import { rocksdbLibrary } from '../../src/node/rocksdb.ts'
 import { until } from '../unit/net/loopback.ts'
@@ -35,7 +35,7 @@ const libraryMount = async (): Promise<string> => {
   const loaded = await rocksdbLibrary()
   if (E.isLeft(loaded)) throw loaded.left
   const name = keptNameOf(known(FILES[platformName()], 'a library for this platform'))
-  const path = process.env['MONCLAVE_ROCKSDB'] ?? cached(cacheFolders('rocksdb'), name)
+  const path = process.env['MONCLAVE_ROCKSDB'] ?? cached(cacheDirectories('rocksdb'), name)
   return `--bind-ro=${known(path, 'the library')}:/var/cache/monclave/${name}`
 }
 

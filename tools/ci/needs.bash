@@ -52,7 +52,7 @@ have_java() {
 have_tlc_source() {
   local folder
   [ -n "${TLA2TOOLS_JAR:-}" ] || command -v mvn >/dev/null && return
-  # src/node/cache-folder.ts
+  # src/node/cache-directory.ts
   for folder in "${XDG_CACHE_HOME:-$HOME/.cache}/monclave" /var/cache/monclave .cache/tla; do
     compgen -G "$folder/*.jar" >/dev/null && return
   done

@@ -14,9 +14,9 @@ arch=$(node -p process.arch)
 node=$(tools/ci/fetch-node $NODE_VERSION)
 bin/monclave fetch
 rocksdb=$(node --import=tsx --input-type=module -e "
-  import { cached, cacheFolders } from './src/node/cache-folder.ts'
+  import { cached, cacheDirectories } from './src/node/cache-directory.ts'
   import { FILES, keptNameOf, platformName } from './src/node/rocksdb-file.ts'
-  console.log(cached(cacheFolders('rocksdb'), keptNameOf(FILES[platformName()])))")
+  console.log(cached(cacheDirectories('rocksdb'), keptNameOf(FILES[platformName()])))")
 
 umask 022
 work=$(mktemp -d)

@@ -1,5 +1,5 @@
 /**
- * Makes backups of a monitor's data folder while the monitor runs. A backup is a whole data folder: `ceph-mon` starts from a copy
+ * Makes backups of a monitor's data directory while the monitor runs. A backup is a whole data directory: `ceph-mon` starts from a copy
  * of it. RocksDB copies the store in libuv's pool.
  *
  *   a-2026-12-21T22-17-26.123Z/   store.db, keyring, kv_backend, …
@@ -25,7 +25,7 @@ import { backupsIn, type Described, filesIn, MANIFEST, type Manifest, sha256Of }
 
 const UNFINISHED = '.unfinished'
 const KEYRING = 'keyring'
-/** Files of the data folder besides the store; some releases lack some of them. */
+/** Files of the data directory besides the store; some releases lack some of them. */
 const FILES = [KEYRING, 'kv_backend', 'min_mon_release', 'ceph_version_when_created', 'created_at']
 
 type Setup = Pick<MonitorSetup, 'options' | 'kv' | 'monmap' | 'keyring'>
@@ -39,14 +39,14 @@ const NOTHING: BackupOutcome = {
 }
 
 /** Never rejects: a failure is part of the outcome. */
-export const backUp = async (setup: Setup, order: BackupOrder, now: number): Promise<BackupOutcome> => {
-  const { folder, make, keep, ranks = '' } = order
+export const backUp = async (setup: Setup, request: BackupOrder, now: number): Promise<BackupOutcome> => {
+  const { folder: directory, make, keep, ranks = '' } = request
   const failedWith =
     (known: BackupOutcome) =>
-    (why: string): BackupOutcome => ({ ...known, failure: `${folder}: ${why}` })
+    (why: string): BackupOutcome => ({ ...known, failure: `${directory}: ${why}` })
   const before = await disk(async () => {
-    if (make !== undefined) await makeDirectory(folder, DIRECTORY_MODE)
-    return ownBackups(setup, folder)
+    if (make !== undefined) await makeDirectory(directory, DIRECTORY_MODE)
+    return ownBackups(setup, directory)
   })()
   if (E.isLeft(before)) return failedWith(NOTHING)(before.left)
   const newest = before.right.find(({ madeMs }) => madeMs <= now)
@@ -54,18 +54,18 @@ export const backUp = async (setup: Setup, order: BackupOrder, now: number): Pro
   const hasOtherRanks = (newest?.manifest.ranks ?? '') !== ranks
   let outcome: BackupOutcome = { ...NOTHING, newestMs }
   if (make !== undefined && (newestMs === undefined || newestMs <= make.unlessSinceMs || hasOtherRanks)) {
-    const made = await makeBackup(setup, order, now)()
+    const made = await makeBackup(setup, request, now)()
     if (E.isLeft(made)) return failedWith(outcome)(made.left)
     outcome = { ...outcome, made: made.right, newestMs: now }
   }
   if (keep === undefined) return outcome
-  const cleaned = await disk(() => cleanUp(setup, folder, keep))()
+  const cleaned = await disk(() => cleanUp(setup, directory, keep))()
   return E.isLeft(cleaned) ? failedWith(outcome)(cleaned.left) : { ...outcome, ...cleaned.right }
 }
 
-/** Monitors of other clusters may have the same name and the same folder. */
-const ownBackups = async ({ options, monmap }: Setup, folder: string): Promise<readonly Described[]> =>
-  (await backupsIn(folder, options.identity.id)).described.filter(
+/** Monitors of other clusters may have the same name and the same directory. */
+const ownBackups = async ({ options, monmap }: Setup, directory: string): Promise<readonly Described[]> =>
+  (await backupsIn(directory, options.identity.id)).described.filter(
     ({ manifest }) => manifest.fsid === monmap.fsid,
   )
 
@@ -73,15 +73,15 @@ const disk = <A>(run: () => Promise<A>): TE.TaskEither<string, A> => TE.tryCatch
 
 const makeBackup = (
   setup: Setup,
-  { folder, availMin, ranks = '' }: BackupOrder,
+  { folder: directory, availMin, ranks = '' }: BackupOrder,
   now: number,
 ): TE.TaskEither<string, Made> => {
   const monitor = setup.options.identity.id
-  const path = join(folder, backupName(monitor, now))
+  const path = join(directory, backupName(monitor, now))
   const unfinished = `${path}${UNFINISHED}`
   return pipe(
-    disk(() => removeUnfinished(monitor, folder)),
-    TE.flatMap(() => disk(() => fs.statfs(folder))),
+    disk(() => removeUnfinished(monitor, directory)),
+    TE.flatMap(() => disk(() => fs.statfs(directory))),
     TE.flatMapEither(enoughOf(availMin)),
     TE.flatMap(() => disk(() => fs.mkdir(unfinished, { mode: DIRECTORY_MODE }))),
     TE.flatMap(() => TE.mapLeft(describeStoreError)(setup.kv.checkpoint(join(unfinished, 'store.db')))),
@@ -106,13 +106,13 @@ const checkOpens = (store: string): TE.TaskEither<string, void> =>
 
 type Made = NonNullable<BackupOutcome['made']>
 
-const removeUnfinished = async (monitor: string, folder: string): Promise<void> => {
-  const names = (await fs.readdir(folder)).filter((name) => name.endsWith(UNFINISHED))
+const removeUnfinished = async (monitor: string, directory: string): Promise<void> => {
+  const names = (await fs.readdir(directory)).filter((name) => name.endsWith(UNFINISHED))
   const own = backupsOf(
     monitor,
     names.map((name) => name.slice(0, -UNFINISHED.length)),
   )
-  for (const { name } of own) await fs.rm(join(folder, `${name}${UNFINISHED}`), { recursive: true })
+  for (const { name } of own) await fs.rm(join(directory, `${name}${UNFINISHED}`), { recursive: true })
 }
 
 const enoughOf =
@@ -125,7 +125,7 @@ const enoughOf =
       : E.left(`only ${percent} % of the disk are free, and mon_backup_min_avail is ${availMin}: ${remedy}`)
   }
 
-/** Adds the files beside the store, and gives the folder its name. */
+/** Adds the files beside the store, and gives the directory its name. */
 const finish = async (
   setup: Setup,
   unfinished: string,
@@ -170,7 +170,7 @@ const copyFiles = async ({ options, keyring }: Setup, target: string): Promise<v
 const write = (path: string, text: string | Buffer): Promise<void> =>
   fs.writeFile(path, text, { mode: FILE_MODE, flush: true })
 
-/** Not if it is a link or has further files, as when a monitor has run in it. */
+/** False for a link, and for a backup with extra files, as when a monitor has run in it. */
 const isOnlyBackup = async (path: string, { files }: Manifest): Promise<boolean> =>
   (await fs.lstat(path)).isDirectory() &&
   (await filesIn(path)).every((name) => name === MANIFEST || name in files)
@@ -178,14 +178,14 @@ const isOnlyBackup = async (path: string, { files }: Manifest): Promise<boolean>
 /** Removes the backups that the rules do not keep; the oldest first, so that an interruption leaves the newest. */
 const cleanUp = async (
   setup: Setup,
-  folder: string,
+  directory: string,
   rules: KeepRules,
 ): Promise<Pick<BackupOutcome, 'kept' | 'removed'>> => {
-  const all = await ownBackups(setup, folder)
+  const all = await ownBackups(setup, directory)
   const kept = keptOf(all, rules)
   let removed = 0
   for (const backup of all.toReversed()) {
-    const path = join(folder, backup.name)
+    const path = join(directory, backup.name)
     if (kept.includes(backup) || !(await isOnlyBackup(path, backup.manifest))) continue
     await removeBackup(path)
     removed++

@@ -2,7 +2,7 @@
 import type { KeepRules } from '../../monitor/backup/state.ts'
 
 export interface Backup {
-  /** Of its folder: the monitor's name, and when it was made. */
+  /** Of its directory: the monitor's name, and when it was made. */
   readonly name: string
   readonly madeMs: number
 }
@@ -16,7 +16,7 @@ const TIME = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/
 export const backupName = (monitor: string, ms: number): string =>
   `${monitor}-${new Date(ms).toISOString().replaceAll(':', '-')}`
 
-/** The backups of a monitor among the names in a folder, newest first. */
+/** The backups of a monitor among the names in a directory, newest first. */
 export const backupsOf = (monitor: string, names: readonly string[]): readonly Backup[] =>
   names
     .filter((name) => name.startsWith(`${monitor}-`))

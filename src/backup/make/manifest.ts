@@ -59,7 +59,7 @@ export interface Described extends Backup {
   readonly manifest: Manifest
 }
 
-/** The backups of monitors with this name, newest first, and what only has the name of one. */
+/** The backups of monitors with this name, newest first, and the entries that are only named like backups. */
 export const backupsIn = async (directory: string, monitor: string) => {
   const described: Described[] = []
   const unreadable: (Backup & { readonly why: string })[] = []

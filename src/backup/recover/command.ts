@@ -2,7 +2,7 @@
 import { Command } from 'commander'
 import { conclude } from '../errors.ts'
 import { withCommonFlags } from '../flags.ts'
-import type { RecoverOrder } from './recover.ts'
+import type { RecoverOptions } from './recover.ts'
 
 /** The command; it gives its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const recoverCommand = (
@@ -15,8 +15,8 @@ export const recoverCommand = (
       .description('let a stopped monitor go on without the others, when the majority is lost for good')
       .requiredOption('-i, --id <name>', 'the monitor that is left, such as c')
       .option('--lost <name...>', 'monitors that do not answer, and that will never run again', []),
-  ).action(async (order: RecoverOrder) => {
+  ).action(async (request: RecoverOptions) => {
     // Loaded only here: no other command needs it.
     const { recover } = await import('./recover.ts')
-    await conclude(recover(order, say), finish, say, sayError)
+    await conclude(recover(request, say), finish, say, sayError)
   })

@@ -27,7 +27,7 @@ import { isListening } from '../alive.ts'
 import { checkedContents } from '../contents.ts'
 import { rightOf, type Say } from '../errors.ts'
 import { asideName, giveTo, sync, syncTree } from '../files.ts'
-import { checkCluster, examine, type Order, type Setting, settingOf } from '../preflight.ts'
+import { checkCluster, examine, type CommonOptions, type Setting, settingOf } from '../preflight.ts'
 import { renew } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { NOT_AGREED, printRows } from '../text.ts'
@@ -35,20 +35,20 @@ import { type Consent, factRows, type Fate, whyNot } from './verdict.ts'
 
 const ANSWER_MS_MAX = 5000
 
-export type RecoverOrder = Order & Consent
+export type RecoverOptions = CommonOptions & Consent
 
 /** Gives the text for the user. */
-export const recover = (order: RecoverOrder, say: Say): Promise<string> =>
+export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
-    const setting = settingOf(order, scope, say)
+    const setting = settingOf(request, scope, say)
     const directory = setting.options.string('mon_data')
     const kv = rightOf(await openKv(join(directory, STORE), { create: false })(), (error) =>
       error._tag === 'StoreLocked'
-        ? `mon.${order.id} runs: stop it first, with systemctl stop ceph-mon@${order.id}`
+        ? `mon.${request.id} runs: stop it first, with systemctl stop ceph-mon@${request.id}`
         : describeStoreError(error),
     )
     try {
-      return await withStore(kv, setting, order)
+      return await withStore(kv, setting, request)
     } finally {
       await kv.close()
       // Opening a store writes files, and the monitor's user must be able to read them. Both may be links.
@@ -64,9 +64,9 @@ export const acceptedOps = (store: StoreView): readonly Op[] => {
     : [...acceptedTransaction(accepted.value).ops, putU64(PAXOS_PREFIX, 'last_committed', lastCommitted + 1n)]
 }
 
-const withStore = async (kv: Kv, setting: Setting, order: RecoverOrder): Promise<string> => {
+const withStore = async (kv: Kv, setting: Setting, request: RecoverOptions): Promise<string> => {
   const { options, say } = setting
-  const { id: name } = order
+  const { id: name } = request
   const stored = StoreView.over(kv.disk)
   const accepted = acceptedOps(stored)
   const store = stored.apply(transactionOf(accepted))
@@ -95,14 +95,14 @@ const withStore = async (kv: Kv, setting: Setting, order: RecoverOrder): Promise
     osdsEpoch: findings.osdsEpoch,
   }
   say(printRows([...factRows(facts), ...findings.rows]))
-  const refusal = whyNot(facts, order)
+  const refusal = whyNot(facts, request)
   if (refusal !== undefined) throw new Error(refusal)
   const names = [name, ...others.flatMap((one) => (one.is === 'alive' ? [one.name] : []))]
   const copy = asideName(join(options.string('mon_data'), STORE))
   say(
     `The monmap will have only mon.${names.join(', mon.')}. The others must never run again with their directories.\nThe present store is kept as ${copy}.`,
   )
-  if (!order.yes) return NOT_AGREED
+  if (!request.yes) return NOT_AGREED
   rightOf(await kv.checkpoint(copy)(), describeStoreError)
   await syncTree(copy)
   await sync(dirname(copy))

@@ -11,12 +11,12 @@ export type Fate = { readonly name: string } & (
 
 export interface Facts {
   readonly name: string
-  /** Of Paxos, including a value that is only accepted. */
+  /** The last Paxos version, including a value that is only accepted. */
   readonly version: bigint
   readonly osdmapEpoch: number
   readonly left: LeftQuorum | undefined
   readonly others: readonly Fate[]
-  /** The highest that an OSD has named. */
+  /** The highest osdmap epoch that an OSD has reported. */
   readonly osdsEpoch: number
 }
 
@@ -67,7 +67,7 @@ export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | un
       `${namesOf(doubtful)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
       `Make sure of the loss, then add --lost ${doubtful.map((one) => one.name).join(' ')}`
     )
-  // The loss of a majority does not explain all that are away, so one of them may be a stopped survivor.
+  // More monitors are unreachable than the loss of the quorum takes, so one may be a stopped survivor.
   const unnamed = those('not running').filter((one) => !lost.includes(one.name))
   if (unnamed.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (

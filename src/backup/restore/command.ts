@@ -2,7 +2,7 @@
 import { Command } from 'commander'
 import { conclude } from '../errors.ts'
 import { withCommonFlags } from '../flags.ts'
-import type { RestoreOrder } from './restore.ts'
+import type { RestoreOptions } from './restore.ts'
 
 /** The command; it gives its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const restoreCommand = (
@@ -12,13 +12,13 @@ export const restoreCommand = (
 ): Command =>
   withCommonFlags(
     new Command('restore')
-      .description('make a monitor’s data folder from a backup, when all monitors are lost')
-      .argument('[backup]', 'a backup, a folder with backups, or a vault (default: mon_backup_path)')
+      .description('make a monitor’s data directory from a backup, when all monitors are lost')
+      .argument('[backup]', 'a backup, a directory with backups, or a vault (default: mon_backup_path)')
       .requiredOption('-i, --id <name>', 'the monitor, such as a')
       .option('--key <file>', 'the private key of the vault')
       .option('--timeline <number>', 'the timeline of the vault (default: the newest)'),
-  ).action(async (backup: string | undefined, order: RestoreOrder) => {
+  ).action(async (backup: string | undefined, request: RestoreOptions) => {
     // Loaded only here: no other command needs it.
     const { restore } = await import('./restore.ts')
-    await conclude(restore(backup, order, say), finish, say, sayError)
+    await conclude(restore(backup, request, say), finish, say, sayError)
   })

@@ -1,4 +1,4 @@
-/** The backups of Ceph 21's monitors, as a data folder. Beside RocksDB's own files they have the monitors' key: `keyring.N`. */
+/** The backups of Ceph 21's monitors, as a data directory. Beside RocksDB's own files they have the monitors' key: `keyring.N`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -11,10 +11,10 @@ import { systemError } from '../../node/os/system-error.ts'
 import { extractNewest } from '../../store/backup-engine.ts'
 import { STORE } from '../../cli/mkfs.ts'
 
-export const isOfEngine = (folder: string): boolean =>
-  ['meta', 'private'].every((name) => existsSync(join(folder, name)))
+export const isOfEngine = (directory: string): boolean =>
+  ['meta', 'private'].every((name) => existsSync(join(directory, name)))
 
-/** Writes the newest backup in `from` to the folder `path`, and gives that path. Errors: a sentence. */
+/** Writes the newest backup in `from` to the directory `path`, and gives that path. Errors: a sentence. */
 export const extractBackup = (from: string, path: string): TE.TaskEither<string, string> =>
   pipe(
     TE.fromEither(
@@ -36,7 +36,7 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
       if (damaged !== undefined)
         return E.left(`backup ${damaged} is damaged: to use the one before, move meta/${damaged} away`)
       const keyring = join(from, `keyring.${id}`)
-      // Ceph counts a backup without it as a success.
+      // Ceph reports a backup as successful even without the keyring.
       if (!existsSync(keyring)) return E.left(`${keyring} is missing: put the monitors' keyring there`)
       const manifest: Manifest = { monitor: '', fsid: '', made: new Date(madeMs).toISOString(), files: {} }
       return systemError(() => {

@@ -17,7 +17,7 @@ import { STORE } from '../../cli/mkfs.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { now } from '../../node/os/clock.ts'
-import { closeFolder } from '../../node/os/private-folder.ts'
+import { closeDirectory } from '../../node/os/private-directory.ts'
 import { systemError } from '../../node/os/system-error.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
@@ -27,7 +27,7 @@ import { livingOf } from '../alive.ts'
 import { contentsOf, contentsText } from '../contents.ts'
 import { about, messageOf, rightOf, type Say } from '../errors.ts'
 import { asideName, DIRECTORY_MODE, giveTo, makeDirectory, type Owner, sync, syncTree } from '../files.ts'
-import { checkCluster, examine, type Order, type Origin, type Setting, settingOf } from '../preflight.ts'
+import { checkCluster, examine, type CommonOptions, type Origin, type Setting, settingOf } from '../preflight.ts'
 import { renew, type Renewal } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { NOT_AGREED, printRows, timeOf } from '../text.ts'
@@ -35,7 +35,7 @@ import { lineageOf } from '../timeline.ts'
 import { extractBackup, isOfEngine } from './engine-backup.ts'
 import { directorySource, findBackup, type Source, vaultSource } from './source.ts'
 
-export interface RestoreOrder extends Order {
+export interface RestoreOptions extends CommonOptions {
   /** The file with the private key of a vault. */
   readonly key?: string
   readonly timeline?: string
@@ -45,15 +45,15 @@ const MINUTE_MS = 60_000
 const PARENT_MODE = 0o755
 
 /** `given`: a backup, a directory with backups, or a vault. Gives the text for the user. */
-export const restore = (given: string | undefined, order: RestoreOrder, say: Say): Promise<string> =>
+export const restore = (given: string | undefined, request: RestoreOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
-    const setting = settingOf(order, scope, say)
+    const setting = settingOf(request, scope, say)
     const target = resolved(setting.options.string('mon_data'))
     let made: Promise<string> | undefined
     const workspace = (): Promise<string> => (made ??= makeWorkspace(setting, target))
     const source = await sourceOf(
       setting,
-      order,
+      request,
       given ?? setting.options.string('mon_backup_path'),
       workspace,
     )
@@ -74,7 +74,7 @@ export const restore = (given: string | undefined, order: RestoreOrder, say: Say
         ...findings.rows,
         ['lost', `changes to keys, settings and file systems since ${timeOf(source.madeMs)}`],
         ...(newer === undefined ? [] : [['WARNING', newer] as const]),
-        ['monitors', monitorsText(order.id, monmap)],
+        ['monitors', monitorsText(request.id, monmap)],
         [
           'directory',
           aside === undefined ? `${target} is made` : `${target} is replaced, and kept as ${aside}`,
@@ -82,17 +82,17 @@ export const restore = (given: string | undefined, order: RestoreOrder, say: Say
         ['owner', `uid ${owner.uid}, gid ${owner.gid}`],
       ]),
     )
-    if (!order.yes) return NOT_AGREED
-    if (newer !== undefined && !order.acceptLoss && !isUnconfirmed(present))
+    if (!request.yes) return NOT_AGREED
+    if (newer !== undefined && !request.acceptLoss && !isUnconfirmed(present))
       throw new Error(
         `${target} has a newer store, and nothing has been changed. To replace it, add --accept-loss`,
       )
     const renewal = {
       ...findings,
-      names: [order.id],
+      names: [request.id],
       further,
       later,
-      isOfVault: order.key !== undefined,
+      isOfVault: request.key !== undefined,
       nowMs: now(),
     }
     const fresh = join(await workspace(), 'data')
@@ -100,10 +100,10 @@ export const restore = (given: string | undefined, order: RestoreOrder, say: Say
     if (aside !== undefined) setAside(target, aside)
     renameSync(fresh, target)
     await sync(dirname(target))
-    return `mon.${order.id} is restored: start it, then any OSDs that were stopped`
+    return `mon.${request.id} is restored: start it, then any OSDs that were stopped`
   })
 
-/** A data directory that is a link stays one, also if what it leads to is lost. */
+/** A symbolic link to the data directory is preserved, even if it dangles. */
 const resolved = (path: string): string => {
   if (statSync(path, { throwIfNoEntry: false }) !== undefined) return realpathSync(path)
   const isLink = lstatSync(path, { throwIfNoEntry: false }) !== undefined
@@ -123,7 +123,7 @@ const makeWorkspace = async ({ scope }: Setting, target: string): Promise<string
 
 const sourceOf = async (
   setting: Setting,
-  { key, timeline }: RestoreOrder,
+  { key, timeline }: RestoreOptions,
   from: string,
   workspace: () => Promise<string>,
 ): Promise<Source> => {
@@ -224,7 +224,7 @@ const prepare = async (
     const kv = await open(join(fresh, STORE), { readOnly: false })
     await renew(kv, source.store, renewal, [], say)
   })
-  closeFolder(fresh)
+  closeDirectory(fresh)
   giveTo(owner, fresh)
   await syncTree(fresh)
 }

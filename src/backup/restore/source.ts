@@ -24,12 +24,12 @@ export interface Source extends Origin {
   readonly owner: Owner | undefined
   /** Later stores of the cluster, whose ids must not be given again. */
   readonly later: readonly StoreView[]
-  /** Makes a data directory of it. */
+  /** Writes the source as a data directory. */
   readonly copyTo: (directory: string) => Promise<void>
 }
 
 /** `from` itself if it is a data directory, else the newest backup of the monitor in it. */
-export const findBackup = async ({ order: { id }, options }: Setting, from: string): Promise<string> => {
+export const findBackup = async ({ request: { id }, options }: Setting, from: string): Promise<string> => {
   if (existsSync(join(from, STORE))) return from
   const names = from.includes('://') ? undefined : await fs.readdir(from)
   if (names === undefined || names.some((name) => name.endsWith('.age')))
@@ -63,12 +63,12 @@ const checkFiles = async (path: string, { files, sha256 = {} }: Manifest): Promi
   }
 }
 
-/** As the monitor will look for it. */
+/** Checks the keyring that the restored monitor will find. */
 const checkKeyring = ({ options }: Setting, path: string): void => {
   if (!isKeyringRequired(options)) return
   const own = join(path, 'keyring')
   const file = existsSync(own) ? own : keyringPath(options)
-  // One in the data directory is set aside with it.
+  // A keyring in the old data directory is moved away with that directory.
   const isKept = file === own || file?.startsWith(join(options.string('mon_data'), '/')) === false
   const keys = file !== undefined && isKept ? readKeyring(file) : undefined
   const remedy = `${own} is missing or damaged: put a keyring with the key of mon. there`
@@ -78,11 +78,11 @@ const checkKeyring = ({ options }: Setting, path: string): void => {
     throw new Error(remedy)
 }
 
-const openStore = ({ scope, order, say }: Setting, store: string, isStrict: boolean) =>
+const openStore = ({ scope, request, say }: Setting, store: string, isStrict: boolean) =>
   scope.open(store, { isStrict }).catch(async (error: unknown) => {
     const kv = await scope.open(store)
     const why = `the write-ahead log is damaged, and the commits after that point are lost: ${messageOf(error)}`
-    if (!order.acceptLoss) throw new Error(`${why}. To go on without them, add --accept-loss`)
+    if (!request.acceptLoss) throw new Error(`${why}. To go on without them, add --accept-loss`)
     say(why)
     return kv
   })

@@ -27,7 +27,7 @@ type Environment = NodeJS.ProcessEnv
 const valueOf = (env: Environment, ...names: readonly string[]): string | undefined =>
   names.map((name) => env[name]).find((value) => value !== undefined && value !== '')
 
-/** They count as expired, so that the file is read for each request: another program may renew a session token in it. */
+/** Credentials expire at once, so that each request reads the file: another program may renew its session token. */
 const credentialsOf = async (env: Environment) => {
   const filepath = valueOf(env, 'AWS_SHARED_CREDENTIALS_FILE') ?? join(homedir(), '.aws', 'credentials')
   const profile = valueOf(env, 'AWS_PROFILE') ?? 'default'

@@ -1,5 +1,5 @@
 /**
- * The names in a vault. They say all that its writer needs to know, which has no private key.
+ * The names of a vault's objects. The writer has no private key, so the names carry all that it needs.
  *
  * Grammar: object   = chain "." number of six digits ".age"
  *          chain    = FSID [ "-t" timeline "-c" sequence "-v" version of Paxos ] "-" time of the base
@@ -60,7 +60,7 @@ interface Timeline {
 export const timelineName = (fsid: string, { number, id }: Timeline): string =>
   `${fsid}.timeline-${number}-${id}`
 
-/** Those of one cluster, oldest first. */
+/** The timelines of one cluster, oldest first. */
 export const timelinesOf = (names: readonly string[]): readonly Timeline[] =>
   [
     { number: 1, id: FIRST_TIMELINE },

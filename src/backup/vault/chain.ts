@@ -28,7 +28,7 @@ const LIST_MS = 30_000
 /** The state of the cluster after an object. */
 export interface Mark {
   readonly atMs: number
-  /** Of Paxos. */
+  /** The Paxos version. */
   readonly version: bigint
   /** Text of the keyring with the monitors' key. */
   readonly keyring: string

@@ -31,15 +31,15 @@ export const vaultCommand = (
     .requiredOption('-k, --keyring <file>', 'a keyring with the key of mon.')
     .option('-c, --conf <file>', 'the configuration with mon_host (default: as ceph)')
     .option('--name <name>', 'the name of this vault in the cluster’s health', hostname())
-    .action((place: string, order: Vault.RunOrder) => run(({ runVault }) => runVault(place, order, say)))
+    .action((place: string, request: Vault.RunVaultOptions) => run(({ runVault }) => runVault(place, request, say)))
   vault
     .command('check')
     .description('read a vault as a restore would, and say what it has')
     .argument('<place>', PLACE)
     .requiredOption('--key <file>', 'the private key')
     .option('--timeline <number>', 'the timeline to read (default: the newest)')
-    .action((place: string, order: Vault.CheckOrder) =>
-      run(({ checkVault }) => checkVault(place, order, say)),
+    .action((place: string, request: Vault.CheckVaultOptions) =>
+      run(({ checkVault }) => checkVault(place, request, say)),
     )
   return vault
 }

@@ -1,6 +1,6 @@
 /**
  * `monclave vault run`: a member that does not vote. It follows one monitor of the quorum, and another when that one fails, and
- * writes what is essential to its place.
+ * writes a filtered replica to its directory or bucket.
  *
  * Once a minute it sets a config-key, but only when the last one has come back through the quorum and is stored. So the key's age,
  * which the leader watches (service/health/vault.ts), covers the whole way.
@@ -29,7 +29,7 @@ import type { Op } from '../../store/transaction.ts'
 import { messageOf, rightOf } from '../errors.ts'
 import { lineageOf } from '../timeline.ts'
 import { Abandoned, type ChainWriter } from './chain.ts'
-import { Essence, isJournaled } from './essence.ts'
+import { Replica, isJournaled } from './replica.ts'
 import { readStore, requireQuorum } from './source.ts'
 
 const POLL_MS = 400
@@ -39,7 +39,7 @@ const RETRY_MS = 5000
 const PROGRESS_MS = 5000
 
 interface Following {
-  /** Tells this vault from others of the cluster. */
+  /** Unique among the vaults of the cluster. */
   readonly name: string
   readonly hosts: readonly EntityAddrvec[]
   readonly key: CryptoKey
@@ -49,14 +49,14 @@ interface Following {
 }
 
 interface Copy {
-  readonly essence: Essence
+  readonly replica: Replica
   version: bigint
-  /** What the chain lacks; undefined when that is everything. */
+  /** Operations not yet written to the chain; undefined when a new base is needed. */
   unwritten: Op[] | undefined
 }
 
 export class Follower {
-  private readonly order: Following
+  private readonly request: Following
   private copy: Copy | undefined
   private monmap: MonMap | undefined
   /** What `requireQuorum` gave for the copy, and for the monitors that are not followed. */
@@ -65,13 +65,13 @@ export class Follower {
   private beat: { readonly atMs: number; text?: string } = { atMs: -Infinity }
   private readonly said = new Map<string, string>()
 
-  constructor(order: Following) {
-    this.order = order
+  constructor(request: Following) {
+    this.request = request
   }
 
   /** Never ends. */
   async run(): Promise<never> {
-    const { key, name, hosts } = this.order
+    const { key, name, hosts } = this.request
     // No monitor calls an address of this type, and each start has the same one, so that monitors keep one session for it.
     const own = [withNonce(withType(BLANK_ADDR, 'any'), crc32c(1, Buffer.from(name)))]
     for (;;) {
@@ -92,7 +92,7 @@ export class Follower {
       if (polls % POLLS_PER_CHECK === 0) await this.check(link)
       this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
       const copy = await this.read(link)
-      const monmap = rightOf(loadMonmap(copy.essence.store))
+      const monmap = rightOf(loadMonmap(copy.replica.store))
       const failure = await this.write(copy, monmap.fsid).catch((error: unknown) => {
         if (!(error instanceof Abandoned)) return messageOf(error)
         this.abandoned.set(this.stamp, error)
@@ -121,37 +121,37 @@ export class Follower {
     const { copy } = this
     if (copy !== undefined) {
       const commit = (ops: readonly Op[], version: bigint): void => {
-        copy.essence.take(ops)
+        copy.replica.take(ops)
         copy.unwritten = copy.unwritten?.concat(ops.filter(isJournaled))
         copy.version = version
       }
       if ((await readStore(link, copy.version, { commit, entries: () => undefined })) !== undefined)
         return copy
     }
-    const essence = new Essence()
+    const replica = new Replica()
     const commits: (readonly Op[])[] = []
     let [count, saidMs] = [0, awakeMs()]
     const entries = (ops: readonly Op[]): void => {
-      essence.take(ops)
+      replica.take(ops)
       count += ops.length
       if (awakeMs() - saidMs < PROGRESS_MS) return
       saidMs = awakeMs()
-      this.order.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
+      this.request.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
     }
     const version = await readStore(link, undefined, { entries, commit: (ops) => commits.push(ops) })
     if (version === undefined) throw new Error('it has ended the copy of its store')
-    for (const ops of commits) essence.take(ops)
+    for (const ops of commits) replica.take(ops)
     this.beat = { atMs: -Infinity }
-    return (this.copy = { essence, version, unwritten: undefined })
+    return (this.copy = { replica, version, unwritten: undefined })
   }
 
   private async write(copy: Copy, fsid: string): Promise<undefined> {
-    const { writer, keyring, say } = this.order
-    const { unwritten, version, essence } = copy
+    const { writer, keyring, say } = this.request
+    const { unwritten, version, replica } = copy
     const mark = { atMs: now(), version, keyring }
     copy.unwritten = []
     if (unwritten === undefined || writer.needsBase(mark.atMs)) {
-      say(`wrote the base ${await writer.base(fsid, lineageOf(essence.store), essence.ops(), mark)}`)
+      say(`wrote the base ${await writer.base(fsid, lineageOf(replica.store), replica.ops(), mark)}`)
       writer
         .tidy(fsid)
         .catch((error: unknown) => say(`old chains cannot be removed: ${E.toError(error).message}`))
@@ -159,17 +159,17 @@ export class Follower {
     return undefined
   }
 
-  private beatIfDue({ essence }: Copy, addrs: EntityAddrvec, fsid: string): void {
+  private beatIfDue({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
     if (awakeMs() - this.beat.atMs < VAULT_BEAT_MS) return
-    const key = VAULT_KEYS + this.order.name
+    const key = VAULT_KEYS + this.request.name
     // The monitors were set back to an earlier version, and what they commit now does not follow this copy.
-    if (this.beat.text !== undefined && essence.store.get(KV_PREFIX, key)?.toString() !== this.beat.text) {
+    if (this.beat.text !== undefined && replica.store.get(KV_PREFIX, key)?.toString() !== this.beat.text) {
       this.copy = undefined
       return
     }
     const beat: typeof this.beat = (this.beat = { atMs: awakeMs() })
     const val = new Date(now()).toISOString()
-    const target = { addrs, entityName: MON_ENTITY, key: this.order.key, timeoutMs: VAULT_BEAT_MS / 2 }
+    const target = { addrs, entityName: MON_ENTITY, key: this.request.key, timeoutMs: VAULT_BEAT_MS / 2 }
     void askMonitor(target, {
       fsid,
       command: { prefix: 'config-key set', key, val },
@@ -182,7 +182,7 @@ export class Follower {
   }
 
   private sayOnce(subject: string, text: string): void {
-    if (this.said.get(subject) !== text) this.order.say(text)
+    if (this.said.get(subject) !== text) this.request.say(text)
     this.said.set(subject, text)
   }
 }

@@ -31,7 +31,7 @@ export const withLockObject = (place: Place, name: string): Place => {
   }
   return {
     ...place,
-    // If the server is away, the first write tries again and reports it.
+    // If the server is unreachable, the first write tries again and reports it.
     claim: () =>
       hold().catch((error: unknown) => {
         if (error instanceof Locked) throw error

@@ -15,7 +15,7 @@ import { timeOf } from '../text.ts'
 import { FORK_KEY } from '../timeline.ts'
 import { type Chain, chainsOf } from './catalog.ts'
 import { ChainReader, type Mark } from './chain.ts'
-import { Essence } from './essence.ts'
+import { Replica } from './replica.ts'
 import { placeAt } from './place.ts'
 
 export interface Opening {
@@ -107,23 +107,23 @@ const choose = async (
 }
 
 const stateOf = async (reader: ChainReader, chain: Chain, say: Say): Promise<State> => {
-  const essence = new Essence()
+  const replica = new Replica()
   const mark = await reader.read(chain, (ops, count) => {
-    essence.take(ops)
+    replica.take(ops)
     if (count % OBJECTS_PER_LINE === 0) say(`${count} of ${chain.objects.length} objects read`)
   })
-  const osdmaps = mapsIn(essence.store, 'the vault')
+  const osdmaps = mapsIn(replica.store, 'the vault')
   const history = historyOf([osdmaps])
   const { epoch } = history.newest
   if (epoch < osdmaps.last)
     say(`the osdmaps after ${epoch} cannot be made from the journal; the OSDs have them`)
   if (!history.isWhole) say(`the vault lacks the osdmaps before ${history.first}; the OSDs have them`)
   const ops = [
-    ...boundOps(essence.store, { ...history, first: epoch }),
+    ...boundOps(replica.store, { ...history, first: epoch }),
     put('osdmap', `full_${epoch}`, osdmaps.full(epoch) ?? osdMapBytes(history.newest)),
-    ...identityOps(rightOf(loadMonmap(essence.store)).fsid),
+    ...identityOps(rightOf(loadMonmap(replica.store)).fsid),
     putU64('monitor', 'joined', 1n),
     putU64(PAXOS_PREFIX, 'last_committed', mark.version),
   ]
-  return { store: essence.store.apply(transactionOf(ops)), osdmaps, mark }
+  return { store: replica.store.apply(transactionOf(ops)), osdmaps, mark }
 }

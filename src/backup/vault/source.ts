@@ -1,6 +1,6 @@
 /**
  * Reads a monitor's store as a new monitor would, without being in the monmap: first a full copy, then what is committed.
- * Monclave's and Ceph's monitors both serve that to whoever has the monitors' key. All functions reject with an Error for people.
+ * Monclave's and Ceph's monitors both serve that to whoever has the monitors' key. All functions reject with an Error with a message for the user.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_sync_get_cookie, handle_sync_get_chunk, handle_ping.
  */
@@ -32,7 +32,7 @@ const Report = t.type({
   mon_status: t.type({ state: t.string, monmap: t.type({ epoch: t.number, modified: t.string }) }),
 })
 
-/** A monitor outside the quorum would have nothing new for ever. Returns what tells its monmap from that of any other timeline. */
+/** Rejects a monitor outside the quorum, which gets no commits. Returns an id of its monmap, unique across timelines. */
 export const requireQuorum = async (link: PeerLink): Promise<string> => {
   const ping = encodeMessage({ _tag: 'MPing', report: undefined }, { tid: 0n })
   const report = answerIn(

@@ -1,4 +1,4 @@
-/** What the commands for vaults do. All functions reject with an Error for people. */
+/** What the commands for vaults do. All functions reject with an Error with a message for the user. */
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -30,7 +30,7 @@ export const makeKey = async (file: string): Promise<string> => {
   return recipient
 }
 
-export interface RunOrder {
+export interface RunVaultOptions {
   readonly recipient: readonly string[]
   readonly keyring: string
   readonly name: string
@@ -39,7 +39,7 @@ export interface RunOrder {
 
 export const runVault = async (
   where: string,
-  { recipient, keyring: file, name, ...config }: RunOrder,
+  { recipient, keyring: file, name, ...config }: RunVaultOptions,
   say: Say,
 ): Promise<never> => {
   const found = await placeAt(where, process.env)
@@ -66,11 +66,11 @@ export const runVault = async (
   }).run()
 }
 
-export type CheckOrder = Pick<Opening, 'key' | 'timeline'>
+export type CheckVaultOptions = Pick<Opening, 'key' | 'timeline'>
 
 /** Reads all that a restore would read; returns what it found. */
-export const checkVault = async (where: string, order: CheckOrder, say: Say): Promise<string> => {
-  const { store, mark, doubt } = await readVault({ ...order, where, fsid: UUID_ZERO }, say)
+export const checkVault = async (where: string, request: CheckVaultOptions, say: Say): Promise<string> => {
+  const { store, mark, doubt } = await readVault({ ...request, where, fsid: UUID_ZERO }, say)
   if (doubt !== undefined) say(doubt)
   const contents = contentsOf(store)
   return `${contentsText(contents)}, osdmap ${contents.osdmap.epoch}, as of ${timeOf(mark.atMs)}`

@@ -20,16 +20,16 @@ export const replayCommand = (finish: (code: number) => void): Command =>
       'run recorded monitors again, name the steps that differ from the recording, and create the page of their trace\n\n' +
         'The exit code is 0 if all steps are as recorded, 1 if one differs or fails, and 2 if nothing can be replayed.',
     )
-    .argument('<folder>', 'the folder that monclave_recorder was set to')
+    .argument('<directory>', 'the directory that monclave_recorder was set to')
     .option('-o, --out <file>', 'the page', 'replay.html')
     .option('--option <name=value>', 'replay with this option of the monitors; may be repeated', collect)
     .option(
       '--show <monitor:steps>',
       'only print these steps with their effects and log, such as a:120 or a:100-120',
     )
-    .option('--traces <folder>', 'also write the traces, for the conformance check')
-    .action(async (folder: string, args: ReplayArguments) => {
+    .option('--traces <directory>', 'also write the traces, for the conformance check')
+    .action(async (directory: string, args: ReplayArguments) => {
       // Loaded only here: no other command needs the monitor's code.
       const { runReplay } = await import('./run.ts')
-      finish(runReplay(folder, args))
+      finish(runReplay(directory, args))
     })

@@ -1,4 +1,4 @@
-/** Does what `monclave replay` is asked for, and says what came of it. */
+/** Runs `monclave replay` and prints the result. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -11,7 +11,7 @@ import type { TraceLine } from '../../trace/line.ts'
 import { TRACE_SUFFIX } from '../read-trace.ts'
 import { EVENTS_MAX, OUTPUT_MODE, writePage } from '../write-report.ts'
 import type { ReplayArguments } from './command.ts'
-import { monitorsIn, type RecordedMonitor, replayFiles } from './folder.ts'
+import { monitorsIn, type RecordedMonitor, replayFiles } from './directory.ts'
 
 const EXIT = { same: 0, differs: 1, trouble: 2 } as const
 const CHANGED_LINES_MAX = 8
@@ -23,11 +23,11 @@ const errors = screenOn(2, () => process.stderr.columns)
 type OptionTexts = ReadonlyMap<string, string>
 
 /** Gives the exit code. */
-export const runReplay = (folder: string, args: ReplayArguments): number => {
+export const runReplay = (directory: string, args: ReplayArguments): number => {
   const code = E.flatMap(optionsOf(args.option ?? []), (options) =>
-    E.flatMap(monitorsIn(folder), (monitors) =>
+    E.flatMap(monitorsIn(directory), (monitors) =>
       args.show === undefined
-        ? replayAll(basename(resolve(folder)), monitors, options, args)
+        ? replayAll(basename(resolve(directory)), monitors, options, args)
         : show(monitors, options, args.show),
     ),
   )
@@ -227,12 +227,12 @@ const changes = (
   return [...only('-', before, new Set(after)), ...only('+', after, new Set(before))]
 }
 
-const writeTraces = (folder: string, all: readonly Replayed[]): E.Either<string, void> =>
+const writeTraces = (directory: string, all: readonly Replayed[]): E.Either<string, void> =>
   systemError(() => {
-    mkdirSync(folder, { recursive: true })
+    mkdirSync(directory, { recursive: true })
     for (const { name, trace } of all) {
       const text = trace.kept().map((line) => `${JSON.stringify(line)}\n`)
-      writeFileSync(join(folder, name + TRACE_SUFFIX), text.join(''), { mode: OUTPUT_MODE })
+      writeFileSync(join(directory, name + TRACE_SUFFIX), text.join(''), { mode: OUTPUT_MODE })
     }
   })
 

@@ -236,7 +236,7 @@ const sinkOf = (initial: Options, report: (text: string) => void): Sink => {
       await file?.writer.flush()
       await stderr.flush()
     },
-    // Each of the two gets the report of the other's losses.
+    // Lines dropped from the file are reported on stderr, and vice versa.
     close: async () => {
       await stderr.end()
       await closeFile()

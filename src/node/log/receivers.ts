@@ -16,7 +16,7 @@ import { sendTo, unixAddress } from '../os/datagram.ts'
 import { describeSystemError } from '../os/system-error.ts'
 import { LineWriter, type Output, type Written } from './line-writer.ts'
 
-/** Where Linux has them. Tests use other places. */
+/** The standard paths on Linux; tests use others. */
 export const PLACES = { syslog: '/dev/log', journal: '/run/systemd/journal/socket' }
 const PROGRAM = 'ceph-mon'
 const PORT_MAX = 65_535

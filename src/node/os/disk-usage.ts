@@ -1,4 +1,4 @@
-/** How full the disk of the data folder is. Source: ceph src/kv/RocksDBStore.cc RocksDBStore::get_estimated_size. */
+/** How full the disk of the data directory is. Source: ceph src/kv/RocksDBStore.cc RocksDBStore::get_estimated_size. */
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -22,7 +22,7 @@ export class DiskMeter {
     this.changes++
   }
 
-  /** Errors: why the folder cannot be read. */
+  /** Errors: why the directory cannot be read. */
   readonly measure: TE.TaskEither<string, DiskUsage> = TE.tryCatch(
     async () => {
       const { blocks, bavail, bsize } = await statfs(this.monData)
@@ -35,15 +35,15 @@ export class DiskMeter {
   private async storeBytes(): Promise<number> {
     const { changes, known } = this
     if (known?.changes === changes) return known.storeBytes
-    const storeBytes = await folderBytes(join(this.monData, 'store.db'))
+    const storeBytes = await directoryBytes(join(this.monData, 'store.db'))
     this.known = { changes, storeBytes }
     return storeBytes
   }
 }
 
-const folderBytes = async (folder: string): Promise<number> => {
-  const names = await readdir(folder)
-  const sizes = await Promise.all(names.map((name) => fileBytes(join(folder, name))))
+const directoryBytes = async (directory: string): Promise<number> => {
+  const names = await readdir(directory)
+  const sizes = await Promise.all(names.map((name) => fileBytes(join(directory, name))))
   return sizes.reduce((sum, bytes) => sum + bytes, 0)
 }
 

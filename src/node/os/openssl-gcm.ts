@@ -75,13 +75,13 @@ class Context implements GcmRun {
   }
 
   update(input: Buffer, output: Buffer): void {
-    invariant(output.length >= input.length, 'no room for the result of a cipher')
+    invariant(output.length >= input.length, 'the buffer is too small for the result of a cipher')
     if (input.length === 0) return
     invariant(this.evp.update(this.pointer, output, WRITTEN, input, input.length) === 1, 'a cipher failed')
   }
 
   end(tag: Buffer): boolean {
-    invariant(tag.length >= TAG_BYTES, 'no room for a tag')
+    invariant(tag.length >= TAG_BYTES, 'the buffer is too small for a tag')
     const { evp, pointer } = this
     this.idle.push(this)
     if (this.seals) {

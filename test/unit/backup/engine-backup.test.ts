@@ -8,7 +8,7 @@ import { known } from '../../../src/base/assert.ts'
 import { extractBackup, isOfEngine } from '../../../src/backup/restore/engine-backup.ts'
 import { rightOf } from '../../../src/backup/errors.ts'
 import { readManifest } from '../../../src/backup/make/manifest.ts'
-import { cached, cacheFolders } from '../../../src/node/cache-folder.ts'
+import { cached, cacheDirectories } from '../../../src/node/cache-directory.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
 import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
 import { FILES, keptNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
@@ -22,7 +22,7 @@ describe('a backup in the format of Ceph 21', () => {
   /** Makes a database in which `k` has each of the values in turn, and a backup with each. */
   const makeBackups = (values: readonly string[]): void => {
     const file = known(FILES[platformName()], 'a library for this platform')
-    const library = koffi.load(known(cached(cacheFolders('rocksdb'), keptNameOf(file)), 'the library'))
+    const library = koffi.load(known(cached(cacheDirectories('rocksdb'), keptNameOf(file)), 'the library'))
     const call = (name: string, result: string, ...args: readonly string[]) =>
       library.func(`rocksdb_${name}`, result, [...args]) as (...values: unknown[]) => bigint
     const options = call('options_create', 'void *')()

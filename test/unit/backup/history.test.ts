@@ -5,7 +5,7 @@ import { reconcile } from '../../../src/backup/file-systems.ts'
 import { epochOps, type History, historyOf, type Maps, mapsIn } from '../../../src/backup/history.ts'
 import { type Findings, guardsOf, heldOf, joinHistories } from '../../../src/backup/preflight.ts'
 import { renewal } from '../../../src/backup/renew.ts'
-import { Essence } from '../../../src/backup/vault/essence.ts'
+import { Replica } from '../../../src/backup/vault/replica.ts'
 import { known } from '../../../src/base/assert.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { erase, put, putU64, transactionOf } from '../../../src/store/transaction.ts'
@@ -98,7 +98,7 @@ describe('after a restore', () => {
   })
 
   it('a vault has every epoch that the monitors had, in two full maps and the incrementals', () => {
-    const essence = new Essence()
+    const essence = new Replica()
     for (const entry of end.after(undefined)) essence.take([put(...entry)])
     const trim = [
       erase('osdmap', '1'),

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
-import { cacheFolders } from '../../../src/node/cache-folder.ts'
+import { cacheDirectories } from '../../../src/node/cache-directory.ts'
 import { fetchJar, fetchUrl, keep } from '../../../src/node/download.ts'
 import { progressOn } from '../../../src/node/fetch-rocksdb.ts'
 import { proxyFor } from '../../../src/node/proxy.ts'
@@ -217,16 +217,16 @@ describe('the cache', () => {
   const home = '/home/one'
 
   it('is one for all projects of a user, and is also searched where others save files', () => {
-    const own = cacheFolders('thing', { xdgCacheHome: undefined, home, isRoot: false })
+    const own = cacheDirectories('thing', { xdgCacheHome: undefined, home, isRoot: false })
     assert.deepEqual(own.slice(0, 2), ['/home/one/.cache/monclave', '/var/cache/monclave'])
-    const named = cacheFolders('thing', { xdgCacheHome: '/fast', home, isRoot: false })
+    const named = cacheDirectories('thing', { xdgCacheHome: '/fast', home, isRoot: false })
     assert.deepEqual(named, ['/fast/monclave', ...own])
-    assert.deepEqual(cacheFolders('thing', { xdgCacheHome: 'relative', home, isRoot: false }), own)
+    assert.deepEqual(cacheDirectories('thing', { xdgCacheHome: 'relative', home, isRoot: false }), own)
   })
 
   it('of root is the one that all users search, also a daemon without a home', () => {
-    const [first] = cacheFolders('thing', { xdgCacheHome: undefined, home: '/root', isRoot: true })
-    const daemon = cacheFolders('thing', { xdgCacheHome: undefined, home: undefined, isRoot: false })
+    const [first] = cacheDirectories('thing', { xdgCacheHome: undefined, home: '/root', isRoot: true })
+    const daemon = cacheDirectories('thing', { xdgCacheHome: undefined, home: undefined, isRoot: false })
     assert.equal(first, daemon[0])
   })
 

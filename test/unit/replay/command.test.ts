@@ -154,7 +154,7 @@ describe('a recording', function () {
       const log = readFileSync(join(dirname(cluster.conf), 'mon.a.log'), 'utf8')
       assert.match(
         log,
-        /the recording in .*file\/below pauses for 60 s: \(20\) Not a directory: check the folder/,
+        /the recording in .*file\/below pauses for 60 s: \(20\) Not a directory: check the directory/,
       )
     } finally {
       await cluster.stop()

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { known } from '../../../src/base/assert.ts'
-import { cached, cacheFolders } from '../../../src/node/cache-folder.ts'
+import { cached, cacheDirectories } from '../../../src/node/cache-directory.ts'
 import { rocksdbFrom, rocksdbLibrary } from '../../../src/node/rocksdb.ts'
 import { FILES, keptNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
 
@@ -22,7 +22,7 @@ describe('a RocksDB library in the cache that was cut short', () => {
     if (process.platform !== 'linux' || (process.env['MONCLAVE_ROCKSDB'] ?? '') !== '') this.skip()
     await rocksdbLibrary()
     const name = keptNameOf(known(FILES[platformName()], 'a file for this platform'))
-    const whole = known(cached(cacheFolders('rocksdb'), name), 'the library in the cache')
+    const whole = known(cached(cacheDirectories('rocksdb'), name), 'the library in the cache')
     const bytes = readFileSync(whole)
     mkdirSync(join(folder, 'monclave'))
     writeFileSync(join(folder, 'monclave', name), bytes.subarray(0, bytes.length / 2))

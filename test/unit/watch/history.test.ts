@@ -95,7 +95,7 @@ describe('the view of a monitor', () => {
     quorum.ask(0, { prefix: 'config-key set', key: 'a', val: 'b' })
     quorum.wait(1000)
     assert.equal(quorum.view(2).proposals[0]?.diskMs, undefined)
-    quorum.lookout(2).ask()
+    quorum.poller(2).ask()
     const { proposals, elections, monitors } = quorum.view(2)
     assert.ok((proposals[0]?.diskMs ?? 0) > 0)
     assert.deepEqual(
@@ -107,7 +107,7 @@ describe('the view of a monitor', () => {
       assert.ok((commitMs ?? 0) > 0 && phase === (name === 'a' ? 'leader' : 'peon'), name)
     quorum.crash(0)
     quorum.until(() => quorum.isQuorum(1, 2))
-    quorum.lookout(2).ask()
+    quorum.poller(2).ask()
     assert.deepEqual(
       quorum.view(2).links.map(({ reach }) => reach),
       ['down', 'down', 'up'],
@@ -123,7 +123,7 @@ describe('the view of a monitor', () => {
     quorum.until(() => quorum.mon(2).state.monConnections.size === 2)
     assert.equal(quorum.mon(2).state.quorum.ranks.length, 0)
     assert.equal(quorum.view(2).quorum.leader, null)
-    quorum.lookout(2).ask()
+    quorum.poller(2).ask()
     const { quorum: seen, monitors } = quorum.view(2)
     assert.equal(seen.leader, 'a')
     assert.deepEqual(
@@ -135,17 +135,17 @@ describe('the view of a monitor', () => {
   it('shows another monitor as unreachable while it does not answer', () => {
     const quorum = new WatchedQuorum()
     quorum.mute.add(1)
-    quorum.lookout(0).ask()
+    quorum.poller(0).ask()
     assert.equal(quorum.view(0).monitors[1]?.isAway, false)
     quorum.wait(4000)
     assert.equal(quorum.view(0).monitors[1]?.isAway, true)
     quorum.mute.clear()
-    quorum.lookout(0).ask()
+    quorum.poller(0).ask()
     assert.equal(quorum.view(0).monitors[1]?.isAway, false)
   })
 })
 
-describe('a lookout', () => {
+describe('a poller', () => {
   it('handles its own command only from monitors, and leaves all other messages alone', () => {
     const quorum = new WatchedQuorum()
     const { monConnections, config } = quorum.mon(0).state
@@ -157,10 +157,10 @@ describe('a lookout', () => {
       data: Buffer.alloc(0),
     })
     const [peer = 0] = monConnections.keys()
-    const lookout = quorum.lookout(0)
-    assert.equal(lookout.takes(client.connection, command('monclave seen'), 1n), false)
-    assert.equal(lookout.takes(peer, command('mon_status'), 1n), false)
-    assert.equal(lookout.takes(peer, command('monclave seen'), 1n), true)
+    const poller = quorum.poller(0)
+    assert.equal(poller.takes(client.connection, command('monclave seen'), 1n), false)
+    assert.equal(poller.takes(peer, command('mon_status'), 1n), false)
+    assert.equal(poller.takes(peer, command('monclave seen'), 1n), true)
   })
 
   it('ignores answers that it cannot parse', () => {

@@ -63,7 +63,7 @@ describe('the HTTP server of a monitor', () => {
       state: () => quorum.mon(0).state,
       clocks: () => quorum.clocks,
       stepClocks: { awakeMs: () => stepMs, threadMs: () => stepMs },
-      lookout: quorum.lookout(0),
+      poller: quorum.poller(0),
       storeReads: { memory: 7, disk: 3 },
       droppedLines: () => 5,
       load: () => undefined,

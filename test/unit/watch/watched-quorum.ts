@@ -1,10 +1,10 @@
-/** A simulated quorum in which each monitor has a lookout; requests and answers between lookouts arrive at once. */
+/** A simulated quorum in which each monitor has a poller; requests and answers between lookouts arrive at once. */
 import { known } from '../../../src/base/assert.ts'
 import { monOfAddrs, rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
 import type { Message } from '../../../src/message/message.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { History } from '../../../src/watch/history.ts'
-import { Lookout } from '../../../src/watch/lookout.ts'
+import { PeerPoller } from '../../../src/watch/peer-poller.ts'
 import { viewOf, type Clocks } from '../../../src/watch/view.ts'
 import type { Proposal } from '../../../src/watch/word.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -17,7 +17,7 @@ export class WatchedQuorum extends SimulatedQuorum {
   readonly proposals: readonly Proposal[][]
   /** Monitors that do not answer the other lookouts. */
   readonly mute = new Set<number>()
-  private readonly lookouts: readonly Lookout[]
+  private readonly lookouts: readonly PeerPoller[]
 
   constructor(size = 3, options: Readonly<Record<string, string>> = {}) {
     super({ size, seed: 1, options })
@@ -26,7 +26,7 @@ export class WatchedQuorum extends SimulatedQuorum {
     this.onStep = ({ index, state }, before, happening) => {
       const event = { ...happening, ...stampAt(this.now) }
       const done = { before, after: state, event, endedAwakeMs: this.now + STEP_MS }
-      const proposal = this.lookout(index).follow(done)
+      const proposal = this.poller(index).follow(done)
       if (proposal !== undefined) this.proposals[index]?.push(proposal)
     }
     this.startAll()
@@ -34,18 +34,18 @@ export class WatchedQuorum extends SimulatedQuorum {
     this.wait(10_000)
   }
 
-  lookout(index: number): Lookout {
-    return known(this.lookouts[index], `the lookout of monitor ${index}`)
+  poller(index: number): PeerPoller {
+    return known(this.lookouts[index], `the poller of monitor ${index}`)
   }
 
   history(index: number): History {
-    return this.lookout(index).history
+    return this.poller(index).history
   }
 
   /** The page of a monitor. */
   view(index: number): ReturnType<typeof viewOf> {
-    const { history } = this.lookout(index)
-    const told = this.lookout(index).told()
+    const { history } = this.poller(index)
+    const told = this.poller(index).told()
     return viewOf({ state: this.mon(index).state, history, told, health: undefined, clocks: this.clocks })
   }
 
@@ -53,9 +53,9 @@ export class WatchedQuorum extends SimulatedQuorum {
     return { now: this.now, bootMs: this.now, awakeMs: this.now }
   }
 
-  private lookoutOf(index: number): Lookout {
+  private lookoutOf(index: number): PeerPoller {
     const state = (): MonitorState => this.mon(index).state
-    return new Lookout({
+    return new PeerPoller({
       state,
       awakeMs: () => this.now,
       send: (effect) => {
@@ -75,7 +75,7 @@ export class WatchedQuorum extends SimulatedQuorum {
     const name = this.mon(from).name
     for (const [connection, { addrs }] of state.monConnections)
       if (monOfAddrs(state.monmap, addrs)?.name === name) {
-        this.lookout(to).takes(connection, message, tid)
+        this.poller(to).takes(connection, message, tid)
         return
       }
   }

@@ -8,29 +8,29 @@ import { now } from './os/clock.ts'
 import { DiskMeter } from './os/disk-usage.ts'
 import type { MonitorSetup } from './setup.ts'
 
-export class Chores {
+export class BackgroundTasks {
   readonly disk: DiskMeter
   private readonly setup: MonitorSetup
   private readonly happen: (happening: Happening) => void
 
-  constructor(setup: MonitorSetup, happen: Chores['happen']) {
+  constructor(setup: MonitorSetup, happen: BackgroundTasks['happen']) {
     this.setup = setup
     this.happen = happen
     this.disk = new DiskMeter(setup.options.string('mon_data'))
   }
 
-  async run(chore: Chore): Promise<void> {
+  async run(task: Chore): Promise<void> {
     const { setup } = this
-    if (typeof chore === 'object')
-      this.happen({ _tag: 'BackupEnded', outcome: await backUp(setup, chore, now()) })
-    else if (chore === 'CompactStore') await compactStore(setup, this.disk)
-    else if (chore === 'DumpLog') setup.logger.dump()
+    if (typeof task === 'object')
+      this.happen({ _tag: 'BackupEnded', outcome: await backUp(setup, task, now()) })
+    else if (task === 'CompactStore') await compactStore(setup, this.disk)
+    else if (task === 'DumpLog') setup.logger.dump()
     else setup.logger.reopen()
   }
 
   async measureDisk(): Promise<void> {
     const disk = await this.disk.measure()
     if (E.isRight(disk)) this.happen({ _tag: 'DiskMeasured', disk: disk.right })
-    else this.setup.logger.log('mon', 0, `cannot read the disk usage of the data folder: ${disk.left}`)
+    else this.setup.logger.log('mon', 0, `cannot read the disk usage of the data directory: ${disk.left}`)
   }
 }

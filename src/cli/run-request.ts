@@ -2,20 +2,20 @@
 import { join } from 'node:path'
 import { keepCompiled, keepWhenQuiet } from '../node/compiled-script.ts'
 import { loadProgram } from './load-program.ts'
-import type { MonitorOrder } from '../launch/monitor-order.ts'
+import type { StartRequest } from '../launch/monitor-request.ts'
 
 const { cephMon } = loadProgram()
 
 /** Runs a monitor until it ends; gives the exit code. `onRunning` is called when the monitor listens. */
-export const runOrder = async (
-  { name, folder, options }: MonitorOrder,
+export const runRequest = async (
+  { name, directory, options }: StartRequest,
   onRunning: () => void = () => undefined,
 ): Promise<number> => {
   const isRunning = (): void => {
     onRunning()
     keepWhenQuiet()
   }
-  const args = ['-f', '-i', name, '-c', join(folder, 'ceph.conf'), ...options]
+  const args = ['-f', '-i', name, '-c', join(directory, 'ceph.conf'), ...options]
   // The environment is not passed on: its settings are for the cluster that the user works with.
   const code = await cephMon(args, {}, { onRunning: isRunning })
   keepCompiled()

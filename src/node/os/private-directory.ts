@@ -1,6 +1,6 @@
 /**
- * Closes a folder and everything in it to all users except the owner. Symbolic links in it are not followed, and only files
- * and folders are changed. Entries that are already closed are only checked.
+ * Closes a directory and everything in it to all users except the owner. Symbolic links in it are not followed, and only files
+ * and directories are changed. Entries that are already closed are only checked.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import {
@@ -16,12 +16,12 @@ import {
 import { join } from 'node:path'
 import { systemError } from './system-error.ts'
 
-interface ClosedFolder {
+interface ClosedDirectory {
   /** Its permissions before. */
   readonly mode: number
-  /** How many files and folders in it were open to others. */
+  /** How many files and directories in it were open to others. */
   readonly openCount: number
-  /** Why one of them, or the folder itself, is still open to others. */
+  /** Why one of them, or the directory itself, is still open to others. */
   readonly problem: string | undefined
 }
 
@@ -30,34 +30,34 @@ const PERMISSIONS = 0o7777
 // If an entry has become a link or a pipe since the check, opening it neither follows the link nor blocks.
 const AS_IT_IS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK
 
-const NOTHING: ClosedFolder = { mode: 0, openCount: 0, problem: undefined }
+const NOTHING: ClosedDirectory = { mode: 0, openCount: 0, problem: undefined }
 
 export const isOpenToOthers = (mode: number): boolean => (mode & OTHERS) !== 0
 
-/** Closes an open file or folder, by its descriptor, to all users except the owner. Anything else keeps its mode. */
+/** Closes an open file or directory, by its descriptor, to all users except the owner. Anything else keeps its mode. */
 export const closeToOthers = (file: number): void => {
   const stats = fstatSync(file)
   if (isOpenToOthers(stats.mode) && (stats.isFile() || stats.isDirectory()))
     fchmodSync(file, stats.mode & PERMISSIONS & ~OTHERS)
 }
 
-/** Closes `folder`, which may be a link to one, and gives its former state. */
-export const closeFolder = (folder: string): ClosedFolder =>
+/** Closes `directory`, which may be a link to one, and gives its former state. */
+export const closeDirectory = (directory: string): ClosedDirectory =>
   E.match(
-    (why: string): ClosedFolder => ({ ...NOTHING, problem: `${folder}: ${why}` }),
+    (why: string): ClosedDirectory => ({ ...NOTHING, problem: `${directory}: ${why}` }),
     closeEntry,
-  )(systemError(() => realpathSync(folder)))
+  )(systemError(() => realpathSync(directory)))
 
-const closeEntry = (path: string): ClosedFolder => {
+const closeEntry = (path: string): ClosedDirectory => {
   const stats = systemError(() => lstatSync(path))
   // The entry was removed in the meantime.
   if (E.isLeft(stats)) return NOTHING
-  const isFolder = stats.right.isDirectory()
-  if (!isFolder && !stats.right.isFile()) return NOTHING
+  const isDirectory = stats.right.isDirectory()
+  if (!isDirectory && !stats.right.isFile()) return NOTHING
   const mode = stats.right.mode & PERMISSIONS
   const closed = isOpenToOthers(mode) ? systemError(() => closePath(path)) : E.right(undefined)
-  // A folder that this user cannot list belongs to another user and is already closed, such as lost+found.
-  const names = isFolder ? systemError(() => readdirSync(path)) : E.right([])
+  // A directory that this user cannot list belongs to another user and is already closed, such as lost+found.
+  const names = isDirectory ? systemError(() => readdirSync(path)) : E.right([])
   const inside = E.isLeft(names) ? [] : names.right.map((name) => closeEntry(join(path, name)))
   return {
     mode,
@@ -66,7 +66,7 @@ const closeEntry = (path: string): ClosedFolder => {
   }
 }
 
-const hasProblem = ({ problem }: ClosedFolder): boolean => problem !== undefined
+const hasProblem = ({ problem }: ClosedDirectory): boolean => problem !== undefined
 
 const closePath = (path: string): void => {
   const file = openSync(path, AS_IT_IS)

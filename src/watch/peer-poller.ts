@@ -13,13 +13,13 @@ import type { Message } from '../message/message.ts'
 import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { History, type Step } from './history.ts'
-import { parseWord, wordOf, type Proposal, type Word } from './word.ts'
+import { parseWord, wordOf, type Proposal, type PeerReport } from './word.ts'
 
 const QUESTION = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000
 const NOTHING = Buffer.alloc(0)
 
-interface LookoutOptions {
+interface PeerPollerOptions {
   readonly state: () => MonitorState
   /** A monotonic clock, in ms. */
   readonly awakeMs: () => number
@@ -27,29 +27,29 @@ interface LookoutOptions {
 }
 
 /** What a peer has answered. */
-export interface Told {
+export interface PeerReply {
   /** Undefined before its first answer. */
-  readonly word: Word | undefined
+  readonly word: PeerReport | undefined
   /** Time of its last answer, by `awakeMs`. */
   readonly heardMs: number
   /** It has not answered for some time. */
   readonly isSilent: boolean
 }
 
-interface Peer extends Pick<Told, 'word' | 'heardMs'> {
+interface Peer extends Pick<PeerReply, 'word' | 'heardMs'> {
   /** The unanswered question; `sinceMs` is the time of the first question since the last answer. */
   readonly asked: { readonly tid: bigint; readonly atMs: number; readonly sinceMs: number } | undefined
 }
 
 const UNKNOWN: Peer = { word: undefined, heardMs: -Infinity, asked: undefined }
 
-export class Lookout {
+export class PeerPoller {
   readonly history = new History()
-  private readonly options: LookoutOptions
+  private readonly options: PeerPollerOptions
   private readonly peers = new Map<string, Peer>()
   private nextTid = 1n
 
-  constructor(options: LookoutOptions) {
+  constructor(options: PeerPollerOptions) {
     this.options = options
   }
 
@@ -85,7 +85,7 @@ export class Lookout {
   }
 
   /** The peers that have been asked, by name. */
-  told(): ReadonlyMap<string, Told> {
+  told(): ReadonlyMap<string, PeerReply> {
     const awakeMs = this.options.awakeMs()
     return new Map(
       [...this.peers].map(([name, { word, heardMs, asked }]) => [

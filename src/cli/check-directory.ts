@@ -1,4 +1,4 @@
-/** Checks whether the data folder can be used, before its store is opened. */
+/** Checks whether the data directory can be used, before its store is opened. */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, readdirSync, statfsSync } from 'node:fs'
 import type { Options } from '../config/options.ts'
@@ -18,20 +18,20 @@ export const problem = (text: string, code = 1): StartProblem => ({ code, text }
 
 const ENOSPC = 28
 
-/** Whether the data folder can be used at all. */
-export const checkFolder = (options: Options): StartProblem | undefined => {
-  const folder = options.string('mon_data')
-  if (!existsSync(folder))
-    return problem(`monitor data directory at '${folder}' does not exist: have you run 'mkfs'?`)
-  const names = systemError(() => readdirSync(folder))
-  if (E.isLeft(names)) return problem(`error accessing '${folder}': ${names.left}`)
+/** Whether the data directory can be used at all. */
+export const checkDirectory = (options: Options): StartProblem | undefined => {
+  const directory = options.string('mon_data')
+  if (!existsSync(directory))
+    return problem(`monitor data directory at '${directory}' does not exist: have you run 'mkfs'?`)
+  const names = systemError(() => readdirSync(directory))
+  if (E.isLeft(names)) return problem(`error accessing '${directory}': ${names.left}`)
   if (names.right.length === 0)
-    return problem(`monitor data directory at '${folder}' is empty: have you run 'mkfs'?`)
-  return checkSpace(folder, options.int('mon_data_avail_crit'), options.int('monclave_data_avail_enough'))
+    return problem(`monitor data directory at '${directory}' is empty: have you run 'mkfs'?`)
+  return checkSpace(directory, options.int('mon_data_avail_crit'), options.int('monclave_data_avail_enough'))
 }
 
-const checkSpace = (folder: string, percentCritical: number, enough: number): StartProblem | undefined => {
-  const stats = systemError(() => statfsSync(folder))
+const checkSpace = (directory: string, percentCritical: number, enough: number): StartProblem | undefined => {
+  const stats = systemError(() => statfsSync(directory))
   if (E.isLeft(stats)) return problem(`error checking monitor data's fs stats: ${stats.left}`)
   const { bavail, blocks, bsize } = stats.right
   const percent = Math.floor((bavail / Math.max(blocks, 1)) * 100)

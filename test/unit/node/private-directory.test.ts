@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { closeFolder } from '../../../src/node/os/private-folder.ts'
+import { closeDirectory } from '../../../src/node/os/private-directory.ts'
 
 const modeOf = (path: string): number => statSync(path).mode & 0o7777
 
@@ -42,7 +42,7 @@ describe('a folder with keys in it', () => {
   })
 
   it('is made private with all its files, and its former mode is reported', () => {
-    assert.deepEqual(closeFolder(at('data')), { mode: 0o755, openCount: 3, problem: undefined })
+    assert.deepEqual(closeDirectory(at('data')), { mode: 0o755, openCount: 3, problem: undefined })
     for (const [name, mode] of [
       ['data', 0o700],
       ['data/keyring', 0o600],
@@ -54,25 +54,25 @@ describe('a folder with keys in it', () => {
   })
 
   it('is not changed when it is already private', () => {
-    closeFolder(at('data'))
-    assert.deepEqual(closeFolder(at('data')), { mode: 0o700, openCount: 0, problem: undefined })
+    closeDirectory(at('data'))
+    assert.deepEqual(closeDirectory(at('data')), { mode: 0o700, openCount: 0, problem: undefined })
   })
 
   it('may be given as a symbolic link, but links inside it are not followed', () => {
     symlinkSync(at('data'), at('named'))
-    assert.equal(closeFolder(at('named')).mode, 0o755)
+    assert.equal(closeDirectory(at('named')).mode, 0o755)
     assert.equal(modeOf(at('data')), 0o700)
     assert.deepEqual([modeOf(at('elsewhere')), modeOf(at('elsewhere', 'file'))], [0o755, 0o644])
   })
 
   it('that does not exist is reported without throwing', () => {
-    assert.match(closeFolder(at('nowhere')).problem ?? '', /nowhere: \(2\) No such file or directory/)
+    assert.match(closeDirectory(at('nowhere')).problem ?? '', /nowhere: \(2\) No such file or directory/)
   })
 
   it('whose mode cannot be changed is reported without throwing', function () {
     // Not even root changes the modes of the kernel's own files.
     const kernels = '/proc/self/attr'
     if (!existsSync(kernels)) this.skip()
-    assert.match(closeFolder(kernels).problem ?? '', /^\/proc\/\d+\/attr: \(1\) Operation not permitted$/)
+    assert.match(closeDirectory(kernels).problem ?? '', /^\/proc\/\d+\/attr: \(1\) Operation not permitted$/)
   })
 })

@@ -1,11 +1,11 @@
 /** Messages between a program and the processes or threads that run its monitors. */
 
 /** Run this monitor. */
-export interface MonitorOrder {
+export interface StartRequest {
   readonly name: string
-  /** The cluster's folder. */
-  readonly folder: string
-  /** Whether the folder is deleted when the program ends, even by a crash. */
+  /** The cluster's directory. */
+  readonly directory: string
+  /** Whether the directory is deleted when the program ends, even by a crash. */
   readonly isTemporary: boolean
   /** Path of the file for what the process writes to stderr. */
   readonly log: string
@@ -20,7 +20,7 @@ export const IS_FREE = 'free'
 export const LOG_MODE = 0o600
 
 /** A thread gets no signals, so it gets messages instead. */
-export type ThreadOrder = MonitorOrder | 'wait' | 'end'
+export type ThreadRequest = StartRequest | 'wait' | 'end'
 
 /** One shared number, on which a paused thread waits until it may continue. */
 export type Gate = Int32Array

@@ -1,8 +1,8 @@
-/** The part of a monitor's store that a cluster cannot do without: no history but that of the osdmap, no log, no Paxos values. */
+/** A filtered replica of a monitor's store: without the cluster log, Paxos values, and any history but the osdmap's. */
 import { erase, type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 
-/** Each change is in the journal. */
+/** Prefixes whose every change is journaled. */
 const JOURNALED = new Set([
   'auth',
   'config',
@@ -19,9 +19,9 @@ const JOURNALED = new Set([
   'osd_pg_creating',
   'osd_snap',
 ])
-/** They change every few seconds, and daemons report them again: only a base has them. */
+/** Prefixes that only a base has: they change every few seconds, and daemons report them again. */
 const IN_BASE = new Set(['health', 'mgrstat'])
-/** Of their versions only the newest is kept. */
+/** Prefixes of which only the newest version is retained. */
 const WITHOUT_HISTORY = new Set(['kv', 'mdsmap', 'mgr', 'mgrstat'])
 
 const versionOf = ({ prefix, key }: Op): number | undefined => {
@@ -33,13 +33,13 @@ const versionOf = ({ prefix, key }: Op): number | undefined => {
 export const isJournaled = ({ type, prefix, key }: Op): boolean =>
   JOURNALED.has(prefix) || (prefix === 'osdmap' && type === 'put' && /^\d+$/.test(key))
 
-export class Essence {
+export class Replica {
   store = StoreView.empty
   private readonly newest = new Map<string, { readonly version: number; readonly key: string }>()
   /** Epochs of the full osdmaps. */
   private readonly fulls = new Set<number>()
 
-  /** Takes what is essential of these operations. */
+  /** Applies the operations that pass the filter. */
   take(ops: readonly Op[]): void {
     const changes = ops.flatMap((op) => this.changesFor(op))
     // The incrementals lead from the oldest full map to all others. A trim writes the one that is the oldest after it.
@@ -50,7 +50,7 @@ export class Essence {
     )
   }
 
-  /** What makes it in an empty store. */
+  /** The operations that recreate the replica in an empty store. */
   ops(): readonly Op[] {
     return [...this.store.after(undefined)].map((entry) => put(...entry))
   }

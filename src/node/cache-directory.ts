@@ -25,13 +25,13 @@ const thisUser = (): CacheUser => {
 }
 
 /**
- * Folders that may have a downloaded file. New files are saved in the first one that can be written: `$XDG_CACHE_HOME/monclave`
+ * Directories that may have a downloaded file. New files are saved in the first one that can be written: `$XDG_CACHE_HOME/monclave`
  * where that variable is set; for root the machine's cache, which every user can read; else the user's own. The last one is
  * that of the package.
  *
  * Source: the XDG base directory specification, which says that a relative path must be ignored.
  */
-export const cacheFolders = (
+export const cacheDirectories = (
   name: string,
   { xdgCacheHome = '', home = '', isRoot }: CacheUser = thisUser(),
 ): readonly string[] => {
@@ -45,5 +45,5 @@ export const cacheFolders = (
 }
 
 /** The path of a file in the cache; undefined when it is not there. */
-export const cached = (folders: readonly string[], file: string): string | undefined =>
-  folders.map((folder) => join(folder, file)).find((path) => existsSync(path))
+export const cached = (directories: readonly string[], file: string): string | undefined =>
+  directories.map((directory) => join(directory, file)).find((path) => existsSync(path))

@@ -12,21 +12,21 @@ export interface RecordedMonitor {
   readonly paths: readonly string[]
 }
 
-/** In alphabetical order. Errors: those of the system, and a folder without a recording. */
-export const monitorsIn = (folder: string): E.Either<string, readonly RecordedMonitor[]> => {
-  const files = systemError(() => readdirSync(folder).sort())
-  if (E.isLeft(files)) return E.left(`${folder}: ${files.left}`)
+/** In alphabetical order. Errors: those of the system, and a directory without a recording. */
+export const monitorsIn = (directory: string): E.Either<string, readonly RecordedMonitor[]> => {
+  const files = systemError(() => readdirSync(directory).sort())
+  if (E.isLeft(files)) return E.left(`${directory}: ${files.left}`)
   const names = [...new Set(files.right.flatMap((file) => parseFileName(file)?.name ?? []))]
   if (names.length === 0)
     return E.left(
-      `${folder} has no files NAME.NUMBER.recording: name the folder that monclave_recorder was set to`,
+      `${directory} has no files NAME.NUMBER.recording: name the directory that monclave_recorder was set to`,
     )
   return E.right(
     names.map((name) => ({
       name,
       paths: files.right
         .filter((file) => parseFileName(file)?.name === name)
-        .map((file) => join(folder, file)),
+        .map((file) => join(directory, file)),
     })),
   )
 }

@@ -1,13 +1,13 @@
-# The commands for developers. `make` without a target lists them.
+# The commands for developers. `make` lists the main ones (##), `make help-all` also the others (###).
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
-# For `make run`: the cluster's folder, the number of monitors, the first port. An existing cluster is started unchanged, so
+# For `make run`: the cluster's directory, the number of monitors, the first port. An existing cluster is started unchanged, so
 # the last two have no default here.
 DIR ?= cluster
 N ?=
 PORT ?=
-# The number of Ceph's own daemons of each type. With CEPH_ROOT=folder, their programs are taken from that root folder.
+# The number of Ceph's own daemons of each type. With CEPH_ROOT=directory, their programs are taken from that root directory.
 OSD ?=
 MGR ?=
 MDS ?=

@@ -133,6 +133,7 @@ export const checkTraces = async (
 ): Promise<E.Either<string, number>> => {
   const paths = await tracesIn(directory)
   if (E.isLeft(paths)) return paths
-  if (paths.right.size === 0) return E.left(`${directory}: no traces found; see monclave run --monclave-trace`)
+  if (paths.right.size === 0)
+    return E.left(`${directory}: no traces found; see monclave run --monclave-trace`)
   return reading(directory, check(paths.right, say))
 }

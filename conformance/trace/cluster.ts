@@ -66,7 +66,7 @@ const monitorProgram = (): string =>
   process.env['MONCLAVE_MON'] ?? join(import.meta.dirname, '../../bin/ceph-mon')
 
 const traceOf = (cluster: LocalCluster, { name }: LocalMonitor): string =>
-  join(cluster.folder, `${name}.trace.ndjson`)
+  join(cluster.directory, `${name}.trace.ndjson`)
 
 const freePort = async (): Promise<number | null> => {
   for (let tried = 0; tried < PORT_TRIES; tried++) {
@@ -176,7 +176,7 @@ class Quorum {
 
   /** Used where Ceph is not installed. It connects to any monitor. */
   private readonly ownClient: Client = async (words) => {
-    const { folder } = this.cluster
+    const { directory: folder } = this.cluster
     const { code, err } = await cephCommand({ folder, help: false, words }, {}, Buffer.alloc(0))
     return code === 0 ? E.right(undefined) : E.left(err)
   }

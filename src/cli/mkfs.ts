@@ -115,7 +115,11 @@ export const mkfs = (
       ]),
     ),
     TE.flatMapEither(({ keyring, monmap }) =>
-      finishDirectory(directory, keyring, madeByFiles(factsOfRelease(releaseOfCluster(monmap, options)), now())),
+      finishDirectory(
+        directory,
+        keyring,
+        madeByFiles(factsOfRelease(releaseOfCluster(monmap, options)), now()),
+      ),
     ),
   )
 }

@@ -53,7 +53,8 @@ const writeNewCluster = (directory: string, texts: readonly string[]): E.Either<
     ['monmap', monMapBytes(initialMonMap(fsid, infos, utimeOfMs(now()))), 0o644],
   ]
   const found = files.map(([name]) => join(directory, name)).find((path) => existsSync(path))
-  if (found !== undefined) return E.left(`${found} already exists and was not changed: choose another directory`)
+  if (found !== undefined)
+    return E.left(`${found} already exists and was not changed: choose another directory`)
   return E.bimap(
     (why: string) => `${directory}: ${why}`,
     () => `created ceph.conf, ceph.keyring and monmap of cluster ${fsid} in ${directory}`,

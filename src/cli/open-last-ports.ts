@@ -16,7 +16,7 @@ import { readLastPorts } from '../node/last-ports.ts'
 import {
   argumentsOf,
   clusterOfConf,
-  defaultDataDirectory,
+  defaultDataFolder,
   findConf,
   type Environment,
 } from '../client/find-conf.ts'
@@ -30,7 +30,9 @@ export const openLastPorts = async (
   env: Environment,
 ): Promise<readonly EarlyPort[]> => {
   const args = argumentsOf(env, argv)
-  const directory = args.some((arg) => ERRAND.test(argumentWord(arg).name)) ? undefined : dataDirectoryOf(args, env)
+  const directory = args.some((arg) => ERRAND.test(argumentWord(arg).name))
+    ? undefined
+    : dataDirectoryOf(args, env)
   const places = directory === undefined ? [] : readLastPorts(directory)
   const ports = await Promise.all(places.map(({ host, port }) => EarlyPort.open(host, port)))
   return ports.filter((port) => port !== undefined)
@@ -41,8 +43,8 @@ export const dataDirectoryOf = (args: readonly string[], env: Environment): stri
   const id = valueOf(args, '-i', '--id', '--user') ?? valueOf(args, '-n', '--name')?.replace(/^mon[.]/, '')
   const cluster = valueOf(args, '--cluster')
   const given = valueOf(args, '--mon_data')
-  const dataDirectory = given ?? defaultDataDirectory(cluster, id)
-  const found = findConf({ conf: valueOf(args, '-c', '--conf'), cluster, dataDirectory }, env)
+  const dataDirectory = given ?? defaultDataFolder(cluster, id)
+  const found = findConf({ conf: valueOf(args, '-c', '--conf'), cluster, dataFolder: dataDirectory }, env)
   if (id === undefined || E.isLeft(found)) return undefined
   const { conf, path } = found.right
   const values = confValues(conf, [`mon.${id}`, 'mon', 'global'])
@@ -58,7 +60,7 @@ export const dataDirectoryOf = (args: readonly string[], env: Environment): stri
     given ??
     values.get('mon_data') ??
     valueOf(args, '--default_mon_data') ??
-    defaultDataDirectory(identity.cluster, id)
+    defaultDataFolder(identity.cluster, id)
   return expand(directory, identity, (name) => values.get(name))
 }
 

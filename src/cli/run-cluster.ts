@@ -71,7 +71,9 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
     screen.say(E.isLeft(cluster) ? cluster.left : E.isLeft(daemons) ? daemons.left : '')
     return 1
   }
-  const traced = systemError(() => traceDirectory === undefined || mkdirSync(traceDirectory, { recursive: true }))
+  const traced = systemError(
+    () => traceDirectory === undefined || mkdirSync(traceDirectory, { recursive: true }),
+  )
   if (E.isLeft(traced)) {
     screen.say(`${traceDirectory ?? ''}: ${traced.left}`)
     return 1
@@ -94,7 +96,9 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
       ...creationOptions(cluster.right),
       ...(options.isTemporary ? TEMPORARY_OPTIONS : []),
       ...['--monclave-metrics-addr', pages.get(name) ?? ''],
-      ...(traceDirectory === undefined ? [] : ['--monclave-trace', join(traceDirectory, `${name}.trace.ndjson`)]),
+      ...(traceDirectory === undefined
+        ? []
+        : ['--monclave-trace', join(traceDirectory, `${name}.trace.ndjson`)]),
       ...(recorderDirectory === undefined ? [] : ['--monclave-recorder', recorderDirectory]),
     ],
   })

@@ -82,9 +82,10 @@ export const runCommand = (finish: (code: number) => void): Command =>
     )
     .option('--osd-size <bytes>', 'size of a new OSD; it uses disk space only as needed', '10G')
     .addOption(
-      new Option('--ceph-root <directory>', 'use the daemons of the Ceph installed in this root directory').env(
-        'CEPH_ROOT',
-      ),
+      new Option(
+        '--ceph-root <directory>',
+        'use the daemons of the Ceph installed in this root directory',
+      ).env('CEPH_ROOT'),
     )
     .option(
       '--monclave-trace <directory>',

@@ -108,7 +108,8 @@ const closeDataDirectory = (directory: string, logger: Logger): void => {
       0,
       `${before}, with ${openCount} open files in it: file modes are restricted now, and none of them was readable`,
     )
-  if (problem !== undefined) logger.error(`WARNING: other users may read the keys in '${directory}': ${problem}`)
+  if (problem !== undefined)
+    logger.error(`WARNING: other users may read the keys in '${directory}': ${problem}`)
 }
 
 const runDaemon = async (

@@ -222,7 +222,7 @@ const awaitQuorum = async (
 const statusText = async (cluster: LocalCluster): Promise<string> => {
   const until = awakeMs() + STATUS_WAIT_MS
   const ask = (): Promise<Said> =>
-    cephCommand({ directory: cluster.directory, help: false, words: ['status'] }, {}, Buffer.alloc(0))
+    cephCommand({ folder: cluster.directory, help: false, words: ['status'] }, {}, Buffer.alloc(0))
   let said = await ask()
   while (said.code !== 0 && awakeMs() < until) {
     await sleep(POLL_MS)

@@ -97,7 +97,9 @@ const makeFileSystem = async (
   const found = await askQuorum(directory, ['fs', 'ls'], { format: 'json' })
   if (E.isLeft(found) || found.right.trim() !== '[]') return found
   const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
-  const made = await Promise.all(pools.map((pool) => askQuorum(directory, ['osd', 'pool', 'create', pool, PGS])))
+  const made = await Promise.all(
+    pools.map((pool) => askQuorum(directory, ['osd', 'pool', 'create', pool, PGS])),
+  )
   return made.find(E.isLeft) ?? askQuorum(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 

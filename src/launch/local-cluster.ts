@@ -84,7 +84,9 @@ export const findCluster = (directory: string): E.Either<string, LocalCluster | 
   return E.bimap(
     (error: Parameters<typeof describeDecodeError>[0]) => `${path}: ${describeDecodeError(error)}`,
     (map: ReturnType<typeof decodeMonMap>) => {
-      const monitors = map.ranks.map((name) => monitorIn(directory, name, map.mons.get(name)?.publicAddrs ?? []))
+      const monitors = map.ranks.map((name) =>
+        monitorIn(directory, name, map.mons.get(name)?.publicAddrs ?? []),
+      )
       return clusterIn(directory, map.fsid, monitors)
     },
   )(decodeFrom(decodeMonMap, bytes.right))

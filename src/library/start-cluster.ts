@@ -61,7 +61,10 @@ const prepare = (
 }
 
 /** The cluster's files, which are created if they do not exist. */
-const filesIn = async (directory: string, wishes: ClusterOptions): Promise<E.Either<string, LocalCluster>> => {
+const filesIn = async (
+  directory: string,
+  wishes: ClusterOptions,
+): Promise<E.Either<string, LocalCluster>> => {
   const { monitors = MONITORS_DEFAULT, options = {}, portBase } = wishes
   if (!hasRocksdb()) {
     // Fetched once for all monitors. The module is loaded only when needed: the program may have its own use of koffi.

@@ -95,7 +95,13 @@ const copyWithMaven = async (artifact: Artifact): Promise<E.Either<string, Buffe
   const coordinates = `${artifact.group}:${artifact.name}:${artifact.version}`
   const directory = await mkdtemp(join(tmpdir(), 'monclave-maven-'))
   try {
-    const args = ['-q', '-B', 'dependency:copy', `-Dartifact=${coordinates}`, `-DoutputDirectory=${directory}`]
+    const args = [
+      '-q',
+      '-B',
+      'dependency:copy',
+      `-Dartifact=${coordinates}`,
+      `-DoutputDirectory=${directory}`,
+    ]
     await run('mvn', args, { cwd: directory, timeout: FETCH_MS_MAX })
     return E.right(await readFile(join(directory, nameOf(artifact))))
   } catch (problem) {
@@ -202,6 +208,10 @@ export const keep = async (
 const makeDirectory = async (path: string): Promise<void> => {
   const first = await mkdir(path, { recursive: true })
   if (first === undefined) return
-  for (let directory = resolve(path); directory.length >= resolve(first).length; directory = dirname(directory))
+  for (
+    let directory = resolve(path);
+    directory.length >= resolve(first).length;
+    directory = dirname(directory)
+  )
     await chmod(directory, DIRECTORY_MODE)
 }

@@ -20,7 +20,11 @@ export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): 
   let target = url
   let login = basicOf(url)
   for (let redirects = 0; ; redirects++) {
-    const answer = await getOnce(target, login === undefined ? headers : { ...headers, authorization: login }, signal)
+    const answer = await getOnce(
+      target,
+      login === undefined ? headers : { ...headers, authorization: login },
+      signal,
+    )
     const { location } = answer.headers
     if (!REDIRECTS.includes(answer.statusCode) || location === undefined) return answer
     answer.destroy()
@@ -41,7 +45,10 @@ const basicOf = ({ username, password }: URL): string | undefined =>
 const getOnce = (url: URL, headers: Headers, signal: AbortSignal): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
     const proxy = proxyFor(url, process.env)
-    if (typeof proxy === 'string') { reject(new Error(proxy)); return }
+    if (typeof proxy === 'string') {
+      reject(new Error(proxy))
+      return
+    }
     const [get, Agent] = url.protocol === 'https:' ? [getSecure, HttpsProxyAgent] : [getPlain, HttpProxyAgent]
     const limits = { signal, timeout: SILENCE_MS_MAX }
     const agent = proxy === undefined ? false : new Agent(proxy, limits)

@@ -11,8 +11,7 @@ const valueOf = (env: Environment, name: string): string | undefined =>
 
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' }
 
-const portOfUrl = ({ port, protocol }: URL): string =>
-  port === '' ? (DEFAULT_PORTS[protocol] ?? '') : port
+const portOfUrl = ({ port, protocol }: URL): string => (port === '' ? (DEFAULT_PORTS[protocol] ?? '') : port)
 
 /** Errors: the variable whose value is not a URL of a proxy. The value may have a password, so it is not in the text. */
 export const proxyFor = (url: URL, env: Environment): URL | string | undefined => {

@@ -80,7 +80,9 @@ export class RecorderFiles {
 
   private later(work: () => Promise<void>): void {
     this.done = this.done.then(work).catch(async (error: unknown) => {
-      this.onProblem(`${describeSystemError(error)}: check the directory, or set monclave_recorder to another`)
+      this.onProblem(
+        `${describeSystemError(error)}: check the directory, or set monclave_recorder to another`,
+      )
       // The problem is reported already.
       await this.closeFile().catch(() => undefined)
     })

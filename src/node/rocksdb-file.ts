@@ -67,7 +67,9 @@ export const FILES: Readonly<Record<string, JarFile>> = {
 export const hasRocksdb = (): boolean => {
   const file = FILES[platformName()]
   const isNamed = (process.env['MONCLAVE_ROCKSDB'] ?? '') !== ''
-  return isNamed || (file !== undefined && cached(cacheDirectories('rocksdb'), keptNameOf(file)) !== undefined)
+  return (
+    isNamed || (file !== undefined && cached(cacheDirectories('rocksdb'), keptNameOf(file)) !== undefined)
+  )
 }
 
 /** The path of the former library, if it is in the cache. */

@@ -113,7 +113,10 @@ export const viewOf = (sight: Sight): View => {
 }
 
 /** The reports of the peers that answer. */
-const heardWords = ({ lease }: MonitorState, told: Sight['told']): readonly (readonly [string, PeerReport])[] =>
+const heardWords = (
+  { lease }: MonitorState,
+  told: Sight['told'],
+): readonly (readonly [string, PeerReport])[] =>
   [...told].flatMap(([name, { word, isSilent }]) =>
     word === undefined || isSilent || lease.away.has(name) ? [] : [[name, word] as const],
   )
@@ -167,7 +170,12 @@ const leaseMs = (state: MonitorState, rank: number, { now, bootMs, awakeMs }: Cl
 }
 
 /** A link is down when either end reports that: it may be cut in one direction. */
-const reachBetween = (state: MonitorState, words: ReadonlyMap<string, PeerReport>, i: number, j: number): Reach => {
+const reachBetween = (
+  state: MonitorState,
+  words: ReadonlyMap<string, PeerReport>,
+  i: number,
+  j: number,
+): Reach => {
   const said = [heardBy(state, words, i, j), heardBy(state, words, j, i)]
   return said.includes(false) ? 'down' : said.includes(true) ? 'up' : 'unknown'
 }

@@ -6,8 +6,7 @@ import { CephadmMachine, OURS } from '../interop/cephadm-machine.ts'
 import { until } from '../unit/net/loopback.ts'
 
 for (const suite of ['trixie', 'forky'])
-  describe(`cephadm of Debian ${suite}`, function () {
-    this.timeout(300_000)
+  describe(`cephadm of Debian ${suite}`, () => {
     const program = resolve(`.cache/ceph-root/${suite}/usr/sbin/cephadm`)
 
     // Its first line names the Python of its suite. The machine has this checkout at /mnt.

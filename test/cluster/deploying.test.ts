@@ -39,8 +39,7 @@ const libraryMount = async (): Promise<string> => {
   return `--bind-ro=${known(path, 'the library')}:/var/cache/monclave/${name}`
 }
 
-describe('a cluster made by the commands of docs/deploying.md, with a real systemd', function () {
-  this.timeout(300_000)
+describe('a cluster made by the commands of docs/deploying.md, with a real systemd', () => {
   let machine: ChildProcess
   let init = ''
 

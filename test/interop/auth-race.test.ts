@@ -79,8 +79,7 @@ const getOrCreate = (suffix: string, entity: string, cap: string): Words => ({
 })
 
 for (const [as, port] of ARRANGEMENTS)
-  describe(`clients that create the same entity at the same time (monitors: ${as})`, function () {
-    this.timeout(120_000)
+  describe(`clients that create the same entity at the same time (monitors: ${as})`, () => {
     let cluster: QuorumCluster
     let clients: RaceClient
     const running: { readonly stop: () => void }[] = []

@@ -81,9 +81,7 @@ const stop = async (name: string): Promise<void> => {
 /** Those for backups are of Ceph 21. */
 const OWN_OPTION = /^(?:monclave|mon_backup)_/
 
-describe('our ceph-mon, compared with the real one', function () {
-  this.timeout(60_000)
-
+describe('our ceph-mon, compared with the real one', () => {
   before(function () {
     if (!haveCeph()) this.skip()
     assert.ok(existsSync('dist/cli/ceph-mon-main.cjs'), 'run `make build` first')

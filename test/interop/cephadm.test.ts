@@ -5,8 +5,7 @@ import { until } from '../unit/net/loopback.ts'
 import { CephadmMachine, OURS, REAL } from './cephadm-machine.ts'
 import { haveNamespaces } from './namespaces.ts'
 
-describe('cephadm', function () {
-  this.timeout(240_000)
+describe('cephadm', () => {
   let machine: CephadmMachine | undefined
 
   before(async function () {

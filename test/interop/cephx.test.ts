@@ -5,6 +5,8 @@
 import assert from 'node:assert/strict'
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '../unit/net/loopback.ts'
 import { firstPort } from './ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
@@ -81,9 +83,6 @@ const CAPS: readonly string[] = [
   ],
 ]
 
-// mon_tick_interval.
-const TICK_MS = 5000
-
 // Removes what differs from run to run: time, thread, addresses, and the blank line that the client's log thread may add.
 const settled = ({ code, stderr }: CommandResult): { code: number | null; stderr: string } => ({
   code,
@@ -94,8 +93,7 @@ const settled = ({ code, stderr }: CommandResult): { code: number | null; stderr
     .replaceAll(/\n+/g, '\n'),
 })
 
-describe('authentication and capabilities, compared with the real monitor', function () {
-  this.timeout(180_000)
+describe('authentication and capabilities, compared with the real monitor', () => {
   const clusters = new Map<string, QuorumCluster>()
   const clients = new Map<string, StockClient>()
   const at = (name: string): QuorumCluster => {
@@ -134,8 +132,10 @@ describe('authentication and capabilities, compared with the real monitor', func
     const debug = ['[mon]', 'debug mon = 10', 'debug ms = 10']
     const start = (name: string, port: number, settings: readonly string[]): void =>
       void clusters.set(name, startQuorum(port, [name.startsWith('ours') ? 'ours' : 'real'], settings))
-    start('ours', PORT, [...TICKET_TTL, ...debug])
-    start('real', PORT + 2, TICKET_TTL)
+    start('ours', PORT, debug)
+    start('real', PORT + 2, [])
+    // Only one test has short tickets: when one expires, librados writes to the stderr that the others compare.
+    start('ours-renewing', PORT + 8, [...TICKET_TTL, ...debug])
     start('ours-secure', PORT + 4, ['ms mon service mode = secure'])
     start('real-secure', PORT + 6, ['ms mon service mode = secure'])
     for (const cluster of clusters.values()) await waitForQuorum(cluster)
@@ -177,8 +177,7 @@ describe('authentication and capabilities, compared with the real monitor', func
     assert.ok(refused > 5 && refused < CAPS.length - 5, `${refused} of ${CAPS.length} refused`)
   })
 
-  // This uses the pair whose tickets last for hours: with a new ticket, a session of the real monitor gets new rights
-  // too.
+  // With a new ticket, a session of the real monitor would get new rights too.
   it('an open session gets the changed capabilities of its entity; with the real monitor it keeps the old ones', async () => {
     const identity = ['-n', 'client.open']
     const pair = ['ours-secure', 'real-secure'].map(at)
@@ -188,8 +187,10 @@ describe('authentication and capabilities, compared with the real monitor', func
     }
     assert.equal(await same(identity, ['osd', 'set', 'noout'], '-secure'), 0)
     for (const { ok } of pair) ok(['auth', 'caps', 'client.open', 'mon', 'allow r'])
-    await new Promise((resolve) => setTimeout(resolve, TICK_MS + 1000))
-    const answers = await ask(identity, ['osd', 'unset', 'noout'], '-secure')
+    const unset = (): Promise<CommandResult[]> => ask(identity, ['osd', 'unset', 'noout'], '-secure')
+    // The next tick applies the change.
+    let answers = await unset()
+    for (let tries = 0; answers[0]?.code === 0 && tries < 120; tries++) answers = await sleep(500).then(unset)
     assert.deepEqual(
       answers.map(({ code }) => code),
       [13, 0],
@@ -198,19 +199,15 @@ describe('authentication and capabilities, compared with the real monitor', func
   })
 
   for (const mode of ['crc', 'secure'])
-    it(`a client with only ${mode} mode is served; a monitor that requires secure mode answers like the real one`, () => {
+    it(`a client with only ${mode} mode is served; a monitor that requires secure mode answers like the real one`, async () => {
       const seen = at('ours').log('a').length
       assert.equal(at('ours').ceph(['--ms_mon_client_mode', mode, 'mon', 'stat']).code, 0)
-      const stands = at('ours')
-        .log('a')
-        .slice(seen)
-        .split('\n')
-        .filter((line) => line.includes('connection established') && line.includes('incoming=true'))
-      // A client of an earlier test may connect again meanwhile.
-      assert.ok(
-        stands.some((line) => line.includes(`mode=${mode} revision=1`)),
-        stands.join('\n'),
-      )
+      const isLogin = (line: string): boolean =>
+        ['connection established', 'incoming=true', `mode=${mode} revision=1`].every((part) =>
+          line.includes(part),
+        )
+      // The log is written in the background.
+      await until(() => at('ours').log('a').slice(seen).split('\n').some(isLogin), `a login in ${mode} mode`)
       const [ours, real] = ['ours-secure', 'real-secure'].map((which) =>
         settled(at(which).ceph(['--ms_mon_client_mode', mode, 'mon', 'stat'])),
       )
@@ -219,8 +216,13 @@ describe('authentication and capabilities, compared with the real monitor', func
     })
 
   it('a client that stays connected renews its tickets, and can still write', async () => {
-    await new Promise((resolve) => setTimeout(resolve, 20_000))
-    assert.equal(await same([], ['config-key', 'set', 'later', 'x']), 0)
-    assert.match(at('ours').log('a'), /dispatch to auth: MAuth/)
+    const { conf, log } = at('ours-renewing')
+    const write = async (): Promise<unknown> =>
+      (await clients.get('ours')?.run(['-c', conf], ['config-key', 'set', 'later', 'x']))?.code
+    assert.equal(await write(), 0)
+    // Longer than the first ticket is valid.
+    await sleep(13_000)
+    await until(() => log('a').includes('dispatch to auth: MAuth'), 'a renewal')
+    assert.equal(await write(), 0)
   })
 })

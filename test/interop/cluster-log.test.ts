@@ -94,8 +94,7 @@ const entriesOf = (text: string): readonly string[] =>
 const wordsOf = (line: string): readonly string[] =>
   [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, bare]) => quoted ?? bare ?? '')
 
-describe("the cluster log, compared with Ceph's", function () {
-  this.timeout(60_000)
+describe("the cluster log, compared with Ceph's", () => {
   let ours: QuorumCluster
   let real: QuorumCluster
   let client: StockClient

@@ -98,8 +98,7 @@ const DAMAGES: readonly Damage[] = [
   },
 ]
 
-describe('a monitor that cannot run', function () {
-  this.timeout(120_000)
+describe('a monitor that cannot run', () => {
   let cluster: QuorumCluster
 
   before(function () {

@@ -32,8 +32,7 @@ const TO_STDERR = [
 const monclave = (...args: readonly string[]): string =>
   execFileSync(join(BIN, 'monclave'), args, { encoding: 'utf8' })
 
-describe('a monitor as a systemd service', function () {
-  this.timeout(60_000)
+describe('a monitor as a systemd service', () => {
   const folder = mkdtempSync(join(tmpdir(), 'systemd-'))
   const children: ChildProcess[] = []
   after(() => {
@@ -133,8 +132,7 @@ describe('a monitor as a systemd service', function () {
   })
 })
 
-describe('monitors in containers', function () {
-  this.timeout(60_000)
+describe('monitors in containers', () => {
   const folder = mkdtempSync(join(tmpdir(), 'containers-'))
   const containers: ChildProcess[] = []
   const compose = readFileSync(join(DEPLOY, 'compose.yml'), 'utf8')

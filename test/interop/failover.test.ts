@@ -20,8 +20,7 @@ const SETTINGS = [
   'admin socket =',
 ]
 
-describe('a quorum of ours', function () {
-  this.timeout(120_000)
+describe('a quorum of ours', () => {
   let cluster: QuorumCluster
 
   before(async function () {

@@ -24,8 +24,7 @@ const openIn = (folder: string): readonly string[] =>
     (name) => (statSync(join(folder, name)).mode & OTHERS) !== 0,
   )
 
-describe('the files of a monitor', function () {
-  this.timeout(60_000)
+describe('the files of a monitor', () => {
   let cluster: QuorumCluster
 
   before(function () {

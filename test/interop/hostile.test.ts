@@ -47,8 +47,7 @@ const CAPTURE = join(import.meta.dirname, '../fixture/msgr2/cli-bootstrap-crc')
 const SECRET = 'a secret that no log may show'
 const MODES = [CON_MODE.crc]
 
-describe('a quorum of ours with hostile peers', function () {
-  this.timeout(240_000)
+describe('a quorum of ours with hostile peers', () => {
   let cluster: QuorumCluster
   let epoch: number
   let startedMiB: readonly number[]

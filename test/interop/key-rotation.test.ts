@@ -158,8 +158,7 @@ class Stage {
   }
 }
 
-describe('the rotation of service keys in a busy cluster', function () {
-  this.timeout(180_000)
+describe('the rotation of service keys in a busy cluster', () => {
   let ours: Stage
   const stages: Stage[] = []
 

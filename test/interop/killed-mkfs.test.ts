@@ -28,7 +28,6 @@ const HITS_MIN = 3
 const DEATHS_MAX = 80
 
 describe(`programs killed while they change a data folder (KILL_SEED=${seed})`, function () {
-  this.timeout(240_000)
   skipAfterFailure(this)
   const random = new Random(seed)
   let cluster: QuorumCluster

@@ -44,7 +44,6 @@ const SETTINGS = [
 ]
 
 describe('a store on which our monitor and the real one take turns until they are killed', function () {
-  this.timeout(240_000)
   skipAfterFailure(this)
   let cluster: QuorumCluster
   let monitors: MonProcesses

@@ -12,8 +12,7 @@ import { askS3 } from './s3-client.ts'
 
 const PORT = firstPort(import.meta.filename)
 
-describe('startCluster with an OSD and a manager', function () {
-  this.timeout(240_000)
+describe('startCluster with an OSD and a manager', () => {
   let folder = ''
   let cluster: Cluster | undefined
 

@@ -23,8 +23,7 @@ const MANAGER_OFFSET = 19
 const recorded = (name: string): unknown =>
   JSON.parse(readFileSync(join(import.meta.dirname, `../../tools/light/${name}.json`), 'utf8'))
 
-describe('a light daemon', function () {
-  this.timeout(60_000)
+describe('a light daemon', () => {
   let cluster: QuorumCluster
   let recording: Recording
   let osds: readonly LightOsd[] = []

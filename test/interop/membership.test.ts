@@ -74,8 +74,7 @@ const sameAtEach = async ({ cluster }: Watched, names: readonly string[], key: s
   }
 }
 
-describe('membership of a quorum of ours', function () {
-  this.timeout(150_000)
+describe('membership of a quorum of ours', () => {
   let quorum: Watched
 
   before(async function () {
@@ -127,8 +126,7 @@ describe('membership of a quorum of ours', function () {
   })
 })
 
-describe('a second monitor that is made like the first, with the same ceph.conf', function () {
-  this.timeout(60_000)
+describe('a second monitor that is made like the first, with the same ceph.conf', () => {
   let quorum: Watched
 
   before(async function () {
@@ -156,8 +154,7 @@ describe('a second monitor that is made like the first, with the same ceph.conf'
     })
 })
 
-describe('membership of a quorum of real monitors', function () {
-  this.timeout(150_000)
+describe('membership of a quorum of real monitors', () => {
   let quorum: Watched
 
   before(async function () {

@@ -34,8 +34,7 @@ const bare = (type: number): RawMessage => ({
   data: Buffer.alloc(0),
 })
 
-describe('the messenger and real 16.2.15 programs', function () {
-  this.timeout(60_000)
+describe('the messenger and real 16.2.15 programs', () => {
   let mon: RealMon
   let keys: ReadonlyMap<string, CryptoKey>
   const peers: TestPeer[] = []
@@ -155,8 +154,7 @@ describe('the messenger and real 16.2.15 programs', function () {
   })
 })
 
-describe('a real monitor that connects to the messenger', function () {
-  this.timeout(60_000)
+describe('a real monitor that connects to the messenger', () => {
   let mon: RealMon | undefined
 
   before(function () {

@@ -56,8 +56,7 @@ const ARRANGEMENTS: readonly (readonly [title: string, port: number, monitors: r
   ]
 
 for (const [title, port, monitors] of ARRANGEMENTS)
-  describe(`a quorum with two real monitors: ${title}`, function () {
-    this.timeout(240_000)
+  describe(`a quorum with two real monitors: ${title}`, () => {
     const ours = monitors.indexOf('ours')
     let cluster: QuorumCluster
     before(() => {

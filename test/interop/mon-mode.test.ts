@@ -47,8 +47,7 @@ const connectionsOf = (cluster: QuorumCluster, name: string): readonly string[] 
     })
 
 for (const [i, mode] of ['crc', 'secure'].entries())
-  describe(`monitors with ms_mon_cluster_mode ${mode}`, function () {
-    this.timeout(120_000)
+  describe(`monitors with ms_mon_cluster_mode ${mode}`, () => {
     let cluster: QuorumCluster
     const running: QuorumCluster[] = []
     before(skipWithoutCeph)
@@ -95,8 +94,7 @@ const STUBBORN: readonly (readonly [title: string, as: readonly [Implementation,
   ['both are Ceph', ['real', 'real']],
 ]
 
-describe('a monitor that requires secure mode and one that allows only crc mode', function () {
-  this.timeout(120_000)
+describe('a monitor that requires secure mode and one that allows only crc mode', () => {
   const clusters: QuorumCluster[] = []
   before(skipWithoutCeph)
   before(async () => {

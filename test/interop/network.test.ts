@@ -20,8 +20,7 @@ const START_MS_MAX = 20_000
 /** `unshare` with these options gives a program networks of its own, without privileges. */
 const ALONE = ['--map-root-user', '--net', '--mount']
 
-describe('a network that fails', function () {
-  this.timeout(60_000)
+describe('a network that fails', () => {
   let folder: string
   let network: ChildProcess | undefined
 

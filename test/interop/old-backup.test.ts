@@ -14,8 +14,7 @@ const PORT = firstPort(import.meta.filename)
 const GROUPS = 4
 const EBUSY = 16
 
-describe('a monitor that starts from an old backup', function () {
-  this.timeout(120_000)
+describe('a monitor that starts from an old backup', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
 

@@ -49,8 +49,7 @@ const blocks = new Map(
     .filter(([, texts]) => texts.length > 0),
 )
 
-describe('the commands of docs/operating.md', function () {
-  this.timeout(300_000)
+describe('the commands of docs/operating.md', () => {
   const root = mkdtempSync(join(tmpdir(), 'operating-'))
   const at = (path: string): string => join(root, path)
   const address = (name: string): string => `v2:127.0.0.1:${PORT + NAMES.indexOf(name)}`

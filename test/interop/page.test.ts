@@ -17,8 +17,7 @@ const DESK = { width: 1280, height: 900 }
 const headline = (page: Page, text: string): Promise<void> =>
   page.locator('h1', { hasText: text }).waitFor({ timeout: CHANGE_MS_MAX })
 
-describe('the live page of a monitor', function () {
-  this.timeout(120_000)
+describe('the live page of a monitor', () => {
   let cluster: QuorumCluster | undefined
   let browser: Browser | undefined
 

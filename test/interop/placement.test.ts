@@ -25,8 +25,7 @@ const INPUTS = 5000
 const OSDMAPS = 12
 const OUTPUT_BYTES_MAX = 1 << 28
 
-describe('placements that match those of Ceph', function () {
-  this.timeout(120_000)
+describe('placements that match those of Ceph', () => {
   let folder = ''
   let count = 0
 

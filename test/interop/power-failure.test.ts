@@ -36,8 +36,7 @@ interface OsdDump {
   readonly osds: readonly { readonly up: 0 | 1; readonly up_from: number }[]
 }
 
-describe('a whole cluster after a power failure', function () {
-  this.timeout(180_000)
+describe('a whole cluster after a power failure', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
 

@@ -52,7 +52,6 @@ interface Left {
 }
 
 describe('a store that our monitor and the real one use in turn', function () {
-  this.timeout(60_000)
   skipAfterFailure(this)
   let cluster: QuorumCluster
   let monitors: MonProcesses

@@ -15,8 +15,7 @@ import { haveCeph } from './real-mon.ts'
 const PORT = firstPort(import.meta.filename)
 
 const takeover = (neighbour: CephRelease, port: number): void =>
-  void describe(`ours and one of ${neighbour.version} in a cluster of the release before`, function () {
-    this.timeout(120_000)
+  void describe(`ours and one of ${neighbour.version} in a cluster of the release before`, () => {
     const release = Number.parseInt(neighbour.version, 10) - 1
     let cluster: QuorumCluster
 

@@ -67,8 +67,7 @@ export const wholeCluster = (
   second: CephRelease,
   own?: CephRelease,
 ): void =>
-  void describe(title, function () {
-    this.timeout(240_000)
+  void describe(title, () => {
     let cluster: QuorumCluster
     let daemons: Daemons
 

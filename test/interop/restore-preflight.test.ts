@@ -153,7 +153,12 @@ describe('monclave restore', () => {
   for (const [what, name, text, reason] of [
     ['a manifest that is cut', 'backup.json', '{"mon', /backup\.json cannot be read/],
     ['an empty manifest', 'backup.json', '{}', /backup\.json does not describe a backup/],
-    ['a keyring without its last line end', 'keyring', '[mon.]\nkey = AQBmRzpnAAAAABAAiQ0VmBNP0mrnfcPDJpOQyA==', /the last line has no line end/],
+    [
+      'a keyring without its last line end',
+      'keyring',
+      '[mon.]\nkey = AQBmRzpnAAAAABAAiQ0VmBNP0mrnfcPDJpOQyA==',
+      /the last line has no line end/,
+    ],
     ['a keyring of zeros', 'keyring', '\0'.repeat(77), /keyring is missing or damaged/],
   ] as const)
     it(`refuses ${what} in one sentence`, () => {

@@ -22,8 +22,7 @@ const SETTINGS = [
   'osd mon shutdown timeout = 1',
 ]
 
-describe('a cluster that loses its only monitor', function () {
-  this.timeout(120_000)
+describe('a cluster that loses its only monitor', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
   let backup: string

@@ -23,9 +23,7 @@ const endAll = (cluster: string): void => {
     }
 }
 
-describe('a cluster whose terminal closes', function () {
-  this.timeout(60_000)
-
+describe('a cluster whose terminal closes', () => {
   for (const leader of ['shell', 'deaf'])
     it(`stops cleanly (session leader: ${leader})`, async function () {
       if (!haveCeph()) this.skip()

@@ -90,9 +90,7 @@ const receptionOf = (log: string): readonly string[] =>
 const fresh = async (cluster: QuorumCluster): Promise<string> =>
   (await run('ceph', ['-c', cluster.conf, '--connect-timeout', '20', 'osd', 'crush', 'rule', 'ls'])).stdout
 
-describe('tickets, compared with the real monitor', function () {
-  this.timeout(120_000)
-
+describe('tickets, compared with the real monitor', () => {
   before(function () {
     if (!haveCeph()) {
       console.log('      skipped: ceph-mon is not installed')

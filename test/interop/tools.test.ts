@@ -8,8 +8,7 @@ import { haveNamespaces } from './namespaces.ts'
 const MACHINE = join(import.meta.dirname, 'machine.sh')
 const NAMESPACES = ['--mount', '--net', '--pid', '--mount-proc', '--fork', '--kill-child']
 
-describe('a monitor is deployed as by', function () {
-  this.timeout(60_000)
+describe('a monitor is deployed as by', () => {
   before(function () {
     if (!haveNamespaces()) this.skip()
   })

@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import MOCHA from '../../.mocharc.json' with { type: 'json' }
 import { projectFiles } from '../../tools/harness/project-files.ts'
 
 const FILE_LINES_MAX = 400
@@ -86,6 +87,18 @@ describe('the style of the project', () => {
     it(`${ban.pattern.source} is used only where it is allowed; use instead: ${ban.instead}`, () => {
       assert.deepEqual(offences(ban), [])
     })
+
+  it('no test shortens the timeout of .mocharc.json, which only ends tests that hang', () => {
+    const shortened = sources.filter(([, text]) =>
+      [...text.matchAll(/this\.timeout\(([1-9][\d_]*)\)/g)].some(
+        ([, ms = '']) => Number(ms.replaceAll('_', '')) < MOCHA.timeout,
+      ),
+    )
+    assert.deepEqual(
+      shortened.map(([path]) => path),
+      [],
+    )
+  })
 
   it('every module of src has a doc comment', () => {
     const silent = sources

@@ -27,7 +27,14 @@ import { livingOf } from '../alive.ts'
 import { contentsOf, contentsText } from '../contents.ts'
 import { about, messageOf, rightOf, type Say } from '../errors.ts'
 import { asideName, DIRECTORY_MODE, giveTo, makeDirectory, type Owner, sync, syncTree } from '../files.ts'
-import { checkCluster, examine, type CommonOptions, type Origin, type Setting, settingOf } from '../preflight.ts'
+import {
+  checkCluster,
+  examine,
+  type CommonOptions,
+  type Origin,
+  type Setting,
+  settingOf,
+} from '../preflight.ts'
 import { renew, type Renewal } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { NOT_AGREED, printRows, timeOf } from '../text.ts'

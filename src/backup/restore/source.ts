@@ -74,8 +74,7 @@ const checkKeyring = ({ options }: Setting, path: string): void => {
   const remedy = `${own} is missing or damaged: put a keyring with the key of mon. there`
   if (keys !== undefined && E.isLeft(keys)) throw new Error(`${remedy} (${keys.left})`)
   const auth = keys && entryOf(keys.right, MON_ENTITY)
-  if (auth === undefined || !isUsableKey(auth.key))
-    throw new Error(remedy)
+  if (auth === undefined || !isUsableKey(auth.key)) throw new Error(remedy)
 }
 
 const openStore = ({ scope, request, say }: Setting, store: string, isStrict: boolean) =>

@@ -31,7 +31,9 @@ export const vaultCommand = (
     .requiredOption('-k, --keyring <file>', 'a keyring with the key of mon.')
     .option('-c, --conf <file>', 'the configuration with mon_host (default: as ceph)')
     .option('--name <name>', 'the name of this vault in the cluster’s health', hostname())
-    .action((place: string, request: Vault.RunVaultOptions) => run(({ runVault }) => runVault(place, request, say)))
+    .action((place: string, request: Vault.RunVaultOptions) =>
+      run(({ runVault }) => runVault(place, request, say)),
+    )
   vault
     .command('check')
     .description('read a vault as a restore would, and say what it has')

@@ -22,8 +22,7 @@ import { haveCeph } from '../real-mon.ts'
 const PORT = firstPort(import.meta.filename)
 const MONCLAVE = resolve(import.meta.dirname, '../../../bin/monclave')
 const keysOf = (newest: CephRelease): void =>
-  void describe(`keys of type aes256k, with clients of ${newest.version}`, function () {
-    this.timeout(240_000)
+  void describe(`keys of type aes256k, with clients of ${newest.version}`, () => {
     const folder = mkdtempSync(join(tmpdir(), 'aes256k-'))
     const conf = join(folder, 'cluster', 'ceph.conf')
     let cluster: ChildProcess | undefined

@@ -32,8 +32,7 @@ const COMMANDS = [...readFileSync(PAGE, 'utf8').matchAll(/^```(sh|console)\n(.*?
       .flatMap((line) => (kind === 'sh' ? [line] : line.startsWith('# ') ? [line.slice(2)] : [])),
 )
 
-describe(`the commands of ${PAGE}`, function () {
-  this.timeout(300_000)
+describe(`the commands of ${PAGE}`, () => {
   let cluster: QuorumCluster
   let daemons: Daemons | undefined
   let writers: Writers | undefined

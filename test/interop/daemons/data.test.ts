@@ -60,8 +60,7 @@ interface OsdDump {
   readonly pg_upmap_items: readonly unknown[]
 }
 
-describe('storing data with a quorum of ours', function () {
-  this.timeout(180_000)
+describe('storing data with a quorum of ours', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
   let gateway: ChildProcess | undefined

@@ -14,8 +14,7 @@ import { haveCeph } from '../real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 
-describe('a monitor of ours with only a v1 address', function () {
-  this.timeout(120_000)
+describe('a monitor of ours with only a v1 address', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
 

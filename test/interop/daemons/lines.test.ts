@@ -115,8 +115,7 @@ describe('the list of command lines', () => {
   })
 })
 
-describe('answers to command lines, compared with those of Ceph', function () {
-  this.timeout(60_000)
+describe('answers to command lines, compared with those of Ceph', () => {
   let clusters: readonly [real: QuorumCluster, ours: QuorumCluster]
   let client: LinesClient
 

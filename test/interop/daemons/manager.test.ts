@@ -44,8 +44,7 @@ interface MgrStat {
   readonly num_standby: number
 }
 
-describe('real managers with a quorum of ours', function () {
-  this.timeout(180_000)
+describe('real managers with a quorum of ours', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
 

@@ -26,8 +26,7 @@ interface MdsMapDump {
   }
 }
 
-describe('real metadata servers with a quorum of ours', function () {
-  this.timeout(180_000)
+describe('real metadata servers with a quorum of ours', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
   let fuse: ChildProcess | undefined

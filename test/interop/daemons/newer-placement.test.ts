@@ -115,8 +115,7 @@ const balancesOf = (dump: string): readonly unknown[] =>
   )
 
 const newer = ({ version, programs }: CephRelease): void =>
-  void describe(`placements as the tools of ${version} make them`, function () {
-    this.timeout(120_000)
+  void describe(`placements as the tools of ${version} make them`, () => {
     let folder = ''
     before(() => {
       folder = mkdtempSync(join(tmpdir(), 'placement-'))

@@ -29,8 +29,7 @@ const PORTS = 10
 const TIMERS = ['mon lease = 2', 'mon election timeout = 2']
 
 const mixedQuorum = (title: string, release: CephRelease, port: number, place: number): void =>
-  void describe(`${title} of ${release.version}`, function () {
-    this.timeout(240_000)
+  void describe(`${title} of ${release.version}`, () => {
     const { version, programs } = release
     const major = Number.parseInt(version, 10)
     const monitors: readonly MonitorProgram[] = ['a', 'b', 'c'].map((_, i) =>

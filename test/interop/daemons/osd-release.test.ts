@@ -17,8 +17,7 @@ interface OsdDump {
 
 /** `releases` are those of the OSDs, oldest first. */
 const osdsOf = (releases: readonly CephRelease[], newest: CephRelease): void =>
-  void describe(`OSDs of ${releases.map(({ version }) => version).join(', ')}`, function () {
-    this.timeout(240_000)
+  void describe(`OSDs of ${releases.map(({ version }) => version).join(', ')}`, () => {
     let cluster: QuorumCluster
     let daemons: Daemons
     const last = releases.length - 1

@@ -27,8 +27,7 @@ interface OsdDump {
   readonly osds: readonly { readonly up: 0 | 1; readonly in: 0 | 1; readonly weight: number }[]
 }
 
-describe('a real ceph-osd with a quorum of ours', function () {
-  this.timeout(120_000)
+describe('a real ceph-osd with a quorum of ours', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
 

@@ -35,8 +35,7 @@ with rados.Rados(conffile=sys.argv[1]) as cluster, cluster.open_ioctx('photos') 
     print(sum(pool.read(name) == data for name, data in objects.items()))
 `
 
-describe('a cluster with three OSDs', function () {
-  this.timeout(300_000)
+describe('a cluster with three OSDs', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
   const ok = (line: string): string => cluster.ok(line.split(' '))

@@ -43,9 +43,7 @@ const CHANGES: readonly (readonly [title: string, log: number, upToNumber: RegEx
   ['a peon has trimmed other versions', B, /paxos active c (?=\d\d\.\.\d+\) handle_begin)/, 3],
 ]
 
-describe('check-logs', function () {
-  this.timeout(60_000)
-
+describe('check-logs', () => {
   // Recorded with mon_inject_transaction_delay_probability = 1 on mon.a; mon.c was stopped until mon.a wrote its first commit.
   it('accepts a leader whose commit changes the monmap while it begins an election', async () => {
     const run = '16.2.15/interrupted'

@@ -22,9 +22,7 @@ const conform = (perNode: readonly (readonly TraceLine[])[]): void => {
 const countOf = (perNode: readonly (readonly TraceLine[])[], action: string): number =>
   known(perNode[VICTIM], 'lines of the victim').filter((line) => line.action === action).length
 
-describe('a trace of a monitor that copies a store', function () {
-  this.timeout(60_000)
-
+describe('a trace of a monitor that copies a store', () => {
   it('conforms when the monitor dies repeatedly while it copies the whole store', () => {
     let deaths = 0
     for (let seed = 1; seed <= 4; seed++) {

@@ -8,9 +8,7 @@ import { readManifest } from '../../../spec/manifest.ts'
 const manifest = await readManifest()
 assert.ok(E.isRight(manifest))
 
-describe('the counterexample', function () {
-  this.timeout(120_000)
-
+describe('the counterexample', () => {
   for (const model of manifest.right.filter(({ expect }) => expect !== 'ok')) {
     it(`of ${model.name} is replayed`, async () => {
       const counterexample = readCounterexamples(model.module)[model.name]

@@ -39,9 +39,7 @@ const worldsOf = (bounds: WorldBounds): readonly ElectionWorld[] => {
 /** Tests one world in this many: all of them take half a minute. */
 const SAMPLED = 7
 
-describe('rebased epochs', function () {
-  this.timeout(120_000)
-
+describe('rebased epochs', () => {
   it('do not change the behaviour of worlds within the bounds', () => {
     const bounds = { size: 3, maxEpoch: 4, maxQueue: 1, maxWrites: 1, maxTroubles: 1 }
     let checked = 0

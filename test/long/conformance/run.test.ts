@@ -2,9 +2,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 
-describe('the check of conformance fails', function () {
-  this.timeout(300_000)
-
+describe('the check of conformance fails', () => {
   for (const [when, args, why] of [
     ['without the model checker', ['--simulated', '--seeds', '1'], /TLC needs Java/],
     ['without a run', ['--no-graph', '--simulated', '--seeds', '0'], /only 0 arrows/],

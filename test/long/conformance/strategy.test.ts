@@ -4,9 +4,7 @@ import { electionAdapter, electionLines } from '../../../conformance/election/ad
 import { walk } from '../../../conformance/trace/walk.ts'
 import { NAMES, TracedQuorum } from '../../unit/conformance/traced-quorum.ts'
 
-describe('traces of elections by connectivity', function () {
-  this.timeout(60_000)
-
+describe('traces of elections by connectivity', () => {
   it('follow the specification while two monitors cannot reach each other, and one may not lead', () => {
     for (let seed = 1; seed <= 3; seed++) {
       const traced = new TracedQuorum(seed, {})

@@ -34,9 +34,7 @@ const traceOf = (
 
 const check = (perNode: readonly (readonly TraceLine[])[]): WalkReport => walk(adapter, perNode)
 
-describe('walk', function () {
-  this.timeout(60_000)
-
+describe('walk', () => {
   it('accepts traces of simulated monitors, usually with a single candidate state', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const report = check(traceOf(seed, 300))
@@ -128,8 +126,7 @@ const SCORE_MUTANTS: Readonly<Record<string, ElectionStep>> = {
     ),
 }
 
-describe('walk with a bug in the handlers', function () {
-  this.timeout(60_000)
+describe('walk with a bug in the handlers', () => {
   const mutants = [
     ...Object.entries(MUTANTS).map((named) => [...named, undefined] as const),
     ...Object.entries(SCORE_MUTANTS).map((named) => [...named, DISPUTED] as const),

@@ -27,7 +27,7 @@ const CRUSH_CHANGES = [
 ]
 
 describe('a monitor that is sent commands', function () {
-  this.timeout(FUZZ_FACTOR > 1 ? 0 : 120_000)
+  if (FUZZ_FACTOR > 1) this.timeout(0)
   let monitor: LoneMonitor
   let fresh: LoneMonitor['state']
   let crushmap: Buffer

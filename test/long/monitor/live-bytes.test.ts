@@ -21,8 +21,7 @@ const STEADY_HEAP = [
   '--no-flush-bytecode',
 ]
 
-describe(`a leader and a peon keep no more after ${10 * N} operations than after ${N}`, function () {
-  this.timeout(300_000)
+describe(`a leader and a peon keep no more after ${10 * N} operations than after ${N}`, () => {
   let child: ChildProcess
 
   before(() => {

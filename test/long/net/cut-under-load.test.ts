@@ -48,15 +48,14 @@ const losses = ({ log }: TestPeer): number =>
 
 describe('a lossless session under load, through a network that is cut again and again', () => {
   for (const mode of ['crc', 'secure'] satisfies Mode[])
-    it(`loses nothing, repeats nothing, and keeps the order, ${mode}`, async function () {
-      this.timeout(120_000)
+    it(`loses nothing, repeats nothing, and keeps the order, ${mode}`, async () => {
       const [one, relayOfOne] = await monBehindRelay(0n, mode)
       const [two, relayOfTwo] = await monBehindRelay(1n, mode)
       const toTwo = one.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: two.messenger.addrs })
       const toOne = two.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: one.messenger.addrs })
       await Promise.all([sendAll(one, toTwo, 'a'), sendAll(two, toOne, 'b')])
       const have = (): boolean => [one, two].every((peer) => peer.messages().length >= MESSAGES)
-      await until(have, 'all messages', 90_000)
+      await until(have, 'all messages')
       assert.deepEqual(two.messages().map(textOfMessage), numbered('a'))
       assert.deepEqual(one.messages().map(textOfMessage), numbered('b'))
       assert.ok(losses(one) + losses(two) >= LOSSES_MIN, `sockets lost: ${losses(one)} and ${losses(two)}`)

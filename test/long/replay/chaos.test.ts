@@ -5,9 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chaosRun } from '../../../tools/replay/chaos.ts'
 
-describe('real processes under random faults', function () {
-  this.timeout(300_000)
-
+describe('real processes under random faults', () => {
   for (const seed of [1, 2])
     it(`replay to the hashes that they recorded, with seed ${seed}`, async () => {
       const folder = mkdtempSync(join(tmpdir(), 'recording-'))

@@ -16,9 +16,7 @@ const assertAllReplay = (lives: readonly Life[], stepsPerFile: number): void => 
   assert.ok(recordings.some(({ missCount }) => missCount > 0))
 }
 
-describe('the recording of a simulated quorum replays', function () {
-  this.timeout(300_000)
-
+describe('the recording of a simulated quorum replays', () => {
   for (const kind of ['lease', 'copy', 'monmap'] as const)
     it(`under the faults of the world "${kind}"`, () => {
       const run = new FaultRun(worldOf(kind, 1))

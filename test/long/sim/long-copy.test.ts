@@ -43,9 +43,7 @@ const grow = (run: FaultRun, mon: SimulatedMon): number => {
 const copiesOf = ({ quorum }: FaultRun, { name }: SimulatedMon): number =>
   quorum.log.filter((line) => line.includes(`mon.${name} store sync (full)`)).length
 
-describe('a store copy that takes long', function () {
-  this.timeout(300_000)
-
+describe('a store copy that takes long', () => {
   it('ends at its first try, while a monitor alone grows to three and to five', () => {
     const run = alone(1, 1)
     run.quorum.lateness = { chance: 1, msMax: 30 }

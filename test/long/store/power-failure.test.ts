@@ -50,8 +50,7 @@ const momentsIn = (trace: string): { readonly log: string; readonly moments: rea
   return { log: known([...logs][0], 'a log'), moments }
 }
 
-describe('a store after a power failure', function () {
-  this.timeout(120_000)
+describe('a store after a power failure', () => {
   const folder = mkdtempSync(join(tmpdir(), 'power-failure-'))
   const [path, copy, trace] = ['store.db', 'copy.db', 'trace'].map((name) => join(folder, name)) as [
     string,

@@ -16,8 +16,7 @@ const SUITES = {
   'always.test.cjs': `it('passes too', () => {})`,
 }
 
-describe('tests that CI runs twice', function () {
-  this.timeout(60_000)
+describe('tests that CI runs twice', () => {
   const folder = mkdtempSync(join(tmpdir(), 'twice-'))
   const at = (name: string): string => join(folder, name)
   after(() => {

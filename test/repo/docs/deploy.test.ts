@@ -42,7 +42,7 @@ describe('the container', () => {
     const sources = found(lists.join(), /'([^']+)'/g)
     assert.ok(sources.includes('src') && sources.includes('spec'))
     assert.deepEqual(
-      sources.filter((path) => !given.includes(path)),
+      sources.filter((path) => !given.some((one) => `${path}/`.startsWith(`${one}/`))),
       [],
     )
   })

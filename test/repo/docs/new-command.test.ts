@@ -22,8 +22,7 @@ const changed = (text: string, diff: string): string => {
   return lines.join('\n')
 }
 
-describe(PAGE, function () {
-  this.timeout(90_000)
+describe(PAGE, () => {
   // Inside the project, where packages are found.
   mkdirSync('.cache', { recursive: true })
   const copy = mkdtempSync(resolve('.cache/new-command-'))
@@ -41,7 +40,7 @@ describe(PAGE, function () {
       writeFileSync(file, kind === 'diff' ? changed(readFileSync(file, 'utf8'), text) : text)
     }
     const tests = steps.flatMap(([, path = '']) => (path.endsWith('.test.ts') ? [join(copy, path)] : []))
-    const mocha = [resolve('node_modules/mocha/bin/mocha.js'), '--no-config', '--import=tsx', ...tests]
+    const mocha = [resolve('node_modules/mocha/bin/mocha.js'), ...tests]
     assert.match(execFileSync(process.execPath, mocha, { encoding: 'utf8' }), /2 passing/)
   })
 })

@@ -17,8 +17,7 @@ const page = (keys: readonly string[], next?: string): string =>
   (next === undefined ? '' : `<NextContinuationToken>${next}</NextContinuationToken>`) +
   `${keys.map((key) => `<Contents><Key>x/${key}</Key></Contents>`).join('')}</ListBucketResult>`
 
-describe('the place of a vault', function () {
-  this.timeout(120_000)
+describe('the place of a vault', () => {
   let root: string
   let port: number
   let replies: Reply[]

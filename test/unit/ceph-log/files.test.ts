@@ -36,8 +36,7 @@ const FORMS: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-16 in gzip': (text) => gzipSync(wide(`\ufeff${text}`)),
 }
 
-describe('the files of check-logs', function () {
-  this.timeout(60_000)
+describe('the files of check-logs', () => {
   const [a = [], b = []] = recordedLines('20.2.4').map((lines) => lines.slice(0, LINE_COUNT))
   let folder: string
   let counts: string | undefined

@@ -11,8 +11,7 @@ const PORT_MIN = 23_000
 const PORTS = 9_000
 const PORT = PORT_MIN + Math.floor(Math.random() * PORTS)
 
-describe('monclave run', function () {
-  this.timeout(60_000)
+describe('monclave run', () => {
   const folder = mkdtempSync(join(tmpdir(), 'run-cluster-'))
 
   after(() => {
@@ -33,7 +32,7 @@ describe('monclave run', function () {
       stream.on('data', (chunk: Buffer) => {
         said += chunk.toString()
       })
-    await until(() => isEnough(said) || running.exitCode !== null, 'what it says', 40_000)
+    await until(() => isEnough(said) || running.exitCode !== null, 'what it says')
     await meanwhile(said)
     running.kill('SIGINT')
     const [code] = (await ended) as [number | null]

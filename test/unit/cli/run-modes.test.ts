@@ -11,8 +11,7 @@ import { until } from '../net/loopback.ts'
 const PORT = 23_000 + Math.floor(Math.random() * 9_000)
 const ONE = ['--monitors', '1']
 
-describe('monclave run for scripts', function () {
-  this.timeout(120_000)
+describe('monclave run for scripts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'run-modes-'))
   const cluster = join(folder, 'cluster')
   after(() => {
@@ -135,7 +134,7 @@ describe('monclave run for scripts', function () {
     const pid = Number(readFileSync(join(cluster, 'mon.a.pid'), 'utf8'))
     shell.kill('SIGTERM')
     await once(shell, 'exit')
-    await until(() => !existsSync(join(cluster, 'monclave.pid')), 'the end of the cluster', 30_000)
+    await until(() => !existsSync(join(cluster, 'monclave.pid')), 'the end of the cluster')
     assert.throws(() => process.kill(pid, 0), /ESRCH/)
   })
 

@@ -12,8 +12,7 @@ import { checkTraces } from '../../../conformance/cli/check-traces.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
 import { FULL, NAMES, TracedQuorum } from './traced-quorum.ts'
 
-describe('check-traces', function () {
-  this.timeout(60_000)
+describe('check-traces', () => {
   let perNode: readonly (readonly TraceLine[])[]
   let leader: readonly TraceLine[]
 

@@ -14,9 +14,7 @@ const TRACES = join(import.meta.dirname, '../../../traces')
 const SUFFIX = '.trace.ndjson'
 const folders = readdirSync(TRACES, { withFileTypes: true }).filter((entry) => entry.isDirectory())
 
-describe('recorded traces', function () {
-  this.timeout(60_000)
-
+describe('recorded traces', () => {
   for (const { name: folder } of folders) {
     const names = readdirSync(join(TRACES, folder))
       .filter((file) => file.endsWith(SUFFIX))

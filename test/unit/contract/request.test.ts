@@ -61,8 +61,7 @@ const overwrite = (quorum: SimulatedQuorum, mon: number, count: number): void =>
 const valueOf = (quorum: SimulatedQuorum): string =>
   quorum.ask(0, { prefix: 'config-key get', key: 'k' }).data
 
-describe('writes that arrive together', function () {
-  this.timeout(300_000)
+describe('writes that arrive together', () => {
   it('do not bring a removed key back', () => {
     const [add, ...commands] = ['add', 'rm', 'caps'].map((verb) => ({
       prefix: `auth ${verb}`,
@@ -150,8 +149,7 @@ describe('an OSD that boots while a command waits for its proposal', () => {
   })
 })
 
-describe('a late copy of a write', function () {
-  this.timeout(300_000)
+describe('a late copy of a write', () => {
   it('does not run after a reply that changed nothing', () => {
     const quorum = formed()
     quorum.partition(2)

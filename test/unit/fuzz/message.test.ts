@@ -60,7 +60,7 @@ const damaged = (random: Random, recorded = RECORDED): RawMessage => {
 }
 
 describe('a monitor that is sent damaged messages', function () {
-  this.timeout(FUZZ_FACTOR > 1 ? 0 : 60_000)
+  if (FUZZ_FACTOR > 1) this.timeout(0)
   let fresh: LoneMonitor
   before(() => {
     fresh = new LoneMonitor()

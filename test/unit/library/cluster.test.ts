@@ -16,8 +16,7 @@ const comesTrue = async (isSo: () => boolean): Promise<void> => {
   while (!isSo()) await sleep(20)
 }
 
-describe('a cluster that a program has started', function () {
-  this.timeout(60_000)
+describe('a cluster that a program has started', () => {
   let cluster: Cluster
 
   before(async () => {
@@ -135,9 +134,7 @@ describe('a cluster that a program has started', function () {
   })
 })
 
-describe('the next cluster of a program', function () {
-  this.timeout(60_000)
-
+describe('the next cluster of a program', () => {
   const pidsOf = ({ conf, monitors }: Cluster): readonly string[] =>
     monitors.map((name) => readFileSync(join(dirname(conf), `mon.${name}.pid`), 'utf8')).sort()
 

@@ -8,8 +8,7 @@ import { until } from '../net/loopback.ts'
 
 const LIBRARY = new URL('../../../dist/library/monclave.js', import.meta.url)
 
-describe('a cluster in threads of the program', function () {
-  this.timeout(60_000)
+describe('a cluster in threads of the program', () => {
   let cluster: Cluster
 
   before(async () => {
@@ -66,6 +65,6 @@ describe('a program with a cluster in its threads', () => {
     it(`leaves no cluster folder behind after ${last}`, async () => {
       const { folder, ended } = await startProgram(last)
       await ended
-      await until(() => !existsSync(folder), 'the end of its folder', 10_000)
+      await until(() => !existsSync(folder), 'the end of its folder')
     }).timeout(30_000)
 })

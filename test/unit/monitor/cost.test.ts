@@ -3,9 +3,7 @@ import { costOf } from '../../../tools/harness/simulated/cost.ts'
 
 const ROUND = { 'frames in': 3, 'frames out': 5, ciphers: 16, 'synced writes': 1 }
 
-describe('the leader of three', function () {
-  this.timeout(30_000)
-
+describe('the leader of three', () => {
   it('needs one round of Paxos for a write, and decodes each message and the value once', () => {
     assert.deepEqual(costOf('write'), { ...ROUND, events: 5, decodes: 4, 'store reads': 6 })
   })

@@ -43,9 +43,7 @@ const settlesUnder = (quorum: SimulatedQuorum, ...leaders: readonly number[]): v
   assert.equal(quorum.mon(leader).state.election.epoch, epoch, quorum.describe())
 }
 
-describe('an election by connectivity', function () {
-  this.timeout(120_000)
-
+describe('an election by connectivity', () => {
   it('is won by a monitor that stays leader while all monitors reach each other', () => {
     for (const seed of SEEDS) settlesUnder(formed(3, seed, 'connectivity'), 0, 1, 2)
   })

@@ -59,9 +59,7 @@ const assertInPortions = ([first, ...rest]: readonly Step[]): void => {
   assert.equal(rest.at(-1)?.after.config.options.int('mon_max_pg_per_osd'), 777)
 }
 
-describe('a monitor that reads all services from its store', function () {
-  this.timeout(60_000)
-
+describe('a monitor that reads all services from its store', () => {
   it('does so in one step in a small cluster', () => {
     const steps = stepsOfReturn(settled(10))
     assert.ok(steps[0]?.loaded.includes('osdmap') === true && steps[0].loaded.includes('config'))

@@ -87,9 +87,7 @@ const isSame = ({ code, text, newKeys = [], goneKeys = [] }: Recorded, answer: A
       newKeys.every((key) => answer.keys.has(key) || !isShown(answer, key)) &&
       !goneKeys.some((key) => answer.keys.has(key))
 
-describe('a quorum of release 20', function () {
-  this.timeout(300_000)
-
+describe('a quorum of release 20', () => {
   it(`answers ${recorded.length} commands like ceph-mon 20.2.4, except those listed with a reason`, () => {
     const cluster = new LineCluster({
       mon_allow_pool_delete: 'true',

@@ -51,8 +51,7 @@ describe('a long output', () => {
       assert.ok(data.length / steps < 300_000, `${data.length} bytes in ${steps} steps`)
     })
 
-  describe('of what a cluster has for each OSD or client', function () {
-    this.timeout(60_000)
+  describe('of what a cluster has for each OSD or client', () => {
     const COUNT = 2000
     let quorum: SimulatedQuorum
     before(() => {

@@ -42,8 +42,7 @@ const fromScratch = <N extends ServiceName>(context: Context, name: N): Context[
   SERVICES[name].updateFromPaxos(context, SERVICES[name].initial, 'everything')
 
 describe('services that read only what a commit has changed', () => {
-  it('have the state that they would read from scratch, after every commit', function () {
-    this.timeout(60_000)
+  it('have the state that they would read from scratch, after every commit', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 5 })
     let commits = 0
     quorum.onStep = ({ state, name: mon }, before) => {

@@ -17,8 +17,7 @@ const raise = (quorum: SimulatedQuorum, release: string): void => {
   quorum.wait(20_000)
 }
 
-it('a cluster of release 16 is upgraded to 18, then to 20, and keeps its cluster log', function () {
-  this.timeout(120_000)
+it('a cluster of release 16 is upgraded to 18, then to 20, and keeps its cluster log', () => {
   const quorum = new SimulatedQuorum({ size: 3, seed: 1620 })
   const keys = (prefix: string): readonly string[] => {
     const all = quorum.mons.map(({ state }) => [...state.store.keys(prefix)])

@@ -164,8 +164,7 @@ describe('a monitor that is behind', () => {
     assert.equal(syncsOf(quorum, 'recent'), 1)
   })
 
-  it('copies a value with more operations than a call can have arguments', function () {
-    this.timeout(60_000)
+  it('copies a value with more operations than a call can have arguments', () => {
     const quorum = formed(5, { ...OPTIONS, paxos_min: '500' })
     quorum.crash(2)
     writeMany(quorum, 6)

@@ -56,9 +56,7 @@ const sentInSteps = (quorum: SimulatedQuorum): readonly (readonly Message[])[] =
   return steps.filter(({ length }) => length > 0)
 }
 
-describe('a subscriber that lacks many versions', function () {
-  this.timeout(30_000)
-
+describe('a subscriber that lacks many versions', () => {
   for (const onetime of [false, true])
     it(`gets the whole cluster log in portions${onetime ? ', though it has subscribed once' : ''}`, () => {
       const quorum = formed()

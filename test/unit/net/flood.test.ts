@@ -58,7 +58,7 @@ describe('a flood of messages from clients', () => {
         onMessage = undefined
         peer.messenger.send(connection, testMessage('lease'))
       }
-      await until(() => mon.messages().length === CLIENTS * MESSAGES + 2, 'all messages', 30_000)
+      await until(() => mon.messages().length === CLIENTS * MESSAGES + 2, 'all messages')
       const place = mon.messages().map(textOfMessage).indexOf('lease')
       assert.ok(place < (3 * SLICE_MS) / HANDLING_MS, `after ${place} messages`)
     } finally {
@@ -72,7 +72,7 @@ describe('a flood of messages from clients', () => {
       if (i % 10 === 9) socket.resume().end(i % 20 === 9 ? small : large)
       else socket.write(i % 10 === 8 ? large : small)
     const closed = () => mon.of('ConnectionClosed')
-    await until(() => mon.messages().length === CLIENTS * MESSAGES, 'all messages', 30_000)
+    await until(() => mon.messages().length === CLIENTS * MESSAGES, 'all messages')
     await until(() => closed().length === CLIENTS / 10, 'the ends of connections')
     for (const { connection } of mon.of('ConnectionReady'))
       assert.deepEqual(mon.messages(connection).map(textOfMessage), NUMBERS)

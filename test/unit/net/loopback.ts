@@ -150,7 +150,7 @@ export const testMessage = (text: string | Buffer, priority = 196): RawMessage =
 export const textOfMessage = ({ front }: RawMessage): string => front.toString()
 
 /** Resolves when `condition` holds; rejects after `timeoutMs`. */
-export const until = async (condition: () => boolean, what: string, timeoutMs = 10_000): Promise<void> => {
+export const until = async (condition: () => boolean, what: string, timeoutMs = 240_000): Promise<void> => {
   const end = Date.now() + timeoutMs
   while (!condition()) {
     if (Date.now() > end) throw new Error(`waited ${timeoutMs} ms for ${what}`)

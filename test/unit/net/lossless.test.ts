@@ -98,8 +98,7 @@ describe('lossless sessions', () => {
       }
     })
 
-    it(`lose, double and reorder nothing when sockets break, ${mode}`, async function () {
-      this.timeout(120_000)
+    it(`lose, double and reorder nothing when sockets break, ${mode}`, async () => {
       await fc.assert(
         fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 40 }), async (acts) => {
           const monitors = await pair(mode)
@@ -125,8 +124,7 @@ describe('lossless sessions', () => {
 
   // A socket that breaks between CLIENT_IDENT and SERVER_IDENT can leave each side with a session that the other does not
   // know. The protocol recovers by SESSION_RESET, which drops the queued messages and reports it.
-  it('repeat and reorder nothing when sockets break during session setup, and report any loss', async function () {
-    this.timeout(120_000)
+  it('repeat and reorder nothing when sockets break during session setup, and report any loss', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 20 }), async (acts) => {
         const monitors = await pair('crc')
@@ -268,7 +266,7 @@ describe('lossless sessions over a network that breaks connections', () => {
     assert.equal(front.of('PeerLost').length, 0)
     relay.stall()
     front.messenger.send(out, testMessage('into the void'))
-    await until(() => behind.messages().length === 2, 'the message that was stuck', 2000)
+    await until(() => behind.messages().length === 2, 'the message that was stuck')
     assert.deepEqual(texts(behind), ['before', 'into the void'])
     // Either side may notice the silence first.
     assert.ok([...front.log, ...behind.log].some((line) => line.includes('the peer does not answer')))
@@ -276,8 +274,7 @@ describe('lossless sessions over a network that breaks connections', () => {
     relay.close()
   })
 
-  it('survive a break at any byte, even within the handshake', async function () {
-    this.timeout(120_000)
+  it('survive a break at any byte, even within the handshake', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 6 }),
@@ -289,7 +286,7 @@ describe('lossless sessions over a network that breaks connections', () => {
           const front = await listeningPeer({ type: 'mon', num: 0n })
           const out = front.messenger.connectTo({ type: MON, addrs: behind.messenger.addrs })
           for (const text of numbered('f', 40)) front.messenger.send(out, testMessage(text))
-          await until(() => behind.of('ConnectionReady').length > 0, 'a connection', 20_000)
+          await until(() => behind.of('ConnectionReady').length > 0, 'a connection')
           const back = known(behind.of('ConnectionReady')[0], 'ready').connection
           for (const text of numbered('b', 40)) behind.messenger.send(back, testMessage(text))
           await until(

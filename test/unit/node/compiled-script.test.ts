@@ -9,8 +9,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { keepCompiled, keepWhenQuiet, runScript } from '../../../src/node/compiled-script.ts'
 
-describe('the compiled code of a script', function () {
-  this.timeout(60_000)
+describe('the compiled code of a script', () => {
   const folder = mkdtempSync(join(tmpdir(), 'script-'))
   const path = join(folder, 'script.cjs')
   const codePaths = (): readonly string[] =>

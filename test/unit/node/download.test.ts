@@ -31,8 +31,7 @@ const VARIABLES = [
   'MVNW_PASSWORD',
 ]
 
-describe('a download', function () {
-  this.timeout(20_000)
+describe('a download', () => {
   const before = { ...process.env }
   const servers: Server[] = []
 
@@ -98,7 +97,10 @@ describe('a download', function () {
       ['mirror.test:443', HEADER],
     ])
     // The certificate has the name localhost, and no address.
-    assert.match(await fetched({ NODE_EXTRA_CA_CERTS: CERTIFICATE }, `127.0.0.1:${mirror}`), /IP: 127.0.0.1 is not in/)
+    assert.match(
+      await fetched({ NODE_EXTRA_CA_CERTS: CERTIFICATE }, `127.0.0.1:${mirror}`),
+      /IP: 127.0.0.1 is not in/,
+    )
   })
 
   it('that a proxy refuses is reported without its password', async () => {
@@ -132,8 +134,6 @@ describe('a download', function () {
       [JAR, HEADER],
       [JAR, HEADER],
     ])
-    // The certificate has the name localhost, and no address.
-    assert.match(await fetched({ NODE_EXTRA_CA_CERTS: CERTIFICATE }, `127.0.0.1:${mirror}`), /IP: 127.0.0.1 is not in/)
     status = 403
     assert.deepEqual(await fetchJar(ARTIFACT), E.left(`http://127.0.0.1:${port}${JAR}: HTTP 403`))
     process.env['MVNW_REPOURL'] = `htp://user:${SECRET}@mirror`

@@ -12,6 +12,6 @@ describe('the memory of the process', () => {
     held.length = 0
     await startCollection()
     await trimAllocator()
-    await until(() => privateBytes() < before - BYTES / 2, 'the memory to be returned', 100_000)
+    await until(() => privateBytes() < before - BYTES / 2, 'the memory to be returned')
   }).timeout(120_000)
 })

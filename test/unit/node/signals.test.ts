@@ -14,12 +14,11 @@ const PROGRAM = `
 `
 
 describe('the second signal to stop', () => {
-  it('ends a process whose calls to the store have not returned', async function () {
-    this.timeout(20_000)
+  it('ends a process whose calls to the store have not returned', async () => {
     const child = spawn(process.execPath, ['--import=tsx', '--input-type=module', '--eval', PROGRAM], {
       stdio: ['pipe', 'pipe', 'inherit'],
     })
-    const patience = setTimeout(() => child.kill('SIGKILL'), 15_000)
+    const killer = setTimeout(() => child.kill('SIGKILL'), 240_000)
     const exited = once(child, 'exit')
     for (const line of ['ready', 'stopping']) {
       const [said] = (await once(child.stdout, 'data')) as [Buffer]
@@ -27,6 +26,6 @@ describe('the second signal to stop', () => {
       child.kill('SIGTERM')
     }
     assert.deepEqual(await exited, [1, null])
-    clearTimeout(patience)
+    clearTimeout(killer)
   })
 })

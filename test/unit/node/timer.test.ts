@@ -11,8 +11,8 @@ describe('timers', () => {
   it('fire once, with their name', async () => {
     const fired: string[] = []
     const t = timers<'a' | 'b'>((name) => fired.push(name))
-    t.start('a', 60)
     t.start('b', 1)
+    t.start('a', 60)
     await wait(100)
     assert.deepEqual(fired, ['b', 'a'])
   })
@@ -21,9 +21,10 @@ describe('timers', () => {
     const fired: string[] = []
     const t = timers<'a'>((name) => fired.push(name))
     t.start('a', 1)
-    t.start('a', 40)
+    t.start('a', 1e9)
     await wait(15)
     assert.deepEqual(fired, [])
+    t.start('a', 1)
     await wait(50)
     assert.deepEqual(fired, ['a'])
   })

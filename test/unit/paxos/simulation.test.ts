@@ -57,9 +57,7 @@ const run = (seed: number): Cluster => {
 
 const lastOf = (cluster: Cluster, r: Rank): bigint => cluster.node(r).state.stored.lastCommitted
 
-describe('Paxos in a cluster of monitors', function () {
-  this.timeout(120_000)
-
+describe('Paxos in a cluster of monitors', () => {
   const only = process.env['SEED']
   const seeds = only === undefined ? Array.from({ length: SEEDS }, (_, i) => i + 1) : [Number(only)]
   let versions = 0n

@@ -21,8 +21,7 @@ import { assertFolderReplays } from '../../../tools/replay/chaos.ts'
 
 const RECORDER_BYTES = 4 << 20
 
-describe('a recording', function () {
-  this.timeout(120_000)
+describe('a recording', () => {
   let folder: string
   const at = (...names: readonly string[]): string => join(folder, ...names)
 

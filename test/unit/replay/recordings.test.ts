@@ -14,9 +14,7 @@ const RECORDINGS = join(import.meta.dirname, 'recordings')
 const right = <A>(result: E.Either<string, A>): A =>
   E.isRight(result) ? result.right : assert.fail(result.left)
 
-describe('the recording', function () {
-  this.timeout(120_000)
-
+describe('the recording', () => {
   for (const name of readdirSync(RECORDINGS).filter((entry) => entry !== 'README.md'))
     it(`${name} replays as expected`, () => {
       const folder = join(RECORDINGS, name)

@@ -113,8 +113,7 @@ const logIn = (recording: Recording, quorum: SimulatedQuorum): readonly Buffer[]
   ]
 }
 
-describe('the recording of a quorum that handles secrets', function () {
-  this.timeout(120_000)
+describe('the recording of a quorum that handles secrets', () => {
   let files: readonly (readonly Buffer[])[]
   let all: Buffer
   let keys: readonly CryptoKey[]

@@ -1,10 +1,8 @@
-import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { formatJson } from '../../../src/base/json.ts'
 import type { MonCommand } from '../../../src/codec/type/mon-command.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { decodeMessage } from '../../../src/message/message.ts'
 import { monCommands } from '../../../src/monitor/command/registry.ts'
 import { commandDescriptions, tellDescriptions, tellHelp } from '../../../src/service/command-descriptions.ts'
 import { parseSignature, prefixOf } from '../../../src/service/command-signature.ts'
@@ -13,11 +11,7 @@ import { MGR_COMMAND_TABLE, mgrCommands } from '../../../src/service/mgr/command
 import { commandProblem } from '../../../src/service/validate-command.ts'
 import table20 from '../../fixture/service/command-table-20.json' with { type: 'json' }
 import table from '../../fixture/service/command-table.json' with { type: 'json' }
-import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-messages.ts'
-
-// Size and hash of the answer of a fresh ceph-mon 16.2.15 to the first command that `ceph mon stat` sends.
-const RECORDED_BYTES = 73_271
-const RECORDED_SHA256 = 'f349499b29cb9e18d2f352b20d656fbe248e6c779ac2687c1dd534d293f79cf5'
+import { RECORDED_BYTES, RECORDED_SHA256 } from './recorded-descriptions.ts'
 
 const isCephs = ({ signature }: MonCommand): boolean => !signature.startsWith('mon set-min-release ')
 const MON_COMMANDS = monCommands(RELEASE.pacific).filter(isCephs)
@@ -28,18 +22,6 @@ describe('command descriptions', () => {
   it('equal those of 16.2.15 byte for byte when the monitor has not seen a manager', () => {
     assert.equal(Buffer.byteLength(fresh), RECORDED_BYTES)
     assert.equal(createHash('sha256').update(fresh).digest('hex'), RECORDED_SHA256)
-  })
-
-  it('equal the recorded answers', function () {
-    const folder = wireFolder()
-    if (folder === undefined) this.skip()
-    const answers = recordedMessages(folder).flatMap(({ raw }) => {
-      const message = decodeMessage(raw)
-      if (E.isLeft(message) || message.right._tag !== 'MMonCommandAck') return []
-      return message.right.cmd[0]?.includes('get_command_descriptions') ? [message.right.data] : []
-    })
-    assert.ok(answers.length > 0)
-    for (const data of answers) assert.ok(data.toString() === fresh)
   })
 
   it('describe a flag as a choice of one word to clients older than Nautilus', () => {

@@ -144,8 +144,7 @@ describe('a store on disk', () => {
   })
 })
 
-describe('a store of several tables', function () {
-  this.timeout(120_000)
+describe('a store of several tables', () => {
   const TABLES_KEYS = 1300
   const TABLES_VALUE_BYTES = 60_000
   const PIECE_BYTES = 1_000_000

@@ -24,7 +24,7 @@ describe('a store that drops its caches', () => {
       for (const place of ['memtable', 'block cache']) {
         assert.ok(view.get('p', 'k')?.equals(value))
         await right(kv.dropCaches)
-        await until(() => miss() !== undefined, `the value to leave the ${place}`, 50_000)
+        await until(() => miss() !== undefined, `the value to leave the ${place}`)
         await right(kv.load(miss()!, 0))
       }
     } finally {

@@ -1,5 +1,6 @@
 /** What every adapter of the store must do; run on each of them. */
 import * as fc from 'fast-check'
+import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { combinedKey } from '../../../src/store/key.ts'
 import type { Kv } from '../../../src/store/kv.ts'

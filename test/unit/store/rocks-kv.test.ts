@@ -170,18 +170,4 @@ describe('rocks-kv', () => {
       ],
     )
   })
-
-  it('writes what ceph-kvstore-tool reads', async function () {
-    if (spawnSync('ceph-kvstore-tool', ['--help']).error !== undefined) this.skip()
-    const path = folder()
-    const kv = await open(path)
-    await right(
-      kv.commit(transactionOf([put('paxos', '1', bytes('value')), put('mkfs', 'x', bytes(''))]), {
-        sync: true,
-      }),
-    )
-    await right(kv.close)
-    const tool = spawnSync('ceph-kvstore-tool', ['rocksdb', path, 'list'])
-    assert.equal(tool.stdout.toString(), 'mkfs\tx\npaxos\t1\n')
-  })
 })

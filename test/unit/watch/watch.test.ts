@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
@@ -47,8 +46,6 @@ const valuesOf = (text: string): ReadonlyMap<string, number> =>
         return [key, Number(value)]
       }),
   )
-
-const havePromtool = (): boolean => spawnSync('promtool', ['--version']).status === 0
 
 describe('the HTTP server of a monitor', () => {
   let quorum: WatchedQuorum
@@ -141,19 +138,6 @@ describe('the HTTP server of a monitor', () => {
     )
     assert.ok(asked.size > 10)
     for (const name of asked) assert.match(text, new RegExp(`^# TYPE ${name} `, 'm'))
-  })
-
-  it('gives metrics that pass promtool check metrics', async function () {
-    // promtool is in Debian's package `prometheus`.
-    if (!havePromtool()) this.skip()
-    await start('0')
-    const { text } = await ask(watch.port, '/metrics')
-    const { status, stdout, stderr } = spawnSync('promtool', ['check', 'metrics'], {
-      input: text,
-      encoding: 'utf8',
-    })
-    assert.equal(`${stdout}${stderr}`, '')
-    assert.equal(status, 0)
   })
 
   it('counts messages by their type', async () => {

@@ -10,9 +10,7 @@ const CASES = [
   { what: 'with syncs of 700 ms', roundTripMs: 0, syncMs: 700, bytes: 10, withinMs: 9000 },
 ]
 
-describe('while a client writes without a pause', function () {
-  this.timeout(300_000)
-
+describe('while a client writes without a pause', () => {
   for (const { what, roundTripMs, syncMs, bytes, withinMs } of CASES)
     for (const kind of ['that is behind', 'that is behind and will lead', 'that is new'])
       it(`a monitor ${kind} joins, ${what}`, () => {

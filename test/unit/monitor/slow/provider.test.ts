@@ -18,9 +18,7 @@ const request = (op: number, cookie: bigint): MMonSync => ({
   chunk: Buffer.alloc(0),
 })
 
-describe('the provider of a store copy', function () {
-  this.timeout(120_000)
-
+describe('the provider of a store copy', () => {
   it('reads the values of a chunk as ranges: each single read from the disk would repeat its step', () => {
     const quorum = settled(newQuorum(3))
     writes(quorum, 0, { forMs: 1000, pauseMs: 0 })

@@ -20,8 +20,9 @@ const withOptions = (changes: Readonly<Record<string, string>>): Harness<'osdmap
 }
 
 const makeEpochs = (harness: Harness<'osdmap'>, last: number): void => {
-  while (harness.state.map.epoch < last)
-    harness.command({ prefix: harness.state.map.epoch % 2 === 0 ? 'osd unset' : 'osd set', key: 'noout' })
+  for (let { epoch } = harness.state.map; epoch < last; epoch++)
+    harness.command({ prefix: epoch % 2 === 0 ? 'osd unset' : 'osd set', key: 'noout' })
+  assert.equal(harness.state.map.epoch, last)
 }
 
 const fullEpochs = (harness: Harness<'osdmap'>): readonly number[] =>

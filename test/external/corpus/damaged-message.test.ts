@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import assert from 'node:assert/strict'
 import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
-import { fixtures } from './fixture.ts'
+import { fixtures } from '../../unit/message/fixture.ts'
 import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-messages.ts'
 
 const FLIPS_PER_MESSAGE = 48
@@ -64,7 +64,6 @@ describe('damaged messages', () => {
   })
 
   it('from whole recorded streams never make the decoder throw or invent data', function () {
-    this.timeout(60_000)
     const folder = wireFolder()
     if (folder === undefined) {
       console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')

@@ -7,22 +7,22 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Browser, Page } from 'playwright-core'
-import { electionAdapter, electionLines } from '../../../conformance/election/adapter.ts'
-import { paxosAdapter } from '../../../conformance/paxos/adapter.ts'
-import { trimsOf } from '../../../conformance/paxos/trims.ts'
-import { checkOf, leavePage } from '../../../conformance/trace/verdict.ts'
-import { walk } from '../../../conformance/trace/walk.ts'
-import { readTrace } from '../../../src/cli/read-trace.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
-import { barriers } from '../../interop/axe.ts'
-import { haveBrowser, startBrowser } from '../../../tools/harness/real/browser.ts'
-import { writeLongTrace } from '../../../tools/harness/long-trace.ts'
+import { electionAdapter, electionLines } from '../../conformance/election/adapter.ts'
+import { paxosAdapter } from '../../conformance/paxos/adapter.ts'
+import { trimsOf } from '../../conformance/paxos/trims.ts'
+import { checkOf, leavePage } from '../../conformance/trace/verdict.ts'
+import { walk } from '../../conformance/trace/walk.ts'
+import { readTrace } from '../../src/cli/read-trace.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+import { barriers } from '../interop/axe.ts'
+import { haveBrowser, startBrowser } from '../../tools/harness/real/browser.ts'
+import { writeLongTrace } from '../../tools/harness/long-trace.ts'
 
 const EVENTS = 100_000
 /** The rows that fit into the window, and some more. */
 const ROWS_MAX = 80
 
-const ROOT = join(import.meta.dirname, '../../..')
+const ROOT = join(import.meta.dirname, '../..')
 const RECORDED = join(ROOT, 'traces', 'leader-and-peon-killed')
 const NAMES = ['a', 'b', 'c']
 
@@ -76,8 +76,7 @@ const scroll = (list: Scrolled, part: number): number => {
   return list.scrollTop / list.scrollHeight
 }
 
-describe('the page of a trace, in a browser', function () {
-  this.timeout(120_000)
+describe('the page of a trace, in a browser', () => {
   const folder = mkdtempSync(join(tmpdir(), 'report-page-'))
   let browser: Browser | undefined
   const asked: string[] = []

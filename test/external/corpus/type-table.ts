@@ -61,7 +61,7 @@ import {
 } from '../../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import { decodePgHistory, encodePgHistory } from '../../../src/service/osdmap/pg/creating-pgs/pg-history.ts'
 import { decodeOp, decodeTransaction, encodeOp, encodeTransaction } from '../../../src/store/transaction.ts'
-import { right } from '../map/osd-map/sequence.ts'
+import { right } from '../../unit/map/osd-map/sequence.ts'
 
 export interface TypeCodec {
   /** The value of all of the bytes; fails the test when they are refused. */
@@ -132,7 +132,7 @@ const pool: TypeCodec = {
     }),
 }
 
-/** Types that a monitor reads or writes; those of authentication are in test/unit/auth/corpus.test.ts. */
+/** Types that a monitor reads or writes; those of authentication are in test/external/corpus/auth.test.ts. */
 export const TYPES: Readonly<Record<string, TypeCodec>> = {
   CompatSet: codec(decodeCompatSet, encodeCompatSet),
   ConnectionReport: codec(tracker.decodeConnectionReport, tracker.encodeConnectionReport),

@@ -4,11 +4,11 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openKv } from '../../../src/node/open-kv.ts'
-import { describeStoreError, type Kv, type StoreError } from '../../../src/store/kv.ts'
-import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { entriesOf } from '../../../tools/harness/store/entries.ts'
-import { right } from '../../../tools/harness/store/right.ts'
+import { openKv } from '../../src/node/open-kv.ts'
+import { describeStoreError, type Kv, type StoreError } from '../../src/store/kv.ts'
+import { put, transactionOf } from '../../src/store/transaction.ts'
+import { entriesOf } from '../../tools/harness/store/entries.ts'
+import { right } from '../../tools/harness/store/right.ts'
 
 const DISK_MB = 8
 const DISK_MB_LATER = 64

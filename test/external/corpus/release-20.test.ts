@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { osdMapBytes } from '../../../src/map/osd-map/codec.ts'
-import { applyAll } from '../map/osd-map/sequence.ts'
+import { applyAll } from '../../unit/map/osd-map/sequence.ts'
 import { FOREIGN_TYPES, TYPES } from './type-table.ts'
 
 /** Types that other tests cover. */

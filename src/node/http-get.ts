@@ -52,11 +52,11 @@ const getOnce = (url: URL, headers: Headers, signal: AbortSignal): Promise<Incom
     const [get, Agent] = url.protocol === 'https:' ? [getSecure, HttpsProxyAgent] : [getPlain, HttpProxyAgent]
     const limits = { signal, timeout: SILENCE_MS_MAX }
     const agent = proxy === undefined ? false : new Agent(proxy, limits)
-    // Until a tunnel is open, errors are those of the proxy.
+    // Until a tunnel is open, errors are those of the proxy. Plain HTTP has no tunnel, and so no status here.
     let culprit = proxy === undefined ? '' : `the proxy ${proxy.host}`
     // Maven Central has refused requests without a User-Agent (github.com/clearlydefined/crawler/pull/453).
     const request = get(url, { ...limits, agent, headers: { 'user-agent': 'monclave', ...headers } }, resolve)
-      .once('proxyConnect', ({ statusCode }: { statusCode: number }) => {
+      .once('proxyConnect', ({ statusCode = 200 }: { statusCode?: number }) => {
         if (statusCode === 200) culprit = ''
         else reject(new Error(`${culprit} answers HTTP ${statusCode}`))
       })

@@ -6,10 +6,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { until } from '../net/loopback.ts'
-
-const PORT_MIN = 23_000
-const PORTS = 9_000
-const PORT = PORT_MIN + Math.floor(Math.random() * PORTS)
+import { freePort } from '../../../src/launch/cluster-place.ts'
 
 describe('monclave run', () => {
   const folder = mkdtempSync(join(tmpdir(), 'run-cluster-'))
@@ -43,9 +40,10 @@ describe('monclave run', () => {
   const dir = (name: string): readonly string[] => ['--dir', join(folder, name)]
 
   it('starts a quorum that answers commands, and stops it on Ctrl-C', async () => {
+    const port = await freePort(3)
     let status = ''
     let metrics = ''
-    const { said, code } = await run([...dir('cluster'), '--port', String(PORT)], isUp, async (text) => {
+    const { said, code } = await run([...dir('cluster'), '--port', String(port)], isUp, async (text) => {
       status = spawnSync(process.execPath, ['bin/monclave', 'status', ...dir('cluster')], {
         encoding: 'utf8',
       }).stdout
@@ -94,12 +92,13 @@ describe('monclave run', () => {
   })
 
   it('names a port that is in use, and creates no cluster', async () => {
+    const port = await freePort(3)
     const other = createServer()
-    other.listen(PORT + 1, '127.0.0.1')
+    other.listen(port + 1, '127.0.0.1')
     await once(other, 'listening')
-    const { said, code } = await run([...dir('new'), '--port', String(PORT)], () => false)
+    const { said, code } = await run([...dir('new'), '--port', String(port)], () => false)
     other.close()
-    assert.match(said, new RegExp(`^port ${PORT + 1} is not available: .*in use; choose others: --port`))
+    assert.match(said, new RegExp(`^port ${port + 1} is not available: .*in use; choose others: --port`))
     assert.equal(code, 1)
     assert.equal(existsSync(join(folder, 'new')), false)
   })

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isWaitingShell } from '../../../src/cli/parent.ts'
 import { until } from '../net/loopback.ts'
+import { freePort } from '../../../src/launch/cluster-place.ts'
 
-const PORT = 23_000 + Math.floor(Math.random() * 9_000)
 const ONE = ['--monitors', '1']
 
 describe('monclave run for scripts', () => {
@@ -45,7 +45,7 @@ describe('monclave run for scripts', () => {
       'c="$0 bin/monclave ceph"; $c osd pool ls detail; $c osd pool rm p p --yes-i-really-really-mean-it'
     const run = (...args: readonly string[]) =>
       monclave(['run', ...ONE, ...args, '--', 'sh', '-c', script, process.execPath])
-    const kept = ['--dir', join(folder, 'kept'), '--port', String(PORT)]
+    const kept = ['--dir', join(folder, 'kept'), '--port', String(await freePort(1))]
     assert.match(run('--pool', 'p').stderr, /pool 'p' removed/)
     assert.match(run(...kept, '--pool', 'p:rbd', '--set', 'osd_pool_default_size=4').stderr, /EPERM/)
     const again = run(...kept, '--pool', 'p', '--pool', 'q', '--set', 'osd pool default size=5')
@@ -74,8 +74,16 @@ describe('monclave run for scripts', () => {
     assert.match(stderr, /^no-such-command cannot be started: .*No such file/m)
   })
 
-  it('returns from --detach when pools can be created; stop ends all processes and keeps the data', () => {
-    const started = monclave(['run', '--detach', '--dir', cluster, ...ONE, '--port', String(PORT)])
+  it('returns from --detach when pools can be created; stop ends all processes and keeps the data', async () => {
+    const started = monclave([
+      'run',
+      '--detach',
+      '--dir',
+      cluster,
+      ...ONE,
+      '--port',
+      String(await freePort(1)),
+    ])
     assert.equal(started.status, 0, started.stdout + started.stderr)
     assert.match(started.stdout, /monclave stop --dir \S+ stops the monitors/)
     assert.equal(monclave(['wait', '--dir', cluster]).status, 0)

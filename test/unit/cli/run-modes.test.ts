@@ -40,7 +40,7 @@ describe('monclave run for scripts', () => {
     assert.deepEqual(readdirSync(temporary), [])
   })
 
-  it('creates pools and sets options, also at a later start, and only a temporary cluster allows deletion', () => {
+  it('creates pools and sets options, also at a later start, and only a temporary cluster allows deletion', async () => {
     const script =
       'c="$0 bin/monclave ceph"; $c osd pool ls detail; $c osd pool rm p p --yes-i-really-really-mean-it'
     const run = (...args: readonly string[]) =>

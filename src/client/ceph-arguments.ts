@@ -9,7 +9,7 @@ import { argumentWord } from '../config/argument-word.ts'
 import { settingIn } from '../config/argument.ts'
 
 export interface CephArguments {
-  /** The cluster folder of `monclave run`; its ceph.conf is used. */
+  /** The cluster directory of `monclave run`; its ceph.conf is used. */
   readonly folder?: string
   readonly conf?: string
   readonly cluster?: string

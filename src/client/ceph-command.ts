@@ -33,7 +33,7 @@ export interface Said {
 
 export const DEFAULT_FOLDER = 'cluster'
 
-const ANSWER_MS_MAX = 30_000
+const REPLY_TIMEOUT_MS = 30_000
 // Monitors forward the manager's commands.
 const quorumCommands = (release: number): readonly MonCommand[] => [
   ...monCommands(release),
@@ -76,7 +76,7 @@ export const cephCommand = async (args: CephArguments, env: Environment, input: 
 }
 
 const timeoutMsOf = ({ connectTimeoutS }: CephArguments): number =>
-  connectTimeoutS === undefined ? ANSWER_MS_MAX : connectTimeoutS * 1000
+  connectTimeoutS === undefined ? REPLY_TIMEOUT_MS : connectTimeoutS * 1000
 
 // Scripts skip the first line of JSON output, because Ceph once printed something else there.
 const withBlankLine = (said: Said): Said =>
@@ -97,7 +97,7 @@ const confArguments = (args: CephArguments): ConfArguments => {
   }
 }
 
-// Without a folder option and without CEPH_CONF, the default is the cluster of `make run`, if it exists.
+// Without a directory option and without CEPH_CONF, the default is the cluster of `make run`, if it exists.
 const confIn = (folder: string | undefined): string | undefined => {
   if (folder !== undefined) return join(resolve(folder), 'ceph.conf')
   const path = join(resolve(DEFAULT_FOLDER), 'ceph.conf')
@@ -126,12 +126,12 @@ const ask = async (
       return refused(`error handling command target: no monitor ${told ?? ''}`, ERRNO.EINVAL)
     const command = commandAt(map.right.minMonRelease)
     if (E.isLeft(command)) return command.left
-    const answer = await askMonitor(
+    const reply = await askMonitor(
       { ...target, addrs },
       { fsid: map.right.fsid, command: command.right, input, isTell: told !== undefined },
     )()
-    if (E.isRight(answer)) return saidOf(answer.right)
-    why = answer.left
+    if (E.isRight(reply)) return saidOf(reply.right)
+    why = reply.left
   }
   return why
 }
@@ -181,13 +181,13 @@ export const askQuorum = async (
 
 /** Sends a command to one monitor's admin socket. */
 export const askDaemon = async (socket: string, words: readonly string[]): Promise<Said> => {
-  const answer = await askAdminSocket(socket, { prefix: words.join(' '), format: 'json-pretty' })()
-  if (E.isLeft(answer))
+  const reply = await askAdminSocket(socket, { prefix: words.join(' '), format: 'json-pretty' })()
+  if (E.isLeft(reply))
     return refused(
-      `admin_socket: ${socket}: ${answer.left.cause.message}\nthe socket of a running monitor is needed, such as /run/ceph/ceph-mon.a.asok`,
+      `admin_socket: ${socket}: ${reply.left.cause.message}\nthe socket of a running monitor is needed, such as /run/ceph/ceph-mon.a.asok`,
       ERRNO.EINVAL,
     )
-  const text = answer.right.toString()
+  const text = reply.right.toString()
   const isError = text.startsWith('ERROR:')
   return isError
     ? refused(text.trimEnd(), ERRNO.EINVAL)

@@ -21,14 +21,14 @@ interface ConfPlace {
   /** One file, or several with commas between. */
   readonly conf?: string | undefined
   readonly cluster?: string | undefined
-  /** A monitor's data folder, if it is known before the file is read. */
+  /** A monitor's data directory, if it is known before the file is read. */
   readonly dataFolder?: string | undefined
 }
 
 /**
  * Errors: a text for the user, when the file cannot be read or has bad syntax.
  *
- * Differs (accepts): When there is no other file, a monitor reads `config` in its data folder, where cephadm keeps it. Ceph's search list
+ * Differs (accepts): When there is no other file, a monitor reads `config` in its data directory, where cephadm keeps it. Ceph's search list
  *          begins with this file, but none of its programs reads it there.
  */
 export const findConf = (args: ConfPlace, env: Environment): E.Either<string, FoundConf> => {
@@ -72,7 +72,7 @@ export const clusterOfConf = (path: string | undefined): string => {
     : DEFAULT_CLUSTER
 }
 
-/** The data folder of a monitor whose options do not name another one. */
+/** The data directory of a monitor whose options do not name another one. */
 export const defaultDataFolder = (cluster = DEFAULT_CLUSTER, id = ''): string =>
   `/var/lib/ceph/mon/${cluster}-${id}`
 

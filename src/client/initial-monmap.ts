@@ -59,7 +59,7 @@ export const monMapOf = (options: Options, mons: readonly MonInfo[], now: Utime)
  * Gives this monitor's name to the entry with its address: the address in the options, else one of this machine's that is
  * not in `taken`.
  *
- * Differs (safe): A new monitor without an address takes one of this machine's from `mon_host`, unless a data folder beside its
+ * Differs (safe): A new monitor without an address takes one of this machine's from `mon_host`, unless a data directory beside its
  *          own shows that it is another monitor's. Ceph takes the first one in any case.
  */
 export const withOwnName = (map: MonMap, options: Options, taken: EntityAddrvec = []): MonMap => {

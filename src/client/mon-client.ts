@@ -1,4 +1,4 @@
-/** A monitor client for one message: connects, authenticates, sends the message, waits for the answer, disconnects. */
+/** A monitor client for one message: connects, authenticates, sends the message, waits for the reply, disconnects. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -17,7 +17,7 @@ import type { NetEvent } from '../net/contract.ts'
 import type { NetLimits } from '../net/net-context.ts'
 import { awakeMs, now } from '../node/os/clock.ts'
 
-interface MonAnswer {
+interface MonReply {
   /** 0 or a negative errno. */
   readonly code: number
   readonly text: string
@@ -28,7 +28,7 @@ export interface MonTarget {
   readonly addrs: EntityAddrvec
   readonly entityName: EntityName
   readonly key: CryptoKey
-  /** How long to wait for an answer. */
+  /** How long to wait for a reply. */
   readonly timeoutMs: number
 }
 
@@ -44,18 +44,18 @@ interface Request {
 const ENTROPY_BYTES = 32
 const TID = 1n
 
-/** Asks the monitor at `target`. Errors: why there was no answer. */
+/** Asks the monitor at `target`. Errors: why there was no reply. */
 export const askMonitor = (
   target: MonTarget,
   { fsid, command, input, isTell }: Request,
-): TE.TaskEither<string, MonAnswer> => {
+): TE.TaskEither<string, MonReply> => {
   const fields = { fsid, cmd: [JSON.stringify(command)], data: input }
   const message: Message = isTell
     ? { _tag: 'MCommand', ...fields }
     : { _tag: 'MMonCommand', version: 0n, ...fields }
-  return exchange(target, message, (answer) =>
-    answer._tag === 'MMonCommandAck' || answer._tag === 'MCommandReply'
-      ? { code: answer.result, text: answer.text, data: answer.data }
+  return exchange(target, message, (reply) =>
+    reply._tag === 'MMonCommandAck' || reply._tag === 'MCommandReply'
+      ? { code: reply.result, text: reply.text, data: reply.data }
       : undefined,
   )
 }
@@ -63,31 +63,31 @@ export const askMonitor = (
 /** The monmap that the monitor at `target` has. Errors: why there was none. */
 export const askMonMap = (target: MonTarget): TE.TaskEither<string, MonMap> =>
   pipe(
-    exchange(target, { _tag: 'MMonGetMap' }, (answer) =>
-      answer._tag === 'MMonMap' ? answer.monmapBytes : undefined,
+    exchange(target, { _tag: 'MMonGetMap' }, (reply) =>
+      reply._tag === 'MMonMap' ? reply.monmapBytes : undefined,
     ),
     TE.flatMapEither((bytes) => E.mapLeft(() => 'the monmap is damaged')(decodeFrom(decodeMonMap, bytes))),
   )
 
-/** Sends `message` and waits until `answerOf` finds the answer in a received message. */
+/** Sends `message` and waits until `replyOf` finds the reply in a received message. */
 const exchange =
   <A>(
     target: MonTarget,
     message: Message,
-    answerOf: (message: Message) => A | undefined,
+    replyOf: (message: Message) => A | undefined,
   ): TE.TaskEither<string, A> =>
   () =>
     new Promise<E.Either<string, A>>((resolve) => {
       const messenger = clientMessenger(target, (event) => {
-        const answer = answerIn(event, answerOf)
-        if (answer !== undefined) finish(answer)
+        const reply = replyIn(event, replyOf)
+        if (reply !== undefined) finish(reply)
       })
       const timer = setTimeout(() => finish(E.left('no answer in time')), target.timeoutMs)
-      const finish = (answer: E.Either<string, A>): void => {
+      const finish = (reply: E.Either<string, A>): void => {
         clearTimeout(timer)
         void messenger
           .shutdown()()
-          .then(() => resolve(answer))
+          .then(() => resolve(reply))
       }
       const connection = messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: target.addrs })
       messenger.send(connection, encodeMessage(message, { tid: TID }))
@@ -126,13 +126,13 @@ export const clientMessenger = (
     limits: { optionalCrcs: { data: true }, ...limits },
   })
 
-const answerIn = <A>(
+const replyIn = <A>(
   event: NetEvent,
-  answerOf: (message: Message) => A | undefined,
+  replyOf: (message: Message) => A | undefined,
 ): E.Either<string, A> | undefined => {
   if (event._tag === 'ConnectionClosed') return E.left(event.reason)
   if (event._tag !== 'MessageReceived') return undefined
   const message = decodeMessage(event.message)
-  const answer = E.isLeft(message) ? undefined : answerOf(message.right)
-  return answer === undefined ? undefined : E.right(answer)
+  const reply = E.isLeft(message) ? undefined : replyOf(message.right)
+  return reply === undefined ? undefined : E.right(reply)
 }

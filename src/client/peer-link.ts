@@ -14,9 +14,9 @@ import { Messenger } from '../net/messenger.ts'
 import { awakeMs, now } from '../node/os/clock.ts'
 
 /** `refused`: the machine is there, and nothing listens. `silent` says nothing about the peer. */
-export type NoAnswer = 'refused' | 'silent' | 'closed'
+export type AskFailure = 'refused' | 'silent' | 'closed'
 
-/** As what the tool appears. */
+/** The identity with which the tool connects. */
 export interface Caller {
   readonly type: number
   readonly addrs: EntityAddrvec
@@ -27,7 +27,7 @@ const MODES = [CON_MODE.secure, CON_MODE.crc]
 const TICKET_SECONDS = 3600
 const ENTROPY_BYTES = 32
 
-/** A monitor outside the quorum. Without a key, in a cluster that needs none. */
+/** Connects as a monitor outside the quorum. `key` is undefined in a cluster without cephx. */
 export const asMonitor = (key: CryptoKey | undefined, addrs: EntityAddrvec): Caller => ({
   type: ENTITY_TYPE.mon,
   addrs,
@@ -40,7 +40,7 @@ export const asMonitor = (key: CryptoKey | undefined, addrs: EntityAddrvec): Cal
 export class PeerLink {
   private readonly messenger: Messenger
   private readonly connection: number
-  private listener: ((heard: Message | NoAnswer) => void) | undefined
+  private listener: ((heard: Message | AskFailure) => void) | undefined
 
   constructor(caller: Caller, peer: { readonly type: number; readonly addrs: EntityAddrvec }) {
     this.messenger = new Messenger({
@@ -66,19 +66,19 @@ export class PeerLink {
     this.connection = this.messenger.connectTo(peer)
   }
 
-  /** Sends a message, and waits for one in which `pick` finds the answer. */
+  /** Sends a message, and waits for one in which `pick` finds the reply. */
   ask<A>(
     message: RawMessage,
     timeoutMs: number,
-    pick: (answer: Message) => A | undefined,
-  ): Promise<E.Either<NoAnswer, A>> {
+    pick: (reply: Message) => A | undefined,
+  ): Promise<E.Either<AskFailure, A>> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.listener?.('silent'), timeoutMs)
       this.listener = (heard) => {
-        const answer = typeof heard === 'string' ? undefined : pick(heard)
+        const reply = typeof heard === 'string' ? undefined : pick(heard)
         if (typeof heard === 'string') resolve(E.left(heard))
-        else if (answer === undefined) return
-        else resolve(E.right(answer))
+        else if (reply === undefined) return
+        else resolve(E.right(reply))
         clearTimeout(timer)
         this.listener = undefined
       }

@@ -1,5 +1,5 @@
 /**
- * Two files with which `monclave run` tells other commands about itself, in the cluster's folder: `monclave.pid` has its
+ * Two files with which `monclave run` tells other commands about itself, in the cluster's directory: `monclave.pid` has its
  * process id while it runs, and `monclave.ready` exists from when all has been started until the cluster is being stopped. That file is
  * empty when the cluster can be used; else it says what is missing.
  */
@@ -9,46 +9,48 @@ import { join } from 'node:path'
 import { systemError } from '../node/os/system-error.ts'
 import { commandOf } from './process-table.ts'
 
-const pidFile = (folder: string): string => join(folder, 'monclave.pid')
-const readyFile = (folder: string): string => join(folder, 'monclave.ready')
+const pidFile = (directory: string): string => join(directory, 'monclave.pid')
+const readyFile = (directory: string): string => join(directory, 'monclave.ready')
 
 /** The cluster runs without these files too: only the other commands need them. */
-export const noteRunning = (folder: string): void => {
-  systemError(() => rmSync(readyFile(folder), { force: true }))
-  systemError(() => writeFileSync(pidFile(folder), `${process.pid}\n`))
+export const noteRunning = (directory: string): void => {
+  systemError(() => rmSync(readyFile(directory), { force: true }))
+  systemError(() => writeFileSync(pidFile(directory), `${process.pid}\n`))
 }
 
-export const noteReady = (folder: string): void => {
-  systemError(() => writeFileSync(readyFile(folder), ''))
+export const noteReady = (directory: string): void => {
+  systemError(() => writeFileSync(readyFile(directory), ''))
 }
 
-export const noteIncomplete = (folder: string, missing: string): void => {
-  systemError(() => writeFileSync(readyFile(folder), missing))
+export const noteIncomplete = (directory: string, missing: string): void => {
+  systemError(() => writeFileSync(readyFile(directory), missing))
 }
 
-export const noteStopping = (folder: string): void => {
-  systemError(() => rmSync(readyFile(folder), { force: true }))
+export const noteStopping = (directory: string): void => {
+  systemError(() => rmSync(readyFile(directory), { force: true }))
 }
 
-export const noteEnded = (folder: string): void => {
-  noteStopping(folder)
-  systemError(() => rmSync(pidFile(folder), { force: true }))
+export const noteEnded = (directory: string): void => {
+  noteStopping(directory)
+  systemError(() => rmSync(pidFile(directory), { force: true }))
 }
 
-/** The process that runs the cluster in `folder`; undefined when there is none. */
-export const runnerOf = (folder: string): number | undefined => {
-  const text = systemError(() => readFileSync(pidFile(folder), 'utf8'))
+/** The process that runs the cluster in `directory`; undefined when there is none. */
+export const runnerOf = (directory: string): number | undefined => {
+  const text = systemError(() => readFileSync(pidFile(directory), 'utf8'))
   const pid = E.isRight(text) ? Number(text.right) : 0
   // A process that was killed leaves its file, and another program may have its id now.
   return Number.isInteger(pid) && pid > 0 && commandOf(pid)?.includes('monclave') === true ? pid : undefined
 }
 
-/** What the running cluster in `folder` lacks: empty when it can be used, undefined when it does not run or still starts. */
-export const missingIn = (folder: string): string | undefined => {
-  const text = systemError(() => readFileSync(readyFile(folder), 'utf8'))
-  return runnerOf(folder) !== undefined && E.isRight(text) ? text.right : undefined
+/** What the running cluster in `directory` lacks: empty when it can be used, undefined when it does not run or still starts. */
+export const missingIn = (directory: string): string | undefined => {
+  const text = systemError(() => readFileSync(readyFile(directory), 'utf8'))
+  return runnerOf(directory) !== undefined && E.isRight(text) ? text.right : undefined
 }
 
-/** Whether `folder` has a cluster of `monclave run` that does not run. */
-export const isStopped = (folder: string): boolean =>
-  existsSync(join(folder, 'monmap')) && existsSync(join(folder, 'mon.a')) && runnerOf(folder) === undefined
+/** Whether `directory` has a cluster of `monclave run` that does not run. */
+export const isStopped = (directory: string): boolean =>
+  existsSync(join(directory, 'monmap')) &&
+  existsSync(join(directory, 'mon.a')) &&
+  runnerOf(directory) === undefined

@@ -4,7 +4,7 @@ import { optionsOfRelease } from '../config/release-defaults.ts'
 import type { OptionsView } from '../config/view.ts'
 import type { Context, Session } from '../service/contract.ts'
 import { WAITING_MAX } from '../service/patience.ts'
-import { isRush } from './lease/rush.ts'
+import { isOverloaded } from './lease/overload.ts'
 import type { MonitorState } from './state.ts'
 import { osdsAheadOf } from './osds-ahead.ts'
 import type { Turn } from './turn.ts'
@@ -83,6 +83,6 @@ export const contextOf = (turn: Turn): Context => {
     slowDisks: state.diskLatency.slow,
     moves: believedMoves(state),
     osdsAhead: osdsAheadOf(state),
-    load: state.waiters.size > WAITING_MAX ? 'behind' : isRush(turn) ? 'rush' : 'usual',
+    load: state.waiters.size > WAITING_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',
   }
 }

@@ -15,8 +15,8 @@ import type { ClientIdent, SessionReconnect } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import {
   identProblem,
-  judgeIdent,
-  judgeReconnect,
+  validateIdent,
+  validateReconnect,
   lossyServerIdent,
   type Verdict,
 } from './msgr2/session-table.ts'
@@ -89,7 +89,7 @@ export class Acceptor {
       this.net.emit({ _tag: 'AuthRequestMoreReceived', attempt: id, socketAddr: link.peerAddr, payload }),
     learnAddr: () => undefined,
     openSession: () => ({ type: 'SessionRefused', reason: 'only the connecting side opens a session' }),
-    judgeSession: (attempt, frame, peerType) => this.judge(attempt, frame, peerType),
+    validateSession: (attempt, frame, peerType) => this.validate(attempt, frame, peerType),
     adopt: (attempt) => {
       this.handshakes.succeeded(attempt)
       attempt.adoption?.()
@@ -97,7 +97,7 @@ export class Acceptor {
     failed: (attempt, reason) => this.handshakes.failed(attempt, reason),
   }
 
-  private judge(attempt: Attempt, frame: SessionFrame, peerType: number): HandshakeEvent {
+  private validate(attempt: Attempt, frame: SessionFrame, peerType: number): HandshakeEvent {
     // Differs (refuses): a peer that calls itself a monitor in HELLO must also have authenticated as one. Ceph trusts HELLO, so
     //          a client could take over a monitor's session.
     if (this.host.isLossless(peerType) && attempt.identity?.entityName.type !== peerType)
@@ -107,11 +107,11 @@ export class Acceptor {
     if (this.host.isLossless(peerType) && this.host.isCutOff(frame.addrs))
       return { type: 'SessionRefused', reason: 'the link to the peer is cut' }
     return frame._tag === 'CLIENT_IDENT'
-      ? this.judgeClientIdent(attempt, frame, peerType)
-      : this.judgeReconnect(attempt, frame, peerType)
+      ? this.validateClientIdent(attempt, frame, peerType)
+      : this.validateReconnect(attempt, frame, peerType)
   }
 
-  private judgeClientIdent(attempt: Attempt, ident: ClientIdent, peerType: number): HandshakeEvent {
+  private validateClientIdent(attempt: Attempt, ident: ClientIdent, peerType: number): HandshakeEvent {
     // A client leaves a server that does not name the address that it has dialled. Source: ceph ProtocolV2::handle_server_ident.
     const isFormer = !this.host.isLossless(peerType) && this.host.isFormer(ident.target)
     const own = isFormer ? { ...this.net.own(peerType), addrs: [ident.target] } : this.net.own(peerType)
@@ -132,12 +132,12 @@ export class Acceptor {
       // Checked here and not for every socket: clients must not keep monitors from reaching each other.
       if (this.host.lossyCount() >= this.net.limits.connectionsMax)
         return { type: 'SessionRefused', reason: 'too many connections' }
-      attempt.adoption = () => this.host.addLossy(attempt.id, peerType).stand(attempt.link, peer)
+      attempt.adoption = () => this.host.addLossy(attempt.id, peerType).establish(attempt.link, peer)
       return { type: 'SessionAccepted', frame: lossyServerIdent(own, this.net.nextGlobalSeq()) }
     }
     const existing = this.host.losslessAt(ident.addrs)
     const fresh = { globalSeq: this.net.nextGlobalSeq(), cookie: this.net.newCookie() }
-    const verdict = judgeIdent(existing?.session, ident, own, fresh)
+    const verdict = validateIdent(existing?.session, ident, own, fresh)
     if (verdict._tag === 'Accept') {
       const identified = { num: ident.gid, features }
       attempt.adoption = () => {
@@ -148,9 +148,9 @@ export class Acceptor {
     return this.take(verdict, existing)
   }
 
-  private judgeReconnect(attempt: Attempt, ask: SessionReconnect, peerType: number): HandshakeEvent {
+  private validateReconnect(attempt: Attempt, ask: SessionReconnect, peerType: number): HandshakeEvent {
     const existing = this.host.isLossless(peerType) ? this.host.losslessAt(ask.addrs) : undefined
-    const verdict = judgeReconnect(existing?.session, ask, this.net.own(peerType))
+    const verdict = validateReconnect(existing?.session, ask, this.net.own(peerType))
     if (verdict._tag === 'Accept' && existing !== undefined)
       attempt.adoption = () => this.adoptInto(existing, attempt, verdict, undefined)
     return this.take(verdict, existing)

@@ -1,5 +1,5 @@
 /**
- * One handshake on one socket: runs the effects of the handshake machine and feeds the answers back. On success `host.adopt`
+ * One handshake on one socket: runs the effects of the handshake machine and feeds the replies back. On success `host.adopt`
  * hands the socket to a connection; on failure `host.failed` is called.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -37,7 +37,7 @@ export interface AttemptHost {
   readonly learnAddr: (addr: EntityAddr) => void
   /** Connecting: how to ask for the session. */
   readonly openSession: (attempt: Attempt) => HandshakeEvent
-  readonly judgeSession: (attempt: Attempt, frame: SessionFrame, peerType: number) => HandshakeEvent
+  readonly validateSession: (attempt: Attempt, frame: SessionFrame, peerType: number) => HandshakeEvent
   readonly adopt: (attempt: Attempt) => void
   readonly failed: (attempt: Attempt, reason: string) => void
 }
@@ -84,7 +84,7 @@ export class Attempt implements LinkHandler {
     this.runAll(effects)
   }
 
-  /** The node's answer to `askAuth` or `askAuthMore`. */
+  /** The node's reply to `askAuth` or `askAuthMore`. */
   authReply(reply: AuthReply): void {
     if (reply._tag === 'AuthDone') this.identity = reply.identity
     this.feed(authRepliedEvent(reply))
@@ -155,8 +155,8 @@ export class Attempt implements LinkHandler {
         return void this.feed({ type: 'Signed', ...link.sign(effect.params.sessionKey) })
       case 'OpenSession':
         return void this.feed(host.openSession(this))
-      case 'JudgeSession':
-        return void this.feed(host.judgeSession(this, effect.params.frame, effect.params.peerType))
+      case 'ValidateSession':
+        return void this.feed(host.validateSession(this, effect.params.frame, effect.params.peerType))
       case 'AdoptSession':
         this.end()
         return void host.adopt(this)

@@ -29,7 +29,7 @@ export const READY_TIMEOUT_MS = 10_000
 export const IDLE_TIMEOUT_MS = 900_000
 /**
  * Time until the peer's host accepts a connection. The system repeats a lost request after 1, 2, 4 and more seconds, so a new
- * attempt is sooner through when the network works again.
+ * attempt succeeds sooner when the network works again.
  */
 export const CONNECT_TIMEOUT_MS = 1500
 /**
@@ -37,7 +37,7 @@ export const CONNECT_TIMEOUT_MS = 1500
  * double the processor time of an idle quorum. Leases find a silent member of a busy quorum sooner.
  */
 export const KEEPALIVE_MS = 2000
-/** After this many keepalives without an answer, the socket to a peer monitor is replaced. */
+/** After this many keepalives without a reply, the socket to a peer monitor is replaced. */
 export const KEEPALIVES_MAX = 1
 /** Delay between attempts to reach a lossless peer; it doubles each time. Source: ceph ms_initial_backoff. */
 export const BACKOFF_MS_INITIAL = 200
@@ -53,11 +53,9 @@ export const BACKOFF_MS_MAX = 1000
 export const QUEUE_MESSAGES_MAX = 65_536
 /** Payload bytes kept for one lossless peer. */
 export const QUEUE_BYTES_MAX = 256 * 1024 * 1024
-/**
- * Every message acknowledges all messages received before it, so an ACK frame is needed only when there is nothing else to
- * send: it is sent after this time, or after this many messages. One ACK per message would be a third of all frames, and each
- * wakes up two processes. Idle monitors send a lease every three seconds, which carries the acknowledgement.
- */
+// Every message carries an acknowledgement, and idle monitors send a lease every three seconds. One ACK per message would be a
+// third of all frames, and each wakes up two processes.
+/** With nothing else to send, an ACK frame follows after this time, or after 32 messages. */
 export const ACK_DELAY_MS = 4000
 export const ACK_MESSAGES_MAX = 32
 /** How long a message that can wait is held back, to be sent in one write with the next message to the same peer. */
@@ -68,7 +66,7 @@ export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 export const HELD_BYTES_MAX = 160 * 1024 * 1024
 /** After this time above HELD_BYTES_MAX, or at twice as many bytes, the sockets that hold the most are closed. */
 export const STALL_TIMEOUT_MS = 5000
-/** Full sockets, beyond which large frames for further clients wait, and for how long a full socket counts. */
+/** Full sockets, beyond which large frames for further peers wait. Each counts for a second. */
 export const BLOCKED_MAX = 128
 export const BLOCKED_MS = 1000
 /** Established lossy connections. Authenticated monitors are not counted. */

@@ -13,7 +13,7 @@ import { itemsOf } from '../base/fifo.ts'
 import type { Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import { ACK_DELAY_MS, ACK_MESSAGES_MAX, KEEPALIVES_MAX } from './limit.ts'
-import { ask, judgeAnswer, type Answer, type Opening } from './msgr2/session-opening.ts'
+import { ask, applyReply, type Answer, type Opening } from './msgr2/session-opening.ts'
 import {
   acknowledged,
   connecting,
@@ -176,7 +176,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.session = session
     if (peer.identified !== undefined) this.identified = peer.identified
     if (remoteReset) this.net.emit({ _tag: 'RemoteReset', connection: this.id }, true)
-    this.stand(link, { incoming: true, identity: peer.identity })
+    this.establish(link, { incoming: true, identity: peer.identity })
   }
 
   bannerReceived(): void {
@@ -242,7 +242,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     if (messages.length > 0) this.unacknowledged = 0
   }
 
-  private stand(link: Link, how: Pick<Peer, 'incoming' | 'identity'>): void {
+  private establish(link: Link, how: Pick<Peer, 'incoming' | 'identity'>): void {
     this.link = link
     link.handOver(this)
     link.trust()
@@ -276,13 +276,13 @@ export class LosslessConnection implements Connection, LinkHandler {
       askAuthMore: () => undefined,
       learnAddr: this.net.learnAddr,
       openSession: () => this.take(ask(this.session, opening())),
-      judgeSession: (_, frame) => {
+      validateSession: (_, frame) => {
         this.identify(frame)
-        return this.take(judgeAnswer(this.session, frame, opening()))
+        return this.take(applyReply(this.session, frame, opening()))
       },
       adopt: ({ link }) => {
         this.attempt = undefined
-        this.stand(link, { incoming: false, identity: undefined })
+        this.establish(link, { incoming: false, identity: undefined })
       },
       failed: (_, reason) => {
         this.attempt = undefined

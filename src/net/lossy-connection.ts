@@ -15,7 +15,7 @@ import { FLAG_LOSSY, type Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import { FRONT_BYTES_MAX } from './limit.ts'
 import { messageBytes, connecting, newSession } from './msgr2/session.ts'
-import { ask, judgeAnswer, type Opening } from './msgr2/session-opening.ts'
+import { ask, applyReply, type Opening } from './msgr2/session-opening.ts'
 import { openingOf, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 
@@ -91,7 +91,7 @@ export class LossyConnection implements Connection, LinkHandler {
   }
 
   /** The connection is established. If messages were exchanged to log in, `numbering` says where to continue counting. */
-  stand(link: Link | LegacyLink, peer: Peer, numbering?: Numbering): void {
+  establish(link: Link | LegacyLink, peer: Peer, numbering?: Numbering): void {
     this.link = link
     this.inSeq = numbering?.inSeq ?? 0n
     this.outSeq = numbering?.outSeq ?? 0n
@@ -158,8 +158,8 @@ export class LossyConnection implements Connection, LinkHandler {
       askAuthMore: () => undefined,
       learnAddr: this.net.learnAddr,
       openSession: () => ask(session, opening()).event,
-      judgeSession: ({ link }, frame: SessionFrame): HandshakeEvent => {
-        const answer = judgeAnswer(session, frame, opening())
+      validateSession: ({ link }, frame: SessionFrame): HandshakeEvent => {
+        const answer = applyReply(session, frame, opening())
         session = { ...answer.session, lossy: true }
         if (frame._tag === 'SERVER_IDENT') {
           peer = {
@@ -178,7 +178,7 @@ export class LossyConnection implements Connection, LinkHandler {
       adopt: ({ link }) => {
         this.attempt = undefined
         if (peer === undefined) this.linkLost('session established without SERVER_IDENT')
-        else this.stand(link, peer)
+        else this.establish(link, peer)
       },
       failed: (_, reason) => {
         this.attempt = undefined

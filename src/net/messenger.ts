@@ -194,7 +194,7 @@ export class Messenger {
     this.legacyAcceptor.admit(attempt, identity)
   }
 
-  /** The answer to AuthRequestReceived or AuthRequestMoreReceived. Ignored if the attempt is over. */
+  /** The reply to AuthRequestReceived or AuthRequestMoreReceived. Ignored if the attempt is over. */
   authReply(attempt: ConnectionId, reply: AuthReply): void {
     this.acceptor.authReply(attempt, reply)
   }

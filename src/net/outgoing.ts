@@ -1,10 +1,10 @@
 /** What a framing gives to a socket. */
 
-/** From this size on, bytes are handed to the socket piece by piece, as fast as the peer takes them. */
+/** From this size on, bytes are handed to the socket in chunks, as fast as the peer takes them. */
 export const BULK_BYTES_MIN = 64 * 1024
 
 /**
- * A large part of a frame, which is made only when the socket has room for it. So a map that thousands of peers wait for is in
+ * A large part of a frame, which is made only when the socket has space for it. So a map that thousands of peers wait for is in
  * memory once, and not once for each of their keys.
  */
 export interface Bulk {
@@ -12,8 +12,8 @@ export interface Bulk {
   readonly length: number
   /** What it is made from, which other sockets may be sending too. */
   readonly sources: readonly Buffer[]
-  /** The next bytes: at most as many as `room` has, in `room` or elsewhere. */
-  readonly take: (room: Buffer) => Buffer
+  /** The next bytes: at most as many as `buffer` has, in `buffer` or elsewhere. */
+  readonly take: (buffer: Buffer) => Buffer
   /** The rest is not needed. */
   readonly drop: () => void
 }
@@ -34,10 +34,10 @@ export class PlainBulk implements Bulk {
     return this.rest.length
   }
 
-  take(room: Buffer): Buffer {
-    const piece = this.rest.subarray(0, room.length)
-    this.rest = this.rest.subarray(piece.length)
-    return piece
+  take(buffer: Buffer): Buffer {
+    const chunk = this.rest.subarray(0, buffer.length)
+    this.rest = this.rest.subarray(chunk.length)
+    return chunk
   }
 
   drop(): void {

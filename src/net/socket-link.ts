@@ -169,7 +169,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     if (!this.isTrusted && this.outBytes >= BULK_BYTES_MIN) this.pool.pump.add('event', this.flush)
     if (this.flushScheduled || this.closed) return
     this.flushScheduled = true
-    // When one event sends both, answers to clients leave before messages to peer monitors, which no client waits for.
+    // When one event sends both, replies to clients leave before messages to peer monitors, which no client waits for.
     queueMicrotask(this.isTrusted ? () => queueMicrotask(this.flush) : this.flush)
   }
 

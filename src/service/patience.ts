@@ -6,8 +6,8 @@
  *          minutes longer; OSDs also while thousands of them log in or boot. Reports of failed OSDs count as always.
  */
 
-/** `rush`: see monitor/lease/rush.ts. `behind`: more than WAITING_MAX requests wait. */
-export type Load = 'usual' | 'rush' | 'behind'
+/** `overload`: see monitor/lease/overload.ts. `behind`: more than WAITING_MAX requests wait. */
+export type Load = 'usual' | 'overload' | 'behind'
 
 export const WAITING_MAX = 1000
 const EXTRA_MS = 300_000

@@ -6,7 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import type { NoAnswer, PeerLink } from '../../client/peer-link.ts'
+import type { AskFailure, PeerLink } from '../../client/peer-link.ts'
 import { encodeMessage } from '../../message/message.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
@@ -17,13 +17,13 @@ const PING_MS_MAX = 2000
 /** A chunk may be read from a slow disk. */
 const CHUNK_MS_MAX = 30_000
 
-const WHY: Readonly<Record<NoAnswer, string>> = {
+const WHY: Readonly<Record<AskFailure, string>> = {
   refused: 'it does not run',
   closed: 'it has closed the connection',
   silent: 'it does not answer, or does not accept the key',
 }
 
-const answerIn = <A>(answer: E.Either<NoAnswer, A>): A => {
+const answerIn = <A>(answer: E.Either<AskFailure, A>): A => {
   if (E.isLeft(answer)) throw new Error(WHY[answer.left])
   return answer.right
 }

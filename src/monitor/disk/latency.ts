@@ -11,7 +11,7 @@
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import { isHasty } from '../lease/presence.ts'
-import { isRush } from '../lease/rush.ts'
+import { isOverloaded } from '../lease/overload.ts'
 import type { Turn } from '../turn.ts'
 import { BELIEVED_MS, FAST_MS, tellStatus, testDisk, updateDisk } from './peer.ts'
 
@@ -20,7 +20,7 @@ const TELL_MS = 2 * ROUND_MS
 /** The wait that is counted for every write of a second, which begins between two rounds. */
 const SLOW_MS = 1000 - ROUND_MS
 /** The delay after which a monitor withdraws, in times of monclave_silence; more when the whole cluster is overloaded. */
-const WITHDRAW_FACTOR = { usual: 1.5, rush: 5 }
+const WITHDRAW_FACTOR = { usual: 1.5, overload: 5 }
 /** The delay after which a disk is reported although its monitor stays. */
 const REPORT_MS = 3000
 /** For how long a disk must be fast to be well again. Each withdrawal within RELAPSE_MS of the last one multiplies that. */
@@ -86,7 +86,7 @@ const isFutile = ({ state, awakeMs }: Turn): boolean =>
 /** A monitor that probes or copies a store delays nobody, and the writes of a copy are large. */
 const mustWithdraw = (turn: Turn): boolean => {
   const { phase, config, diskLatency, lease } = turn.state
-  const limitMs = WITHDRAW_FACTOR[isRush(turn) ? 'rush' : 'usual'] * config.options.ms('monclave_silence')
+  const limitMs = WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual'] * config.options.ms('monclave_silence')
   return (
     phase !== 'probing' &&
     phase !== 'synchronizing' &&

@@ -12,7 +12,7 @@
  *
  * A monitor that was given up and is back at once has only stumbled, for example over a long garbage collection or a slow
  * disk. When that happens repeatedly, every monitor is given more time, up to Ceph's timeout; see patienceMs.
- * In a rush (rush.ts) they have that time from the beginning.
+ * In overload (overload.ts) they have that time from the beginning.
  */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { rankOfAddrs } from '../../map/mon-map/rank.ts'
@@ -21,7 +21,7 @@ import { ping } from '../quorum/ping.ts'
 import type { Turn } from '../turn.ts'
 import { isAble, roundMs } from './option.ts'
 import { LEASE_MS_MAX } from './rule.ts'
-import { isRush } from './rush.ts'
+import { isOverloaded } from './overload.ts'
 import type { LeaseState } from './state.ts'
 
 /** How long a candidate with a majority still waits when all monitors that have not voted are known to be unreachable. */
@@ -141,7 +141,7 @@ const patienceMs = (turn: Turn, rank: number): number => {
   const again = Math.max(0, recentStumbles(turn).length - STUMBLES_MAX)
   const cephsMs = options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor')
   const farMs = ROUND_TRIPS * (turn.state.pings.roundTripMs.get(rank) ?? 0)
-  return isHasty(turn) && !isRush(turn)
+  return isHasty(turn) && !isOverloaded(turn)
     ? Math.min(Math.max(options.ms('monclave_silence') * PATIENCE_FACTOR ** again, farMs), cephsMs)
     : cephsMs
 }
@@ -200,6 +200,6 @@ export const hurryElection = (turn: Turn): void => {
   if (awaited.some((other) => lease.lateVoters.has(other))) return
   const areAway = awaited.length === 0
   const graceMs = turn.state.config.options.ms('monclave_vote_grace')
-  if (areAble && (areAway || !isRush(turn)))
+  if (areAble && (areAway || !isOverloaded(turn)))
     turn.emit({ _tag: 'StartTimer', timer: 'election', ms: areAway ? GRACE_MS : graceMs })
 }

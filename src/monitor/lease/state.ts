@@ -80,7 +80,7 @@ export interface LeaseState {
   readonly stumbles: readonly number[]
   /** Ranks whose votes may be late, and get Ceph's time in the next election. */
   readonly lateVoters: ReadonlySet<number>
-  /** The `awakeMs` at which the debt of rush.ts is paid off. */
+  /** The `awakeMs` at which the bucket of overload.ts is empty. Recordings store it under this name. */
   readonly rushPaidMs: number
 }
 

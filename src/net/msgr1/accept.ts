@@ -56,7 +56,7 @@ export type Accepting =
   | { readonly phase: 'CONNECT'; readonly addr: EntityAddr }
   | { readonly phase: 'SEQ'; readonly peer: LegacyPeer }
   | { readonly phase: 'OPEN'; readonly peer: LegacyPeer }
-  /** Close the socket once the answer is sent. */
+  /** Close the socket once the reply is sent. */
   | { readonly phase: 'REFUSED'; readonly reason: string }
 
 interface Progress {
@@ -170,10 +170,10 @@ const takeConnect = (
   if (bytes.length < CONNECT_BYTES + authorizerBytes) return E.right(undefined)
   if (connectSeq === U32_MAX) return E.left({ _tag: 'ConnectSeqSpent' })
   bytes.take(CONNECT_BYTES + authorizerBytes)
-  return E.right(judge(connect, addr, server))
+  return E.right(validate(connect, addr, server))
 }
 
-const judge = (connect: Connect, addr: EntityAddr, server: LegacyServer): Progress => {
+const validate = (connect: Connect, addr: EntityAddr, server: LegacyServer): Progress => {
   const { features: theirs, hostType } = connect
   const required = server.featuresRequired(hostType) | FEATURES_REQUIRED | mapFeatures(theirs)
   const refuse = (tag: number, reason: string): Progress => ({

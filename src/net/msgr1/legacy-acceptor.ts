@@ -83,7 +83,7 @@ export class LegacyAcceptor {
         return
       }
       this.handshakes.succeeded(attempt)
-      this.host.addLossy(attempt.id, peer.type).stand(attempt.link, peer, numbering)
+      this.host.addLossy(attempt.id, peer.type).establish(attempt.link, peer, numbering)
     },
     failed: (attempt, reason) => this.handshakes.failed(attempt, reason),
   }

@@ -71,9 +71,9 @@ export const unitReader = (optional: OptionalCrcs = {}): UnitReader => {
       bytes.take(1)
       const body = bytes.take(bodyBytes)
       if (tag === TAG.MSG) {
-        const judged = readHeader(body, messageBytesMax, optional)
-        if (E.isLeft(judged)) return judged
-        header = judged.right
+        const validated = readHeader(body, messageBytesMax, optional)
+        if (E.isLeft(validated)) return validated
+        header = validated.right
       } else if (tag !== TAG.KEEPALIVE) return E.right(shortUnit(tag, body))
     }
     if (bytes.length < partsBytes(header) + FOOTER_BYTES) return NOT_YET

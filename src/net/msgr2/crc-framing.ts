@@ -23,7 +23,7 @@ import {
 import {
   COPY_BYTES_MAX,
   isAbortedRevision0,
-  judgeLateStatus,
+  validateLateStatus,
   LATE_STATUS_COMPLETE,
   type Deframer,
   type Framer,
@@ -88,9 +88,9 @@ const revision1: Layout = {
     for (const length of segmentBytes.slice(1)) segments.push(bytes.take(length))
     const epilogue = bytes.take(EPILOGUE_BYTES)
     const status = epilogue.readUInt8(0)
-    const judged = judgeLateStatus(status)
-    if (judged === 'bad') return E.left({ _tag: 'BadLateStatus', status })
-    if (judged === 'aborted') return SKIPPED
+    const validated = validateLateStatus(status)
+    if (validated === 'bad') return E.left({ _tag: 'BadLateStatus', status })
+    if (validated === 'aborted') return SKIPPED
     for (let i = 1; i < segments.length; i++)
       if (!fits(epilogue.readUInt32LE(1 + (i - 1) * CRC_BYTES), segments[i]))
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
@@ -118,12 +118,12 @@ const frameRevision1: Framer = ({ tag, segments: all }, out) => {
   const segments = trimSegments(all)
   const first = segments[0] ?? Buffer.alloc(0)
   const sink = new Sink(out, PREAMBLE_BYTES + CRC_BYTES + EPILOGUE_BYTES, segments)
-  writePreamble(sink.room(PREAMBLE_BYTES), tag, segments)
+  writePreamble(sink.reserve(PREAMBLE_BYTES), tag, segments)
   sink.put(first)
-  if (first.length > 0) sink.room(CRC_BYTES).writeUInt32LE(segmentCrc(first), 0)
+  if (first.length > 0) sink.reserve(CRC_BYTES).writeUInt32LE(segmentCrc(first), 0)
   if (segments.length > 1) {
     for (let i = 1; i < segments.length; i++) sink.put(segments[i])
-    const epilogue = sink.room(EPILOGUE_BYTES)
+    const epilogue = sink.reserve(EPILOGUE_BYTES)
     epilogue.writeUInt8(LATE_STATUS_COMPLETE, 0)
     for (let i = 1; i < SEGMENTS_MAX; i++)
       epilogue.writeUInt32LE(segmentCrc(segments[i]), 1 + (i - 1) * CRC_BYTES)
@@ -135,9 +135,9 @@ const frameRevision1: Framer = ({ tag, segments: all }, out) => {
 const frameRevision0: Framer = ({ tag, segments: all }, out) => {
   const segments = trimSegments(all)
   const sink = new Sink(out, PREAMBLE_BYTES + EPILOGUE_BYTES_REVISION_0, segments)
-  writePreamble(sink.room(PREAMBLE_BYTES), tag, segments)
+  writePreamble(sink.reserve(PREAMBLE_BYTES), tag, segments)
   for (const segment of segments) sink.put(segment)
-  const epilogue = sink.room(EPILOGUE_BYTES_REVISION_0)
+  const epilogue = sink.reserve(EPILOGUE_BYTES_REVISION_0)
   epilogue.writeUInt8(0, 0)
   for (let i = 0; i < SEGMENTS_MAX; i++) epilogue.writeUInt32LE(segmentCrc(segments[i]), 1 + i * CRC_BYTES)
   sink.end()
@@ -157,7 +157,7 @@ class Sink {
     this.buffer = Buffer.allocUnsafe(ownBytes + copied)
   }
 
-  room(count: number): Buffer {
+  reserve(count: number): Buffer {
     this.at += count
     return this.buffer.subarray(this.at - count, this.at)
   }

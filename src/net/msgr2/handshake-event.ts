@@ -66,16 +66,16 @@ export type HandshakeEvent =
   | { readonly type: 'AuthFailed'; readonly reason: string }
   /** Answers Sign: the signature to send, and the one to expect. */
   | { readonly type: 'Signed'; readonly own: Buffer; readonly expected: Buffer }
-  /** Answer OpenSession and JudgeSession on the connecting side: how to ask for the session. */
+  /** Answer OpenSession and ValidateSession on the connecting side: how to ask for the session. */
   | { readonly type: 'IdentChosen'; readonly frame: FrameOf<'CLIENT_IDENT'> }
   | { readonly type: 'ReconnectChosen'; readonly frame: FrameOf<'SESSION_RECONNECT'> }
-  /** Answers JudgeSession on the connecting side: the judged frame has established the session. */
+  /** Answers ValidateSession on the connecting side: the validated frame has established the session. */
   | { readonly type: 'SessionEstablished' }
-  /** Answers JudgeSession on the accepting side: the peer has to send another request. */
+  /** Answers ValidateSession on the accepting side: the peer has to send another request. */
   | { readonly type: 'SessionCorrected'; readonly frame: SessionFrame }
-  /** Answers JudgeSession on the accepting side: this frame establishes the session. */
+  /** Answers ValidateSession on the accepting side: this frame establishes the session. */
   | { readonly type: 'SessionAccepted'; readonly frame: SessionFrame }
-  /** Answers OpenSession and JudgeSession: the handshake ends without a session. */
+  /** Answers OpenSession and ValidateSession: the handshake ends without a session. */
   | { readonly type: 'SessionRefused'; readonly reason: string }
   | { readonly type: 'HandshakeTimeout' }
 
@@ -86,7 +86,7 @@ export const handshakeEventOf = (frame: Frame): HandshakeEvent =>
       ({ type: RECEIVED[frame._tag as keyof Received], frame } as FrameEvent)
     : { type: 'EarlyFrameReceived', frame }
 
-/** The event for the node's answer to an authenticating peer. */
+/** The event for the node's reply to an authenticating peer. */
 export const authRepliedEvent = (reply: AuthReply): HandshakeEvent => {
   switch (reply._tag) {
     case 'AuthReplyMore':

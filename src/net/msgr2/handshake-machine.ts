@@ -2,10 +2,10 @@
  * The handshake of one socket, both sides: banner, HELLO, authentication, signatures, session. The machine decides what is
  * sent and in what order, and which frames are invalid. What it cannot know, it asks by an effect that is answered by an
  * event: whether to admit a peer (AskAuth), how our key answers (ContinueAuth, FinishAuth), the signatures of the bytes so
- * far (Sign), and which session a peer continues (OpenSession, JudgeSession).
+ * far (Sign), and which session a peer continues (OpenSession, ValidateSession).
  *
- * States have the names of ceph src/msg/async/ProtocolV2.h. AUTH_DECIDING, SIGNING and SESSION_DECIDING wait for an answer
- * from our own side. A frame that arrives in one of them, or out of turn in any other state, ends the handshake.
+ * States have the names of ceph src/msg/async/ProtocolV2.h. AUTH_DECIDING, SIGNING and SESSION_DECIDING wait for a reply
+ * from our own side. A frame that arrives in one of them, or out of order in any other state, ends the handshake.
  *
  * It is a table of functions and not an xstate machine, which would take a tenth of the processor time of a login.
  */
@@ -55,12 +55,12 @@ const authRound = (value: HandshakeState, context: HandshakeContext, effect: Han
     ? to(value, { ...context, authRounds: context.authRounds + 1 }, effect)
     : close(context, 'too many rounds')
 
-/** All session frames are judged in the same way. */
-const judge = (context: HandshakeContext, { frame }: { readonly frame: SessionFrame }): Step => {
+/** All session frames are validated in the same way. */
+const validate = (context: HandshakeContext, { frame }: { readonly frame: SessionFrame }): Step => {
   const { peerType, sessionRounds } = context
   if (sessionRounds >= SESSION_ROUNDS_MAX) return close(context, 'too many rounds')
   const next = { ...context, sessionRounds: sessionRounds + 1 }
-  return to('SESSION_DECIDING', next, { type: 'JudgeSession', params: { frame, peerType } })
+  return to('SESSION_DECIDING', next, { type: 'ValidateSession', params: { frame, peerType } })
 }
 
 const bannerReceived =
@@ -175,18 +175,18 @@ const STATES: Readonly<Record<HandshakeState, Handlers>> = {
     AuthSignatureReceived: signatureReceived('SESSION_DECIDING', { type: 'OpenSession', params: undefined }),
   },
 
-  SESSION_ACCEPTING: { ClientIdentReceived: judge, SessionReconnectReceived: judge },
+  SESSION_ACCEPTING: { ClientIdentReceived: validate, SessionReconnectReceived: validate },
   SESSION_CONNECTING: {
-    ServerIdentReceived: judge,
-    IdentMissingFeaturesReceived: judge,
-    WaitReceived: judge,
+    ServerIdentReceived: validate,
+    IdentMissingFeaturesReceived: validate,
+    WaitReceived: validate,
   },
   SESSION_RECONNECTING: {
-    SessionReconnectOkReceived: judge,
-    SessionRetryReceived: judge,
-    SessionRetryGlobalReceived: judge,
-    SessionResetReceived: judge,
-    WaitReceived: judge,
+    SessionReconnectOkReceived: validate,
+    SessionRetryReceived: validate,
+    SessionRetryGlobalReceived: validate,
+    SessionResetReceived: validate,
+    WaitReceived: validate,
   },
   SESSION_DECIDING: {
     IdentChosen: sendIn('SESSION_CONNECTING'),

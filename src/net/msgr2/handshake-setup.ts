@@ -55,10 +55,10 @@ interface EffectParams {
   /** Connecting: how to ask for the session; answered by IdentChosen, ReconnectChosen or SessionRefused. */
   readonly OpenSession: undefined
   /**
-   * Judges the peer's frame. Answered on the accepting side by SessionCorrected, SessionAccepted or SessionRefused; on the
+   * Validates the peer's frame. Answered on the accepting side by SessionCorrected, SessionAccepted or SessionRefused; on the
    * connecting side by IdentChosen, ReconnectChosen, SessionEstablished or SessionRefused.
    */
-  readonly JudgeSession: { readonly frame: SessionFrame; readonly peerType: number }
+  readonly ValidateSession: { readonly frame: SessionFrame; readonly peerType: number }
   /** The handshake is over and the socket belongs to the session. */
   readonly AdoptSession: undefined
   readonly Close: { readonly reason: string }

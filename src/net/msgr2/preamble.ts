@@ -45,7 +45,7 @@ export const writePreamble = (out: Buffer, tag: number, segments: readonly Buffe
 }
 
 /**
- * Reads and judges a preamble of 32 bytes. After it the frame's size is known and within `frameBytesMax`.
+ * Reads and validates a preamble of 32 bytes. After it the frame's size is known and within `frameBytesMax`.
  *
  * Errors: BadPreambleCrc, BadSegmentCount, EmptyLastSegment, FrameTooLarge.
  */

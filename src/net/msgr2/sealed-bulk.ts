@@ -1,4 +1,4 @@
-/** One large seal of a frame: its parts are encrypted piece by piece, and its tag comes last. */
+/** One large seal of a frame: its parts are encrypted in chunks, and its tag comes last. */
 import type { Bulk } from '../outgoing.ts'
 import { type GcmRun, TAG_BYTES } from './gcm.ts'
 
@@ -9,7 +9,7 @@ export class SealedBulk implements Bulk {
   private readonly rest: Buffer[]
   private run: GcmRun | undefined
 
-  /** `begin` is called when the first piece is needed. */
+  /** `begin` is called when the first chunk is needed. */
   constructor(plain: readonly Buffer[], begin: () => GcmRun) {
     this.sources = plain
     this.rest = [...plain]
@@ -17,23 +17,23 @@ export class SealedBulk implements Bulk {
     this.begin = begin
   }
 
-  take(room: Buffer): Buffer {
+  take(buffer: Buffer): Buffer {
     const run = (this.run ??= this.begin())
     let at = 0
-    for (let part = this.rest[0]; part !== undefined && at < room.length; part = this.rest[0]) {
-      const piece = part.subarray(0, room.length - at)
-      run.update(piece, room.subarray(at))
-      at += piece.length
-      if (piece.length === part.length) this.rest.shift()
-      else this.rest[0] = part.subarray(piece.length)
+    for (let part = this.rest[0]; part !== undefined && at < buffer.length; part = this.rest[0]) {
+      const chunk = part.subarray(0, buffer.length - at)
+      run.update(chunk, buffer.subarray(at))
+      at += chunk.length
+      if (chunk.length === part.length) this.rest.shift()
+      else this.rest[0] = part.subarray(chunk.length)
     }
-    if (this.rest.length === 0 && at + TAG_BYTES <= room.length) {
-      run.end(room.subarray(at, at + TAG_BYTES))
+    if (this.rest.length === 0 && at + TAG_BYTES <= buffer.length) {
+      run.end(buffer.subarray(at, at + TAG_BYTES))
       this.run = undefined
       at += TAG_BYTES
     }
     this.length -= at
-    return room.subarray(0, at)
+    return buffer.subarray(0, at)
   }
 
   drop(): void {

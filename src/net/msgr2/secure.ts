@@ -20,7 +20,7 @@ import { SealedBulk } from './sealed-bulk.ts'
 import { PREAMBLE_BYTES, readPreamble, trimSegments, writePreamble, type Preamble } from './preamble.ts'
 import {
   isAbortedRevision0,
-  judgeLateStatus,
+  validateLateStatus,
   LATE_STATUS_COMPLETE,
   type Deframer,
   type Framer,
@@ -241,9 +241,9 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     const plain = open(bytes, sum(others.map(roundUp)) + EPILOGUE_BYTES + TAG_BYTES)
     if (E.isLeft(plain)) return plain
     const status = plain.right.readUInt8(plain.right.length - EPILOGUE_BYTES)
-    const judged = judgeLateStatus(status)
-    if (judged === 'bad') return E.left({ _tag: 'BadLateStatus', status })
-    if (judged === 'aborted') return E.right(undefined)
+    const validated = validateLateStatus(status)
+    if (validated === 'bad') return E.left({ _tag: 'BadLateStatus', status })
+    if (validated === 'aborted') return E.right(undefined)
     return E.right({ tag, segments: [first, ...unpadded(plain.right, others)] })
   }
 

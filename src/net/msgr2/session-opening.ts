@@ -1,5 +1,5 @@
 /**
- * The connecting side of a lossless session: how it asks for the session, and how it handles the peer's answer.
+ * The connecting side of a lossless session: how it asks for the session, and how it handles the peer's reply.
  *
  * Source: ceph src/msg/async/ProtocolV2.cc handle_server_ident, handle_session_reset, handle_session_retry,
  *         handle_session_retry_global, handle_reconnect_ok, handle_wait, handle_ident_missing_features.
@@ -27,7 +27,7 @@ export interface Opening {
   readonly nextGlobalSeq: (above: bigint) => bigint
 }
 
-export interface Answer {
+export interface Outcome {
   readonly session: Session
   /** For the handshake machine. */
   readonly event: HandshakeEvent
@@ -36,21 +36,21 @@ export interface Answer {
 }
 
 /** Asks for the session over a new socket. */
-export const ask = (session: Session, { own, target, cookie }: Opening): Answer => {
+export const ask = (session: Session, { own, target, cookie }: Opening): Outcome => {
   const [opened, frame] = openSession(session, own, target, cookie)
   const event: HandshakeEvent =
     frame._tag === 'CLIENT_IDENT' ? { type: 'IdentChosen', frame } : { type: 'ReconnectChosen', frame }
   return { session: opened, event, remoteReset: false }
 }
 
-/** Applies the peer's answer to the session, and gives the next event of the handshake. */
-export const judgeAnswer = (session: Session, frame: SessionFrame, opening: Opening): Answer => {
-  const refused = (reason: string, after = session): Answer => ({
+/** Applies the peer's reply to the session, and gives the next event of the handshake. */
+export const applyReply = (session: Session, frame: SessionFrame, opening: Opening): Outcome => {
+  const refused = (reason: string, after = session): Outcome => ({
     session: after,
     event: { type: 'SessionRefused', reason },
     remoteReset: false,
   })
-  const established = (after: Session): Answer => ({
+  const established = (after: Session): Outcome => ({
     session: after,
     event: { type: 'SessionEstablished' },
     remoteReset: false,

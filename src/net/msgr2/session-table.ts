@@ -1,5 +1,5 @@
 /**
- * How the accepting side judges a peer that asks for a session. `existing` is the session known for the same peer addresses,
+ * How the accepting side validates a peer that asks for a session. `existing` is the session known for the same peer addresses,
  * in any phase; undefined if there is none.
  *
  * Differs (output): a socket is moved into a session in one synchronous step. Ceph moves it from one thread to another, and
@@ -16,7 +16,7 @@ import {
 } from '../../codec/type/entity-addr.ts'
 import { FLAG_LOSSY, type ClientIdent, type ServerIdent, type SessionReconnect } from './frame.ts'
 import type { SessionFrame } from './handshake-event.ts'
-import { acknowledged, newSession, reset, standing, type Own, type Session } from './session.ts'
+import { acknowledged, newSession, reset, asReady, type Own, type Session } from './session.ts'
 
 export type Verdict =
   /** Close the socket. */
@@ -58,12 +58,12 @@ export const lossyServerIdent = (own: Own, globalSeq: bigint): ServerIdent => ({
 })
 
 /**
- * Judges CLIENT_IDENT of a lossless peer; `identProblem` has found nothing.
+ * Validates CLIENT_IDENT of a lossless peer; `identProblem` has found nothing.
  *
  * Differs (accepts): a lower global_seq is accepted when a Ceph monitor has replaced a Monclave monitor at the same address.
  *          Ceph counts it from 1 after each start, Monclave from the time of day.
  */
-export const judgeIdent = (
+export const validateIdent = (
   existing: Session | undefined,
   ident: ClientIdent,
   own: Own,
@@ -73,7 +73,7 @@ export const judgeIdent = (
     _tag: 'Accept',
     frame: serverIdent(own, fresh),
     session: {
-      ...standing(session),
+      ...asReady(session),
       peerAddrs: ident.addrs,
       clientCookie: ident.cookie,
       serverCookie: fresh.cookie,
@@ -96,8 +96,12 @@ export const judgeIdent = (
     : accept(existing)
 }
 
-/** Judges SESSION_RECONNECT. */
-export const judgeReconnect = (existing: Session | undefined, ask: SessionReconnect, own: Own): Verdict => {
+/** Validates SESSION_RECONNECT. */
+export const validateReconnect = (
+  existing: Session | undefined,
+  ask: SessionReconnect,
+  own: Own,
+): Verdict => {
   const correct = (frame: SessionFrame): Verdict => ({ _tag: 'Correct', frame, existing })
 
   if (existing === undefined || existing.clientCookie !== ask.clientCookie)
@@ -114,7 +118,7 @@ export const judgeReconnect = (existing: Session | undefined, ask: SessionReconn
     _tag: 'Accept',
     frame: { _tag: 'SESSION_RECONNECT_OK', messageSeq: existing.inSeq },
     session: {
-      ...standing(acknowledged(existing, ask.messageSeq)),
+      ...asReady(acknowledged(existing, ask.messageSeq)),
       connectSeq: ask.connectSeq,
       peerGlobalSeq: ask.globalSeq,
     },

@@ -5,7 +5,7 @@
  *
  * A session keeps its two cookies for life: the client cookie is from the side that first opened it, the server cookie from
  * the other side, regardless of which side reconnects later. `connectSeq` counts the reconnects of a session, `globalSeq`
- * all connect attempts of a process. How the accepting side finds and judges sessions is in `session-table.ts`.
+ * all connect attempts of a process. How the accepting side finds and validates sessions is in `session-table.ts`.
  *
  * Source: ceph src/msg/async/ProtocolV2.cc.
  */
@@ -168,7 +168,7 @@ export const serverIdentified = (
 ): E.Either<string, Session> =>
   ident.addrs.some((addr) => sameAddr(addr, target))
     ? E.right({
-        ...standing(session),
+        ...asReady(session),
         peerAddrs: ident.addrs,
         serverCookie: ident.cookie,
         peerGlobalSeq: ident.globalSeq,
@@ -178,7 +178,7 @@ export const serverIdentified = (
 
 /** SESSION_RECONNECT_OK arrived: the peer resumes the session, and has every message up to `messageSeq`. */
 export const reconnected = (session: Session, messageSeq: bigint): Session =>
-  standing(acknowledged(session, messageSeq))
+  asReady(acknowledged(session, messageSeq))
 
 /** SESSION_RETRY arrived: the peer has counted more reconnects than we have. */
 export const retried = (session: Session, connectSeq: bigint): Session => ({
@@ -204,7 +204,7 @@ export const reset = (session: Session, full: boolean): Session =>
     : { ...session, serverCookie: 0n, connectSeq: 0n, inSeq: 0n }
 
 /** A socket is established. */
-export const standing = (session: Session): Session => ({
+export const asReady = (session: Session): Session => ({
   ...session,
   phase: 'READY',
   backoffMs: 0,

@@ -34,7 +34,7 @@ const LATE_STATUS_ABORTED = 0x01
 export const LATE_STATUS_COMPLETE = 0x0e
 
 /** What an epilogue of revision 1 says. Source: ceph src/msg/async/frames_v2.h FRAME_LATE_STATUS_*. */
-export const judgeLateStatus = (status: number): 'complete' | 'aborted' | 'bad' => {
+export const validateLateStatus = (status: number): 'complete' | 'aborted' | 'bad' => {
   const low = status & LATE_STATUS_MASK
   return low === LATE_STATUS_COMPLETE ? 'complete' : low === LATE_STATUS_ABORTED ? 'aborted' : 'bad'
 }

@@ -12,7 +12,7 @@ import { Attempt } from '../../../src/net/attempt.ts'
 import { Link } from '../../../src/net/link.ts'
 import { crcFramer } from '../../../src/net/msgr2/crc-framing.ts'
 import { encodeFrame, type Frame } from '../../../src/net/msgr2/frame.ts'
-import { ask, judgeAnswer, type Opening } from '../../../src/net/msgr2/session-opening.ts'
+import { ask, applyReply, type Opening } from '../../../src/net/msgr2/session-opening.ts'
 import { connecting, newSession } from '../../../src/net/msgr2/session.ts'
 import type { WireFrame } from '../../../src/net/msgr2/wire-frame.ts'
 import { NET_LIMITS } from '../../../src/net/net-context.ts'
@@ -75,8 +75,8 @@ export const openRawSession = (port: number, authClient: AuthClient, timeoutMs =
         askAuthMore: () => undefined,
         learnAddr: () => undefined,
         openSession: () => ask(session, opening).event,
-        judgeSession: (_, frame) => {
-          const answer = judgeAnswer(session, frame, opening)
+        validateSession: (_, frame) => {
+          const answer = applyReply(session, frame, opening)
           session = { ...answer.session, lossy: true }
           return answer.event
         },

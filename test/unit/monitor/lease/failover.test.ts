@@ -91,7 +91,7 @@ describe('with strict leases', () => {
       assert.ok(writeMs(quorum, 1) <= 1000)
     })
 
-    it('a leader that hangs is replaced, and ten seconds after the rush as quickly as before it', () => {
+    it('a leader that hangs is replaced, and ten seconds after the overload as quickly as before it', () => {
       const during = inRush(1)
       during.partition(0)
       assert.ok(writeMs(during, 1) <= 15_000)

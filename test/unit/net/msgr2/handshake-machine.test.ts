@@ -115,7 +115,7 @@ describe('the handshake, accepting', () => {
       'UseSecret',
       'Sign',
       'SendFrame AUTH_SIGNATURE',
-      'JudgeSession',
+      'ValidateSession',
       'SendFrame WAIT',
       'AdoptSession',
     ])
@@ -254,7 +254,7 @@ describe('the handshake, connecting', () => {
       'SendFrame AUTH_SIGNATURE',
       'OpenSession',
       'SendFrame CLIENT_IDENT',
-      'JudgeSession',
+      'ValidateSession',
       'AdoptSession',
     ])
   })
@@ -310,7 +310,7 @@ describe('the handshake, connecting', () => {
     }
     const { state, last } = run(connecting, [...upToSession, reconnect, retry])
     assert.equal(state, 'SESSION_DECIDING')
-    assert.equal(last[0]?.type, 'JudgeSession')
+    assert.equal(last[0]?.type, 'ValidateSession')
     assert.match(
       reasonOf(run(connecting, [...upToSession, reconnect, serverIdent]).last) ?? '',
       /^unexpected \w+Received$/,

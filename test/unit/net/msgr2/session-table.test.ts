@@ -3,8 +3,8 @@ import { entityAddr, BLANK_ADDR } from '../../../../src/codec/type/entity-addr.t
 import type { ClientIdent, SessionReconnect } from '../../../../src/net/msgr2/frame.ts'
 import {
   identProblem,
-  judgeIdent,
-  judgeReconnect,
+  validateIdent,
+  validateReconnect,
   lossyServerIdent,
   peerKey,
   type Verdict,
@@ -71,7 +71,7 @@ describe('CLIENT_IDENT', () => {
   })
 
   it('of a new peer begins a session', () => {
-    const { session: made, frame, remoteReset } = accepted(judgeIdent(undefined, ident(), own(), FRESH))
+    const { session: made, frame, remoteReset } = accepted(validateIdent(undefined, ident(), own(), FRESH))
     assert.deepEqual(
       [made.phase, made.clientCookie, made.serverCookie, made.peerGlobalSeq, made.inSeq, remoteReset],
       ['READY', 5n, 77n, 10n, 0n, false],
@@ -91,7 +91,7 @@ describe('CLIENT_IDENT', () => {
   it('of a Ceph monitor that replaces one of ours is accepted, although its global_seq is 1 again', () => {
     for (const phase of ['BACKOFF', 'STANDBY', 'READY'] as const) {
       const left = session({ phase, peerGlobalSeq: 1_797_719_556_718n })
-      const verdict = accepted(judgeIdent(left, ident({ cookie: 55n, globalSeq: 1n }), own(), FRESH))
+      const verdict = accepted(validateIdent(left, ident({ cookie: 55n, globalSeq: 1n }), own(), FRESH))
       assert.deepEqual(
         [verdict.remoteReset, verdict.session.phase, verdict.session.peerGlobalSeq],
         [true, 'READY', 1n],
@@ -100,34 +100,37 @@ describe('CLIENT_IDENT', () => {
   })
 
   it('of an attempt older than the session is stale', () => {
-    assert.match(String(frameOf(judgeIdent(session({ peerGlobalSeq: 11n }), ident(), own(), FRESH))), /stale/)
+    assert.match(
+      String(frameOf(validateIdent(session({ peerGlobalSeq: 11n }), ident(), own(), FRESH))),
+      /stale/,
+    )
   })
 
   it('with another cookie means that the peer restarted', () => {
-    const verdict = accepted(judgeIdent(session({ outSeq: 9n }), ident({ cookie: 8n }), own(), FRESH))
+    const verdict = accepted(validateIdent(session({ outSeq: 9n }), ident({ cookie: 8n }), own(), FRESH))
     assert.equal(verdict.remoteReset, true)
     assert.deepEqual([verdict.session.clientCookie, verdict.session.outSeq], [8n, 0n])
   })
 
   it('with the same cookie continues an interrupted session setup', () => {
-    const verdict = accepted(judgeIdent(session({ outSeq: 9n }), ident(), own(), FRESH))
+    const verdict = accepted(validateIdent(session({ outSeq: 9n }), ident(), own(), FRESH))
     assert.equal(verdict.remoteReset, false)
     assert.deepEqual([verdict.session.outSeq, verdict.session.inSeq], [9n, 0n])
   })
 
   it('in a race with our own attempt waits if the peer’s address is higher, and wins if it is lower', () => {
     const racing = session({ phase: 'CONNECTING', clientCookie: 3n, serverCookie: 0n, connectSeq: 0n })
-    const lost = judgeIdent(racing, ident(), own(LOW), FRESH)
+    const lost = validateIdent(racing, ident(), own(LOW), FRESH)
     assert(lost._tag === 'Correct' && lost.existing?.nudged === true)
     assert.deepEqual(lost.frame, { _tag: 'WAIT' })
-    const won = judgeIdent(racing, ident({ addrs: [LOW], target: HIGH }), own(HIGH), FRESH)
+    const won = validateIdent(racing, ident({ addrs: [LOW], target: HIGH }), own(HIGH), FRESH)
     assert.equal(accepted(won).session.clientCookie, 5n)
   })
 
   it('is accepted while our side is in STANDBY or BACKOFF', () => {
     for (const phase of ['STANDBY', 'BACKOFF'] as const) {
       const idle = session({ phase, clientCookie: 3n, serverCookie: 0n })
-      accepted(judgeIdent(idle, ident(), own(LOW), FRESH))
+      accepted(validateIdent(idle, ident(), own(LOW), FRESH))
     }
   })
 
@@ -137,13 +140,13 @@ describe('CLIENT_IDENT', () => {
   })
 
   it('takes the place of a session that turned out lossy', () => {
-    accepted(judgeIdent(session({ lossy: true, peerGlobalSeq: 99n }), ident(), own(), FRESH))
+    accepted(validateIdent(session({ lossy: true, peerGlobalSeq: 99n }), ident(), own(), FRESH))
   })
 })
 
 describe('SESSION_RECONNECT', () => {
   const frame = (existing: Session | undefined, changes: Partial<SessionReconnect> = {}): unknown =>
-    frameOf(judgeReconnect(existing, ask(changes), own()))
+    frameOf(validateReconnect(existing, ask(changes), own()))
 
   it('for an unknown session, or with another client cookie, is answered with a full reset', () => {
     assert.deepEqual(frame(undefined), { _tag: 'SESSION_RESET', full: true })
@@ -165,14 +168,14 @@ describe('SESSION_RECONNECT', () => {
   it('with our own connect_seq waits if the peer’s address is higher, and wins if it is lower', () => {
     const level = session({ phase: 'CONNECTING', connectSeq: 3n })
     assert.deepEqual(frame(level), { _tag: 'WAIT' })
-    accepted(judgeReconnect({ ...level, peerAddrs: [LOW] }, ask({ addrs: [LOW] }), own(HIGH)))
-    accepted(judgeReconnect({ ...level, phase: 'BACKOFF' }, ask(), own()))
+    accepted(validateReconnect({ ...level, peerAddrs: [LOW] }, ask({ addrs: [LOW] }), own(HIGH)))
+    accepted(validateReconnect({ ...level, phase: 'BACKOFF' }, ask(), own()))
   })
 
   it('is answered with the last seq that we received, and drops messages that the peer has', () => {
     const messages = [1n, 2n, 3n].map((seq) => ({ ...testMessage('m'), seq }))
     const sent = messages.reduce<Session['sent']>(pushed, EMPTY_FIFO)
-    const verdict = accepted(judgeReconnect(session({ sent }), ask(), own()))
+    const verdict = accepted(validateReconnect(session({ sent }), ask(), own()))
     assert.deepEqual(itemsOf(verdict.session.sent), messages.slice(2))
     assert.deepEqual(verdict.frame, { _tag: 'SESSION_RECONNECT_OK', messageSeq: 4n })
     assert.deepEqual(

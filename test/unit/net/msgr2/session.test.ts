@@ -17,7 +17,7 @@ import {
   retried,
   serverIdentified,
   socketLost,
-  standing,
+  asReady,
   takeWaiting,
   type Own,
   type Session,
@@ -41,7 +41,7 @@ const queued = (session: Session, count: number): Session => {
 }
 const sentSeqs = ({ sent }: Session): readonly bigint[] => itemsOf(sent).map(({ seq }) => seq)
 const established = (session: Session): Session => ({
-  ...standing(session),
+  ...asReady(session),
   clientCookie: 5n,
   serverCookie: 6n,
 })
@@ -156,8 +156,8 @@ describe('a lossless session', () => {
     }
     assert.deepEqual(waits, [200, 400, 800, 1000, 1000, 1000, 1000, 1000, 1000])
     assert.equal(session.connectSeq, 10n)
-    assert.equal(socketLost(standing(session))[1]._tag === 'Reconnect', true)
-    assert.equal(standing(session).backoffMs, 0)
+    assert.equal(socketLost(asReady(session))[1]._tag === 'Reconnect', true)
+    assert.equal(asReady(session).backoffMs, 0)
   })
 
   it('goes to STANDBY when it has nothing to send, unless the peer was told to wait for it', () => {

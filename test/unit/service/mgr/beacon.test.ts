@@ -78,10 +78,10 @@ describe('a silent manager', () => {
     assert.equal(cluster.osdmap?.inc.newBlocklist.size, 2)
   })
 
-  it('gets five minutes more while the leader is behind, and none in a mere rush of logins', () => {
+  it('gets five minutes more while the leader is behind, and none in a mere burst of logins', () => {
     for (const [load, seconds] of [
       ['behind', 330],
-      ['rush', 30],
+      ['overload', 30],
     ] as const) {
       const cluster = withTwo()
       cluster.harness.context = { ...cluster.harness.context, load }

@@ -13,13 +13,13 @@ const NAMES = ['a', 'b', 'c']
 const NEW_NAME = 'd'
 const POLL_MS = 20
 /** A one-way cut that stops writes is noticed within this time. */
-const WATCHED_MS = 4000
-const PROGRESS_MS = 1000
+export const WATCHED_MS = 4000
+export const PROGRESS_MS = 1000
 const RECOVERY_MS_MAX = 90_000
 /** Time for leases, elections and clients to settle. */
-const REST_MS = 2000
+export const REST_MS = 2000
 
-const until = async (what: string, holds: () => Promise<boolean> | boolean): Promise<void> => {
+export const until = async (what: string, holds: () => Promise<boolean> | boolean): Promise<void> => {
   const end = monotonicMs() + RECOVERY_MS_MAX
   while (!(await holds())) {
     if (monotonicMs() > end) throw new Error(`after ${RECOVERY_MS_MAX} ms still not: ${what}`)
@@ -30,7 +30,7 @@ const until = async (what: string, holds: () => Promise<boolean> | boolean): Pro
 const whole = (cluster: QuorumCluster, names: readonly string[]): Promise<string> =>
   wholeQuorum(cluster.adminSocket, names, RECOVERY_MS_MAX)
 
-const seconds = (ms: number): Cell => ({ text: `${(ms / 1000).toFixed(2)} s`, figure: ms })
+export const seconds = (ms: number): Cell => ({ text: `${(ms / 1000).toFixed(2)} s`, figure: ms })
 
 /** The longest time without an acknowledged write, from now until `act` is done and writes are acknowledged again. */
 const gapDuring = async (

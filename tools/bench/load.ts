@@ -15,6 +15,9 @@ const Load = t.type({
 })
 export type Load = t.TypeOf<typeof Load>
 
+export const rateText = ({ perSecond, p50Ms, p99Ms }: Pick<Load, 'perSecond' | 'p50Ms' | 'p99Ms'>): string =>
+  `${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms`
+
 const LOADER = join(import.meta.dirname, 'load.py')
 
 /**

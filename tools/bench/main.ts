@@ -1,16 +1,19 @@
 /**
  * `make bench`: compares our monitors with real ceph-mon, in one run on one machine, through librados.
  *
- *   npx tsx tools/bench/main.ts [--only ours|real] [--rows REGEXP] [--seconds N] [--runs N]
+ *   npx tsx tools/bench/main.ts [--only ours|real|etcd] [--rows REGEXP] [--seconds N] [--runs N]
  *
  * With several runs, the monitors take turns, and each figure is the median. The last table has no load: it shows how long writes stop when monitors fail. Ceph's part of it takes five minutes.
  *
  * Both run with Ceph's options. `--only` measures only one of them, `--rows` only rows whose title matches (`--rows
  * writes`). N is the duration of each load in seconds, 5 by default. A complete run writes its tables for `make pages`.
+ *
+ * If `etcd` is in PATH, a further table compares writes and fail-over with it.
  */
 import { execFile } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
+import { known } from '../../src/base/assert.ts'
 import { monStatus } from '../harness/real/mon-status.ts'
 import {
   type Implementation,
@@ -19,10 +22,21 @@ import {
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
 import { printCounts } from './counts.ts'
+import { ETCD_ROWS, measureEtcd } from './etcd.ts'
+import { etcdVersion } from './etcd-cluster.ts'
 import { FAILOVER_ROWS, measureFailover } from './failover.ts'
 import { leaveFigures, type Table } from './figures.ts'
-import { load } from './load.ts'
-import { type Cell, cpuMsOf, IMPLEMENTATIONS, memoryRow, printComparison, type Row } from './report.ts'
+import { load, rateText } from './load.ts'
+import {
+  type Cell,
+  cpuMsOf,
+  IMPLEMENTATIONS,
+  memoryRow,
+  printComparison,
+  printTable,
+  type Row,
+  TITLES,
+} from './report.ts'
 import { medianCell } from './runs.ts'
 
 const FIRST_PORT = 22_300
@@ -42,11 +56,8 @@ const rateRow = (title: string, kind: string, clients: number, target?: string):
   title: `${title}, ${clients} client${clients === 1 ? '' : 's'}`,
   ...(target === undefined ? {} : { target }),
   measure: (cluster) => {
-    const { perSecond, p50Ms, p99Ms } = load(cluster, kind, clients, Number(options.seconds))
-    return {
-      text: `${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms`,
-      figure: perSecond,
-    }
+    const result = load(cluster, kind, clients, Number(options.seconds))
+    return { text: rateText(result), figure: result.perSecond }
   },
 })
 
@@ -137,7 +148,7 @@ interface Part {
   readonly rows: readonly Row[]
 }
 
-const chosenRows = (rows: readonly Row[]): readonly Row[] =>
+const chosenRows = <A extends Pick<Row, 'title'>>(rows: readonly A[]): readonly A[] =>
   rows.filter(({ title }) => new RegExp(options.rows).test(title))
 
 const PARTS: readonly Part[] = [
@@ -195,7 +206,7 @@ const medianOf = (runs: readonly (readonly Cell[])[], row: number): Cell =>
 const tables: Table[] = []
 const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || options.only === name)
 for (const part of PARTS) {
-  if (part.rows.length === 0) continue
+  if (part.rows.length === 0 || chosen.length === 0) continue
   const rows = [startRow, ...part.rows]
   const runs: Record<Implementation, (readonly Cell[])[]> = { ours: [], real: [] }
   for (let run = 0; run < (part.isSlow === true ? 1 : Number(options.runs)); run++)
@@ -209,16 +220,44 @@ for (const part of PARTS) {
   tables.push(printComparison(part.heading, rows.slice(from), cells))
 }
 
-if (new RegExp(options.rows).test('counts')) tables.push(await printCounts(FIRST_PORT + 50, chosen))
+if (chosen.length > 0 && new RegExp(options.rows).test('counts'))
+  tables.push(await printCounts(FIRST_PORT + 50, chosen))
 
-const failoverRows = FAILOVER_ROWS.filter(({ title }) => new RegExp(options.rows).test(title))
-if (failoverRows.length > 0) {
+const failoverRows = chosenRows(FAILOVER_ROWS)
+if (chosen.length > 0 && failoverRows.length > 0) {
   const measured = new Map<Implementation, readonly Cell[]>()
   for (const name of chosen) {
     const port = FIRST_PORT + 100 + 10 * IMPLEMENTATIONS.indexOf(name)
     measured.set(name, await measureFailover(name, port, failoverRows))
   }
   tables.push(printComparison('no write is acknowledged for', failoverRows, measured))
+}
+
+const etcdRows = (options.only ?? 'etcd') === 'etcd' ? chosenRows(ETCD_ROWS) : []
+const version = etcdVersion()
+if (etcdRows.length > 0 && version === undefined) {
+  process.stderr.write("etcd is not measured: it is not in PATH. Debian's package is etcd-server\n")
+  if (options.only === 'etcd') process.exitCode = 1
+} else if (etcdRows.length > 0) {
+  const column = [`etcd ${version}`]
+  for (const { title, measure } of etcdRows) {
+    process.stderr.write(`etcd: ${title}\n`)
+    const runs: Cell[] = []
+    for (let run = 0; run < Number(options.runs); run++)
+      runs.push(await measureEtcd(FIRST_PORT + 200, measure, Number(options.seconds)))
+    column.push(medianCell(runs).text)
+  }
+  const titles = etcdRows.map(({ title }) => title)
+  const earlier = (title: string) =>
+    known(
+      tables.flat().find(([first]) => first === title),
+      `a row '${title}'`,
+    )
+  const monitors = chosen.map((name, i) => [
+    TITLES[name],
+    ...titles.map((title) => earlier(title)[i + 1] ?? ''),
+  ])
+  tables.push(printTable([['beside etcd: writes, and the time without any', ...titles], ...monitors, column]))
 }
 
 if (options.only === undefined && options.rows === '') leaveFigures('quorum', tables)

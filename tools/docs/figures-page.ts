@@ -23,7 +23,9 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench',
     about:
       'Clients use librados. A write is a `config-key set`, acknowledged when a quorum has it on disk. Three monitors share one ' +
-      'machine and its disk.',
+      'machine and its disk. If `etcd` is in `PATH`, three members run likewise, with synced writes and default timeouts. They get as ' +
+      'many clients, by gRPC from Node.js, which retry after 0.1 s during faults. etcd commits with a majority, monitors with their ' +
+      "whole quorum; only the monitors' clients authenticate, and only their gaps include the member's return.",
   },
   {
     name: 'soak',

@@ -13,7 +13,7 @@ import { itemsOf } from '../base/fifo.ts'
 import type { Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import { ACK_DELAY_MS, ACK_MESSAGES_MAX, KEEPALIVES_MAX } from './limit.ts'
-import { ask, applyReply, type Answer, type Opening } from './msgr2/session-opening.ts'
+import { ask, applyReply, type Outcome, type Opening } from './msgr2/session-opening.ts'
 import {
   acknowledged,
   connecting,
@@ -297,7 +297,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.identified = { num: frame.gid, features }
   }
 
-  private take({ session, event, remoteReset }: Answer): HandshakeEvent {
+  private take({ session, event, remoteReset }: Outcome): HandshakeEvent {
     this.session = session
     if (remoteReset) this.net.emit({ _tag: 'RemoteReset', connection: this.id }, true)
     return event

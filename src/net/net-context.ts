@@ -136,7 +136,7 @@ export const openingOf = (net: NetContext, peerType: number, target: EntityAddr)
 })
 
 /** Pure code gets the time as a field of the event. */
-export interface Clock {
+interface Clock {
   /** Milliseconds since 1970. */
   readonly now: () => number
   /** Monotonic, for all durations. */

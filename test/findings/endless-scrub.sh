@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # A scrub may never reach the osdmap
 #
-# Monitors compare their stores in stretches of `mon_scrub_max_keys` keys. The list of the manager's commands has an empty key. When a
-# stretch ends with it, the next one starts at the beginning of the store again, and so on without a pause. By default about one scrub
-# in a hundred meets this; the script uses stretches of one key.
+# Monitors compare their stores in chunks of `mon_scrub_max_keys` keys. The list of the manager's commands has an empty key. When a
+# chunk ends with it, the next one starts at the beginning of the store again, and so on without a pause. By default about one scrub
+# in a hundred meets this; the script uses chunks of one key.
 #
 # Monclave: src/monitor/scrub/scrub.ts
 # Seen in: 16 18 20

@@ -21,6 +21,16 @@ const ENTITY = { type: ENTITY_TYPE.osd, id: 'ID' }
 const needText = ({ service, perms, command }: Need): string =>
   code(`${service} ${perms}`) + (command === undefined ? '' : ` or ${code(`command "${command}"`)}`)
 
+/** A table in which rows that differ only in their first cell are joined. */
+const groupedTable = (head: readonly string[], rows: readonly (readonly string[])[]): string => {
+  const groups = new Map<string, readonly string[]>()
+  for (const [name = '', ...rest] of rows) {
+    const [earlier] = groups.get(rest.join('|')) ?? []
+    groups.set(rest.join('|'), [earlier === undefined ? name : `${earlier}, ${name}`, ...rest])
+  }
+  return table(head, [...groups.values()])
+}
+
 // ── keys ──
 
 const mayText = (capText: string, service: string): string => {
@@ -57,7 +67,7 @@ const CAPS = [
   ...PROFILE_NAMES.map((name) => `profile ${name}`),
 ]
 
-const keys = table(
+const keys = groupedTable(
   ['capability', ...SERVICES],
   CAPS.map((cap) => [code(cap), ...SERVICES.map((service) => mayText(cap, service))]),
 )
@@ -127,7 +137,7 @@ const messageNeeds = (rule: MessageRule): string => {
   return needText(rule.needs) + (rule.aboutEntity === undefined ? '' : '; nothing for the own entity')
 }
 
-const messages = table(
+const messages = groupedTable(
   ['message', 'from', 'needs'],
   Object.entries(MESSAGE_RULES).map(([name, rule]) => [code(name), FROM[rule.from], messageNeeds(rule)]),
 )
@@ -143,7 +153,7 @@ const operations = table(
   ],
 )
 
-const subscriptions = table(
+const subscriptions = groupedTable(
   ['subscription', 'needs'],
   SUBSCRIPTION_RULES.map(({ name, needs }) => [
     code(/[:.]$/.test(name) ? `${name}…` : name),

@@ -50,7 +50,7 @@ const section = ({ script, title, text, model, ours, releases }: Finding): strin
     '',
     text,
     '',
-    `- Script: ${link(script)}; shown with release ${releases.join(', ')}`,
+    `- Script: ${link(script)}; releases ${releases.join(', ')}`,
     ...(model === undefined ? [] : [`- Model: \`make spec MODEL=${model}\``]),
     `- Monclave: ${ours === undefined ? 'the same' : `differs, in ${link(ours)}`}`,
   ].join('\n')
@@ -60,7 +60,7 @@ export const findingsPage = (): string => `# Findings in Ceph's monitor
 <!-- Made by \`make pages\` from the scripts in ${FOLDER}/. -->
 
 What Monclave's models, and its comparisons with Ceph, have found in released versions of \`ceph-mon\`. Each of the ${FINDINGS.length} findings has a
-script that shows it with Ceph's own programs alone. It starts monitors in a temporary folder, takes up to a minute, and needs no
+script that shows it with Ceph's own programs alone. It starts monitors in a temporary directory, takes up to a minute, and needs no
 privileges:
 
 \`\`\`console

@@ -50,7 +50,7 @@ const FRAMES: Readonly<Record<keyof typeof TAG, string>> = {
   WAIT: 'nothing',
   MESSAGE: 'header, front, middle, data',
   KEEPALIVE2: 'utime',
-  KEEPALIVE2_ACK: 'utime of the question',
+  KEEPALIVE2_ACK: 'utime of the request',
   ACK: 'u64 last message received',
 }
 
@@ -101,7 +101,12 @@ export const messages = (): string =>
       .map(({ type, name, version, compat }) => {
         const about = sentencesOf(commentOf(messageTexts, name))
         const front = /Grammar:\s+(.*)$/.exec(about)?.[1] ?? about
-        return [String(type), code(name), `${version}/${compat}`, front]
+        return [
+          String(type),
+          code(name),
+          `${version}/${compat}`,
+          front.replace(/ A number in brackets .*/, ''),
+        ]
       }),
   )
 
@@ -122,7 +127,7 @@ export const limits = (): string => {
     return { name, value, at: index, about: sentencesOf(comment) }
   })
   return table(
-    ['limit', '', 'of what'],
+    ['limit', 'value', 'meaning'],
     rows
       .filter(({ about }) => about !== '')
       .sort((one, other) => one.at - other.at)

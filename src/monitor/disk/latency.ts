@@ -86,7 +86,8 @@ const isFutile = ({ state, awakeMs }: Turn): boolean =>
 /** A monitor that probes or copies a store delays nobody, and the writes of a copy are large. */
 const mustWithdraw = (turn: Turn): boolean => {
   const { phase, config, diskLatency, lease } = turn.state
-  const limitMs = WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual'] * config.options.ms('monclave_silence')
+  const limitMs =
+    WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual'] * config.options.ms('monclave_silence')
   return (
     phase !== 'probing' &&
     phase !== 'synchronizing' &&

@@ -44,18 +44,13 @@ const isThere = (page: string, target: string): boolean => {
 /** Files of the project that a page names without a link. */
 const NAMED = /`((?:src|test|tools|spec|conformance|docs|traces|bin|\.ci|\.github)\/[\w@./-]*)`/g
 
-/** What an operator of Ceph looks for: the section of each subject has a link in the README's list of pages. */
-const OPERATION = 'docs/operating.md'
-const WITHOUT_LINK = ['stricter-than-ceph']
-
 describe('the pages', () => {
-  it('for operators have each subject in the README’s list', () => {
-    const linked = new Set(linksOf('README.md'))
-    const subjects = [...readFileSync(OPERATION, 'utf8').matchAll(/^## (.*)$/gm)].map(([, title = '']) =>
-      anchorOf(title),
+  it('have one row each in the README’s table', () => {
+    const rows = [...readFileSync('README.md', 'utf8').matchAll(/^\| \[[^\]]+\]\((docs\/[^)]+)\)/gm)]
+    assert.deepEqual(
+      rows.map(([, page]) => page).sort(),
+      pages.filter((page) => dirname(page) === 'docs').sort(),
     )
-    const missing = subjects.filter((anchor) => !linked.has(`${OPERATION}#${anchor}`))
-    assert.deepEqual(missing, WITHOUT_LINK)
   })
 
   it('link only to files and headings that exist', () => {

@@ -19,7 +19,7 @@ export type CapsMap = ReadonlyMap<string, Buffer>
 export interface EntityAuth {
   readonly key: CryptoKey
   readonly caps: CapsMap
-  /** See `pendingKeyOf`. Absent in records from before release 18, which keep their encoding. */
+  /** See `pendingKeyOf`. Absent in records from before 17.2.6, which keep their encoding. */
   readonly pendingKey?: CryptoKey
 }
 
@@ -38,7 +38,7 @@ export const withPendingKeyUsed = (auth: EntityAuth): EntityAuth => ({
 export const isKeyOf = (auth: EntityAuth, key: CryptoKey): boolean =>
   sameKey(auth.key, key) || (auth.pendingKey !== undefined && sameKey(auth.pendingKey, key))
 
-/** `auth` in the encoding with or without the pending key, which release 18 added. */
+/** `auth` in the encoding with or without the pending key, which 17.2.6 added. */
 export const entityAuthIn = (auth: EntityAuth, hasPendingKey: boolean): EntityAuth => {
   if ((auth.pendingKey !== undefined) === hasPendingKey) return auth
   const { key, caps } = auth

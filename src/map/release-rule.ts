@@ -17,17 +17,20 @@ export const SINCE = {
   reservedPoolNames: RELEASE.quincy,
   /** OSDs and require_osd_release may be at most two releases behind. */
   osdReleaseWindow: RELEASE.quincy,
-
   /** The osdmap has the flag `noautoscale`. */
   noAutoscaleFlag: RELEASE.quincy,
   /** CRUSH rules have no ruleset and no range of pool sizes. */
   rulesForAnySize: RELEASE.quincy,
   /** The cluster log is stored by channel, and its first line has one. */
   logByChannel: RELEASE.quincy,
+  /** The health check OSD_UNREACHABLE. */
+  unreachableOsdCheck: RELEASE.quincy,
+  /** Entities have a pending key. */
+  pendingKeys: RELEASE.quincy,
+  /** `versions` omits the types of daemon that the cluster lacks. */
+  versionsWithoutEmpty: RELEASE.quincy,
 
   // Reef
-  /** The health check OSD_UNREACHABLE. */
-  unreachableOsdCheck: RELEASE.reef,
   /** Write access to a namespace or prefix of all pools allows unmanaged snapshots. */
   namespaceSnaps: RELEASE.reef,
   /** MDS capabilities may combine all restrictions, and `fs authorize` takes the flag `*`. */
@@ -42,7 +45,6 @@ export const SINCE = {
   autoscaledFromOnePg: RELEASE.reef,
   /** mon_max_pg_per_osd counts the OSDs and pools of one CRUSH rule. */
   pgLimitByRule: RELEASE.reef,
-
   /** `osd primary-temp` no longer takes -1. */
   rmPrimaryTemp: RELEASE.reef,
   /** All commands have the same errors for a bad PG id. */
@@ -61,12 +63,12 @@ export const SINCE = {
   mgrFlags: RELEASE.reef,
   /** `mgr module ls` prints a table. */
   moduleTable: RELEASE.reef,
-  /** Entities have a pending key. */
-  pendingKeys: RELEASE.reef,
   /** `auth` commands print no remark on success. */
   quietAuthCommands: RELEASE.reef,
   /** `config dump` does not indent sections. */
   flatConfigDump: RELEASE.reef,
+  /** The tiebreaker ignores election proposals from a site that is down. */
+  tiebreakerIgnoresLostSite: RELEASE.reef,
 
   // Squid
   /** `node ls` omits destroyed OSDs. */
@@ -89,11 +91,16 @@ export const SINCE = {
   forceDisabledModules: RELEASE.squid,
   /** `fs authorize` adds to existing capabilities. */
   mergedFsCaps: RELEASE.squid,
+  /** `fs authorize` with the flag `*` lets the client write objects. */
+  starWritesObjects: RELEASE.squid,
+  /** In stretch mode, a health check for monitors at an unknown location. */
+  monLocationCheck: RELEASE.squid,
+  /** The health check MON_NETSPLIT. */
+  netsplitCheck: RELEASE.squid,
+  /** The election strategy cannot be changed in stretch mode. */
+  fixedStretchStrategy: RELEASE.squid,
 
   // Tentacle
-
-  /** `fs authorize` with the flag `*` lets the client write objects. */
-  starWritesObjects: RELEASE.tentacle,
   /** An epoch removes the upmap primaries that no longer apply. */
   cleanUpmapPrimaries: RELEASE.tentacle,
   /** Removing a snapshot uses up no snapshot id. */
@@ -118,10 +125,6 @@ export const SINCE = {
   ruleRemovedWithPool: RELEASE.tentacle,
   /** Profiles store their numbers of failure domains, and jerasure has a default technique. */
   newerProfileDefaults: RELEASE.tentacle,
-  /** In stretch mode, a health check for monitors at an unknown location. */
-  monLocationCheck: RELEASE.tentacle,
-  /** The health check MON_NETSPLIT. */
-  netsplitCheck: RELEASE.tentacle,
   /** `fs rm` warns of snapshot schedules. */
   snapScheduleRemark: RELEASE.tentacle,
   /** There is a map of NVMe-oF gateways. */

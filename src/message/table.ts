@@ -18,6 +18,7 @@ import { MMgrDigest } from './mgr-digest.ts'
 import { MMgrMap } from './mgr-map.ts'
 import { MMgrOpen } from './mgr-open.ts'
 import { MMgrReport } from './mgr-report.ts'
+import { MMgrUpdate } from './mgr-update.ts'
 import { MMonCommand, MMonCommandAck } from './mon-command.ts'
 import { MMonElection } from './mon-election.ts'
 import { MMonGetMap } from './mon-get-map.ts'
@@ -127,4 +128,5 @@ export const MESSAGE_TABLE = [
   MMgrClose,
   MMgrCommand,
   MMgrCommandReply,
+  MMgrUpdate,
 ] as const

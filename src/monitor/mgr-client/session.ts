@@ -9,6 +9,7 @@
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
 import type { Message } from '../../message/message.ts'
 import { MESSAGE_RULES } from '../../service/message-access.ts'
+import { ownMetadata, ownRelease } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { handleCommandReply, resendCommands } from './command.ts'
 import { configBytes, openingMessage, reportOf } from './report.ts'
@@ -115,7 +116,16 @@ export const reportToMgr = (turn: Turn<'mgrClient'>): void => {
   const { session } = mgrClient
   if (session?.connection === undefined || session.reportMs === 0) return
   const [report, next] = reportOf(turn.state, session, turn.steadyMs)
-  turn.update({ mgrClient: { ...mgrClient, session: next } })
+  const { release } = ownRelease(turn.state)
+  turn.update({ mgrClient: { ...mgrClient, session: next, sentRelease: release } })
+  // Not in each session: a new manager fetches the metadata, and one before 16.2.11 cannot decode the message.
+  if (release !== mgrClient.sentRelease)
+    turn.send(session.connection, {
+      _tag: 'MMgrUpdate',
+      daemonName: report.daemonName,
+      serviceName: 'mon',
+      update: { metadata: ownMetadata(turn.state), status: new Map() },
+    })
   turn.send(session.connection, report)
   // Without keepalives, a manager that sends nothing would look unreachable.
   turn.emit({ _tag: 'Keepalive', connection: session.connection })

@@ -41,6 +41,8 @@ export interface MgrClientState {
   /** By the tid that the manager answers with. */
   readonly commands: RequestTable<bigint, MgrCommand>
   readonly nextTid: bigint
+  /** The release in the metadata that this process has last sent; 0 if none. */
+  readonly sentRelease: number
 }
 
 export const NO_MGR_CLIENT: MgrClientState = {
@@ -48,4 +50,5 @@ export const NO_MGR_CLIENT: MgrClientState = {
   connectedMs: 0,
   commands: RequestTable.empty(),
   nextTid: 1n,
+  sentRelease: 0,
 }

@@ -14,6 +14,7 @@ import {
 import { encoded } from '../../codec/writer.ts'
 import type { Scores } from '../../election/scores.ts'
 import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { MMonElection } from '../../message/mon-election.ts'
 import type { Turn } from '../turn.ts'
 import { receivePeerReport, withinRanks } from './connection-tracker.ts'
@@ -60,9 +61,14 @@ const NOTHING = Buffer.alloc(0)
 export const sharedScores = (turn: Turn): Buffer =>
   isByConnectivity(turn) ? trackerBytes(turn.state.stableTracker) : NOTHING
 
-/** Whether a peon ignores a proposal from outside its quorum, because it would vote as before. A leader must not. */
+/**
+ * Whether a proposal is ignored: by a peon if it comes from outside its quorum and the peon would vote as before, and by the
+ * tiebreaker if it comes from a site that is down, whose monitors rejoin through the other site.
+ */
 export const isCallInVain = (turn: Turn, from: number): boolean => {
-  const { phase, quorum, config } = turn.state
+  const { phase, quorum, config, monmap } = turn.state
+  if (config.name === monmap.tiebreakerMon && monmap.stretchMarkedDownMons.has(monmap.ranks[from] ?? '') && monmap.minMonRelease >= SINCE.tiebreakerIgnoresLostSite)
+    return isByConnectivity(turn)
   return (
     isByConnectivity(turn) &&
     phase === 'peon' &&

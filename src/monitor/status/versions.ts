@@ -1,7 +1,6 @@
 /** `versions`, `node ls`, `mon metadata`, and counts of metadata values. Source: ceph src/mon/Monitor.cc handle_command. */
 import type { Json, JsonRecord } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { RELEASE } from '../../codec/type/release.ts'
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
 import { OSD_STATE } from '../../map/osd-map/constant.ts'
 import { osdOf } from '../../map/osd-map/osd-map.ts'
@@ -45,7 +44,7 @@ export function* versionsJson(context: Context): StoreWork<JsonRecord> {
   const kinds = { mon, mgr, osd, mds }
   // From Reef on, kinds of daemons that the cluster does not have are omitted.
   const shown = Object.entries(kinds).filter(
-    ([, counts]) => context.release < RELEASE.reef || counts.size > 0,
+    ([, counts]) => context.release < SINCE.versionsWithoutEmpty || counts.size > 0,
   )
   return { ...Object.fromEntries(shown), overall: new Map(sortedEntries(overall, byBytes)) }
 }

@@ -51,10 +51,12 @@ function* proposalOf(context: Context, given: AuthPending, stash: boolean): Work
   const pending = yield* withFirstKeys(context, given)
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
   const hasPendingKeys = context.release >= SINCE.pendingKeys
+  // They came with 17.2.6. Records keep their encoding in that release, so that its older monitors can still read them.
+  const isKept = context.release === SINCE.pendingKeys
   const written = (change: AuthChange): AuthChange =>
-    change._tag === 'Keys' ? { ...change, change: keyChangeIn(change.change, hasPendingKeys) } : change
+    change._tag === 'Keys' && !isKept ? { ...change, change: keyChangeIn(change.change, hasPendingKeys) } : change
   const full = stash
-    ? yield* authFullWork({ maxGlobalId, keys: yield* keyServerDataIn(keys, hasPendingKeys) })
+    ? yield* authFullWork({ maxGlobalId, keys: isKept ? keys : yield* keyServerDataIn(keys, hasPendingKeys) })
     : undefined
   const records = yield* mapped(pending.changes, CHANGE_WORK, (change) => incrementalOf(written(change)))
   const version = yield* authIncrementalsWork(records)

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { NEWEST_RELEASE_FIELD } from '../../../src/codec/type/mon-metadata.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
 import { firstPort } from '../ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
@@ -209,5 +210,15 @@ describe('real managers with a quorum of ours', () => {
     await waitForQuorum(cluster, ['b', 'c'])
     assert.equal(await untilActive(1), active)
     assert.match(cluster.ok(['pg', 'stat']), /^0 pgs: /)
+  })
+
+  it('the manager gets the metadata of a monitor of ours that replaces a real one', async () => {
+    const metadata = (): string => cluster.ok(['mon-metadata', 'c'])
+    const isOurs = (): boolean => metadata().includes(NEWEST_RELEASE_FIELD)
+    assert.ok(!isOurs())
+    cluster.kill('c')
+    cluster.replace('c', 'ours')
+    for (const name of ['a', 'c']) cluster.start(name)
+    await until('the metadata is new', isOurs, metadata)
   })
 })

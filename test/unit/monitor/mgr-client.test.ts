@@ -241,6 +241,17 @@ describe('the monitor as a client of the active manager', () => {
       assert.ok(open.configDefaults.includes('mon_client_bytes'))
     })
 
+    it('its metadata after its start and when its release changes', () => {
+      const releases = (): unknown => managers.all('MMgrUpdate').map(({ update }) => update?.metadata.get('ceph_release'))
+      managers.activate('x', 4100n)
+      managers.configure(5)
+      quorum.wait(11_000)
+      assert.deepEqual(releases(), ['pacific'])
+      quorum.ask(0, { prefix: 'mon set-min-release', release: 'quincy', yes_i_really_mean_it: true })
+      quorum.wait(11_000)
+      assert.deepEqual(releases(), ['pacific', 'quincy'])
+    })
+
     it('its counters at the interval that the manager sets, and declares each counter once per session', () => {
       managers.activate('x', 4100n)
       quorum.wait(20_000)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { FEATURES_18 } from '../../../src/codec/type/feature.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { addrOf, bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
@@ -7,8 +8,8 @@ import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quor
 const SITES = ['east', 'west', 'third'] as const
 
 /** Three monitors, and an OSD at each of the first two sites; all OSDs are connected to the first monitor. */
-const cluster = (): readonly [SimulatedQuorum, readonly SimulatedClient[]] => {
-  const quorum = new SimulatedQuorum({ size: 3, seed: 5, options: {} })
+const cluster = (options = {}): readonly [SimulatedQuorum, readonly SimulatedClient[]] => {
+  const quorum = new SimulatedQuorum({ size: 3, seed: 5, options })
   quorum.startAll()
   const together = (): void => {
     quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
@@ -25,7 +26,7 @@ const cluster = (): readonly [SimulatedQuorum, readonly SimulatedClient[]] => {
     })
     const { peerType: type, num, identity } = sessionOf(osd)
     const client = quorum.client(0, { type, num, identity, addrs: [addrOf(osd, 0)] })
-    client.send(bootOf(osd))
+    client.send({ ...bootOf(osd), osdFeatures: FEATURES_18, metadata: new Map() })
     quorum.until(() => osdIsUp(quorum.mon(0).state.services.osdmap.map, osd))
     return client
   })
@@ -59,5 +60,24 @@ describe('the session of an OSD in a stretched cluster', () => {
       return again.closed !== undefined
     })
     assert.deepEqual(closed, [true, false, true])
+  })
+})
+
+describe('the tiebreaker', () => {
+  it('holds no election for a lost site that reaches only the tiebreaker, and the site can rejoin later', () => {
+    // With this margin, no peon ignores a proposal because of its scores.
+    const [quorum] = cluster({ monclave_release: 'reef', mon_elector_ignore_propose_margin: '0' })
+    quorum.crash(1)
+    quorum.until(() => quorum.isQuorum(0, 2))
+    quorum.ask(0, { prefix: 'osd down', ids: ['1'] })
+    quorum.until(() => quorum.mon(2).state.monmap.stretchMarkedDownMons.has('b'))
+    quorum.wait(10_000)
+    const { epoch } = quorum.mon(0).state.election
+    quorum.cutPair(0, 1)
+    quorum.start(1)
+    quorum.wait(60_000)
+    assert.equal(quorum.mon(0).state.election.epoch, epoch)
+    quorum.heal()
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
   })
 })

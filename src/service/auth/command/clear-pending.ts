@@ -12,7 +12,7 @@ export const authClearPending = serviceCommand({
   help: 'clear pending key',
   module: 'auth',
   perms: 'rwx',
-  since: RELEASE.reef,
+  since: RELEASE.quincy,
   update: (context, pendings, request, { args }) =>
     changePendingKey(context, pendings, request, args.entity, ({ auth }) =>
       pendingKeyOf(auth) === undefined

@@ -11,7 +11,7 @@ export const authCommitPending = serviceCommand({
   help: 'rotate pending key into active position',
   module: 'auth',
   perms: 'rwx',
-  since: RELEASE.reef,
+  since: RELEASE.quincy,
   update: (context, pendings, request, { args }) =>
     changePendingKey(context, pendings, request, args.entity, ({ auth }) =>
       pendingKeyOf(auth) === undefined

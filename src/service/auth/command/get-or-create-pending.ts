@@ -17,7 +17,7 @@ export const authGetOrCreatePending = serviceCommand({
   help: 'generate and/or retrieve existing pending key (rotated into place on first use)',
   module: 'auth',
   perms: 'rwx',
-  since: RELEASE.reef,
+  since: RELEASE.quincy,
   update: (context, pendings, request, command) =>
     changePendingKey(context, pendings, request, command.args.entity, (entry) => {
       if (pendingKeyOf(entry.auth) !== undefined) return { reply: printKeys(command, entry) }

@@ -2,8 +2,8 @@
  * `mon set election_strategy <strategy>`. The new map ends the quorum, and the next one is elected by the new strategy.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
 import { ELECTION_STRATEGY } from '../../../map/mon-map/mon-map.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed } from '../../reply.ts'
@@ -20,9 +20,9 @@ export const monSetElectionStrategy = serviceCommand({
   update: ({ monmap, release }, pendings, request, { args: { strategy: name } }) => {
     const strategy = STRATEGIES.get(name)
     if (strategy === undefined) return answered(request, failed(ERRNO.EINVAL, ''))
-    if (release >= RELEASE.tentacle && strategy === monmap.strategy)
+    if (release >= SINCE.fixedStretchStrategy && strategy === monmap.strategy)
       return answered(request, done(`You are already in ${name} election strategy`))
-    if (release >= RELEASE.tentacle && monmap.stretchModeEnabled)
+    if (release >= SINCE.fixedStretchStrategy && monmap.stretchModeEnabled)
       return answered(
         request,
         failed(

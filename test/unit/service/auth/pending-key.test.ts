@@ -1,4 +1,4 @@
-/** Pending keys: entities have them from release 18 on, and nothing that the leader writes may lose one. */
+/** Pending keys: entities have them from 17.2.6 on, and nothing that the leader writes may lose one. */
 import assert from 'node:assert/strict'
 import { pendingKeyOf } from '../../../../src/auth/entity-auth.ts'
 import { known } from '../../../../src/base/assert.ts'
@@ -12,7 +12,7 @@ import { Harness } from '../../../../tools/harness/service/context.ts'
 
 const NAME = entityNameKey(known(parseEntityName('client.q1'), 'a name'))
 
-for (const release of [RELEASE.reef, RELEASE.squid, RELEASE.tentacle])
+for (const release of [RELEASE.quincy, RELEASE.reef, RELEASE.squid, RELEASE.tentacle])
   describe(`a pending key in a cluster of release ${release}`, () => {
     const withPendingKey = (): Harness<'auth'> => {
       const harness = Harness.created(authService, { release })
@@ -53,3 +53,9 @@ for (const release of [RELEASE.reef, RELEASE.squid, RELEASE.tentacle])
       assert.deepEqual(pendingKeyOf(known(state.keys.secrets.get(NAME), 'the entity').auth), before)
     })
   })
+
+it('in release 17, an entity without a pending key has the encoding that 17.2.0 reads', () => {
+  const harness = Harness.created(authService, { release: RELEASE.quincy })
+  harness.command({ prefix: 'auth add', entity: 'client.q1' })
+  assert.equal(known(harness.state.keys.secrets.get(NAME), 'the entity').auth.pendingKey, undefined)
+})

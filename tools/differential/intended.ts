@@ -28,6 +28,7 @@ export const REFUSALS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
+  { file: 'service/mdsmap/fs-command.ts', pattern: /no reply from Ceph: FSMap::parse_role.*"client.fs"/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=a/ },
   { file: 'service/osdmap/health-down.ts', pattern: /checks.OSD_DOWN\..*, with a new OSD/ },
   {

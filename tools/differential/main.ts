@@ -23,6 +23,9 @@ const { values: options } = parseArgs({
 })
 const FOLDER = '.cache/differential'
 
+/** Ends the run after the current step, so that its monitors are stopped and its findings printed. */
+const interrupt = new AbortController()
+
 const numberOf = (name: 'commands' | 'length' | 'seed' | 'port'): number => {
   assert.match(options[name], /^[1-9]\d*$/, `--${name} needs a positive integer, not ${options[name]}`)
   return Number(options[name])
@@ -44,10 +47,11 @@ const explore = async (setting: Setting, release: number): Promise<void> => {
   const kinds = new Set<string>()
   const intended = new Map<string, number>()
   const count = { sent: 0, succeeded: 0 }
-  for (let seed = numberOf('seed'); count.sent < numberOf('commands'); seed++) {
+  for (let seed = numberOf('seed'); count.sent < numberOf('commands') && !interrupt.signal.aborted; seed++) {
     const findings = await runSeed(setting, seed, numberOf('length'), ({ prefix }, outcome) => {
       count.sent++
       for (const file of new Set(outcome.intended)) intended.set(file, (intended.get(file) ?? 0) + 1)
+      if (outcome.hasDiverged) console.log(`sequence ended by ${prefix} ${outcome.intended[0] ?? ''}`)
       if (outcome.code < 0) return
       count.succeeded++
       never.delete(prefix)
@@ -75,12 +79,15 @@ const replay = async (setting: Setting, file: string): Promise<void> => {
   else await report(setting, found, 'replayed')
 }
 
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => {
+ process.exitCode = 1
+ interrupt.abort() })
 mkdirSync(FOLDER, { recursive: true })
 const installed = cephReleases()
 for (const release of options.releases.split(',')) {
   const ceph: CephRelease | undefined = installed.find(({ version }) => version.startsWith(`${release}.`))
   assert.ok(ceph, `Ceph ${release} is not installed; see tools/ci/ceph-root`)
-  const setting = { ceph, port: numberOf('port'), isStretched: options.stretch }
+  const setting = { ceph, port: numberOf('port'), isStretched: options.stretch, signal: interrupt.signal }
   if (options.daemons) {
     console.log(`${ceph.version}, seed ${options.seed}: ${options.length} steps with its daemons`)
     assert.deepEqual(await runWithDaemons(setting, numberOf('seed'), numberOf('length')), [])

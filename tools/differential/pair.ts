@@ -74,6 +74,7 @@ export class Pair {
   private readonly real: Side
   private readonly reads: ReadonlySet<string>
   private readonly views = new Map<string, unknown>()
+  private readonly compared = new Map<string, { ours: Buffer; real: Buffer; found: readonly Difference[] }>()
 
   constructor(port: number, ceph: CephRelease, monitors: number) {
     this.real = new Side(
@@ -212,8 +213,12 @@ export class Pair {
     const step = prefix === 'health' ? { prefix, detail: 'detail' } : { prefix }
     const [ours, real] = await Promise.all([this.ours.run(step), this.real.run(step)])
     if (ours.code !== 0 || real.code !== 0) return this.compareReplies(step, ours, real)
+    const last = this.compared.get(prefix)
+    if (last?.ours.equals(ours.data) === true && last.real.equals(real.data)) return last.found
     const view = parsed(ours.data)
     this.views.set(prefix, view)
-    return ours.data.equals(real.data) ? [] : outputDifferences(prefix, view, parsed(real.data))
+    const found = ours.data.equals(real.data) ? [] : outputDifferences(prefix, view, parsed(real.data))
+    this.compared.set(prefix, { ours: ours.data, real: real.data, found })
+    return found
   }
 }

@@ -86,6 +86,11 @@ const OTHERS: readonly Step[] = [
   ...['base', 'cache'].map((pool) => ({ prefix: 'osd pool create', pool, pg_num: 1 })),
   { prefix: 'osd tier add', pool: 'base', tierpool: 'cache' },
   ...['min_read_recency_for_promote', 'cache_min_flush_age'].map((name) => poolSet('cache', name, '-1')),
+  ...[false, true, true].flatMap((force) => [
+    { prefix: 'mgr module force disable', module: 'balancer', ...SURE },
+    { prefix: 'mgr module enable', module: 'balancer', ...(force ? { force } : {}) },
+  ]),
+  { prefix: 'osd pool create', pool: 'x', pgp_num: 64, pool_type: 'erasure', rule: 'none' },
   { prefix: 'mgr set', var: 'down', val: 'yes' },
   { prefix: 'osd set-require-min-compat-client', version: 'reef', ...SURE },
   ...[0, 1, 2].flatMap((id) =>

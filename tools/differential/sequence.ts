@@ -10,6 +10,8 @@ export interface Setting {
   readonly port: number
   /** Three monitors in stretch mode, instead of one. */
   readonly isStretched: boolean
+  /** Ends a random sequence early. */
+  readonly signal?: AbortSignal
 }
 
 export interface Finding extends Difference {
@@ -58,7 +60,7 @@ export const runSeed = (
   const generate = generator(Number.parseInt(setting.ceph.version, 10), seed, !setting.isStretched)
   return run(
     setting,
-    (index, model) => (index < length ? (first[index] ?? generate(model)) : undefined),
+    (index, model) => (index < length && setting.signal?.aborted !== true ? (first[index] ?? generate(model)) : undefined),
     onStep,
   )
 }

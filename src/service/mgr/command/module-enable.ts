@@ -9,7 +9,7 @@ import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
 import { withMap } from '../fail-over.ts'
-import { alwaysOnModules, withModules } from '../modules.ts'
+import { alwaysOnModules } from '../modules.ts'
 
 export const mgrModuleEnable = serviceCommand({
   service: 'mgr',
@@ -20,16 +20,14 @@ export const mgrModuleEnable = serviceCommand({
   perms: 'rw',
   update: (_context, pendings, request, { args: { module, force } }) => {
     const { map } = pendings.mgr
-    const { control } = map
-    if (control?.forceDisabledModules.has(module) === true) {
-      const forceDisabledModules = new Set(control.forceDisabledModules)
+    const refusal = whyNotEnabled(map, module, force === true)
+    if (refusal === undefined) {
+      const forceDisabledModules = new Set(map.control?.forceDisabledModules)
       forceDisabledModules.delete(module)
-      const mgr = withMap(pendings.mgr, { control: { ...control, forceDisabledModules } })
+      const control = map.control && { control: { ...map.control, forceDisabledModules } }
+      const mgr = withMap(pendings.mgr, { modules: new Set(map.modules).add(module), ...control })
       return prepared(request, { mgr }, done())
     }
-    const refusal = whyNotEnabled(map, module, force === true)
-    if (refusal === undefined)
-      return prepared(request, withModules(pendings, [...map.modules, module]), done())
     return refusal.code === 0 ? prepared(request, { mgr: pendings.mgr }, refusal) : answered(request, refusal)
   },
 })
@@ -37,7 +35,8 @@ export const mgrModuleEnable = serviceCommand({
 /** The reply when `module` cannot be enabled or is enabled already. */
 const whyNotEnabled = (map: MgrMap, module: string, force: boolean): CommandReply | undefined => {
   if (module === '') return failed(ERRNO.EINVAL, '')
-  if (alwaysOnModules(map).has(module)) return done(`module '${module}' is already enabled (always-on)`)
+  const isForcedOff = map.control?.forceDisabledModules.has(module) === true
+  if (alwaysOnModules(map).has(module) && !isForcedOff) return done(`module '${module}' is already enabled (always-on)`)
   const info = map.availableModules.find(({ name }) => name === module)
   const hasModule = ({ name }: { readonly name: string }): boolean => name === module
   const everywhere =
@@ -54,5 +53,5 @@ const whyNotEnabled = (map: MgrMap, module: string, force: boolean): CommandRepl
       `module '${module}' reports that it cannot run on the active manager daemon: ` +
         `${info.errorString} (pass --force to force enablement)`,
     )
-  return map.modules.has(module) ? done(`module '${module}' is already enabled`) : undefined
+  return map.modules.has(module) && !isForcedOff ? done(`module '${module}' is already enabled`) : undefined
 }

@@ -30,8 +30,6 @@ export const erasureShape = (
 ): E.Either<Undecided | { readonly first: OsdmapPending }, ErasureShape> => {
   const profileName = profileNamed(asked)
   const ruleName = rule !== '' ? rule : profileName === DEFAULT_PROFILE ? 'erasure-code' : pool
-  if (rule !== '' && ![...context.committed.osdmap.map.crush.ruleNames.values()].includes(rule))
-    return E.left(failed(ERRNO.ENOENT, `specified rule ${rule} doesn't exist`))
   const made = erasureRule(context, pendings, ruleName, profileName)
   if (E.isLeft(made)) return made
   if (made.right.existed !== 'committed') return E.left({ first: made.right.osdmap })

@@ -68,6 +68,11 @@ export const planNewPool = (context: Context, request: NewPoolRequest): Planned<
 export const poolTypeAsked = (context: Context, { pool_type: type = '' }: NewPoolRequest): string =>
   type === '' ? context.options.string('osd_pool_default_type') : type
 
+export const missingRule = ({ committed }: Context, name = ''): Planned<never> | undefined =>
+  name === '' || [...committed.osdmap.map.crush.ruleNames.values()].includes(name)
+    ? undefined
+    : refuse(ERRNO.ENOENT, `specified rule ${name} doesn't exist`)
+
 const plan = (context: Context, args: NewPoolRequest, typeName: string): Planned<Pool> => {
   // Only a command can name the profile.
   if (typeName === 'erasure')
@@ -76,9 +81,8 @@ const plan = (context: Context, args: NewPoolRequest, typeName: string): Planned
   const named = namedRule(args)
   if (E.isLeft(named)) return named
   const { ruleName, expectedNumObjects } = named.right
-  const { map } = context.committed.osdmap
-  if (ruleName !== '' && ![...map.crush.ruleNames.values()].includes(ruleName))
-    return refuse(ERRNO.ENOENT, `specified rule ${ruleName} doesn't exist`)
+  const missing = missingRule(context, ruleName)
+  if (missing !== undefined) return missing
   if (expectedNumObjects < 0) return refuse(ERRNO.EINVAL, "'expected_num_objects' must be non-negative")
   if (args.pool === '') return refuse(ERRNO.EINVAL, '(22) Invalid argument')
   return planReplicated(context, args, ruleName, expectedNumObjects)

@@ -9,7 +9,7 @@ import { defaultProfileFirst, profileNamed } from '../../erasure/default-profile
 import { erasureShape } from '../../erasure/erasure-pool.ts'
 import {
   type NewPoolRequest,
-  pgCounts,
+  missingRule, pgCounts,
   planErasure,
   planNewPool,
   poolTypeAsked,
@@ -55,11 +55,11 @@ const createErasure = (
   request: Request,
   args: NewPoolRequest,
 ): UpdateResult => {
-  const counts = pgCounts(context, args)
-  if (E.isLeft(counts)) return answered(request, counts.left)
   const first = defaultProfileFirst(context, pendings.osdmap, profileNamed(args.erasure_code_profile))
   if (E.isLeft(first)) return answered(request, first.left)
   if (first.right !== undefined) return first.right
+  const counts = missingRule(context, args.rule) ?? pgCounts(context, args)
+  if (E.isLeft(counts)) return answered(request, counts.left)
   const shape = erasureShape(context, pendings, args)
   if (E.isLeft(shape)) {
     const { left } = shape

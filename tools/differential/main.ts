@@ -79,7 +79,7 @@ const replay = async (setting: Setting, file: string): Promise<void> => {
   else await report(setting, found, 'replayed')
 }
 
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => {
+if (!options.daemons && !options.shrink && options.replay === undefined) for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => {
  process.exitCode = 1
  interrupt.abort() })
 mkdirSync(FOLDER, { recursive: true })

@@ -145,7 +145,7 @@ export class Pair {
     const isExplained = code < 0 !== real.code < 0
     const all = [...replies, ...(isExplained ? [] : state)].map((each) => ({
       ...each,
-      detail: each.detail + circumstances(this.model),
+      detail: `${each.detail}${circumstances(this.model)}, release ${this.ours.release}`,
     }))
     const isEqual = state.every(isDerived) || (await this.realign(step, state))
     return {

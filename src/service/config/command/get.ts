@@ -48,6 +48,7 @@ const valuesOf = (context: Context, entity: EntityName, who: string): ReadonlyMa
   return entityConfig(context.committed.config.map, crush, entity, place)
 }
 
+// Differs (output): `config get` of Ceph 20.2.4 lists values with the sections, masks and flags of other options.
 const rowJson = (context: Context, { value, section, mask, name }: EntityValue) => ({
   value,
   section,

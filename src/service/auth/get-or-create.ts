@@ -17,7 +17,7 @@ import { checkedCaps, type EntityArgs, entityChange } from './entity-args.ts'
 import { differingCap } from './entity-match.ts'
 import { newKeyType } from './key-type.ts'
 import { freshKey, keysOf } from './keys.ts'
-import { isEntityPending, withEntity } from './state.ts'
+import { withEntity } from './state.ts'
 
 /** Runs `auth get-or-create[-key]`; `print` makes the answer from the entity. */
 export const getOrCreate = (
@@ -40,7 +40,6 @@ export const getOrCreate = (
     const text = `key for ${printEntityName(name)} exists but cap ${other} does not match`
     return answered(request, other === undefined ? print({ name, auth }) : failed(ERRNO.EINVAL, text))
   }
-  if (isEntityPending(pendings.auth, name)) return { _tag: 'RetryAfterCommit' }
   const entry = { name, auth: { key: freshKey(context, name, keyType.right), caps: caps.right } }
   return prepared(request, { auth: withEntity(pendings.auth, entry) }, print(entry))
 }

@@ -12,7 +12,7 @@ import { ERRNO } from '../errno.ts'
 import { answered, failed, prepared } from '../reply.ts'
 import { entityNamed } from './entity-args.ts'
 import { keysOf } from './keys.ts'
-import { isEntityPending, withEntity } from './state.ts'
+import { withEntity } from './state.ts'
 
 /** The changed entity, if it changes, and the reply. */
 interface Outcome {
@@ -34,7 +34,6 @@ export const changePendingKey = (
   const existing = authOf(keysOf(context), name)
   if (existing === undefined)
     return answered(request, failed(ERRNO.ENOENT, `entity ${printEntityName(name)} does not exist`))
-  if (isEntityPending(pending, name)) return { _tag: 'RetryAfterCommit' }
   const { auth, reply } = decide({ name, auth: existing })
   return auth === undefined
     ? answered(request, reply)

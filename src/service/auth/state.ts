@@ -3,7 +3,6 @@ import type { AuthChange } from '../../auth/auth-incremental.ts'
 import { type AuthVersion, NO_AUTH_VERSION } from '../../auth/auth-version.ts'
 import type { KeyEntry } from '../../auth/entity-auth.ts'
 import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
-import type { EntityName } from '../../codec/type/entity-name.ts'
 import type { Committed } from '../committed.ts'
 
 /** All keys, and the maximum of the global ids, as of `lastCommitted`. */
@@ -37,13 +36,3 @@ export const withKeyChanges = (pending: AuthPending, changes: readonly KeyServer
 /** `pending` with `entry` added; it replaces an existing entry of the entity. */
 export const withEntity = (pending: AuthPending, entry: KeyEntry): AuthPending =>
   withKeyChanges(pending, [addEntity(entry)])
-
-/** Whether `name` is about to be added. Source: ceph src/mon/AuthMonitor.cc entity_is_pending. */
-export const isEntityPending = (pending: AuthPending, name: EntityName): boolean =>
-  pending.changes.some(
-    (c) =>
-      c._tag === 'Keys' &&
-      c.change.op === 'add' &&
-      c.change.name.id === name.id &&
-      c.change.name.type === name.type,
-  )

@@ -13,7 +13,7 @@ import { matchExisting, type WantedEntity } from '../entity-match.ts'
 import { givenKeyring } from '../given-key.ts'
 import { newKeyType } from '../key-type.ts'
 import { freshKey, keysOf } from '../keys.ts'
-import { isEntityPending, withEntity } from '../state.ts'
+import { withEntity } from '../state.ts'
 
 const invalid = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
 
@@ -53,7 +53,6 @@ export const authAdd = serviceCommand({
     if (E.isLeft(keyring)) return answered(request, keyring.left)
     const caps = checkedCaps(context, capsPairs)
     if (E.isLeft(caps)) return answered(request, caps.left)
-    if (isEntityPending(pending, name)) return { _tag: 'RetryAfterCommit' }
     const wanted = wantedOf(name, caps.right, keyring.right)
     if (E.isLeft(wanted)) return answered(request, wanted.left)
     const existing = authOf(keysOf(context), name)

@@ -18,7 +18,7 @@ import { differingCap } from '../entity-match.ts'
 import { newKeyType } from '../key-type.ts'
 import { type FsCaps, withFsCaps } from '../fs-caps.ts'
 import { capsTexts, freshKey, keysOf, printEntity, printEntityWithCaps } from '../keys.ts'
-import { isEntityPending, withEntity } from '../state.ts'
+import { withEntity } from '../state.ts'
 
 const invalid = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
 
@@ -109,8 +109,6 @@ export const fsAuthorize = serviceCommand({
     if (E.isLeft(keyType)) return answered(request, keyType.left)
     const caps = wantedCaps(context, filesystem, grantsOf(words))
     if (E.isLeft(caps)) return answered(request, caps.left)
-    // The entity's capabilities may be about to change.
-    if (isEntityPending(pending, name.right)) return { _tag: 'RetryAfterCommit' }
     const auth = authOf(keysOf(context), name.right)
     if (auth !== undefined && context.release >= SINCE.mergedFsCaps) {
       const existing = new Map(capsTexts(auth.caps))

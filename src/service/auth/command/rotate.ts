@@ -8,7 +8,7 @@ import { answered, failed, prepared } from '../../reply.ts'
 import { entityNamed } from '../entity-args.ts'
 import { newKeyType } from '../key-type.ts'
 import { freshKey, keysOf, printEntityWithCaps } from '../keys.ts'
-import { isEntityPending, withEntity } from '../state.ts'
+import { withEntity } from '../state.ts'
 
 export const authRotate = serviceCommand({
   service: 'auth',
@@ -25,7 +25,6 @@ export const authRotate = serviceCommand({
     if (E.isLeft(keyType)) return answered(request, keyType.left)
     const existing = authOf(keysOf(context), name.right)
     if (existing === undefined) return answered(request, failed(ERRNO.ENOENT, 'entity does not exist'))
-    if (isEntityPending(pending, name.right)) return { _tag: 'RetryAfterCommit' }
     const key = freshKey(context, name.right, keyType.right)
     const entry = { name: name.right, auth: { ...existing, key } }
     return prepared(request, { auth: withEntity(pending, entry) }, printEntityWithCaps(command, entry))

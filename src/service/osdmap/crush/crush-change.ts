@@ -19,8 +19,6 @@ export const withCrush = (pending: OsdmapPending, draft: CrushDraft): OsdmapPend
   crush: draft.done(),
 })
 
-export const hasPendingCrush = (pendings: ServicePendings): boolean => pendings.osdmap.crush !== undefined
-
 /** The reply to a command that sets an empty name. Ceph accepts such a name and then cannot read its own map. */
 export const NAME_IS_EMPTY = failed(ERRNO.EINVAL, 'a name in the crush map cannot be empty')
 

@@ -11,7 +11,7 @@ import { osdExists } from '../../../map/osd-map/osd-map.ts'
 import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed } from '../../reply.ts'
-import { crushDraft, crushFailure, hasPendingCrush, proposeCrush } from './crush-change.ts'
+import { crushDraft, crushFailure, proposeCrush } from './crush-change.ts'
 
 interface PlaceArgs {
   readonly id: number
@@ -66,7 +66,7 @@ export const settle = (
   const { pendings, request, draft } = placing
   if (E.isLeft(changed)) return answered(request, crushFailure(changed.left))
   const text = `${action} ${describePlacing(placing)}`
-  return changed.right || hasPendingCrush(pendings)
+  return changed.right || pendings.osdmap.crush !== undefined
     ? proposeCrush(request, pendings, draft, `${text} to crush map`)
     : answered(request, done(`${text}: no change`))
 }

@@ -4,11 +4,11 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseSize } from '../../../config/parse-number.ts'
-import type { ServicePendings, Context } from '../../contract.ts'
+import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { DEFAULT_PROFILE, profileNamed } from './default-profile.ts'
-import { erasureCodeOf, erasureRule, type Undecided } from './erasure-rule.ts'
+import { erasureCodeOf, erasureRule } from './erasure-rule.ts'
 import type { NewPoolRequest } from '../pool/new-pool.ts'
 import type { OsdmapPending } from '../state.ts'
 
@@ -27,7 +27,7 @@ export const erasureShape = (
   context: Context,
   pendings: ServicePendings,
   { pool, erasure_code_profile: asked, rule = '' }: NewPoolRequest,
-): E.Either<Undecided | { readonly first: OsdmapPending }, ErasureShape> => {
+): E.Either<CommandReply | { readonly first: OsdmapPending }, ErasureShape> => {
   const profileName = profileNamed(asked)
   const ruleName = rule !== '' ? rule : profileName === DEFAULT_PROFILE ? 'erasure-code' : pool
   const made = erasureRule(context, pendings, ruleName, profileName)
@@ -35,7 +35,7 @@ export const erasureShape = (
   if (made.right.existed !== 'committed') return E.left({ first: made.right.osdmap })
   if (context.committed.osdmap.map.stretchMode.enabled)
     return E.left(failed(ERRNO.EINVAL, 'prepare_pool_size: we are in stretch mode; cannot create EC pools!'))
-  const loaded = erasureCodeOf(context, pendings, profileName)
+  const loaded = erasureCodeOf(context, profileName)
   if (E.isLeft(loaded)) return loaded
   const { profile, dataChunks, codingChunks, chunkBytes } = loaded.right
   // Differs (safe): Ceph crashes when a pool is created from a profile without coding chunks; this monitor refuses it.

@@ -28,16 +28,11 @@ import { type ErasureCode, loadErasureCode } from './erasure-code.ts'
 import { printProfile } from './profile-reader.ts'
 import type { OsdmapPending } from '../state.ts'
 
-/** `RetryAfterCommit`: the answer depends on a pending change. */
-export type Undecided = CommandReply | 'RetryAfterCommit'
-
 /** The erasure code of a profile of the committed map. */
 export const erasureCodeOf = (
   context: Context,
-  pendings: ServicePendings,
   profileName: string,
-): E.Either<Undecided, ErasureCode> => {
-  if (pendings.osdmap.inc.newErasureCodeProfiles.has(profileName)) return E.left('RetryAfterCommit')
+): E.Either<CommandReply, ErasureCode> => {
   const profile =
     context.committed.osdmap.map.erasureCodeProfiles.get(profileName) ?? new Map<string, string>()
   if (!profile.has('plugin'))
@@ -64,7 +59,7 @@ export const erasureRule = (
   pendings: ServicePendings,
   name: string,
   profileName: string,
-): E.Either<Undecided, NewRule> => {
+): E.Either<CommandReply, NewRule> => {
   if (name === '') return E.left(NAME_IS_EMPTY)
   const { osdmap } = pendings
   const { crush } = context.committed.osdmap.map
@@ -75,13 +70,13 @@ export const erasureRule = (
   const pending = ruleIdOfName(draft, name)
   if (pending !== undefined)
     return E.right({ id: draft.rules[pending]?.ruleset ?? pending, osdmap, existed: 'pending' })
-  const code = erasureCodeOf(context, pendings, profileName)
+  const code = erasureCodeOf(context, profileName)
   if (E.isLeft(code)) return code
   const { dataChunks, codingChunks } = code.right
   const sizes: RuleSizes =
     context.release >= SINCE.rulesForAnySize ? ANY_SIZE : [INDEP_SIZE_MIN, dataChunks + codingChunks]
   const id = addErasureRule(draft, name, code.right, sizes, context.release >= SINCE.msrRules)
-  return E.flatMap(id, (made): E.Either<Undecided, NewRule> => {
+  return E.flatMap(id, (made): E.Either<CommandReply, NewRule> => {
     const rule = draft.rules[made]
     const refusal =
       refuseUnstorable(draft) ??

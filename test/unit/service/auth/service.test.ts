@@ -11,7 +11,6 @@ import type { AuthPending } from '../../../../src/service/auth/state.ts'
 import { decodeTransaction, type Op, put, transactionOf } from '../../../../src/store/transaction.ts'
 import { StoreView } from '../../../../src/store/view.ts'
 import { fixture } from '../../../fixture/fixture.ts'
-import { goodCommand } from '../../../../tools/harness/service/command-of.ts'
 import { Harness, testOptions, testSession } from '../../../../tools/harness/service/context.ts'
 
 const DAY_MS = 24 * 3600_000
@@ -182,14 +181,5 @@ describe('the auth service', () => {
     assert.equal(refused.message.result, -13)
     assert(said?._tag === 'Refused')
     assert.equal(said.refusal.kind, 'NoServiceKeys')
-  })
-
-  it('retries the creation of a pending entity after the commit', () => {
-    const { context } = grown(2)
-    const { known: handler, command } = goodCommand({ prefix: 'auth get-or-create', entity: 'client.twice' })
-    const request = { session: testSession(), message: { _tag: 'MPing' } as never, tid: 1n, command }
-    const auth = preparedBy(handler.update?.(context, NO_PENDING, request, command))
-    const again = handler.update?.(context, { auth } as unknown as ServicePendings, request, command)
-    assert.equal(again?._tag, 'RetryAfterCommit')
   })
 })

@@ -10,7 +10,7 @@ import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed } from '../../../reply.ts'
-import { crushDraft, crushFailure, hasPendingCrush, proposeCrush } from '../crush-change.ts'
+import { crushDraft, crushFailure, proposeCrush } from '../crush-change.ts'
 
 export const crushAddBucket = serviceCommand({
   service: 'osdmap',
@@ -21,12 +21,7 @@ export const crushAddBucket = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { name, type: typeName, args } }) => {
     const draft = crushDraft(context, pendings)
-    if (draft.idOfName(name) !== undefined) {
-      const text = `bucket '${name}' already exists`
-      return hasPendingCrush(pendings)
-        ? proposeCrush(request, pendings, draft, text)
-        : answered(request, done(text))
-    }
+    if (draft.idOfName(name) !== undefined) return answered(request, done(`bucket '${name}' already exists`))
     const refuse = (text: string): UpdateResult => answered(request, failed(ERRNO.EINVAL, text))
     const type = [...draft.typeNames].find(([, known]) => known === typeName)?.[0]
     if (type === undefined) return refuse(`type '${typeName}' does not exist`)

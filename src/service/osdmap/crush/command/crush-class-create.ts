@@ -1,8 +1,8 @@
 /** `osd crush class create <class>`. */
 import { classIdOfName, createClass } from '../../../../map/crush/class-edit.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done, prepared } from '../../../reply.ts'
-import { crushDraft, hasPendingCrush, proposeCrush } from '../crush-change.ts'
+import { answered, done } from '../../../reply.ts'
+import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushClassCreate = serviceCommand({
   service: 'osdmap',
@@ -14,11 +14,7 @@ export const crushClassCreate = serviceCommand({
   absent: '(22) Invalid argument',
   update: (context, pendings, request, { args: { class: name } }) => {
     const draft = crushDraft(context, pendings)
-    const exists = done(`class '${name}' already exists`)
-    if (classIdOfName(draft, name) !== undefined)
-      return hasPendingCrush(pendings)
-        ? prepared(request, { osdmap: pendings.osdmap }, exists)
-        : answered(request, exists)
+    if (classIdOfName(draft, name) !== undefined) return answered(request, done(`class '${name}' already exists`))
     const id = createClass(draft, name)
     return proposeCrush(request, pendings, draft, `created class ${name} with id ${id} to crush map`)
   },

@@ -18,15 +18,14 @@ export const crushClassRm = serviceCommand({
   absent: '(22) Invalid argument',
   update: (context, pendings, request, { args: { class: name } }) => {
     const { map } = context.committed.osdmap
-    if (![...map.crush.classNames.values()].includes(name)) return answered(request, done())
     const draft = crushDraft(context, pendings)
     const id = classIdOfName(draft, name)
-    if (id === undefined) return { _tag: 'RetryAfterCommit' }
+    if (id === undefined) return answered(request, done())
     const refuse = (text: string): UpdateResult => answered(request, failed(ERRNO.EBUSY, text))
     const rules = rulesOfClass(draft, id).map((rule) => `'${rule}'`)
     if (rules.length > 0)
       return refuse(`class '${name}' still referenced by crush_rule(s): ${rules.join(',')}`)
-    const profiles = [...map.erasureCodeProfiles, ...pendings.osdmap.inc.newErasureCodeProfiles]
+    const profiles = [...map.erasureCodeProfiles]
       .filter(([, profile]) => profile.get('crush-device-class') === name)
       .map(([profile]) => profile)
     if (profiles.length > 0)

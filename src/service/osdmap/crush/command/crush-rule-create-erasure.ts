@@ -23,10 +23,9 @@ export const crushRuleCreateErasure = serviceCommand({
     if (first.right !== undefined) return first.right
     const rule = erasureRule(context, pendings, name, profile)
     if (E.isLeft(rule))
-      return rule.left === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : answered(request, rule.left)
+      return answered(request, rule.left)
     const { id, osdmap, existed } = rule.right
     if (existed === undefined) return prepared(request, { osdmap }, done(`created rule ${name} at ${id}`))
-    const exists = done(`rule ${name} already exists`)
-    return existed === 'committed' ? answered(request, exists) : prepared(request, { osdmap }, exists)
+    return answered(request, done(`rule ${name} already exists`))
   },
 })

@@ -7,7 +7,6 @@ import { serviceCommand } from '../../../command.ts'
 import type { CommandReply } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
-import { hasPendingCrush } from '../crush-change.ts'
 import { crushMapRefusal, readCrushMap } from '../crush-input.ts'
 
 export const osdSetCrushMap = serviceCommand({
@@ -17,7 +16,6 @@ export const osdSetCrushMap = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args, input }) => {
-    if (hasPendingCrush(pendings)) return { _tag: 'RetryAfterCommit' }
     const { map } = context.committed.osdmap
     const crush = readCrushMap(input)
     if (E.isLeft(crush)) return answered(request, crush.left)

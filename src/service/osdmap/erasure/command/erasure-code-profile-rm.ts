@@ -1,5 +1,4 @@
 /** `osd erasure-code-profile rm`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { withoutEntry } from '../../../../base/ordered.ts'
 import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -22,23 +21,15 @@ export const erasureCodeProfileRm = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { name } }) => {
     const { map } = context.committed.osdmap
-    const { inc } = pendings.osdmap
-    if (usersOf(inc.newPools, name).length > 0) return { _tag: 'RetryAfterCommit' }
     const users = usersOf(map.pools, name).map((id) => map.poolNames.get(id) ?? '')
     if (users.length > 0)
       return answered(
         request,
         failed(ERRNO.EBUSY, `${users.join(' ')} pool(s) are using the erasure code profile '${name}'`),
       )
-    const exists = map.erasureCodeProfiles.has(name)
-    if (!exists && !inc.newErasureCodeProfiles.has(name))
+    if (!map.erasureCodeProfiles.has(name))
       return answered(request, done(`erasure-code-profile ${name} does not exist`))
-    const osdmap = withInc(
-      pendings.osdmap,
-      exists
-        ? { oldErasureCodeProfiles: [...inc.oldErasureCodeProfiles, name] }
-        : { newErasureCodeProfiles: withoutEntry(inc.newErasureCodeProfiles, name) },
-    )
+    const osdmap = withInc(pendings.osdmap, { oldErasureCodeProfiles: [name] })
     return prepared(request, { osdmap }, done())
   },
 })

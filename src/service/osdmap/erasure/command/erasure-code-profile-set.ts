@@ -30,8 +30,6 @@ export const erasureCodeProfileSet = serviceCommand({
     const { name, profile: pairs, force = false, yes_i_really_mean_it: sure = false } = args
     const asked = askedProfile(context, pairs)
     if (E.isLeft(asked)) return answered(request, asked.left)
-    const { inc } = pendings.osdmap
-    if (inc.newErasureCodeProfiles.has(name)) return { _tag: 'RetryAfterCommit' }
     const profile = E.flatMap(normalised(context, asked.right, force), (read) =>
       withCountsRead(context, read),
     )
@@ -59,8 +57,7 @@ export const erasureCodeProfileSet = serviceCommand({
           ),
         )
     }
-    const osdmap = withInc(pendings.osdmap, {
-      newErasureCodeProfiles: new Map([...inc.newErasureCodeProfiles, [name, profile.right]]),
+    const osdmap = withInc(pendings.osdmap, { newErasureCodeProfiles: new Map([[name, profile.right]]),
     })
     return prepared(request, { osdmap }, done(), { effects: oldPluginWarning(name, profile.right) })
   },

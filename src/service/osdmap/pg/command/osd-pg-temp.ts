@@ -23,7 +23,6 @@ export const osdPgTemp = serviceCommand({
     const pg = readPg(context, pgid)
     if (E.isLeft(pg)) return answered(request, pg.left)
     const { key, pool, name } = pg.right
-    if (inc.newPgTemp.has(key)) return { _tag: 'RetryAfterCommit' }
     const stranger = osds.find((osd) => !osdExists(map, osd))
     if (stranger !== undefined)
       return answered(request, failed(ERRNO.ENOENT, `osd.${stranger} does not exist`))

@@ -63,7 +63,6 @@ const createErasure = (
   const shape = erasureShape(context, pendings, args)
   if (E.isLeft(shape)) {
     const { left } = shape
-    if (left === 'RetryAfterCommit') return { _tag: 'RetryAfterCommit' }
     return 'first' in left
       ? { _tag: 'RetryAfterCommit', pendings: { osdmap: left.first } }
       : answered(request, left)

@@ -46,7 +46,6 @@ export const tierAddCache = serviceCommand({
       const { epoch } = osdmap.inc
       const nextBase = nextPool(context, osdmap, base.id)
       const nextTier = nextPool(context, osdmap, tier.id)
-      if (nextBase.tiers.has(tier.id) || nextTier.tierOf >= 0n) return { _tag: 'RetryAfterCommit' }
       const withBase = withPool(osdmap, base.id, {
         ...withOpsResent(nextBase, epoch),
         tiers: new Set([...nextBase.tiers, tier.id]),

@@ -26,7 +26,6 @@ export const tierAdd = serviceCommand({
       const { osdmap } = pendings
       const nextBase = nextPool(context, osdmap, base.id)
       const nextTier = nextPool(context, osdmap, tier.id)
-      if (nextBase.tiers.has(tier.id) || nextTier.tierOf >= 0n) return { _tag: 'RetryAfterCommit' }
       const changed = withPool(
         withPool(osdmap, base.id, {
           ...nextBase,

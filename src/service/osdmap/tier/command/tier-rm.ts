@@ -32,8 +32,6 @@ export const tierRm = serviceCommand({
       const { osdmap } = pendings
       const nextBase = nextPool(context, osdmap, base.id)
       const nextTier = nextPool(context, osdmap, tier.id)
-      if (!nextBase.tiers.has(tier.id) || nextTier.tierOf !== base.id || nextBase.readTier === tier.id)
-        return { _tag: 'RetryAfterCommit' }
       const tiers = new Set([...nextBase.tiers].filter((id) => id !== tier.id))
       const changed = withPool(
         withPool(osdmap, base.id, { ...nextBase, tiers }),

@@ -1,10 +1,18 @@
 /** Configurations of existing clusters that a monitor meets when it replaces one of Ceph's. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { rmSync } from 'node:fs'
+import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { known } from '../../src/base/assert.ts'
+import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
+import { entityAddr } from '../../src/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
+import { FEATURES_16 } from '../../src/codec/type/feature.ts'
+import { Session } from '../../tools/differential/session.ts'
+import { until } from '../../tools/harness/real/daemons.ts'
 import { cephReleases, runProgram, systemPrograms } from '../../tools/harness/real/ceph-release.ts'
 import { firstPort } from './ports.ts'
 import {
@@ -47,6 +55,31 @@ describe('a monitor in an existing configuration', () => {
     cluster = startQuorum(port, ['ours'], ['ms crc data = false', 'ms crc header = false'], 'both')
     for (const addr of [`v2:127.0.0.1:${port}`, `v1:127.0.0.1:${port + 5}`])
       assert.match(ceph('-m', addr, 'mon', 'stat'), /quorum 0 a/)
+  })
+
+  it('closes silent connections after ms_connection_ready_timeout and ms_connection_idle_timeout', async () => {
+    cluster = startQuorum(
+      port,
+      ['ours'],
+      ['[mon]', 'ms connection ready timeout = 2', 'ms connection idle timeout = 3'],
+    )
+    const key = known(parseCryptoKey(cluster.ok(['auth', 'get-key', 'client.admin']).trim()), 'a key')
+    const beforeLogin = connect(port, '127.0.0.1').resume()
+    await once(beforeLogin, 'data')
+    const entityName = { type: ENTITY_TYPE.client, id: 'admin' }
+    const session = new Session([entityAddr('msgr2', '127.0.0.1', port, 0)], {
+      entityName,
+      key,
+      features: FEATURES_16,
+    })
+    // The defaults are 10 s and 900 s.
+    await until(
+      'the session is closed',
+      () => session.isClosed,
+      () => cluster.log('a'),
+    )
+    await session.close()
+    assert.ok(beforeLogin.closed)
   })
 
   for (const release of releases.filter(({ version }) => version.startsWith('20.')))

@@ -28,8 +28,14 @@ export const REFUSALS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
-  { file: 'service/config/command/get.ts', pattern: /^config get \S+\.(section|mask|can_update).*, release 20/ },
-  { file: 'service/osdmap/osd/command/osd-rm.ts', pattern: /^osd rm: code -16, Ceph 0: ours (".*"?), Ceph \1/ },
+  {
+    file: 'service/config/command/get.ts',
+    pattern: /^config get \S+\.(section|mask|can_update).*, release 20/,
+  },
+  {
+    file: 'service/osdmap/osd/command/osd-rm.ts',
+    pattern: /^osd rm: code -16, Ceph 0: ours (".*"?), Ceph \1/,
+  },
   { file: 'service/mdsmap/fs-command.ts', pattern: /no reply from Ceph: FSMap::parse_role.*"client.fs"/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=a/ },
   { file: 'service/osdmap/health-down.ts', pattern: /checks.OSD_DOWN\..*, with a new OSD/ },

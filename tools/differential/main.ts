@@ -44,7 +44,6 @@ const report = async (setting: Setting, found: Finding, name: string): Promise<v
 
 const explore = async (setting: Setting, release: number): Promise<void> => {
   const never = new Set(commandsOf(release).map(({ prefix }) => prefix))
-  const kinds = new Set<string>()
   const intended = new Map<string, number>()
   const count = { sent: 0, succeeded: 0 }
   for (let seed = numberOf('seed'); count.sent < numberOf('commands') && !interrupt.signal.aborted; seed++) {
@@ -56,13 +55,14 @@ const explore = async (setting: Setting, release: number): Promise<void> => {
       count.succeeded++
       never.delete(prefix)
     })
+    const kinds = new Set<string>()
     for (const finding of findings) {
       // A difference of derived output shows again after each step.
       const kind = finding.kind.replace(/^.*?(?=\.checks|\.read_balance)/, '')
       if (!kinds.has(kind)) await report(setting, finding, `${release}-${seed}-${kinds.add(kind).size}`)
     }
     console.log(
-      `${setting.ceph.version}, seed ${seed}: ${count.sent} commands so far, ${count.succeeded} succeeded, ${kinds.size} kinds of difference`,
+      `${setting.ceph.version}, seed ${seed}: ${count.sent} commands so far, ${count.succeeded} succeeded, ${findings.length} differences in this seed`,
     )
   }
   console.log(
@@ -79,9 +79,12 @@ const replay = async (setting: Setting, file: string): Promise<void> => {
   else await report(setting, found, 'replayed')
 }
 
-if (!options.daemons && !options.shrink && options.replay === undefined) for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => {
- process.exitCode = 1
- interrupt.abort() })
+if (!options.daemons && !options.shrink && options.replay === undefined)
+  for (const signal of ['SIGINT', 'SIGTERM'])
+    process.once(signal, () => {
+      process.exitCode = 1
+      interrupt.abort()
+    })
 mkdirSync(FOLDER, { recursive: true })
 const installed = cephReleases()
 for (const release of options.releases.split(',')) {

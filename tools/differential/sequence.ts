@@ -60,7 +60,8 @@ export const runSeed = (
   const generate = generator(Number.parseInt(setting.ceph.version, 10), seed, !setting.isStretched)
   return run(
     setting,
-    (index, model) => (index < length && setting.signal?.aborted !== true ? (first[index] ?? generate(model)) : undefined),
+    (index, model) =>
+      index < length && setting.signal?.aborted !== true ? (first[index] ?? generate(model)) : undefined,
     onStep,
   )
 }

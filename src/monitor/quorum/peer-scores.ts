@@ -67,7 +67,11 @@ export const sharedScores = (turn: Turn): Buffer =>
  */
 export const isCallInVain = (turn: Turn, from: number): boolean => {
   const { phase, quorum, config, monmap } = turn.state
-  if (config.name === monmap.tiebreakerMon && monmap.stretchMarkedDownMons.has(monmap.ranks[from] ?? '') && monmap.minMonRelease >= SINCE.tiebreakerIgnoresLostSite)
+  if (
+    config.name === monmap.tiebreakerMon &&
+    monmap.stretchMarkedDownMons.has(monmap.ranks[from] ?? '') &&
+    monmap.minMonRelease >= SINCE.tiebreakerIgnoresLostSite
+  )
     return isByConnectivity(turn)
   return (
     isByConnectivity(turn) &&

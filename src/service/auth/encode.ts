@@ -54,7 +54,9 @@ function* proposalOf(context: Context, given: AuthPending, stash: boolean): Work
   // They came with 17.2.6. Records keep their encoding in that release, so that its older monitors can still read them.
   const isKept = context.release === SINCE.pendingKeys
   const written = (change: AuthChange): AuthChange =>
-    change._tag === 'Keys' && !isKept ? { ...change, change: keyChangeIn(change.change, hasPendingKeys) } : change
+    change._tag === 'Keys' && !isKept
+      ? { ...change, change: keyChangeIn(change.change, hasPendingKeys) }
+      : change
   const full = stash
     ? yield* authFullWork({ maxGlobalId, keys: isKept ? keys : yield* keyServerDataIn(keys, hasPendingKeys) })
     : undefined

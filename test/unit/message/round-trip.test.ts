@@ -115,7 +115,12 @@ const VALUES: readonly Message[] = [
     config: Buffer.from('config'),
     taskStatus: new Map(),
   },
-  { _tag: 'MMgrUpdate', daemonName: 'a', serviceName: 'mon', update: { metadata: new Map([['arch', 'x']]), status: new Map() } },
+  {
+    _tag: 'MMgrUpdate',
+    daemonName: 'a',
+    serviceName: 'mon',
+    update: { metadata: new Map([['arch', 'x']]), status: new Map() },
+  },
   { _tag: 'MMgrClose', daemonName: 'a', serviceName: 'mon' },
   { _tag: 'MMgrCommand', fsid: FSID, cmd: ['{"prefix":"pg stat"}'], data: DATA },
   { _tag: 'MMgrCommandReply', result: -13, text: 'no', data: DATA },

@@ -242,7 +242,8 @@ describe('the monitor as a client of the active manager', () => {
     })
 
     it('its metadata after its start and when its release changes', () => {
-      const releases = (): unknown => managers.all('MMgrUpdate').map(({ update }) => update?.metadata.get('ceph_release'))
+      const releases = (): unknown =>
+        managers.all('MMgrUpdate').map(({ update }) => update?.metadata.get('ceph_release'))
       managers.activate('x', 4100n)
       managers.configure(5)
       quorum.wait(11_000)

@@ -102,7 +102,14 @@ describe('the command table', () => {
       const before = new Set(prefixes(release - 1))
       return [...new Set(prefixes(release).filter((prefix) => !before.has(prefix)))].sort()
     }
-    assert.deepEqual(since(RELEASE.quincy), ['auth clear-pending', 'auth commit-pending', 'auth get-or-create-pending', 'fs lsflags', 'fs rename', 'osd pool force-remove-snap'])
+    assert.deepEqual(since(RELEASE.quincy), [
+      'auth clear-pending',
+      'auth commit-pending',
+      'auth get-or-create-pending',
+      'fs lsflags',
+      'fs rename',
+      'osd pool force-remove-snap',
+    ])
     assert.deepEqual(since(RELEASE.squid), [
       'auth dump-keys',
       'auth rotate',

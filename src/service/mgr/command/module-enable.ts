@@ -21,14 +21,16 @@ export const mgrModuleEnable = serviceCommand({
   update: (_context, pendings, request, { args: { module, force } }) => {
     const { map } = pendings.mgr
     const refusal = whyNotEnabled(map, module, force === true)
-    if (refusal === undefined) {
-      const forceDisabledModules = new Set(map.control?.forceDisabledModules)
-      forceDisabledModules.delete(module)
-      const control = map.control && { control: { ...map.control, forceDisabledModules } }
-      const mgr = withMap(pendings.mgr, { modules: new Set(map.modules).add(module), ...control })
-      return prepared(request, { mgr }, done())
-    }
-    return refusal.code === 0 ? prepared(request, { mgr: pendings.mgr }, refusal) : answered(request, refusal)
+    if (refusal !== undefined)
+      return refusal.code === 0
+        ? prepared(request, { mgr: pendings.mgr }, refusal)
+        : answered(request, refusal)
+    const forceDisabledModules = new Set(map.control?.forceDisabledModules)
+    const change =
+      map.control !== undefined && forceDisabledModules.delete(module)
+        ? { control: { ...map.control, forceDisabledModules } }
+        : { modules: new Set(map.modules).add(module) }
+    return prepared(request, { mgr: withMap(pendings.mgr, change) }, done())
   },
 })
 
@@ -36,7 +38,8 @@ export const mgrModuleEnable = serviceCommand({
 const whyNotEnabled = (map: MgrMap, module: string, force: boolean): CommandReply | undefined => {
   if (module === '') return failed(ERRNO.EINVAL, '')
   const isForcedOff = map.control?.forceDisabledModules.has(module) === true
-  if (alwaysOnModules(map).has(module) && !isForcedOff) return done(`module '${module}' is already enabled (always-on)`)
+  if (alwaysOnModules(map).has(module) && !isForcedOff)
+    return done(`module '${module}' is already enabled (always-on)`)
   const info = map.availableModules.find(({ name }) => name === module)
   const hasModule = ({ name }: { readonly name: string }): boolean => name === module
   const everywhere =

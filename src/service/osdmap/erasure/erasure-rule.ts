@@ -29,10 +29,7 @@ import { printProfile } from './profile-reader.ts'
 import type { OsdmapPending } from '../state.ts'
 
 /** The erasure code of a profile of the committed map. */
-export const erasureCodeOf = (
-  context: Context,
-  profileName: string,
-): E.Either<CommandReply, ErasureCode> => {
+export const erasureCodeOf = (context: Context, profileName: string): E.Either<CommandReply, ErasureCode> => {
   const profile =
     context.committed.osdmap.map.erasureCodeProfiles.get(profileName) ?? new Map<string, string>()
   if (!profile.has('plugin'))

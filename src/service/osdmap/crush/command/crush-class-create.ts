@@ -14,7 +14,8 @@ export const crushClassCreate = serviceCommand({
   absent: '(22) Invalid argument',
   update: (context, pendings, request, { args: { class: name } }) => {
     const draft = crushDraft(context, pendings)
-    if (classIdOfName(draft, name) !== undefined) return answered(request, done(`class '${name}' already exists`))
+    if (classIdOfName(draft, name) !== undefined)
+      return answered(request, done(`class '${name}' already exists`))
     const id = createClass(draft, name)
     return proposeCrush(request, pendings, draft, `created class ${name} with id ${id} to crush map`)
   },

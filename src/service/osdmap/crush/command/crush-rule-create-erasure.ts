@@ -22,8 +22,7 @@ export const crushRuleCreateErasure = serviceCommand({
     if (E.isLeft(first)) return answered(request, first.left)
     if (first.right !== undefined) return first.right
     const rule = erasureRule(context, pendings, name, profile)
-    if (E.isLeft(rule))
-      return answered(request, rule.left)
+    if (E.isLeft(rule)) return answered(request, rule.left)
     const { id, osdmap, existed } = rule.right
     if (existed === undefined) return prepared(request, { osdmap }, done(`created rule ${name} at ${id}`))
     return answered(request, done(`rule ${name} already exists`))

@@ -57,8 +57,7 @@ export const erasureCodeProfileSet = serviceCommand({
           ),
         )
     }
-    const osdmap = withInc(pendings.osdmap, { newErasureCodeProfiles: new Map([[name, profile.right]]),
-    })
+    const osdmap = withInc(pendings.osdmap, { newErasureCodeProfiles: new Map([[name, profile.right]]) })
     return prepared(request, { osdmap }, done(), { effects: oldPluginWarning(name, profile.right) })
   },
 })

@@ -9,7 +9,8 @@ import { defaultProfileFirst, profileNamed } from '../../erasure/default-profile
 import { erasureShape } from '../../erasure/erasure-pool.ts'
 import {
   type NewPoolRequest,
-  missingRule, pgCounts,
+  missingRule,
+  pgCounts,
   planErasure,
   planNewPool,
   poolTypeAsked,

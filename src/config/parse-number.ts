@@ -53,13 +53,17 @@ const IEC_SHIFT: ReadonlyMap<string, bigint> = new Map([
   ['B', 0n],
 ])
 
-/** A size in bytes: K and Ki are both 1024. It has 64 bits, and may be negative only if it is signed. */
-export const parseSize = (text: string, signed = false): Parsed<bigint> => {
+/**
+ * A size in bytes: K, Ki and KiB are 1024. It has 64 bits, and may be negative only if it is signed.
+ * Differs (accepts): in every release, options take sizes such as `4GiB`, which Ceph takes since 19.2.3, and `4Gx`, which it took before.
+ */
+export const parseSize = (text: string, signed = false, takesKiB = true): Parsed<bigint> => {
   if (text === '') return E.left('strict_iecstrtoll: value not specified')
   const digits = /^[0-9+-]*/.exec(text)?.[0] ?? ''
   const unit = text.slice(digits.length)
   if (unit.endsWith('i') && unit.startsWith('B')) return E.left('strict_iecstrtoll: illegal prefix "Bi"')
-  if (unit.length > 2) return E.left('strict_iecstrtoll: illegal prefix (length > 2)')
+  if (unit.length > 2 && !(takesKiB && /^[^B]iB$/.test(unit)))
+    return E.left('strict_iecstrtoll: illegal prefix (length > 2)')
   const shift = unit === '' ? 0n : IEC_SHIFT.get(unit.charAt(0))
   if (shift === undefined) return E.left('strict_iecstrtoll: unit prefix not recognized')
   return E.flatMap(parseInteger(digits), (n): Parsed<bigint> => {

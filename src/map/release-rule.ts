@@ -99,6 +99,8 @@ export const SINCE = {
   netsplitCheck: RELEASE.squid,
   /** The election strategy cannot be changed in stretch mode. */
   fixedStretchStrategy: RELEASE.squid,
+  /** Sizes of pools and profiles may have units such as KiB. */
+  longSizeUnits: RELEASE.squid,
 
   // Tentacle
   /** An epoch removes the upmap primaries that no longer apply. */

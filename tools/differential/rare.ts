@@ -91,6 +91,9 @@ const OTHERS: readonly Step[] = [
     { prefix: 'mgr module enable', module: 'balancer', ...(force ? { force } : {}) },
   ]),
   { prefix: 'osd pool create', pool: 'x', pgp_num: 64, pool_type: 'erasure', rule: 'none' },
+  poolSet('base', 'target_size_bytes', '4GiB'),
+  { prefix: 'osd pool set-quota', pool: 'base', field: 'max_bytes', val: '4GiB' },
+  { prefix: 'osd erasure-code-profile set', name: 'unit', profile: ['stripe_unit=8KiB'] },
   { prefix: 'mgr set', var: 'down', val: 'yes' },
   { prefix: 'osd set-require-min-compat-client', version: 'reef', ...SURE },
   ...[0, 1, 2].flatMap((id) =>

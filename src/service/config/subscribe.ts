@@ -4,7 +4,8 @@
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::check_sub, refresh_config, handle_get_config.
  */
 import { sameEntries } from '../../base/ordered.ts'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
+import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
+import { itemIdOfName } from '../../map/crush/location.ts'
 import type { MGetConfig } from '../../message/config.ts'
 import type { QueryResult, Request, Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
 import { configFor, type EntityPlace, placeOf } from './entity-config.ts'
@@ -30,12 +31,16 @@ export const subscribeConfig = (
   }
 }
 
-const placeOfSession = (context: Context, { peerType, num, hostname = '' }: Session): EntityPlace =>
-  placeOf(
-    context.committed.osdmap.map.crush,
-    hostname,
-    peerType === ENTITY_TYPE.osd ? Number(num) : undefined,
-  )
+/** An OSD is located by its own name once it is in the CRUSH map: the location of a host does not include the host. */
+const placeOfSession = (
+  { committed }: Context,
+  { peerType, num, hostname = '', identity }: Session,
+): EntityPlace => {
+  const { crush } = committed.osdmap.map
+  if (peerType !== ENTITY_TYPE.osd) return placeOf(crush, hostname)
+  const name = printEntityName(identity.entityName)
+  return placeOf(crush, itemIdOfName(crush, name) === undefined ? hostname : name, Number(num))
+}
 
 /** MGetConfig: a single request for the options of the entity and place that the message names. */
 export const answerGetConfig = (context: Context, request: Request, message: MGetConfig): QueryResult => {

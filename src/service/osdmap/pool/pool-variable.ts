@@ -50,11 +50,15 @@ const IEC_VARIABLES: ReadonlySet<string> = new Set([
 ])
 
 /** Counts and sizes may have a unit, and be negative; `float` is not used for them. */
-export const readInput = (name: string, text: string): Pick<PoolVariableInput, 'integer' | 'float'> =>
+export const readInput = (
+  release: number,
+  name: string,
+  text: string,
+): Pick<PoolVariableInput, 'integer' | 'float'> =>
   SI_VARIABLES.has(name)
     ? { integer: parseSi(text, true), float: E.right(0) }
     : IEC_VARIABLES.has(name)
-      ? { integer: parseSize(text, true), float: E.right(0) }
+      ? { integer: parseSize(text, true, release >= SINCE.longSizeUnits), float: E.right(0) }
       : { integer: parseInteger(text), float: parseFloatValue(text) }
 
 export const refuse = (

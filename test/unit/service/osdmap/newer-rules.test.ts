@@ -12,6 +12,9 @@ import { NO_OBJECTS } from '../../../../src/map/pg-map-digest/object-stat-sum.ts
 import { EMPTY_PG_MAP_DIGEST } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
 import { NO_POOL_STAT } from '../../../../src/map/pg-map-digest/pool-stat.ts'
 import { NO_STORE } from '../../../../src/map/pg-map-digest/store-statfs.ts'
+import { configMapOf, NO_MASK } from '../../../../src/service/config/config-map.ts'
+import { configService } from '../../../../src/service/config/service.ts'
+import { subscribeConfig } from '../../../../src/service/config/subscribe.ts'
 import { ERRNO } from '../../../../src/service/errno.ts'
 import { poolUsage } from '../../../../src/service/mgrstat/pool-usage.ts'
 import { checkOfRelease } from '../../../../src/service/osdmap/health-release.ts'
@@ -105,5 +108,21 @@ describe('the usage of a pool', () => {
     const stored = (release: number): bigint =>
       poolUsage(map, EMPTY_PG_MAP_DIGEST, known(map.pools.get(1n), 'a pool'), stat, release).storedData
     assert.deepEqual([RELEASE.reef, RELEASE.squid].map(stored), [1000n, 500n])
+  })
+})
+
+describe('an option with the mask host:h1', () => {
+  it('is sent to the OSDs of that host only', () => {
+    const mask = { ...NO_MASK, locationType: 'host', locationValue: 'h1' }
+    const map = configMapOf([['osd', { key: '', name: 'osd_max_backfills', value: '3', mask }]])
+    const context = testContext({ osdmap: cluster().state, config: { ...configService.initial, map } })
+    const sent = [0, 1].flatMap(
+      (osd) =>
+        subscribeConfig(context, sessionOf(osd), { what: 'config', start: 0n, onetime: false })?.messages,
+    )
+    assert.deepEqual(sent, [
+      { _tag: 'MConfig', config: new Map() },
+      { _tag: 'MConfig', config: new Map([['osd_max_backfills', '3']]) },
+    ])
   })
 })

@@ -108,7 +108,7 @@ export const normalised = (
 ): E.Either<CommandReply, Profile> => {
   const code = loadErasureCode(profile, context.options.string('erasure_code_dir'))
   if (E.isLeft(code)) return code
-  const refused = repeatedComplaint(code.right) ?? stripeRefusal(code.right, force)
+  const refused = repeatedComplaint(code.right) ?? stripeRefusal(context, code.right, force)
   return refused === undefined ? E.right(withDomainCounts(context, code.right.profile)) : invalid(refused)
 }
 
@@ -145,12 +145,13 @@ const repeatedComplaint = ({ profile, dataChunks, codingChunks }: ErasureCode): 
 const UNIT_MULTIPLE_BYTES = 4096
 
 const stripeRefusal = (
+  { release }: Context,
   { profile, dataChunks, chunkBytes }: ErasureCode,
   force: boolean,
 ): string | undefined => {
   const text = profile.get('stripe_unit')
   if (text === undefined) return undefined
-  const parsed = parseSize(text)
+  const parsed = parseSize(text, false, release >= SINCE.longSizeUnits)
   if (E.isLeft(parsed)) return `could not parse stripe_unit '${text}': ${parsed.left}`
   const unit = Number(BigInt.asUintN(32, parsed.right))
   const chunk = chunkBytes(unit * dataChunks)

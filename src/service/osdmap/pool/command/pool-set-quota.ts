@@ -1,6 +1,7 @@
 /** `osd pool set-quota`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseSi, parseSize } from '../../../../config/parse-number.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
@@ -22,7 +23,10 @@ export const poolSetQuota = serviceCommand({
         request,
         failed(ERRNO.EINVAL, `unrecognized field '${field}'; should be 'max_bytes' or 'max_objects'`),
       )
-    const value = field === 'max_objects' ? parseSi(val, false) : parseSize(val)
+    const value =
+      field === 'max_objects'
+        ? parseSi(val, false)
+        : parseSize(val, false, context.release >= SINCE.longSizeUnits)
     if (E.isLeft(value))
       return answered(request, failed(ERRNO.EINVAL, `error parsing value '${val}': ${value.left}`))
     const quota = field === 'max_objects' ? { quotaMaxObjects: value.right } : { quotaMaxBytes: value.right }

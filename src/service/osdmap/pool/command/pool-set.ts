@@ -27,7 +27,16 @@ export const poolSet = serviceCommand({
     const { id: poolId } = named.right
     const { epoch } = pendings.osdmap.inc
     const pool = nextPool(context, pendings.osdmap, poolId)
-    const input = { context, poolId, poolName, name, text, sure, epoch, ...readInput(name, text) }
+    const input = {
+      context,
+      poolId,
+      poolName,
+      name,
+      text,
+      sure,
+      epoch,
+      ...readInput(context.release, name, text),
+    }
     const changed = setterOf(name, context.release)(pool, input)
     if (E.isLeft(changed)) return answered(request, changed.left)
     // Setting pg_num to its current value proposes an epoch without changes.

@@ -135,4 +135,6 @@ export const SINCE = {
   printedCaps: RELEASE.tentacle,
   /** Health checks for key types, also without a cipher policy. */
   cipherChecks: RELEASE.tentacle,
+  /** A rank whose MDS fails while starting is stopped again, not replayed. */
+  failedStartStops: RELEASE.tentacle,
 } as const

@@ -35,6 +35,9 @@ const SNAPSHOTS: readonly Step[] = [
 ]
 
 const FILE_SYSTEMS: readonly Step[] = [
+  // A rank becomes active, stops, and fails while it starts again.
+  ...['false', 'false', 'true', 'false'].flatMap((val) => [fsSet('down', val), { prefix: 'beacon', id: 0 }]),
+  { prefix: 'mds fail', role_or_gid: 'm0' },
   fsSet('max_mds', '2'),
   fsSet('down', 'false'),
   fsSet('bal_rank_mask', 'all'),

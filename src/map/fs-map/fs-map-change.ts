@@ -101,11 +101,12 @@ export const follow = (map: FsMap, gid: bigint, fscid: number, rank: number): Fs
 /**
  * Removes a daemon from the map. Its rank becomes failed, or is removed when the daemon was still creating it. The next
  * holder of the rank waits for osdmap epoch `fencedIn`, in which the old holder is blocklisted; 0 when that is not needed.
+ * With `mayStop`, a rank that was starting is stopped again.
  *
  * Differs (output): when an MDS daemon is removed without being blocklisted, Ceph resets the file system's
  * last_failure_osd_epoch to 0; this monitor keeps it.
  */
-export const withoutDaemon = (map: FsMap, gid: bigint, fencedIn: number): FsMap => {
+export const withoutDaemon = (map: FsMap, gid: bigint, fencedIn: number, mayStop = false): FsMap => {
   const fs = filesystemOfDaemon(map, gid)
   const gone: FsMap = {
     ...map,
@@ -124,7 +125,9 @@ export const withoutDaemon = (map: FsMap, gid: bigint, fencedIn: number): FsMap 
     up: withoutEntry(mdsMap.up, rank),
     ...(state === MDS_STATE.CREATING
       ? { in: withoutItem(mdsMap.in, rank) }
-      : { failed: withItem(mdsMap.failed, rank) }),
+      : state === MDS_STATE.STARTING && mayStop
+        ? { in: withoutItem(mdsMap.in, rank), stopped: withItem(mdsMap.stopped, rank) }
+        : { failed: withItem(mdsMap.failed, rank) }),
   })
 }
 

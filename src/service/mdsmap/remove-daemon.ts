@@ -9,6 +9,7 @@ import { addSeconds, type Utime, utimeOfMs } from '../../codec/type/utime.ts'
 import { withoutDaemon } from '../../map/fs-map/fs-map-change.ts'
 import { daemonOf } from '../../map/fs-map/fs-map-query.ts'
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import type { ServicePendings, Context } from '../contract.ts'
 import { fence } from '../osdmap/osd/fence.ts'
 import { withFsMap } from './fs-command.ts'
@@ -25,7 +26,10 @@ export const withDaemonFailed = (
   const { rank, state, addrs } = known(daemonOf(map, gid), `MDS ${gid}`)
   if (rank < 0 || state === MDS_STATE.STANDBY_REPLAY) return withFsMap(pendings, withoutDaemon(map, gid, 0))
   const osdmap = fence(pendings.osdmap, addrs, fencedUntil(context))
-  return withFsMap({ ...pendings, osdmap }, withoutDaemon(map, gid, osdmap.inc.epoch))
+  return withFsMap(
+    { ...pendings, osdmap },
+    withoutDaemon(map, gid, osdmap.inc.epoch, context.release >= SINCE.failedStartStops),
+  )
 }
 
 export const withDaemonsFailed = (

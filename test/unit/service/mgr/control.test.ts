@@ -33,7 +33,7 @@ describe('a module that is always on', () => {
     assert.match(cluster.command(force), /run again with --yes-i-really-mean-it/)
     cluster.command({ ...force, yes_i_really_mean_it: true })
     assert.deepEqual(disabled(), ['balancer'])
-    cluster.command({ prefix: 'mgr module enable', module: 'balancer' })
+    cluster.command({ prefix: 'mgr module enable', module: 'balancer', force: true })
     assert.deepEqual(disabled(), [])
   })
 })

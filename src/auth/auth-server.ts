@@ -270,8 +270,7 @@ const finishClient = (exchange: Exchange, claim: CephxClaim, payload: Buffer): A
 
 // ── peer monitors ──
 
-// Differs (refuses): this monitor refuses a client that presents an authorizer; Ceph completes the handshake and then ignores
-// all messages of that client.
+// Differs (refuses): a client that presents an authorizer is refused; Ceph admits it and ignores its messages.
 const startAuthorizer = (exchange: Exchange, payload: Buffer): AuthStep => {
   const { server, peerType, method, event } = exchange
   if (!methodsForType(server.options, peerType).includes(method))

@@ -53,8 +53,7 @@ const secretBytes = (type: number): number => {
 /**
  * Whether `key` can encrypt.
  *
- * Differs (refuses): Ceph accepts keys of type "none", which pass plaintext through as ciphertext; this monitor treats them as
- *          unusable.
+ * Differs (refuses): keys of type "none", which do not encrypt, are unusable.
  */
 export const isUsableKey = ({ type, secret }: CryptoKey): boolean => secret.length >= secretBytes(type)
 

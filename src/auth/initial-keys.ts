@@ -38,8 +38,7 @@ const standardEntries = (now: Utime, entropy: Buffer, keyType: number): readonly
  * of the new keys for standard entities that the keyring lacks.
  *
  * Shape: entities in name order; one without capabilities is left out.
- * Differs (safe): when it imports the mkfs keyring, this monitor skips entities without capabilities; Ceph stops at the first
- *          one and loses the entities after it.
+ * Differs (safe): entities without capabilities in the mkfs keyring are skipped; Ceph also loses all later ones.
  */
 export const initialChanges = (
   keyring: KeyMap | undefined,

@@ -6,8 +6,7 @@
  *          value  = "…" | '…' | words; a backslash takes the next character as it is, # and ; begin a comment
  *          binary = u8 1, map EntityName → EntityAuth
  * Source:  ceph src/auth/KeyRing.cc, src/common/ConfUtils.cc.
- * Differs (output): for a keyring value that cannot be parsed, this monitor reports the line number; Ceph prints the value,
- *          which may be a misplaced key.
+ * Differs (output): keyring errors name the line; Ceph prints the value, which may be a key.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom, type Reader } from '../codec/reader.ts'

@@ -7,7 +7,7 @@
  * `monclave_accept_older_osdmap` names the OSDs whose maps may be lost. A store that knows that it was restored does not wait
  * to be contradicted: see service/osdmap/restored.ts.
  *
- * Differs (safe): Ceph does not compare these epochs.
+ * Differs (safe): Ceph does not notice OSDs with newer osdmaps than its own.
  * Source: ceph src/osd/OSD.cc OSD::handle_osd_map, OSD::ms_handle_connect, which sends an epoch in each new session.
  */
 import { osdExists } from '../map/osd-map/osd-map.ts'

@@ -14,9 +14,8 @@
  *
  * Errors: -EINVAL that names the first argument of a wrong type, or the first missing required one that is not text.
  * Source: ceph src/common/cmdparse.h cmd_getval, bad_cmd_get.
- * Differs (accepts): Ceph reads the arguments one after the other, and refuses one of a wrong type only when it gets to it;
- *          this monitor checks all of them before it runs the command. A whole number may be written as 60 or as 60.0, whether
- *          the argument takes fractions or not; Ceph 16.2.15 distinguishes the two.
+ * Differs (accepts): all argument types are checked before a command runs; Ceph checks each when it reads it. Unlike in 16.2.15,
+ * 60 and 60.0 are interchangeable.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Parameter } from './command-signature.ts'

@@ -6,8 +6,7 @@
  * Errors: Ceph's replies for text that is not JSON, is not an object, has a missing or empty prefix, or has a value that no
  *         argument can have: null, an object, a list of different types.
  * Source: ceph src/common/cmdparse.cc cmdmap_from_json; src/mon/Monitor.cc Monitor::handle_command.
- * Differs (safe): Ceph-mon 16.2.15 ends when the prefix or the format of a command is not text; this monitor refuses the
- * command.
+ * Differs (safe): a command whose prefix or format is not text is refused; Ceph 16.2.15 aborts.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'

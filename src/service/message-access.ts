@@ -2,8 +2,7 @@
  * For every message: who may send it to a monitor, which capability it needs, and which service handles it. A message
  * from another sender, or without the capability, is dropped before it is handled (monitor/dispatch.ts).
  *
- * Differs (refuses): this monitor requires a capability for some messages that need none in Ceph 16.2.15, and it accepts an
- *          OSD's messages only from that OSD, where Ceph lets one OSD send them for another.
+ * Differs (refuses): some messages need a capability that need none in Ceph 16.2.15, and no OSD can send messages for another.
  * Source: ceph src/mon/Monitor.cc dispatch_op, and the preprocess_… function of each message.
  */
 import { ENTITY_TYPE, type EntityName } from '../codec/type/entity-name.ts'

@@ -54,15 +54,15 @@ export const NOTES: readonly Note[] = files.flatMap(notesOf)
 
 const section = ([effect, title]: readonly [effect: string, title: string]): string => {
   const items = NOTES.filter((note) => note.effect === effect).map(({ file, text }) =>
-    wrapped(`- ${text} ([${file}](../src/${file}))`, '  '),
+    wrapped(`- ${text.replace(/\bthis monitor\b/gi, 'Monclave')} ([${file}](../src/${file}))`, '  '),
   )
   return `## ${title}\n\n${items.join('\n')}`
 }
 
 export const divergencePage = (): string => `# Differences from Ceph's monitor
 
-Every intended difference from ceph-mon 16.2.15, by its effect; any other is a bug. "This monitor" is Monclave's. \`make pages\` generates
-the page from the notes in the source.
+Every intended difference, by its effect; any other is a bug. [releases.md](releases.md#differences-within-a-release) covers point releases.
+\`make pages\` generates this page from notes in the source.
 
 ${[...EFFECTS].map(section).join('\n\n')}
 `

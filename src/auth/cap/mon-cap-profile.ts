@@ -1,9 +1,8 @@
 /**
  * The grants of each profile of monitor capabilities.
  *
- * Differs (refuses): the bootstrap profiles for MDS, RGW and RBD refuse capabilities for services that the profile does not
- *          name, which Ceph allows. Clients with an RBD or RADOS client profile can blocklist only single client addresses; in
- *          Ceph, they can also blocklist a whole host.
+ * Differs (refuses): the MDS, RGW and RBD bootstrap profiles refuse capabilities for services that they do not name. RBD and
+ * RADOS client profiles cannot blocklist whole hosts.
  * Differs (accepts): in every release, the profile `osd` may remove its recovery and mClock options, and the profile `mgr` may
  *          run `heap` and `dump_mempools`, because daemons may be newer than the cluster. Ceph 16 refuses that.
  * Source:  ceph src/mon/MonCap.cc MonCapGrant::expand_profile.

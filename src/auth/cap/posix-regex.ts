@@ -8,8 +8,7 @@
  *          repetitions, matches nothing. A text does not match if its bytes times the steps exceed VISITS_MAX. That is
  *          64 KiB of text for an expression of 64 steps, and takes about 40 ms. Ceph has no limits; the names, addresses
  *          and capabilities that operators constrain are far shorter.
- * Differs (refuses): this monitor does not support collating elements and back-references in the regular expressions of
- *          capabilities.
+ * Differs (refuses): regular expressions in capabilities lack collating elements and back-references.
  * Source:  ceph src/mon/MonCap.cc MonCapGrant::get_allowed, which matches bytes by std::regex::extended.
  */
 

@@ -4,8 +4,8 @@
  *
  * Grammar: caps    = profile { ( "," | ";" ) profile }
  *          profile = "profile" ( "=" | spaces ) rbd… [ pool ] [ namespace ], the last two each as key and str
- * Differs (refuses): this monitor parses the capabilities that an RBD bootstrap key requests; Ceph matches them with a regular
- *          expression, which accepts further grants as part of a pool's name.
+ * Differs (refuses): capabilities requested by an RBD bootstrap key are parsed; Ceph's regular expression accepts further grants
+ * inside a pool name.
  * Source:  ceph src/mon/MonCap.cc MonCapGrant::expand_profile, bootstrap-rbd.
  */
 import { grantList, keyword, spaces, str } from './cap-grammar.ts'

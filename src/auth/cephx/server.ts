@@ -82,8 +82,7 @@ interface CephxGrant {
  * Errors: EPERM for a malformed request, EINVAL for another request or an unexpected old ticket, EACCES for an
  *         unknown entity, a wrong proof, a key of a type that may not log in, a global id that is not the client's, or no
  *         usable monitor capability, EIO when there is no key to make tickets with.
- * Differs (refuses): this monitor answers EACCES to a client whose monitor capability does not parse; Ceph completes the
- *          handshake and then ignores every message of that client.
+ * Differs (refuses): a client whose monitor capability does not parse gets EACCES; Ceph admits it and ignores its messages.
  */
 export const authenticateClient = (
   claim: CephxClaim,
@@ -239,8 +238,7 @@ const writeGrant = (
  * Tickets for every service in `keys` that has rotating keys, for the holder of an auth ticket. The auth ticket itself is
  * issued only when a client proves its entity's key.
  *
- * Differs (safe): when a client requests a ticket during the handshake for a service without keys, this monitor leaves that
- *          ticket out; Ceph sends a malformed reply.
+ * Differs (safe): the handshake omits tickets for services without keys; Ceph sends a malformed reply.
  */
 export const serviceTickets = (
   keys: number,

@@ -2,7 +2,7 @@
  * Builds buckets of every kind from items and weights, and computes the data that a kind derives from them: sums, nodes,
  * straws.
  *
- * Differs (output): when an item is removed from a tree bucket, the items after it move up; Ceph leaves an empty slot.
+ * Differs (output): removing an item from a tree bucket leaves no empty slot.
  * Source: ceph src/crush/builder.c crush_make_*_bucket, crush_calc_straw.
  */
 import { sameNumbers } from '../../base/ordered.ts'

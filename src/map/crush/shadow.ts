@@ -2,8 +2,7 @@
  * Shadow trees: for every device class a copy of the hierarchy with only the devices of that class, so that a rule can take
  * `default~ssd`. They are rebuilt after every change; a copy that existed before keeps its id.
  *
- * Differs (output): in a weight set with several positions, Ceph gives the buckets in a shadow tree a weight only for the last
- * position; this monitor sets all positions.
+ * Differs (output): shadow buckets get weights for all positions of a weight set; in Ceph, only the last.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::rebuild_roots_with_classes, device_class_clone, cleanup_dead_classes.
  */
 import { known } from '../../base/assert.ts'

@@ -3,8 +3,7 @@
  *
  * Ceph maps a few inputs in a separate process, and refuses the map when that process crashes or takes too long. This
  * monitor checks the map's structure, and gives up mapping after a number of steps.
- * Differs (safe): Ceph finds only those faults of a CRUSH map that its test inputs reach, and crashes later because of the
- * others.
+ * Differs (safe): Ceph misses CRUSH map faults that its test inputs do not reach, and crashes later.
  * Source: ceph src/crush/CrushTester.cc CrushTester::test_with_fork.
  */
 import { bucketWith, contentOf } from './bucket.ts'

@@ -1,10 +1,8 @@
 /**
  * Swaps two buckets with everything in them.
  *
- * Differs (timing): when two buckets are swapped, Ceph updates the sums in weight sets only at the next change of a weight;
- * this monitor does so at once.
- * Differs (safe): swapping a bucket with itself is refused; Ceph's monitor aborts unless the bucket is empty. So is
- *          swapping it with one that is linked below it, where Ceph's monitor hangs.
+ * Differs (timing): swapping buckets updates the sums in weight sets; Ceph waits for the next weight change.
+ * Differs (safe): a bucket cannot be swapped with itself (Ceph aborts unless it is empty) or with a descendant (Ceph hangs).
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::swap_bucket.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -103,8 +103,7 @@ export const follow = (map: FsMap, gid: bigint, fscid: number, rank: number): Fs
  * holder of the rank waits for osdmap epoch `fencedIn`, in which the old holder is blocklisted; 0 when that is not needed.
  * With `mayStop`, a rank that was starting is stopped again.
  *
- * Differs (output): when an MDS daemon is removed without being blocklisted, Ceph resets the file system's
- * last_failure_osd_epoch to 0; this monitor keeps it.
+ * Differs (output): removing an MDS without blocklisting keeps last_failure_osd_epoch; Ceph resets it to 0.
  */
 export const withoutDaemon = (map: FsMap, gid: bigint, fencedIn: number, mayStop = false): FsMap => {
   const fs = filesystemOfDaemon(map, gid)

@@ -6,9 +6,8 @@
  * share of reads in its load (read_ratio), each OSD should have the same load: a large OSD, which has more groups, should be
  * the primary of fewer.
  *
- * Differs (output): for a pool with read_ratio, Ceph counts only OSDs whose ids begin at 0 and have no gap, and gives no read
- * balance score when other OSDs have groups of the pool. For a map with more than GROUPS_MAX placement groups, this monitor
- * gives no scores at all, because it can do nothing else while it computes them.
+ * Differs (output): with read_ratio, Ceph gives no read balance score unless the pool's OSDs are numbered from 0 without gaps.
+ * Above GROUPS_MAX PGs there are no scores here: computing them would block.
  * Limits: GROUPS_MAX.
  * Source: ceph src/osd/OSDMap.cc OSDMap::calc_read_balance_score, dump_read_balance_score; recorded from 18.2.7 and 20.2.4.
  */

@@ -1,8 +1,7 @@
 /**
  * The manager's sums as `ceph report` shows them.
  *
- * Differs (output): pools and OSDs are sorted by id, and the times of pings are in UTC; in Ceph's `report` their order changes, and the
- *          times are in the monitor's time zone.
+ * Differs (output): `report` sorts pools and OSDs by id and prints ping times in UTC; Ceph uses varying order and local time.
  * Source: ceph src/mon/PGMap.cc PGMapDigest::dump; src/osd/osd_types.cc pool_stat_t::dump, osd_stat_t::dump.
  */
 import { type Json, jsonFloat, type JsonRecord, JsonSections } from '../../base/json.ts'

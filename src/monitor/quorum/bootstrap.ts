@@ -220,8 +220,8 @@ const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =
  * Maps are compared by their bytes, as every monitor does. The map that a new monitor was made with may have any epoch, so it
  * gives way to every committed one.
  *
- * Differs (safe): That happens once. Ceph's new monitor takes every map that differs, also an older one. Between a peer that is
- * behind and the others it changes back and forth, and probes all of them each time.
+ * Differs (safe): a new monitor adopts a peer's differing monmap once. Ceph's also adopts older ones, and alternates between a
+ * lagging peer and the others, probing each time.
  */
 const takeNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
   const { monmap, hasEverJoined, hasTakenMonmap } = turn.state

@@ -48,7 +48,7 @@ export const entityChange = ({
 /**
  * The entity that a command changes.
  *
- * Differs (refuses): Ceph's `fs authorize` accepts an empty entity name, this monitor refuses it.
+ * Differs (refuses): `fs authorize` refuses an empty entity name.
  */
 export const entityNamed = (text: string): E.Either<CommandReply, EntityName> => {
   const entity = parseEntityName(text)

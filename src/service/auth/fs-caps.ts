@@ -2,9 +2,8 @@
  * Adds access to a file system to the capabilities that an entity has, as `fs authorize` does since release 19. A grant for the
  * same path replaces the older one.
  *
- * Differs (safe): Ceph prints all grants anew, and so loses parts that it does not know, such as a pool, or fails. It also lets
- *          the entity write objects only if the last path may be written. This monitor keeps other grants as they are, and allows
- *          writing while any path may be written.
+ * Differs (safe): `fs authorize` keeps other grants, and allows object writes if any path is writable. Ceph fails on or loses
+ * unknown parts, such as pools, and considers only the last path.
  * Source: outputs of ceph-mon 20.2.4.
  */
 

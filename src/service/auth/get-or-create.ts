@@ -2,8 +2,7 @@
  * Returns an existing entity when its capabilities are the requested ones; creates a missing entity with a fresh key.
  *
  * Source: ceph src/mon/AuthMonitor.cc prepare_command, "auth get-or-create".
- * Differs (timing): while another `auth get-or-create` for the same entity waits for its commit, Ceph answers without the key;
- *          this monitor waits for the commit and answers with the key.
+ * Differs (timing): concurrent `auth get-or-create` for one entity all return the key; Ceph answers later ones early, without it.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { CapsMap, KeyEntry } from '../../auth/entity-auth.ts'

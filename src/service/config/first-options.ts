@@ -2,8 +2,7 @@
  * The options that a new cluster starts with, as if its operator had run `config set` right after the first quorum.
  * The leader that created the first values of all services sets them; if it fails before that, the next leader does.
  *
- * Differs (refuses): the monitors of a new cluster set auth_allow_insecure_global_id_reclaim to false themselves; Ceph leaves
- *          this to the tool that deploys the cluster.
+ * Differs (refuses): new clusters set auth_allow_insecure_global_id_reclaim to false; Ceph leaves this to deployment tools.
  * Source: ceph src/cephadm/cephadm prepare_bootstrap_config.
  */
 import { type ServicePendings, type UpdateResult, type Context, servicesOf } from '../contract.ts'

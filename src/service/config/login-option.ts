@@ -2,8 +2,7 @@
  * Only clients that may change keys may change the options that decide who may log in. The capability `allow rw` is
  * enough to write the configuration database, but not to change keys.
  *
- * Differs (refuses): the options that decide who may log in can be changed only by clients that may change keys; in Ceph every
- *          client that may write the configuration database can change them.
+ * Differs (refuses): changing login options needs the right to change keys; in Ceph, write access to the configuration suffices.
  */
 import { LOGIN_OPTIONS } from '../../config/guarded-option.ts'
 import { mayDo } from '../access.ts'

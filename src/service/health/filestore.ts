@@ -1,7 +1,7 @@
 /**
  * OSD_FILESTORE: releases 17 and 18 warn of OSDs that use Filestore, which cannot run with release 18.
  *
- * Differs (timing): Ceph counts these OSDs with each osdmap; this monitor does it every five minutes.
+ * Differs (timing): Filestore OSDs are counted every five minutes; in Ceph, with each osdmap.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_for_filestore_osds; 18.2.7 has the check, 20.2.4 does not.
  */
 import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'

@@ -1,8 +1,8 @@
 /**
  * DAEMON_OLD_VERSION: daemons have run different versions of Ceph for longer than an upgrade takes.
  *
- * Differs (output): Versions are compared as numbers, so that 16.2.9 is older than 16.2.15, and the time is that since the
- *          versions differ. Ceph-mon 16.2.15 compares them as text, and counts from the start of the monitor.
+ * Differs (output): versions are compared as numbers, and the warning's delay begins when they first differ. Ceph 16.2.15
+ * compares text, and counts from its start.
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_for_older_version.
  */
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'

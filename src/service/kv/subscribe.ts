@@ -1,8 +1,7 @@
 /**
  * `kv:<prefix>`: everything under the prefix first, then what each new version changed there.
  *
- * Differs (refuses): a `kv:` subscriber gets no data when its keys and values exceed 30 MiB (ANSWER_BYTES_MAX), and the log
- *          says so; Ceph has no such limit.
+ * Differs (refuses): a `kv:` subscription above 30 MiB gets no data, which is logged.
  *
  * Source: ceph src/mon/KVMonitor.cc KVMonitor::maybe_send_update; src/mgr/Mgr.cc Mgr::ms_dispatch2, which applies each message
  *         as it comes.

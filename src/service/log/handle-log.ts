@@ -2,7 +2,7 @@
  * MLog: lines from a daemon. Lines that the log already has are dropped. The daemon gets MLogAck after the others are
  * committed, and sends them again until then.
  *
- * Differs (refuses): a daemon or client can send cluster log lines only in its own name; Ceph accepts lines in any name.
+ * Differs (refuses): daemons and clients can send cluster log lines only in their own name.
  * Source:  ceph src/mon/LogMonitor.cc LogMonitor::preprocess_log, prepare_log, _updated_log.
  */
 import { ENTITY_TYPE, entityNameKey } from '../../codec/type/entity-name.ts'

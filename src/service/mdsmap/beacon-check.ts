@@ -3,8 +3,7 @@
  *
  * Limits: NAME_CHARS_MAX of a name, DAEMONS_MAX daemons, METRICS_MAX health reports, BYTES_MAX of each part that is
  *         kept.
- * Differs (refuses): an MDS beacon with invalid content is ignored, for example one in the name of another MDS; Ceph accepts
- *          every beacon of its cluster.
+ * Differs (refuses): invalid MDS beacons are ignored, such as those in another MDS's name.
  */
 import { portOf } from '../../codec/type/entity-addr.ts'
 import { encodeCompatSet } from '../../codec/type/compat-set.ts'

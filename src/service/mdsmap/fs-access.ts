@@ -1,8 +1,7 @@
 /**
  * A key that names file systems (`mon 'allow r fsname=a'`) can see only those, and change only those that it may write.
  *
- * Differs (safe): when the default file system is hidden from a client, the client gets a map without a default; Ceph still
- *          names the hidden one, and the client waits for it in vain.
+ * Differs (safe): a client that may not see the default file system gets no default; with Ceph it waits forever.
  * Source: ceph src/mds/FSMap.h FSMap::filter; src/mon/Session.h get_allowed_fs_names, fs_name_capable.
  */
 import { CAP_BITS } from '../../auth/cap/cap-grammar.ts'

@@ -1,7 +1,7 @@
 /**
  * An active MDS names the ranks to which it exports load.
  *
- * Differs (refuses): the load targets of an MDS are refused when they name a rank that its file system does not have.
+ * Differs (refuses): MDS load targets that name a nonexistent rank are refused.
  * Source: ceph src/mon/MDSMonitor.cc preprocess_offload_targets, prepare_offload_targets.
  */
 import { withDaemon } from '../../map/fs-map/fs-map-change.ts'

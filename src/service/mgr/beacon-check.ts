@@ -2,8 +2,7 @@
  * Validates a manager's beacon. A beacon that breaks a rule changes nothing.
  *
  * Limits: NAME_CHARS_MAX of a name, CLIENTS_MAX clients, BYTES_MAX of each part that is kept.
- * Differs (refuses): a manager's beacon with invalid content is ignored, for example one in the name of another manager; Ceph
- *          accepts every beacon of its cluster.
+ * Differs (refuses): invalid manager beacons are ignored, such as those in another manager's name.
  */
 import { type Writer, encoded } from '../../codec/writer.ts'
 import { encodeStringMap } from '../../codec/type/string-map.ts'

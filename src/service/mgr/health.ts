@@ -1,8 +1,8 @@
 /**
  * MGR_DOWN: a cluster with OSDs has no active manager. A new cluster gets some time first.
  *
- * Differs (timing): in a cluster that never had a manager, this monitor proposes one mgrmap with the warning MGR_DOWN; Ceph
- *          proposes a new mgrmap at every tick once the grace time is over.
+ * Differs (timing): a cluster that never had a manager gets one mgrmap with MGR_DOWN; Ceph proposes one per tick after the grace
+ * period.
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::should_warn_about_mgr_down, encode_pending, tick.
  */
 import { msOfUtime } from '../../codec/type/utime.ts'

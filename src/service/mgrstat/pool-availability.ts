@@ -2,8 +2,7 @@
  * How long each pool was available, counted from one report of the manager to the next while enable_availability_tracking is
  * set. A pool is unavailable when one of its placement groups is not active or has lost objects.
  *
- * Differs (output): when the availability of pools is counted, the fraction of a second left at a report is counted with the
- *          next one; Ceph drops it each time.
+ * Differs (output): pool availability carries fractions of seconds to the next report; Ceph drops them.
  * Source: ceph src/mon/MgrStatMonitor.cc MgrStatMonitor::calc_pool_availability.
  */
 import type { PoolAvailabilities, PoolAvailability } from '../../codec/type/pool-availability.ts'

@@ -42,8 +42,8 @@ export const siteProblem = (map: MonMap, tiebreaker: string, divider: string): C
  * Why monitor `name`, as it is in `map`, cannot be a member of a stretched cluster; undefined when it can, and without stretch
  * mode.
  *
- * Differs (safe): Ceph accepts a location that names no site, and a tiebreaker at a site with data. Its leader then ends in a
- *          failed assertion, at the next election or when a site is lost, and so do its successors.
+ * Differs (safe): Ceph accepts a location without a site, and a tiebreaker at a data site. Its leaders then abort at the next
+ * election or site loss.
  * Source: ceph src/mon/Monitor.cc Monitor::do_stretch_mode_election_work, trigger_degraded_stretch_mode.
  */
 export const memberProblem = ({ committed }: Context, map: MonMap, name: string): string | undefined => {

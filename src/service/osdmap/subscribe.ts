@@ -51,8 +51,7 @@ interface Asked {
  * for ever. So its message ends where it is up; from the next it finds that it is down, and boots again. The next is always sent:
  * an OSD that has the first already drops it and asks for nothing (OSD::handle_osd_map).
  *
- * Differs (safe): An OSD that is marked down before it has heard that it is up boots again. With Ceph's monitors it may stay in
- *          the state `booting` until it is restarted.
+ * Differs (safe): an OSD marked down before it learns that it is up boots again; with Ceph it may stay `booting` until restarted.
  * Source: ceph src/osd/OSD.cc OSD::_committed_osd_maps.
  */
 const pauseFor = (map: OsdMap, session: Session, start: bigint): number => {

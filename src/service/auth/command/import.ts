@@ -1,9 +1,8 @@
 /**
  * `auth import -i <keyring>`: adds or replaces every entity of a keyring.
  *
- * Differs (refuses): `auth import` refuses a whole keyring when one of its entities has no capabilities; Ceph also answers with
- *          an error, but adds the entities before that one. An empty keyring is answered at once; Ceph waits for another
- * commit.
+ * Differs (refuses): `auth import` adds nothing if an entity has no capabilities; Ceph fails after adding earlier entities. An
+ * empty keyring is answered at once; Ceph awaits another commit.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { KeyMap } from '../../../auth/entity-auth.ts'

@@ -1,7 +1,7 @@
 /**
  * `config help <name>`.
  *
- * Differs (output): `config help` has no descriptions of Ceph's own options; these fields stay empty.
+ * Differs (output): `config help` has empty descriptions for Ceph's own options.
  * Source: ceph src/common/options.cc Option::dump, Option::print.
  */
 import type { Option } from '../../../config/option.ts'

@@ -1,9 +1,8 @@
 /**
  * `log <text>…`: writes a line to the cluster log, in the name of the client.
  *
- * Differs (safe): the `log` command always writes a line of level info. ceph-mon 16.2.15 also reads a field `level`, which is
- *          not in the command's signature. When that level is unknown, every monitor aborts when it writes the committed line
- *          to its log file, and again after each restart.
+ * Differs (safe): `log` always uses level info. Ceph 16.2.15 reads an undeclared field `level`; an unknown value aborts every
+ * monitor, again after each restart.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::prepare_command.
  */
 import { utimeOfMs } from '../../../codec/type/utime.ts'

@@ -1,8 +1,7 @@
 /**
  * `fs dump [epoch]`.
  *
- * Differs (output): `fs dump` of an older epoch shows only the file systems that the client's key may see; Ceph shows all of
- * them.
+ * Differs (output): `fs dump` hides file systems that the key may not see in older epochs too.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command; src/mds/FSMap.cc dump, print.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -2,7 +2,7 @@
  * `fs new NAME METADATA DATA`: creates a file system in two pools; standby daemons, if there are any, get its ranks.
  *
  * Limits: FILESYSTEMS_MAX file systems.
- * Differs (refuses): a cluster can have at most 256 file systems (FILESYSTEMS_MAX), with ids from 1 to 2^30; Ceph has no limits.
+ * Differs (refuses): a cluster has at most 256 file systems, with ids from 1 to 2^30.
  * Source: ceph src/mon/FSCommands.cc FsNewHandler; src/mds/FSMap.cc FSMap::create_filesystem.
  */
 import * as E from 'fp-ts/lib/Either.js'

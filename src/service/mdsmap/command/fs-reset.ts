@@ -1,8 +1,8 @@
 /**
  * `fs reset NAME`: resets to one failed rank, so that the next daemon replays this rank and does not create it again.
  *
- * Differs (safe): Ceph's `fs reset` gives the new map epoch 0, so its subscribers do not get it, and forgets which formats the
- *          file system uses, so that a daemon that does not know them may join; this monitor does neither.
+ * Differs (safe): Ceph's `fs reset` sets epoch 0, so subscribers miss the map, and forgets the file system's formats, so
+ * incompatible daemons may join.
  * Source: ceph src/mon/FSCommands.cc ResetFilesystemHandler.
  */
 import { utimeOfMs } from '../../../codec/type/utime.ts'

@@ -1,7 +1,7 @@
 /**
  * `mds rm GID`.
  *
- * Differs (output): `mds rm` also blocklists a daemon that is still creating its rank, as `mds fail` does; Ceph does not.
+ * Differs (output): `mds rm` blocklists a daemon that is creating or starting its rank; Ceph does not.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import { daemonOf } from '../../../map/fs-map/fs-map-query.ts'

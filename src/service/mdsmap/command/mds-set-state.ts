@@ -1,8 +1,8 @@
 /**
  * `mds set_state GID STATE`, for developers.
  *
- * Differs (refuses): `mds set_state` accepts only a daemon that holds a rank, and only a state that a rank can have; Ceph
- *          accepts any state, even one that makes its own monitors fail.
+ * Differs (refuses): `mds set_state` needs a daemon with a rank, and a rank's state; Ceph even accepts states that crash its
+ * monitors.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import { withDaemon } from '../../../map/fs-map/fs-map-change.ts'

@@ -1,7 +1,7 @@
 /**
  * `mgr set down true|false`: while it is true, no manager is accepted, and the present ones are dropped.
  *
- * Differs (safe): `mgr set down` answers an invalid value with an error; Ceph does not answer it at all.
+ * Differs (safe): `mgr set down` refuses an invalid value; Ceph never replies.
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command.
  */
 import { RELEASE } from '../../../codec/type/release.ts'

@@ -1,8 +1,8 @@
 /**
  * `mon set-min-release <release>`: moves the cluster to a newer release of Ceph.
  *
- * Differs (accepts): Ceph has no command `mon set-min-release`: its monitors raise the cluster's release by themselves as soon
- *          as all of them are newer. Monclave's monitors can act as any release, and wait for this command.
+ * Differs (accepts): only `mon set-min-release`, which Ceph lacks, raises the cluster's release. Ceph raises it once all monitors
+ * are newer.
  */
 import { NEWEST_RELEASE_FIELD } from '../../../codec/type/mon-metadata.ts'
 import { releaseName, releaseOfName } from '../../../codec/type/release.ts'

@@ -2,8 +2,7 @@
  * `osd blocklist add|rm`, and the old name `osd blacklist`.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
- * Differs (refuses): Ceph takes text that begins with `-`, such as `-1`, for an address that no client has, and answers that it
- *          is blocklisted; this monitor refuses it.
+ * Differs (refuses): `osd blocklist` refuses text such as `-1`; Ceph blocklists an address that no client has.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { printGeneral } from '../../../base/json.ts'

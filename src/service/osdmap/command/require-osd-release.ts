@@ -1,9 +1,8 @@
 /**
  * `osd require-osd-release <release>`. From release 17 on a cluster may require its own release and the two before it.
  *
- * Differs (refuses): From release 17 on, this monitor refuses `osd require-osd-release` while an OSD older than that release is
- *          up, whatever flag is given. Ceph checks only features, which OSDs of release 16 appear to have, so that they get
- *          maps that they cannot check.
+ * Differs (refuses): from release 17 on, `osd require-osd-release` is always refused while an older OSD is up. Ceph checks only
+ * features, so OSDs of release 16 get maps that they cannot verify.
  * Source:  ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl; answers recorded from 20.2.4.
  */
 import { FEATURE } from '../../../codec/type/feature.ts'

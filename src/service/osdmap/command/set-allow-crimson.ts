@@ -1,8 +1,7 @@
 /**
  * `osd set-allow-crimson`: lets crimson OSDs join the cluster.
  *
- * Differs (refuses): This monitor admits no crimson OSDs; it replies to `osd set-allow-crimson` like Ceph
- *          without the experimental feature `crimson`.
+ * Differs (refuses): crimson OSDs are never admitted: `osd set-allow-crimson` fails as in Ceph without that experimental feature.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import { RELEASE } from '../../../codec/type/release.ts'

@@ -88,7 +88,7 @@ const scalarProfile = (reader: ProfileReader): Profile | undefined => {
 /**
  * Object sizes are padded to a multiple of this many bytes. Calculated in 32 bits, as in Ceph.
  *
- * Differs (safe): Ceph crashes on a clay profile whose number of sub-chunks overflows to 0 in 32 bits; this monitor refuses it.
+ * Differs (safe): a clay profile whose sub-chunk count overflows 32 bits to 0 is refused; Ceph crashes.
  */
 const alignmentOf = (perLayer: number, layers: number, k: number, pair: ErasureCode): number => {
   let parts = 1

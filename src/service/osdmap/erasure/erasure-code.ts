@@ -2,7 +2,7 @@
  * Reads an erasure code profile as its plugin does: fills in defaults, checks limits, and calculates the number and size of
  * chunks. The monitor encodes no data, so it does not need the plugins themselves.
  *
- * Differs (output): Ceph reports `load: shec` or `load: clay` when it first needs that plugin; this monitor does not.
+ * Differs (output): only Ceph reports `load: shec` or `load: clay` on first use.
  * Source: ceph src/erasure-code/ErasureCodePlugin.cc ErasureCodePluginRegistry::factory.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -63,7 +63,7 @@ const raid6: Technique = {
 
 const packetBytes = (numbers: Numbers): number => of(numbers, 'packetsize')
 
-// Differs (safe): Ceph crashes on invalid values of `w` and `packetsize` in a cauchy profile; this monitor refuses them.
+// Differs (safe): invalid `w` and `packetsize` in a cauchy profile are refused; Ceph crashes.
 const WORD_MAX = 32
 
 const cauchy: Technique = {

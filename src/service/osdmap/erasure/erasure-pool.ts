@@ -38,7 +38,7 @@ export const erasureShape = (
   const loaded = erasureCodeOf(context, profileName)
   if (E.isLeft(loaded)) return loaded
   const { profile, dataChunks, codingChunks, chunkBytes } = loaded.right
-  // Differs (safe): Ceph crashes when a pool is created from a profile without coding chunks; this monitor refuses it.
+  // Differs (safe): a pool without coding chunks is refused; Ceph crashes.
   if (codingChunks < 1) return E.left(failed(ERRNO.EINVAL, `profile ${profileName} has no coding chunks`))
   const given = profile.get('stripe_unit')
   const unit = given === undefined ? undefined : parseSize(given)

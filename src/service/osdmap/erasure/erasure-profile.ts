@@ -15,7 +15,7 @@ export const profileOfPairs = (pairs: readonly string[]): Profile =>
 /**
  * The profile in `text`: words such as `plugin=jerasure k=2`, or a JSON object.
  *
- * Differs (safe): Ceph crashes when a value of the object is not a string; this monitor refuses it.
+ * Differs (safe): a JSON profile with a non-string value is refused; Ceph crashes.
  * Source: ceph src/common/str_map.cc get_json_str_map.
  */
 export const profileOfText = (text: string): E.Either<string, Profile> => {

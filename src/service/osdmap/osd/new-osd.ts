@@ -42,8 +42,7 @@ export const checkNewOsd = (
       ? E.left(failed(ERRNO.EEXIST, `uuid ${uuid} already in use for different id ${existing}`))
       : E.right(existing)
   if (id === undefined) return E.right(undefined)
-  // Differs (safe): Ceph accepts any id for a new OSD and crashes when it has no memory for that many OSDs; this monitor
-  // refuses ids from mon_max_osd on.
+  // Differs (safe): OSD ids from mon_max_osd on are refused; Ceph can exhaust its memory.
   const limit = context.options.int('mon_max_osd')
   if (id >= limit)
     return E.left(failed(ERRNO.ERANGE, `cannot create osd.${id}: ids are below conf.mon_max_osd (${limit})`))

@@ -3,8 +3,8 @@
  *
  * Errors: -EINVAL for what is neither, with the position where JSON ends to be JSON.
  * Source: ceph src/common/str_map.cc get_json_str_map, get_str_map; src/mon/OSDMonitor.cc prepare_command_osd_new.
- * Differs (refuses): Ceph ignores names that it does not know, and reads damaged JSON, a keyring or a blank file as such names:
- *          it makes an OSD without a key. This monitor refuses input with an unknown name and no `cephx_secret`.
+ * Differs (refuses): `osd new` refuses input with an unknown name and no `cephx_secret`. From damaged JSON, a keyring or a blank
+ * file, Ceph makes an OSD without a key.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'

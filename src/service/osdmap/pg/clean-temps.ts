@@ -98,8 +98,8 @@ const primed = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undef
  * `inc`, changed so that an OSD which comes back does not serve a group only because a temporary mapping still names it. It
  * has missed writes; the group's primary asks for it when it wants it (src/osd/PeeringState.cc Active::react(MNotifyRec)).
  *
- * Differs (timing): This monitor primes pg_temp only when an OSD of the mapping comes up. Ceph also rewrites the mapping when one
- *          goes down or the group moves, without a change of the OSDs that serve it, and skips all of this when it is busy.
+ * Differs (timing): pg_temp is primed only when one of its OSDs comes up. Unless busy, Ceph also rewrites it when one goes down
+ * or the PG moves, keeping the serving OSDs.
  */
 export function* withPrimedTemps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   if (inc.newUpClient.size === 0) return inc

@@ -88,8 +88,8 @@ export const checkRuleFits = (
   const rule = map.crush.rules[ruleId]
   if (rule === undefined || poolTypeOfRule(rule) !== type)
     return failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL))
-  // Differs (refuses): a pool's size must be in the range that its CRUSH rule stores, 1 to 100 for rules made since release 17.
-  // From that release on, Ceph ignores the range.
+  // Differs (refuses): a pool's size must be in its CRUSH rule's range. From release 17 on, that is 1 to 100 for new rules, and
+  // Ceph ignores it.
   if (size < rule.minSize) return failed(ERRNO.EINVAL, 'pool size is smaller than the crush rule min size')
   if (size > rule.maxSize) return failed(ERRNO.EINVAL, 'pool size is bigger than the crush rule max size')
   return undefined

@@ -2,8 +2,7 @@
  * The leader detects that a site is lost, that it is back, and that all data has recovered onto it. A site is lost when both
  * its monitors and its OSDs are unreachable: if only one kind is, it may only be cut off.
  *
- * Differs (timing): Ceph checks the sites of a stretched cluster on certain events, this monitor after each change of the
- *          osdmap, after an election and at each tick; the resulting transitions are the same.
+ * Differs (timing): stretch sites are checked after each osdmap, election and tick; in Ceph, on certain events.
  * Source: ceph src/mon/Monitor.cc Monitor::maybe_go_degraded_stretch_mode, src/mon/OSDMonitor.cc
  * OSDMonitor::update_from_paxos, try_end_recovery_stretch_mode.
  */

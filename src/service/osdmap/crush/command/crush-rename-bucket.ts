@@ -1,8 +1,8 @@
 /**
  * `osd crush rename-bucket <srcname> <dstname>`.
  *
- * Differs (safe): In stretch mode, a site with monitors keeps its name. Ceph renames it; no monitor then serves the site's
- *          OSDs, and the leader ends in a failed assertion when a site is lost.
+ * Differs (safe): in stretch mode, a site with monitors cannot be renamed. In Ceph its OSDs lose their monitors, and a site loss
+ * aborts the leader.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::crush_rename_bucket, check_for_dead_crush_zones.
  */
 import { isValidCrushName } from '../../../../map/crush/edit.ts'

@@ -6,7 +6,7 @@ import { answered, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { listedOsds, printOsds } from '../listed-osds.ts'
 
-// Differs (accepts): the class of an OSD that was unlinked from the CRUSH map can be removed; Ceph replies with ENOENT.
+// Differs (accepts): an unlinked OSD's class can be removed; Ceph replies with ENOENT.
 export const crushRmDeviceClass = serviceCommand({
   service: 'osdmap',
   signature: 'osd crush rm-device-class name=ids,type=CephString,n=N',

@@ -3,8 +3,7 @@
  *
  * Every OSD sends it for itself when it starts, and takes EBUSY for success.
  *
- * Differs (safe): an OSD that starts and has its device class already causes no osdmap epoch. Ceph commits the unchanged CRUSH
- *          map again, which every daemon and client then has to fetch.
+ * Differs (safe): a starting OSD that already has its class causes no epoch; Ceph distributes the unchanged CRUSH map again.
  * Source: ceph src/osd/OSD.cc OSD::update_crush_device_class.
  */
 import { ENTITY_TYPE } from '../../../../codec/type/entity-name.ts'

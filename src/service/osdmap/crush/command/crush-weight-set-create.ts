@@ -7,7 +7,7 @@ import { answered, failed } from '../../../reply.ts'
 import { crushDraft } from '../crush-change.ts'
 import { noWeightSets, poolOfSet, proposeWeightSet } from '../weight-set.ts'
 
-// Differs (safe): Ceph's monitor can abort when buckets change while there are weight sets; this monitor does not.
+// Differs (safe): Ceph can abort when buckets change while there are weight sets.
 export const crushWeightSetCreate = serviceCommand({
   service: 'osdmap',
   signature:

@@ -4,8 +4,7 @@ import { osdIds, osdIsIn, osdIsOut, osdOf } from '../../../../map/osd-map/osd-ma
 import { serviceCommand } from '../../../command.ts'
 import { forEachOsd } from '../each-osd.ts'
 
-// Differs (refuses): `osd in` and `fs compat` need write permission. Ceph checks that of `osd info` and `fs compat show`, whose
-// names begin alike, so a read-only client can run them.
+// Differs (refuses): `osd in` and `fs compat` need write permission; Ceph confuses them with `osd info` and `fs compat show`.
 export const osdIn = serviceCommand({
   service: 'osdmap',
   signature: 'osd in name=ids,type=CephString,n=N',

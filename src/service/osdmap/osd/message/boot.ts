@@ -1,9 +1,8 @@
 /**
  * An OSD has started and wants to be up.
  *
- * Differs (refuses): This monitor refuses the boot of an OSD whose metadata names an older release than the map requires. Ceph
- *          checks only features, which OSDs of release 16 appear to have, and admits them to maps whose checksums they cannot
- *          check. Crimson OSDs are never admitted, because the flag that Ceph requires for them cannot be set.
+ * Differs (refuses): an OSD cannot boot if its metadata names an older release than the map requires. Ceph checks only features,
+ * which release 16 appears to have.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_boot, prepare_boot.
  */
 import { withEntry } from '../../../../base/ordered.ts'

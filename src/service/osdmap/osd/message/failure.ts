@@ -1,8 +1,8 @@
 /**
  * An OSD reports that another one failed, or that it answers again.
  *
- * Differs (safe): While an OSD must not be marked down, because of `nodown` or mon_osd_min_up_ratio, Ceph drops the reports
- *          about it, which are never repeated. This monitor remembers them until the OSD may be marked down.
+ * Differs (safe): failure reports are kept while `nodown` or mon_osd_min_up_ratio protects an OSD. Ceph drops them, and they are
+ * never repeated.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_failure, prepare_failure, force_failure.
  */
 import { withEntry } from '../../../../base/ordered.ts'

@@ -2,8 +2,7 @@
  * `osd pool stretch set`: placement groups of the pool need OSDs in a minimum number of buckets of a CRUSH type before they
  * become active, without stretch mode for the whole cluster.
  *
- * Differs (refuses): Ceph accepts any size and min_size for a stretched pool. This monitor accepts a size of 1 to 10 and a
- *          min_size of 1 to the size; an erasure-coded pool keeps its size.
+ * Differs (refuses): a stretched pool needs 1 ≤ min_size ≤ size ≤ 10; an erasure-coded one keeps its size.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_stretch_set.
  */
 import * as E from 'fp-ts/lib/Either.js'

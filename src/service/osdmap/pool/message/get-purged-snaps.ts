@@ -2,8 +2,8 @@
  * An OSD that missed maps asks which snapshots were purged in them; it does not boot until it knows.
  *
  * Limits: a reply ends with the epoch that makes it larger than BYTES_MAX, and the OSD asks for the rest.
- * Differs (safe): When an OSD asks for purged snapshots, Ceph omits those of the first requested epoch, and may answer for an
- *          epoch that does not exist yet, whose snapshots the OSD then never learns. This monitor does neither.
+ * Differs (safe): Ceph omits the purged snapshots of the first requested epoch, and may answer for a future epoch, whose
+ * snapshots the OSD never learns.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_get_purged_snaps; src/osd/OSD.cc OSD::_get_purged_snaps.
  */
 import type { SnapIntervals } from '../../../../codec/type/snap-intervals.ts'

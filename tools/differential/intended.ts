@@ -29,6 +29,16 @@ export const REFUSALS: readonly Intended[] = [
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
   {
+    file: 'map/fs-map/fs-map-query.ts',
+    pattern: /checks.FS_WITH_FAILED_MDS.*, with a newer standby.*, release 16/,
+  },
+  { file: 'service/mdsmap/fs-access.ts', pattern: /\.default_fscid: ours -1, .*"client.fs"/ },
+  {
+    file: 'service/auth/key-findings.ts',
+    pattern: /checks.AUTH_INSECURE_\w+_KEY_TYPE.*, after a key was replaced/,
+  },
+  { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.mds: .* uid=1/ },
+  {
     file: 'service/config/command/get.ts',
     pattern: /^config get \S+\.(section|mask|can_update).*, release 20/,
   },
@@ -37,11 +47,11 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^osd rm: code -16, Ceph 0: ours (".*"?), Ceph \1/,
   },
   { file: 'service/mdsmap/fs-command.ts', pattern: /no reply from Ceph: FSMap::parse_role.*"client.fs"/ },
-  { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=a/ },
+  { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=[ab]/ },
   { file: 'service/osdmap/health-down.ts', pattern: /checks.OSD_DOWN\..*, with a new OSD/ },
   {
     file: 'service/osdmap/crush/command/crush-rm-device-class.ts',
-    pattern: /^osd crush rm-device-class: code 0, Ceph -2: .*not have a name/,
+    pattern: /^osd crush (rm-device-class|class rm): code 0, Ceph -2: .*not have a name/,
   },
   {
     file: 'service/mdsmap/fs-command.ts',
@@ -64,6 +74,10 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'service/osdmap/tier/tier-propagation.ts',
     pattern: /^after (?!fs|osd tier|osd pool (app|create))[^:]*: osd dump .pools...application_metadata/,
+  },
+  {
+    file: 'service/osdmap/tier/tier-propagation.ts',
+    pattern: /^after (?!pool-op|osd (tier|pool))[^:]*: osd dump .pools...snap_seq.*, with a tier/,
   },
   {
     file: 'service/auth/fs-caps.ts',

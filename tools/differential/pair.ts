@@ -61,8 +61,25 @@ const isInverted = ({ buckets }: CrushDump): boolean =>
     buckets.some((child) => child.type_id >= type && items.some(({ id }) => id === child.id)),
   )
 
+/** Whether a standby has a format that a file system without daemons lacks. */
+const hasNewerStandby = ({ filesystems, standbys }: FsDump): boolean =>
+  filesystems.some(
+    ({ mdsmap }) =>
+      Object.keys(mdsmap.info).length === 0 &&
+      standbys.some(({ compat }) =>
+        Object.keys(compat.incompat).some((name) => !(name in mdsmap.compat.incompat)),
+      ),
+  )
+
 /** States on which some intended differences depend. */
-const circumstances = ({ crush, osdmap, fsmap }: Model): string =>
+const circumstances = ({ crush, osdmap, fsmap }: Model, writes: readonly Step[]): string =>
+  (/rotate|commit-pending/.test(
+    writes.findLast(({ prefix }) => /^auth (rotate|commit-pending|import|caps)/.test(prefix))?.prefix ?? '',
+  )
+    ? ', after a key was replaced'
+    : '') +
+  (hasNewerStandby(fsmap) ? ', with a newer standby' : '') +
+  (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +
   (osdmap.osds.some(({ state }) => state.includes('new')) ? ', with a new OSD' : '') +
   (/"feature_2[01]":"[ab]"/.test(JSON.stringify(fsmap)) ? ', with unknown formats' : '')
@@ -145,7 +162,7 @@ export class Pair {
     const isExplained = code < 0 !== real.code < 0
     const all = [...replies, ...(isExplained ? [] : state)].map((each) => ({
       ...each,
-      detail: `${each.detail}${circumstances(this.model)}, release ${this.ours.release}`,
+      detail: `${each.detail}${circumstances(this.model, this.writes)}, release ${this.ours.release}`,
     }))
     const isEqual = state.every(isDerived) || (await this.realign(step, state))
     return {

@@ -97,6 +97,17 @@ const OTHERS: readonly Step[] = [
   poolSet('base', 'target_size_bytes', '4GiB'),
   { prefix: 'osd pool set-quota', pool: 'base', field: 'max_bytes', val: '4GiB' },
   { prefix: 'osd erasure-code-profile set', name: 'unit', profile: ['stripe_unit=8KiB'] },
+  {
+    prefix: 'osd pool stretch set',
+    pool: 'base',
+    peering_crush_bucket_count: 2,
+    peering_crush_bucket_target: 2,
+    peering_crush_bucket_barrier: 'datacenter',
+    crush_rule: 'replicated_rule',
+    size: 4,
+    min_size: 2,
+  },
+  ...['json', 'plain'].map((format) => ({ prefix: 'osd pool stretch show', pool: 'base', format })),
   { prefix: 'mgr set', var: 'down', val: 'yes' },
   { prefix: 'osd set-require-min-compat-client', version: 'reef', ...SURE },
   ...[0, 1, 2].flatMap((id) =>

@@ -64,6 +64,8 @@ const NEXT_STATE: Readonly<Record<string, number>> = {
   'up:stopping': MDS_STATE.STOPPED,
 }
 const ADMIN = 'client.admin'
+/** A write, whose reply follows all earlier commits. */
+const BARRIER: Step = { prefix: 'config-key set', key: 'barrier', val: '' }
 const DONE: Reply = { code: 0, text: '', data: NOTHING }
 const START_MS = 60_000
 
@@ -174,7 +176,7 @@ export class Side {
   private async sendAs(entity: string, daemon: Identity['daemon'], message: Message): Promise<Reply> {
     const session = await this.open(entity, 'allow *', daemon)
     session.send(message)
-    const cmd = [JSON.stringify({ prefix: 'config-key set', key: 'barrier', val: '' })]
+    const cmd = [JSON.stringify(BARRIER)]
     const barrier: Message = { _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data: NOTHING }
     const first = await session.ask(barrier)
     // The message may have had to wait for the first commit.
@@ -214,6 +216,8 @@ export class Side {
 
   private async beacon(id: number): Promise<Reply> {
     const name = `m${id}`
+    // The last step may have caused a further commit, which changes the daemon's state.
+    await this.run(BARRIER)
     const { filesystems, standbys } = await this.json<FsDump>('fs dump')
     const held = filesystems
       .flatMap(({ mdsmap }) => Object.values(mdsmap.info).map((info) => ({ ...info, epoch: mdsmap.epoch })))

@@ -66,6 +66,7 @@ interface MdsDump {
   readonly gid: number
   readonly name: string
   readonly state: string
+  readonly compat: { readonly incompat: object }
 }
 
 export interface FsDump {
@@ -75,6 +76,7 @@ export interface FsDump {
     readonly mdsmap: {
       readonly epoch: number
       readonly fs_name: string
+      readonly compat: MdsDump['compat']
       readonly info: Readonly<Record<string, MdsDump>>
     }
   }[]

@@ -2,6 +2,7 @@
  * What health checks say about single entities. A commit checks only the entities that it changes. All are checked once by a new
  * leader, in several steps.
  *
+ * Differs (timing): a weak key that is replaced leaves the health checks at once; in Ceph 20.2.4, later.
  * Source: ceph src/mon/AuthMonitor.cc encode_pending, check_health (20).
  */
 import { capsProblem } from '../../auth/cap/caps-syntax.ts'

@@ -1,7 +1,8 @@
 /**
  * Copies snapshots and applications of a pool to its tiers.
  *
- * Differs (timing): a tier gets its base pool's applications when that pool changes. In Ceph some refused commands cause this too.
+ * Differs (timing): a tier gets its base pool's applications and snapshots when that pool changes; in Ceph also after some
+ * refused commands.
  * Source: ceph src/osd/OSDMap.cc OSDMap::Incremental::propagate_base_properties_to_tiers.
  */
 import { known } from '../../../base/assert.ts'

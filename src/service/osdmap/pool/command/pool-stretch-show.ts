@@ -20,10 +20,10 @@ export const poolStretchShow = serviceCommand({
     if (E.isLeft(named)) return named.left
     const { id, name, pool } = named.right
     if (!isStretchPool(pool)) return failed(ERRNO.ENOENT, `${name}  is not a stretch pool.`)
-    const fields = new Map<string, string | number | bigint>([
+    const fields = new Map<string, string | number | bigint | boolean>([
       ['pool', name],
       ['pool_id', id],
-      ['is_stretch_pool', 1],
+      ['is_stretch_pool', true],
       ['peering_crush_bucket_count', pool.peeringCrushBucketCount],
       ['peering_crush_bucket_target', pool.peeringCrushBucketTarget],
       ['peering_crush_bucket_barrier', map.crush.typeNames.get(pool.peeringCrushBucketBarrier) ?? ''],
@@ -34,7 +34,7 @@ export const poolStretchShow = serviceCommand({
     return formatted(
       command,
       () => fields,
-      () => [...fields].map(([key, value]) => `${key}: ${value}\n`).join(''),
+      () => [...fields].map(([key, value]) => `${key}: ${value === true ? 1 : value}\n`).join(''),
     )
   },
 })

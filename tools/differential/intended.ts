@@ -29,6 +29,10 @@ export const REFUSALS: readonly Intended[] = [
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
   {
+    file: 'service/auth/fs-caps.ts',
+    pattern: /^fs authorize : ours "", Ceph .*allow (rw\w*|\*) fsname=(\w+).*allow r tag cephfs data=\2/,
+  },
+  {
     file: 'map/fs-map/fs-map-query.ts',
     pattern: /checks.FS_WITH_FAILED_MDS.*, with a newer standby.*, release 16/,
   },

@@ -160,16 +160,20 @@ export class Pair {
     const replies = this.compareReplies(step, ours, real)
     // Different codes explain different states.
     const isExplained = code < 0 !== real.code < 0
-    const all = [...replies, ...(isExplained ? [] : state)].map((each) => ({
-      ...each,
-      detail: `${each.detail}${circumstances(this.model, this.writes)}, release ${this.ours.release}`,
-    }))
+    const all = [...replies, ...(isExplained ? [] : state)].map((each) => this.described(each))
     const isEqual = state.every(isDerived) || (await this.realign(step, state))
     return {
       code,
       differences: all.filter((each) => noteOf(step, each) === undefined).slice(0, 1),
       intended: all.flatMap((each) => noteOf(step, each) ?? []),
       hasDiverged: isLost || !isEqual,
+    }
+  }
+
+  private described({ kind, detail }: Difference): Difference {
+    return {
+      kind,
+      detail: `${detail}${circumstances(this.model, this.writes)}, release ${this.ours.release}`,
     }
   }
 
@@ -210,7 +214,7 @@ export class Pair {
     if (step.prefix.startsWith('mon ')) await Promise.all([this.ours.ready(), this.real.ready()])
     let found = await this.compareViews(step)
     for (const ms of /^(fs|mds|mon|beacon|boot|health|osd force)/.test(step.prefix) ? SETTLE_MS : []) {
-      if (found.every((each) => noteOf(step, each) !== undefined)) break
+      if (found.every((each) => noteOf(step, this.described(each)) !== undefined)) break
       await sleep(ms)
       found = await this.compareViews(step)
     }

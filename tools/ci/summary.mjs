@@ -29,7 +29,7 @@ const tailOf = (log) => {
 }
 
 /** Steps that write their own results. One that has written none was interrupted, whatever its exit code. */
-const COUNTING = /^(unit|monitor|long|external|spec|conformance|package|interop|node-\d+)$/
+const COUNTING = /^(unit|monitor|long|large|large-monitor|spec|conformance|package|interop|node-\d+)$/
 
 const record = (file, code) => {
   const isCutShort = !existsSync(file) && COUNTING.test(basename(file, '.json'))

@@ -117,7 +117,7 @@ export const CACHES: MutantKind = {
   checks: [
     ['test/unit/store/caches.test.ts'],
     ['test/unit/store/memory-kv.test.ts'],
-    ['test/unit/monitor/busy-tick.test.ts'],
+    ['test/large/monitor/busy-tick.test.ts'],
   ],
   mutants: [
     small(

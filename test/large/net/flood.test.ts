@@ -11,8 +11,8 @@ import {
   type TestPeer,
   textOfMessage,
   until,
-} from './loopback.ts'
-import { messageBytesOf, openRawSession } from './raw-session.ts'
+} from '../../unit/net/loopback.ts'
+import { messageBytesOf, openRawSession } from '../../unit/net/raw-session.ts'
 
 const [CLIENTS, MESSAGES] = [100, 80]
 const HANDLING_MS = 0.1

@@ -11,7 +11,7 @@ import { put } from '../../../src/store/transaction.ts'
 import { bootAt, largeMap, osdPeer } from '../../../tools/harness/simulated/large-cluster.ts'
 import { firstStore } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from './start-with-map.ts'
+import { startWithMap } from '../../unit/monitor/start-with-map.ts'
 
 const OSDS = 4000
 /** As many as the work of a step allows. */

@@ -8,7 +8,7 @@ import { SERVICE_ORDER } from '../../../src/service/contract.ts'
 import { SERVICES } from '../../../src/service/registry.ts'
 import { largeMap } from '../../../tools/harness/simulated/large-cluster.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from './start-with-map.ts'
+import { startWithMap } from '../../unit/monitor/start-with-map.ts'
 
 interface Step {
   readonly event: Happening['_tag']

@@ -10,7 +10,7 @@ import { known } from '../../../src/base/assert.ts'
 import { EXIT } from '../../../conformance/cli/check-result.ts'
 import { checkTraces } from '../../../conformance/cli/check-traces.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
-import { FULL, NAMES, TracedQuorum } from './traced-quorum.ts'
+import { FULL, NAMES, TracedQuorum } from '../../unit/conformance/traced-quorum.ts'
 
 describe('check-traces', () => {
   let perNode: readonly (readonly TraceLine[])[]

@@ -11,7 +11,7 @@ import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { largeMap } from '../../../tools/harness/simulated/large-cluster.ts'
 import { firstStore } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from './start-with-map.ts'
+import { startWithMap } from '../../unit/monitor/start-with-map.ts'
 
 const clusterOf = (osds: number): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 1, seed: 1 })

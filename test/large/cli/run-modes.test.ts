@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isWaitingShell } from '../../../src/cli/parent.ts'
-import { until } from '../net/loopback.ts'
+import { until } from '../../unit/net/loopback.ts'
 import { freePort } from '../../../src/launch/cluster-place.ts'
 
 const ONE = ['--monitors', '1']

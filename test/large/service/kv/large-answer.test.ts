@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { ERRNO } from '../../../../src/service/errno.ts'
 import { ANSWER_BYTES_MAX } from '../../../../src/service/kv/keys.ts'
-import { SmallMonitor } from '../small-monitor.ts'
+import { SmallMonitor } from '../../../unit/service/small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 const VALUE_BYTES = 60_000

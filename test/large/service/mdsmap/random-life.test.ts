@@ -7,8 +7,8 @@ import { isWriteableBy } from '../../../../src/codec/type/compat-set.ts'
 import type { Filesystem, FsMap } from '../../../../src/map/fs-map/fs-map.ts'
 import { FSCID_NONE, MDS_RANK_NONE, MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
 import { Random } from '../../../../tools/harness/random.ts'
-import { Daemon } from './daemon.ts'
-import { FsCluster } from './fs-cluster.ts'
+import { Daemon } from '../../../unit/service/mdsmap/daemon.ts'
+import { FsCluster } from '../../../unit/service/mdsmap/fs-cluster.ts'
 
 /** What FSMap::sanity of Ceph asserts of one file system. */
 const checkFilesystem = (map: FsMap, { fscid, mdsMap }: Filesystem): void => {

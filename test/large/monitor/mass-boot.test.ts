@@ -13,7 +13,7 @@ import {
   placeCommand,
 } from '../../../tools/harness/simulated/large-cluster.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from './start-with-map.ts'
+import { startWithMap } from '../../unit/monitor/start-with-map.ts'
 
 const OSDS = 1000
 /** EPOCH_MS_PER_OSD in src/monitor/commit/pace.ts. */

@@ -10,7 +10,7 @@ import {
   type TestPeer,
   type TestPeerOptions,
   until,
-} from './loopback.ts'
+} from '../../unit/net/loopback.ts'
 
 describe('the memory of connections', () => {
   const { poolSize } = Buffer

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { combinedKey } from '../../../src/store/key.ts'
 import { assertReplays, livesOf, Recording } from '../../../tools/replay/recording.ts'
-import { COLD_SETTINGS, evict } from './cold-keys.ts'
+import { COLD_SETTINGS, evict } from '../../unit/monitor/cold-keys.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const KEYS = Array.from({ length: 150 }, (_, i) => `cold${i}`)

@@ -3,7 +3,7 @@ import { mock } from 'node:test'
 import { CrushDraft } from '../../../src/map/crush/draft.ts'
 import { largeMap, placeCommand } from '../../../tools/harness/simulated/large-cluster.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from './start-with-map.ts'
+import { startWithMap } from '../../unit/monitor/start-with-map.ts'
 
 const OSDS = 320
 

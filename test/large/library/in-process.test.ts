@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { startCluster, type Cluster } from '../../../src/library/monclave.ts'
-import { until } from '../net/loopback.ts'
+import { until } from '../../unit/net/loopback.ts'
 
 const LIBRARY = new URL('../../../dist/library/monclave.js', import.meta.url)
 

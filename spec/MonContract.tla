@@ -7,7 +7,7 @@
 (* what was acknowledged is durable. A reply is that of one monitor which  *)
 (* runs the commands of the order one by one.                              *)
 (*                                                                         *)
-(* MonRequest refines Spec. test/unit/contract/ checks histories of the code    *)
+(* MonRequest refines Spec. The simulator checks histories of the code     *)
 (* against it, and the simulator's world `live` checks Answered.           *)
 (***************************************************************************)
 EXTENDS Integers, Sequences, FiniteSets

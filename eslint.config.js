@@ -20,6 +20,19 @@ const TIME_OF_DAY = {
     'The time of day may be set at any time. Measure durations with steadyMs in the core, and awakeMs() in the shell.',
 }
 
+const TOP = ':matches(Program, ExportNamedDeclaration) > VariableDeclaration'
+const MUTABLE_TYPE = '[id.typeAnnotation.typeAnnotation.typeName.name=/^(Map|Set)$/]'
+const MODULE_STATE = {
+  selector: [
+    `${TOP}[kind!="const"]`,
+    `${TOP} > [init.callee.name=/^Weak/]`,
+    // Constants are in upper case.
+    `${TOP} > [id.name=/[a-z]/]:matches([init.callee.name=/^(Map|Set)$/], [init.elements.length=0], [init.type="ObjectExpression"]:not([id.typeAnnotation], [init.properties.0.type="SpreadElement"]))`,
+    `${TOP} > [init.callee.name=/^(Map|Set)$/][init.arguments.length=0]:matches(:not([id.typeAnnotation]), ${MUTABLE_TYPE})`,
+  ].join(', '),
+  message: 'The core has no mutable module state. Put it into the state, or cache it with src/base/memo.ts.',
+}
+
 export default tseslint.config(
   { ignores: ['dist/', 'node_modules/', '.cache/', 'coverage/'] },
   eslint.configs.recommended,
@@ -69,6 +82,10 @@ export default tseslint.config(
     },
   },
   {
+    files: ['src/{auth,base,codec,config,election,map,message,monitor,paxos,service}/**'],
+    rules: { 'no-restricted-syntax': ['error', SPREAD, TIME_OF_DAY, MODULE_STATE] },
+  },
+  {
     // Ceph's leases end at a time of day, and backups and the trash outlast the process.
     files: [
       'src/paxos/lease.ts',
@@ -76,7 +93,7 @@ export default tseslint.config(
       'src/backup/**',
       'src/service/osdmap/pool/remove-pool.ts',
     ],
-    rules: { 'no-restricted-syntax': ['error', SPREAD] },
+    rules: { 'no-restricted-syntax': ['error', SPREAD, MODULE_STATE] },
   },
   { files: ['src/node/os/clock.ts'], rules: { 'no-restricted-properties': 'off' } },
   {

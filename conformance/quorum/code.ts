@@ -11,9 +11,9 @@ import { encodeMessage, decodeMessage, type Message } from '../../src/message/me
 import type { RawMessage } from '../../src/message/raw.ts'
 import type { MonitorEffect } from '../../src/monitor/effect.ts'
 import type { TimerName } from '../../src/monitor/event.ts'
+import { Jobs } from '../../src/monitor/jobs.ts'
 import { LEASE_MS_MAX } from '../../src/monitor/lease/rule.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
-import { step } from '../../src/monitor/step.ts'
 import type { Happening } from '../../src/node/event-queue.ts'
 import { PAXOS_PREFIX } from '../../src/paxos/state.ts'
 import { eraseRange, erase, put, putU64, transactionOf } from '../../src/store/transaction.ts'
@@ -131,7 +131,7 @@ const named = (state: MonitorState): MonitorState =>
     : { ...state, extraOps: [...state.extraOps, nameOp(10 * state.quorum.epoch + state.rank)] }
 
 const after = (monitor: Monitor, happening: Happening): Monitor => {
-  const [state, effects] = step(known(monitor.state, 'a running monitor'), {
+  const [state, effects] = new Jobs().runToCompletion(known(monitor.state, 'a running monitor'), {
     ...happening,
     ...STAMP,
     awakeMs: monitor.awakeMs,
@@ -202,7 +202,7 @@ export const fires = (monitor: Monitor, timer: TimerName): Outcome =>
 export const proposes = (monitor: Monitor, name: number): Outcome =>
   once(monitor, name, () => {
     const state = { ...known(monitor.state, 'a leader'), extraOps: [nameOp(name)], mustPropose: true }
-    return after({ ...monitor, state }, { _tag: 'TimerFired', timer: 'wake' })
+    return after({ ...monitor, state }, { _tag: 'Resume', runnable: 'requests' })
   })
 
 const written = (monitor: Monitor, count: number): Monitor =>

@@ -281,7 +281,7 @@ const startAuthorizer = (exchange: Exchange, payload: Buffer): AuthStep => {
       refusal('NotAMonitor', RESULT.EACCES, 'it sent an authorizer, but is not a monitor'),
     )
   if (method === AUTH_METHOD.none) return authorizerWithoutKey(exchange, payload)
-  const opened = openAuthorizer(new Reader(payload), sharedSecretOf(server))
+  const opened = openAuthorizer(new Reader(payload), sharedSecretOf(server), event.entropy)
   if (E.isLeft(opened)) return refuse(exchange, badAuthorizer(opened.left.what))
   if (!isUsableKey(opened.right.info.sessionKey))
     return refuse(exchange, badAuthorizer('unusable session key'))
@@ -318,7 +318,7 @@ const sharedSecretOf =
 
 const finishAuthorizer = (exchange: Exchange, challenge: bigint, payload: Buffer): AuthStep => {
   const { server, mode, event } = exchange
-  const opened = openAuthorizer(new Reader(payload), sharedSecretOf(server))
+  const opened = openAuthorizer(new Reader(payload), sharedSecretOf(server), event.entropy)
   if (E.isLeft(opened)) return refuse(exchange, badAuthorizer(opened.left.what))
   const { info, authorize } = opened.right
   if (!authorize.haveChallenge || !sameProof(authorize.serverChallengePlusOne, plusOne(challenge)))

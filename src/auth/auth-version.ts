@@ -36,13 +36,11 @@ export interface AuthVersion {
 
 export const NO_AUTH_VERSION: AuthVersion = { keys: EMPTY_KEY_SERVER_DATA, maxGlobalId: 0n }
 
-const RECORD_WORK = 1 / 128
-
 /** auth/N. */
 export function* authIncrementalsWork(incrementals: readonly AuthIncremental[]): Work<Buffer> {
   const w = new Writer()
   w.u8(VALUE_VERSION)
-  yield* mapped(incrementals, RECORD_WORK, (incremental) => encodeAuthIncremental(w, incremental))
+  yield* mapped(incrementals, (incremental) => encodeAuthIncremental(w, incremental))
   return w.done()
 }
 

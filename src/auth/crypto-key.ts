@@ -4,12 +4,11 @@
  * Grammar: CryptoKey = u16 type, utime created, u16 length, secret. Its text is that in base64.
  * Source:  ceph src/auth/Crypto.h, Crypto.cc CryptoKey.
  */
-import { witnessed } from '../base/witness.ts'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../codec/type/utime.ts'
 import { encoded, type Writer } from '../codec/writer.ts'
-import { entropyBytes } from './entropy.ts'
+import { entropyBytes, tapped } from './entropy.ts'
 
 /** AES-128. */
 export const AES_KEY_BYTES = 16
@@ -64,7 +63,7 @@ export const generateKey = (
   created: Utime,
   type: number = CRYPTO_TYPE.aes,
 ): CryptoKey =>
-  witnessed(label, () => ({ type, created, secret: entropyBytes(entropy, label, secretBytes(type)) }))
+  tapped(entropy, label, () => ({ type, created, secret: entropyBytes(entropy, label, secretBytes(type)) }))
 
 /** The base64 text of keyrings and of `auth get-key`. */
 export const printCryptoKey = (key: CryptoKey): string =>

@@ -13,7 +13,6 @@
 import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto'
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant, known } from '../base/assert.ts'
-import { witnessed } from '../base/witness.ts'
 import { Reader } from '../codec/reader.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { encoded, type Writer } from '../codec/writer.ts'
@@ -91,9 +90,7 @@ export const unseal = <A>(
   usage: Usage,
   ciphertext: Buffer,
   decode: (r: Reader) => A,
-): E.Either<UnsealError, A> => witnessed('unseal', () => opened(key, usage, ciphertext, decode))
-
-const opened: typeof unseal = (key, usage, ciphertext, decode) => {
+): E.Either<UnsealError, A> => {
   if (!isUsableKey(key)) return unsealable(`unusable crypto key of type ${key.type}`)
   const plaintext =
     key.type === CRYPTO_TYPE.aes256k
@@ -171,5 +168,5 @@ export const sameProof = (a: bigint, b: bigint): boolean => {
   const [left, right] = [Buffer.alloc(8), Buffer.alloc(8)]
   left.writeBigUInt64LE(a)
   right.writeBigUInt64LE(b)
-  return witnessed('proof', () => timingSafeEqual(left, right))
+  return timingSafeEqual(left, right)
 }

@@ -1,19 +1,28 @@
 /** Random bytes without a random source: each event carries 32, and all bytes drawn while handling it derive from them. */
 import { createHmac } from 'node:crypto'
-import { witnessed } from '../base/witness.ts'
+import { memoize } from '../base/memo.ts'
 
 const HASH = 'sha256'
 const HASH_BYTES = 32
 const NO_SALT = Buffer.alloc(0)
 
-/** The first half of HKDF for the entropy that was used last: one event draws up to ten times. */
-let extracted: { readonly entropy: Buffer; readonly key: Buffer } | undefined
+/** Records the result of `compute`; in a replay, gives the recorded one. */
+export type Tap = <A>(label: string, compute: () => A) => A
 
-const keyFrom = (entropy: Buffer): Buffer => {
-  if (extracted?.entropy !== entropy)
-    extracted = { entropy, key: createHmac(HASH, NO_SALT).update(entropy).digest() }
-  return extracted.key
+/** The random bytes of one event. Only an event that is being recorded or replayed has a tap. */
+export interface Entropy extends Buffer {
+  readonly tap?: Tap
 }
+
+/**
+ * A result that is computed from secrets or random bytes, neither of which a recording has. It must be plain data; keys in it are
+ * redacted. Within a step, results with the same label are told apart by their order.
+ */
+export const tapped = <A>({ tap }: Entropy, label: string, compute: () => A): A =>
+  tap === undefined ? compute() : tap(label, compute)
+
+/** The first half of HKDF: one event draws up to ten times. */
+const keyFrom = memoize((entropy: Buffer) => createHmac(HASH, NO_SALT).update(entropy).digest())
 
 /**
  * `count` bytes for the purpose that `label` names.
@@ -36,7 +45,7 @@ export const entropyBytes = (entropy: Buffer, label: string, count: number): Buf
 
 /** The same for bytes that are no secret, such as a challenge: a recording keeps them. */
 export const publicBytes = (entropy: Buffer, label: string, count: number): Buffer =>
-  witnessed(label, () => entropyBytes(entropy, label, count))
+  tapped(entropy, label, () => entropyBytes(entropy, label, count))
 
 /** A public u64 drawn from `entropy`; never 0, which Ceph's protocols read as "none". */
 export const entropyU64 = (entropy: Buffer, label: string): bigint => {

@@ -93,15 +93,12 @@ export const applyKeyServerIncrementals = (
 export const keyChangeIn = (change: KeyServerIncremental, hasPendingKey: boolean): KeyServerIncremental =>
   change.op === 'setRotating' ? change : { ...change, auth: entityAuthIn(change.auth, hasPendingKey) }
 
-/** Units of work to copy, sort or encode an entity. */
-const ENTITY_WORK = 1 / 32
-
 /** The same for the full state. */
 export function* keyServerDataIn(data: KeyServerData, hasPendingKey: boolean): Work<KeyServerData> {
   const secrets = new Map<string, KeyEntry>()
   for (const [key, { name, auth }] of data.secrets) {
     secrets.set(key, { name, auth: entityAuthIn(auth, hasPendingKey) })
-    yield ENTITY_WORK
+    yield 1
   }
   return { ...data, secrets }
 }
@@ -123,9 +120,9 @@ const decodeKeyEntry = (r: Reader): KeyEntry => ({
 /** map EntityName → EntityAuth. */
 export function* writeKeyMap(w: Writer, map: KeyMap): Work<void> {
   const entries = entriesInOrder(map)
-  yield entries.length * ENTITY_WORK
+  yield entries.length
   w.u32(entries.length)
-  yield* mapped(entries, ENTITY_WORK, (entry) => encodeKeyEntry(w, entry))
+  yield* mapped(entries, (entry) => encodeKeyEntry(w, entry))
 }
 
 /** Inverse of `writeKeyMap`. */

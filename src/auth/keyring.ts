@@ -93,15 +93,13 @@ const NEW_SECTION = { key: NO_KEY, pendingKey: undefined, isSet: false }
 // Lines before the first heading, and those of [global], belong to no entity.
 type Position = Section | 'nobody'
 
-const LINE_WORK = 1 / 16
-
 function* parseText(text: string): Work<E.Either<KeyringError, KeyMap>> {
   const lines = text.split(LINE_END)
   const sections = new Map<string, Section>()
   let position: Position = 'nobody'
   let nextNumber = 1
   for (const [index, line] of lines.entries()) {
-    yield LINE_WORK
+    yield 1
     const number = nextNumber
     nextNumber += line.split('\n').length
     const whole = line.replace(CONTINUATION, '')
@@ -117,7 +115,7 @@ function* parseText(text: string): Work<E.Either<KeyringError, KeyMap>> {
   const keyring = new Map<string, KeyEntry>()
   for (const [key, section] of sections) {
     if (section.isSet) keyring.set(key, entryOfSection(section))
-    yield LINE_WORK / 4
+    yield 1
   }
   return E.right(keyring)
 }

@@ -91,10 +91,13 @@ const authSessionKey = (identity: AuthIdentity, payload: Buffer, context: MAuthC
 
 // A client gets tickets only for its own auth ticket. A ticket for another service proves less: that service has its key too.
 const principalSessionKey = (identity: AuthIdentity, r: Reader, context: MAuthContext): MAuthOutcome => {
-  const opened = openAuthorizer(r, (serviceId, secretId) =>
-    serviceId === ENTITY_TYPE.auth
-      ? serviceSecretById(context.keys, serviceId, secretId)
-      : E.left(`a key of service ${entityTypeName(serviceId)}, not of service auth`),
+  const opened = openAuthorizer(
+    r,
+    (serviceId, secretId) =>
+      serviceId === ENTITY_TYPE.auth
+        ? serviceSecretById(context.keys, serviceId, secretId)
+        : E.left(`a key of service ${entityTypeName(serviceId)}, not of service auth`),
+    context.entropy,
   )
   if (E.isLeft(opened))
     return failed('BadAuthorizer', RESULT.EACCES, `invalid ticket request: ${opened.left.what}`)

@@ -17,7 +17,6 @@ export interface Column {
 
 type Rows = readonly (readonly string[])[]
 
-const ROW_WORK = 1 / 8
 const SEPARATOR = '  '
 
 // Widths are counted in bytes, as Ceph does.
@@ -49,6 +48,6 @@ function* tableOf(columns: readonly Column[], rows: Rows): Work<string> {
   const headings = columns.map(({ heading }) => heading)
   return [
     line(headings, ({ headingAlign, align }) => headingAlign ?? align),
-    ...(yield* mapped(rows, ROW_WORK, (row) => line(row, ({ align }) => align))),
+    ...(yield* mapped(rows, (row) => line(row, ({ align }) => align))),
   ].join('')
 }

@@ -33,14 +33,12 @@ interface Line {
 /** The sections of `text`; a Left is Ceph's message. */
 export const parseConfFile = (text: string): E.Either<string, ConfFile> => finished(confFileWork(text))
 
-const LINE_WORK = 1 / 32
-
 export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {
   if (!text.isWellFormed()) return E.left(`parse error: invalid UTF-8 found at line ${malformedLine(text)}`)
   const conf = new Map<string, Map<string, string>>()
   let section: string | undefined
   for (const line of linesOf(text)) {
-    yield LINE_WORK
+    yield 1
     if (line.text.trim() === '') continue
     const heading = parseHeading(line)
     if (E.isLeft(heading)) return heading

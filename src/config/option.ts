@@ -3,6 +3,7 @@
  * releases have changed. Both are made from running monitors; see tools/capture/option-table.ts and newer-options.ts.
  */
 import { known } from '../base/assert.ts'
+import { tabulate } from '../base/memo.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import changes from './newer-options.json' with { type: 'json' }
 import table from './options.json' with { type: 'json' }
@@ -331,12 +332,8 @@ const changesUntil = (release: number): readonly Change[] => {
   return CHANGES.filter(({ release: since }) => since <= recorded)
 }
 
-const tables = new Map<number, ReadonlyMap<string, Option>>()
-
 /** The options that a cluster of `release` knows, as defined in that release. */
-export const optionsIn = (release: number): ReadonlyMap<string, Option> => {
-  const made = tables.get(release)
-  if (made !== undefined) return made
+export const optionsIn = tabulate((release: number): ReadonlyMap<string, Option> => {
   const table = new Map(OF_PACIFIC)
   for (const change of changesUntil(release)) {
     for (const name of change.gone) table.delete(name)
@@ -346,9 +343,8 @@ export const optionsIn = (release: number): ReadonlyMap<string, Option> => {
     for (const row of CHANGES.flatMap((change) => change.rows).filter(({ name }) => SINCE_SQUID.has(name)))
       table.set(row.name, row)
   for (const own of [...BACKUP_OPTIONS, ...OWN_OPTIONS]) table.set(own.name, own)
-  tables.set(release, table)
   return table
-}
+})
 
 /** The option that the caller knows to exist. */
 export const optionNamed = (name: string): Option => known(OPTIONS.get(name), `an option named ${name}`)

@@ -11,6 +11,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../base/assert.ts'
 import type { Json } from '../base/json.ts'
+import { tabulate } from '../base/memo.ts'
 import { byBytes, withEntry, withoutEntry } from '../base/ordered.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { expand, type Identity } from './expand.ts'
@@ -33,13 +34,7 @@ type LevelValues = ReadonlyMap<Level, OptionValue>
 const MS_PER_SECOND = 1000
 
 /** Parsed on first use, as a monitor needs few of them. */
-const defaults = new Map<string, OptionValue>()
-
-const builtInDefault = (name: string): OptionValue => {
-  const value = defaults.get(name) ?? defaultValue(optionNamed(name))
-  defaults.set(name, value)
-  return value
-}
+const builtInDefault = tabulate((name: string): OptionValue => defaultValue(optionNamed(name)))
 
 export class Options implements OptionsView {
   readonly identity: Identity

@@ -8,10 +8,12 @@ import type { AuthIdentity, AuthReply } from '../auth/contract.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { LogEntry } from '../codec/type/log-entry.ts'
 import type { Message } from '../message/message.ts'
+import type { StoreWork } from '../store/long-range.ts'
 import type { Transaction } from '../store/transaction.ts'
 import type { BackupOrder } from './backup/state.ts'
 import type { TimerName } from './event.ts'
 import type { TraceStep } from '../trace/record.ts'
+import type { Runnable } from './run-queue.ts'
 
 /**
  * Maintenance tasks: compact the store while it is in use, write the log lines kept in memory to the monitor's own log, reopen
@@ -89,8 +91,10 @@ export type MonitorEffect =
   | { readonly _tag: 'ReadAhead'; readonly prefix: string; readonly key: string; readonly bytes: number }
   /** Maintenance, requested by an operator or due; see Chore. */
   | { readonly _tag: 'Maintain'; readonly chore: Chore }
-  /** The step has left work undone; answered by Continued, which should be the next event. */
-  | { readonly _tag: 'Continue' }
+  /** There is more to do; see run-queue.ts. Several of these for one runnable need only one Resume. */
+  | { readonly _tag: 'Yield'; readonly runnable: Runnable }
+  /** Hands a generator that this step has created to jobs.ts. */
+  | { readonly _tag: 'StartJob'; readonly job: number; readonly work: StoreWork<unknown> }
   /** Measures how full the disk is; answered by DiskMeasured. */
   | { readonly _tag: 'MeasureDisk' }
   | { readonly _tag: 'Trace'; readonly line: TraceStep }

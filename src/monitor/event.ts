@@ -2,6 +2,8 @@
  * Every event that a monitor can receive. An event reports what has already happened. Everything that varies from run to run
  * (time, randomness, the disk, the network, the operator) comes in here and nowhere else.
  */
+import type { Either } from 'fp-ts/lib/Either.js'
+import type { Entropy } from '../auth/entropy.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { NetEvent } from '../net/contract.ts'
 import type { RawMessage } from '../message/raw.ts'
@@ -10,6 +12,7 @@ import type { DiskUsage } from '../service/health/disk.ts'
 import type { ParsedCommand } from '../service/contract.ts'
 import type { MemoryShortage } from '../service/health/memory.ts'
 import type { BackupOutcome } from './backup/state.ts'
+import type { Runnable } from './run-queue.ts'
 import type { Tally } from './tell/tally.ts'
 
 /** What the runtime stamps on every event. */
@@ -21,25 +24,19 @@ export interface Stamp {
   /** Milliseconds on a monotonic clock that stops while the machine sleeps. */
   readonly awakeMs: number
   /** 32 random bytes. */
-  readonly entropy: Buffer
+  readonly entropy: Entropy
   /** The step may leave out log lines above this level, which nobody would write. It changes nothing else. */
   readonly logLevelMax?: number
 }
 
-interface Haste {
-  /**
-   * The step leaves to timers the clients that it would serve, a forwarded request, or a stretch of a scrub. Set when their
-   * data is not in memory: a commit or a lease must not wait for the disk with them.
-   */
-  readonly isBrief?: true
-}
+/** The result of a job, or what it has thrown. */
+export type JobOutcome = Either<unknown, unknown>
 
 export type MonitorEvent = Stamp &
-  Haste &
   (
     | { readonly _tag: 'Started' }
-    /** The answer to Continue. */
-    | { readonly _tag: 'Continued' }
+    /** The reply to Yield. A job's reaches `step` only at its end, with the outcome. */
+    | { readonly _tag: 'Resume'; readonly runnable: Runnable; readonly outcome?: JobOutcome }
     | { readonly _tag: 'TimerFired'; readonly timer: TimerName }
     /** The write with this number, and all before it, has been applied; to the disk itself if it was durable. */
     | { readonly _tag: 'WriteDone'; readonly write: number }
@@ -76,11 +73,9 @@ export type MonitorEvent = Stamp &
 /** One-shot timers; starting one again replaces it. */
 export type TimerName =
   | 'tick'
-  | 'lateTick'
   | 'probe'
   | 'election'
   | 'propose'
-  | 'output'
   | 'collect'
   | 'accept'
   | 'leaseRenew'
@@ -89,8 +84,6 @@ export type TimerName =
   | 'strictLease'
   | 'readers'
   | 'disk'
-  | 'wake'
-  | 'expiry'
   | 'ping'
   | 'timecheck'
   | 'scrub'
@@ -100,4 +93,3 @@ export type TimerName =
   | 'mgrReport'
   | 'log'
   | 'overallHealth'
-  | 'versions'

@@ -24,7 +24,7 @@ import { answerAtFormerAddrs } from './quorum/move.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
 import { noteStoreFeatures } from './quorum/store-features.ts'
 import { checkOwnClock, startTimecheck } from './quorum/timecheck.ts'
-import { answerInPortions } from './request/answers-due.ts'
+import { enqueueReplies } from './request/answers-due.ts'
 import { resendRouted } from './request/forward.ts'
 import { endedReports } from './request/held-report.ts'
 import { expireAnswers } from './request/once.ts'
@@ -89,7 +89,7 @@ const TICK: readonly Reaction[] = [
   logDelayedHealth,
   tickServices,
   (turn) =>
-    answerInPortions(
+    enqueueReplies(
       turn,
       endedReports(turn).map((request) => ({ _tag: 'NoReply', request })),
     ),

@@ -89,9 +89,9 @@ const storedTracker = (config: MonitorConfig, store: StoreView, monmap: MonMap):
 
 const NO_REQUESTS: RequestState = {
   waiters: WaiterTable.empty,
-  wakingCount: 0,
+  backlog: undefined,
   answersDue: EMPTY_FIFO,
-  longAnswers: new Map(),
+  jobs: new Map(),
   routed: RequestTable.empty(),
   nextRoutedTid: 1n,
   forwarding: NO_FORWARDING,
@@ -113,7 +113,7 @@ const NO_PROPOSALS: Pick<
   | 'extraOps'
   | 'mustPropose'
   | 'proposal'
-  | 'isEncoding'
+  | 'encodingJob'
   | 'lateTick'
   | 'isAwaited'
   | 'locks'
@@ -128,7 +128,7 @@ const NO_PROPOSALS: Pick<
   extraOps: [],
   mustPropose: false,
   proposal: undefined,
-  isEncoding: false,
+  encodingJob: undefined,
   lateTick: 'none',
   isAwaited: false,
   locks: NO_LOCKS,
@@ -170,7 +170,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     stableTracker: tracker,
     services: INITIAL_SERVICES,
     unread: 'everything',
-    unfinished: [],
+    nextJob: 1,
     ...NO_PROPOSALS,
     lastCommitMs: 0,
     areServicesActive: false,

@@ -72,6 +72,7 @@ interface StoreState {
   readonly store: StoreView
   readonly writes: readonly PendingWrite[]
   readonly nextWrite: number
+  readonly nextJob: number
   /** As last measured; undefined before that. */
   readonly disk: DiskUsage | undefined
   readonly memoryShortage: MemoryShortage | undefined

@@ -1,28 +1,26 @@
 /**
  * The one entry point of the monitor: `(state, event) → [state', effects]`.
  *
- * The event is handled, then the tasks that it left, then the waiting requests whose condition now holds; then the next
- * proposal is made if there is one. This repeats until nothing is left to do. What remains is data: timers, writes and
+ * The event is handled, then the tasks that it left, then waiting requests whose condition now holds are scheduled, or the next
+ * proposal is made. This repeats until nothing is left to do. What remains is data: timers, writes and
  * messages among the effects, waiting requests in the state.
  *
  * The caller, which runs the effects, has four duties:
  *   1. run them in the order given;
  *   2. let a message to a peer monitor that follows a durable Write leave only when that write is on disk;
- *   3. answer every Write by WriteDone, in order, and Continue by Continued;
+ *   3. answer every Write by WriteDone, in order, and Yield by Resume;
  *   4. deliver events one at a time, stamped with the time and with randomness that is used once.
  */
-import { invariant } from '../base/assert.ts'
+import { invariant, known } from '../base/assert.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { rankOfAddrs } from '../map/mon-map/rank.ts'
 import { timerEvent } from '../paxos/event.ts'
 import type { Peer } from '../net/contract.ts'
 import type { Request } from '../service/contract.ts'
-import { markingMiss } from '../store/unread.ts'
 import { backupEnded } from './backup/backup.ts'
-import { isLockedByClient } from './commit/conflict.ts'
 import { packed } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
-import { isWriteable, maybePropose, proposeTimeout } from './commit/proposal.ts'
+import { encodingDone, maybePropose, proposeTimeout } from './commit/proposal.ts'
 import { refresh } from './commit/refresh.ts'
 import { diskRound, watchDisk } from './disk/latency.ts'
 import { syncDone } from './disk/peer.ts'
@@ -53,14 +51,14 @@ import { reachedMap } from './quorum/move.ts'
 import { sendToRank } from './quorum/peer.ts'
 import { pingTimer } from './quorum/ping.ts'
 import { timecheckRound } from './quorum/timecheck.ts'
-import { continueLongAnswers, sendAnswersDue } from './request/answers-due.ts'
+import { requestJobDone, sendAnswersDue } from './request/answers-due.ts'
 import { contained } from './request/contain.ts'
 import { dispatch } from './request/dispatch.ts'
-import { isReadable } from './request/may-read.ts'
+import { restartJobs } from './request/job.ts'
 import { runServiceEffects } from './request/service-effect.ts'
-import { isBatchOpen, wakeWaiters } from './request/waiter.ts'
-import { whyNoOsdmap } from './osds-ahead.ts'
-import { scrubTimeout, startScrub } from './scrub/scrub.ts'
+import { checkWaiters, isBatchOpen, wakeWaiter } from './request/wake.ts'
+import type { Queue } from './run-queue.ts'
+import { continueScrub, scrubTimeout, startScrub } from './scrub/scrub.ts'
 import { closeClients, expireSessions } from './session/expiry.ts'
 import { closeAttempt, handleAuthRequest, handleAuthRequestMore } from './session/handshake.ts'
 import { handleLoginMessage } from './session/login.ts'
@@ -87,17 +85,8 @@ export const step = (
   event: MonitorEvent,
 ): readonly [MonitorState, readonly MonitorEffect[]] => {
   const turn: Whole = new Turn(state, event)
-  const isWake = event._tag === 'TimerFired' && event.timer === 'wake'
-  const handle = (): void => {
-    // No handler may see half of the services read, so an event that comes before `Continued` does all that is left.
-    while (event._tag !== 'Continued' && isUnfinished(turn)) {
-      resume(turn)
-      settle(turn, false)
-    }
-    handleEvent(turn, event)
-    settle(turn, state.wakingCount === 0 || isWake)
-  }
-  markingMiss(handle, () => turn.hasBegunAvoidable && !isWake)
+  handleEvent(turn, event)
+  settle(turn)
   watchDisk(turn)
   const { counters, averages } = turn.state
   if (turn.counted.length > 0) turn.update({ counters: withCounted(counters, turn.counted) })
@@ -105,51 +94,35 @@ export const step = (
   return [turn.state, packed(turn.state, turn.effects)]
 }
 
-const isUnfinished = ({ state }: Whole): boolean => state.unfinished.length > 0
-
-const resume = (turn: Whole): void => {
-  for (const task of turn.state.unfinished) turn.defer(task)
-  turn.update({ unfinished: [] })
-}
-
-// While earlier requests wait for the timer `wake`, only that timer wakes more, and nothing is proposed without them.
-const settle = (turn: Whole, mayWake: boolean): void => {
+const settle = (turn: Whole): void => {
   let count = 0
   do {
     for (let task = turn.nextTask(); task !== undefined; task = turn.nextTask()) {
       invariant(++count <= TASKS_PER_TURN_MAX, `more than ${TASKS_PER_TURN_MAX} tasks in one turn`)
       runTask(turn, task)
     }
-    if (isUnfinished(turn)) return
     catchUpServices(turn)
-    if (mayWake) wake(turn)
+    checkWaiters(turn)
     if (!turn.hasTasks() && !isBatchOpen(turn)) maybePropose(turn)
   } while (turn.hasTasks())
 }
 
-const wake = (turn: Whole): void => {
-  const { phase, paxos, locks } = turn.state
-  const isInQuorum = phase === 'leader' || phase === 'peon'
-  if (!isInQuorum || !(turn.mayWakeWaiters() || turn.state.wakingCount > 0)) return
-  const writeable = isWriteable(turn)
-  wakeWaiters(turn, (until) => {
-    switch (until._tag) {
-      case 'Quorum':
-        return true
-      case 'Readable':
-        return isReadable(turn, until)
-      case 'Writeable':
-        return writeable
-      case 'Unblocked':
-        return writeable && turn.state.lateTick !== 'next' && !locks.blocked.has(until.service)
-      case 'Unlocked':
-        return writeable && !isLockedByClient(locks, until.service)
-      case 'Committed':
-        return writeable && paxos.stored.lastCommitted > until.version
-      case 'OsdmapFree':
-        return writeable && whyNoOsdmap(turn.state) === undefined
-    }
-  })
+const QUEUES: Readonly<Record<Queue, (turn: Whole) => void>> = {
+  requests: wakeWaiter,
+  replies: sendAnswersDue,
+  subscribers: pushUnsent,
+  tick: lateTick,
+  catchUp: pushBehind,
+  expiry: expireSessions,
+  digest: sendMgrDigests,
+  scrub: continueScrub,
+  versions: readVersions,
+}
+
+const resume = (turn: Whole, { runnable, outcome }: Extract<MonitorEvent, { _tag: 'Resume' }>): void => {
+  if (typeof runnable !== 'number') QUEUES[runnable](turn)
+  else if (runnable === turn.state.encodingJob) encodingDone(turn, known(outcome, 'the outcome of a job'))
+  else requestJobDone(turn, runnable, known(outcome, 'the outcome of a job'))
 }
 
 /** Tasks without arguments. */
@@ -185,7 +158,10 @@ const runTask = (turn: Whole, task: Task): void => {
       bootstrap(turn, task.reason)
       return
     case 'SyncStart':
-      if (task.full) closeClients(turn)
+      if (task.full) {
+        closeClients(turn)
+        restartJobs(turn)
+      }
       syncStart(turn, task.provider, task.full)
       return
     case 'StoreChanged':
@@ -229,8 +205,8 @@ const handleEvent = (turn: Whole, event: MonitorEvent): void => {
     case 'Started':
       start(turn)
       return
-    case 'Continued':
-      resume(turn)
+    case 'Resume':
+      resume(turn, event)
       return
     case 'TimerFired':
       TIMERS[event.timer](turn)
@@ -359,7 +335,6 @@ const ofPaxos =
 
 const TIMERS: Readonly<Record<TimerName, (turn: Whole) => void>> = {
   tick,
-  lateTick,
   probe: probeTimeout,
   election: electionTimeout,
   propose: proposeTimeout,
@@ -371,16 +346,6 @@ const TIMERS: Readonly<Record<TimerName, (turn: Whole) => void>> = {
   strictLease: leaseRound,
   readers: release,
   disk: diskRound,
-  // The end of the step continues with the waiting requests.
-  wake: (turn) => {
-    sendAnswersDue(turn)
-    pushUnsent(turn)
-  },
-  output: (turn) => {
-    continueLongAnswers(turn)
-    pushBehind(turn)
-  },
-  expiry: expireSessions,
   ping: pingTimer,
   timecheck: timecheckRound,
   scrub: scrubTimeout,
@@ -389,6 +354,5 @@ const TIMERS: Readonly<Record<TimerName, (turn: Whole) => void>> = {
   mgrConnect: connectToMgr,
   mgrReport: reportToMgr,
   overallHealth: logOverallHealth,
-  versions: readVersions,
   log: flushClusterLog,
 }

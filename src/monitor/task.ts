@@ -7,7 +7,6 @@ import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { EntityName } from '../codec/type/entity-name.ts'
 import type { LoseElection, WinElection } from '../election/effect.ts'
 import type { ElectionEvent } from '../election/event.ts'
-import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { PaxosEvent, Written } from '../paxos/event.ts'
 import type { StoreAction } from '../paxos/trace.ts'
 import type { LogLevel, Request, ServiceEffect, ServiceName, ServiceStates } from '../service/contract.ts'
@@ -73,19 +72,6 @@ export type Task =
 export interface Refresh {
   readonly _tag: 'Refresh'
   readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined
-  /** What earlier steps have done of it. */
-  readonly begun?: RefreshProgress
-}
-
-export interface RefreshProgress {
-  readonly changes: Changes
-  /** The services and the monmap before the first step. */
-  readonly before: ServiceStates
-  readonly monmap: MonMap
-  /** The services that have yet to read the store. */
-  readonly left: readonly ServiceName[]
-  /** Those that have found something new, with their effects, which are run when all have read. */
-  readonly changed: ReadonlyMap<ServiceName, readonly ServiceEffect[]>
 }
 
 /** Services have read what is new in the store. */

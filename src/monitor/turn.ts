@@ -5,6 +5,9 @@
  * Its type says which owners' parts of the state may change: `Turn<'session'>` only that of session/, `Turn` none. Code that
  * needs a change in another owner's part leaves a task; see task.ts and order.ts.
  */
+import type { StoreWork } from '../store/long-range.ts'
+import { missOf } from '../store/unread.ts'
+import type { Runnable } from './run-queue.ts'
 import { instantOf } from './steady-clock.ts'
 import { append } from '../base/append.ts'
 import { transactionOf, type Op, type Transaction } from '../store/transaction.ts'
@@ -29,15 +32,17 @@ interface TurnMark {
 }
 
 /** The parts of the state that the conditions of waiters depend on. */
-const WAITED_FOR = ['phase', 'paxos', 'lease', 'proposal', 'pendings', 'services', 'lateTick'] as const
-
-/**
- * What one step does when there is much to do, in units of about 50 µs; the rest follows in later steps, so that the monitor
- * answers others in between. While it is in a step it answers nobody, and its peers soon take it for dead.
- */
-const WORK_MAX = 400
-/** A turn that has done so much leaves the next proposal, whose encoding may take as long, to a step of its own. */
-const BUSY_MIN = WORK_MAX / 2
+const WAITED_FOR = [
+  'phase',
+  'paxos',
+  'lease',
+  'proposal',
+  'pendings',
+  'services',
+  'lateTick',
+  'encodingJob',
+  'jobs',
+] as const
 
 export class Turn<O extends Owner = never> {
   /** Only for the compiler: it accepts a turn with more owners where fewer are needed, and never the reverse. */
@@ -52,15 +57,8 @@ export class Turn<O extends Owner = never> {
   /** What has been counted and measured so far; step.ts adds it to the counters. */
   readonly counted: CounterPath[] = []
   readonly amounts: (readonly [AveragePath, number])[] = []
-  /** The waiting requests that this turn handles again, with their positions in the queue, and the highest of these. */
-  woken: Map<Request, number> | undefined
-  lastPosition = 0
-  /** See `isBrief` in event.ts. */
-  readonly isBrief: boolean
-  /** Whether it has begun something that a brief turn leaves to a timer. */
-  hasBegunAvoidable = false
-  private work: number
-  private heavyWork = 0
+  /** The waiting request that this turn handles again, with its position in the queue. */
+  woken: { readonly request: Request; readonly position: number } | undefined
   private readonly logLevelMax: number
   /** The options for which `logLevelMax` holds. */
   private readonly firstConfig: MonitorState['config']
@@ -82,8 +80,6 @@ export class Turn<O extends Owner = never> {
     this.entropy = event.entropy
     this.logLevelMax = event.logLevelMax ?? Infinity
     this.firstConfig = state.config
-    this.isBrief = '_tag' in event && event.isBrief === true
-    this.work = this.isBrief ? WORK_MAX : 0
     this.received =
       '_tag' in event && event._tag === 'MessageReceived'
         ? { connection: event.connection, seq: event.raw.seq }
@@ -105,40 +101,26 @@ export class Turn<O extends Owner = never> {
     return WAITED_FOR.some((field) => state[field] !== seen[field])
   }
 
-  /** Counts work; see WORK_MAX. */
-  spend(units: number): void {
-    this.work += units
+  /** Asks for a later step; see run-queue.ts. */
+  schedule(runnable: Runnable): void {
+    this.emit({ _tag: 'Yield', runnable })
   }
 
-  /** Counts work for waiting clients, which a turn without room leaves to the timer `wake`. Called before that work. */
-  serve(units: number): void {
-    this.work += units
-    this.hasBegunAvoidable ||= units > 0
+  /** The number of a new job, which the caller keeps in the state. */
+  startJob(work: StoreWork<unknown>): number {
+    const job = this.state.nextJob
+    this.state = Object.assign(copyOfState(this.state), { nextJob: job + 1 })
+    this.emit({ _tag: 'StartJob', job, work })
+    this.schedule(job)
+    return job
   }
 
-  /**
-   * Asked before work that may read old data, which the event's connection must not wait for. If the turn then misses a value,
-   * it is repeated as a brief one, and gets false: the caller leaves the work to a timer.
-   */
-  mayReadOld(): boolean {
-    this.hasBegunAvoidable ||= !this.isBrief
-    return !this.isBrief
-  }
-
-  /** How much more work this turn may do; 0 or less when the rest should wait for later steps. */
-  get room(): number {
-    return WORK_MAX - this.work
-  }
-
-  /** Counts heavy work when it is done, unless the turn has done its share. `spend` counts what was expected beforehand. */
-  mayDoHeavy(units: number): boolean {
-    if (this.heavyWork >= WORK_MAX) return false
-    this.heavyWork += units
-    return true
-  }
-
-  get isBusy(): boolean {
-    return this.work >= BUSY_MIN
+  /** Calls `run`, but undoes it and returns false if it needs the disk: a commit or a lease must not wait for a client's data. */
+  tryFromMemory(run: () => void): boolean {
+    const before = this.mark()
+    if (missOf(run) === undefined) return true
+    this.rollback(before)
+    return false
   }
 
   emit(effect: MonitorEffect): void {

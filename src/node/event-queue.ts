@@ -5,18 +5,18 @@
  * neither heartbeats nor elections. Then the event is handled again, as if it had arrived only now. Events of the same lane,
  * such as the messages of one connection, keep their order and wait behind it.
  *
- * An event does not wait for data that it can leave to a timer, such as that of the clients whom it serves after a commit: it is
- * handled again at once as a brief one, and the timer waits instead.
- *
- * A step that loads the services may leave a part to the event `Continued`. All other events wait for that one as they do for data.
+ * It is also the scheduler of monitor/run-queue.ts. What an event leaves to later steps follows it at once, while the lease that
+ * it has found still holds. After SLICE_MS the rest waits until sockets and timers have been served.
  *
  * Limits: An event reads from the disk directly, and all other events wait, when the cache does not keep what it needs: after
  * MISSES_MAX misses in ranges or of values that were loaded for it before, after RANGE_BYTES_MAX of ranges, or after VALUES_MAX
  * values. So does the first event of a lane with more than LANE_EVENTS_MAX.
  */
 import type { MonitorEvent, Stamp, TimerName } from '../monitor/event.ts'
+import type { Runnable } from '../monitor/run-queue.ts'
 import { missOf, type StoreMiss } from '../store/unread.ts'
 
+export const SLICE_MS = 10
 export const MISSES_MAX = 64
 export const VALUES_MAX = 4096
 export const LANE_EVENTS_MAX = 256
@@ -45,6 +45,11 @@ const WAITS: Tried = { ...UNTRIED, misses: MISSES_MAX }
 export interface EventQueueOptions {
   /** Handles an event completely, or throws without any effect. */
   readonly handle: (happening: Happening) => void
+  /** See `advance` in monitor/jobs.ts. */
+  readonly advance: (job: number, isOver: () => boolean) => boolean
+  readonly clockMs: () => number
+  /** Calls `run` after other events have had their turn. */
+  readonly defer: (run: () => void) => void
   /** Called with each error that `handle` throws, except misses. */
   readonly onInternalError: (error: unknown) => void
   /** Sets whether reads of the store wait for the disk from now on. */
@@ -65,8 +70,9 @@ export class EventQueue {
   private readonly lanes = new Map<string, Happening[]>()
   /** Events before `Started`, which reads the data that the others need; undefined after `Started`. */
   private early: Happening[] | undefined = []
-  /** The lanes that wait for `Continued`; undefined while it is not expected. */
-  private held: Set<string> | undefined
+  /** Those for which a Resume is due. */
+  private readonly scheduled = new Set<Runnable>()
+  private sliceEndMs: number | undefined
   private isRunning = false
 
   constructor(options: EventQueueOptions) {
@@ -84,24 +90,27 @@ export class EventQueue {
     } else early.push(happening)
   }
 
-  /** Until `Continued` is added, no other event is handled. */
-  hold(): void {
-    this.held ??= new Set()
+  /** Runs the effect Yield. */
+  schedule(runnable: Runnable): void {
+    if (this.scheduled.has(runnable)) return
+    this.scheduled.add(runnable)
+    const { advance, defer } = this.options
+    const later = (): void => defer(() => this.run(go))
+    const go = (): void => {
+      if (typeof runnable === 'number' && !advance(runnable, this.isSliceOver)) later()
+      else this.handleNext({ _tag: 'Resume', runnable })
+    }
+    if (this.isSliceOver()) later()
+    else this.run(go)
   }
 
-  private continue(): void {
-    const held = this.held ?? []
-    this.held = undefined
-    this.isHandled('Continued', { _tag: 'Continued' }, WAITS)
-    for (const lane of held) this.resume(lane, UNTRIED)
+  private readonly isSliceOver = (): boolean => {
+    const nowMs = this.options.clockMs()
+    return nowMs >= (this.sliceEndMs ??= nowMs + SLICE_MS)
   }
 
   private handleNext(happening: Happening): void {
     this.run(() => {
-      if (happening._tag === 'Continued') {
-        this.continue()
-        return
-      }
       const lane = laneOf(happening)
       const waiting = this.lanes.get(lane)
       if (waiting === undefined) {
@@ -129,21 +138,19 @@ export class EventQueue {
       this.options.onInternalError(error)
     } finally {
       this.isRunning = false
+      this.sliceEndMs = undefined
     }
   }
 
-  /** False when the event is held, or lacks data, which is then being loaded. */
+  /** False when the event lacks data, which is then being loaded. */
   private isHandled(lane: string, happening: Happening, tried: Tried): boolean {
-    if (this.held !== undefined) {
-      this.held.add(lane)
-      return false
-    }
     const { handle, readsWait, load } = this.options
     const { misses, values, rangeBytes, aheadBytes } = tried
     readsWait(misses >= MISSES_MAX || values.length >= VALUES_MAX || rangeBytes >= RANGE_BYTES_MAX)
-    const first = missOf(() => handle(happening))
-    const miss = first?.isAvoidable === true ? missOf(() => handle({ ...happening, isBrief: true })) : first
+    if (happening._tag === 'Resume') this.scheduled.delete(happening.runnable)
+    const miss = missOf(() => handle(happening))
     if (miss === undefined) return true
+    if (happening._tag === 'Resume') this.scheduled.add(happening.runnable)
     const done = (isLoaded: boolean): void => {
       // After a failed load the event reads from the disk directly, and that read reports the error.
       this.run(() => this.resume(lane, isLoaded ? afterLoad(tried, miss) : WAITS))
@@ -177,6 +184,7 @@ const timerLane = (timer: TimerName): string => `timer ${timer}`
 
 const laneOf = (happening: Happening): string => {
   if ('connection' in happening) return `connection ${happening.connection}`
+  if (happening._tag === 'Resume') return `resume ${happening.runnable}`
   if ('attempt' in happening) return `attempt ${happening.attempt}`
   return happening._tag === 'TimerFired' ? timerLane(happening.timer) : happening._tag
 }

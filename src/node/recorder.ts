@@ -11,10 +11,11 @@ import { Writer } from '../codec/writer.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
+import { Jobs, type Stepped } from '../monitor/jobs.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import { FRAME, frameBytes, headBytes, writeFrame } from '../replay/file.ts'
 import { isBetweenJobs } from '../replay/snapshot.ts'
-import { type Stepped, Tape } from '../replay/tape.ts'
+import { Tape } from '../replay/tape.ts'
 import type { Disk } from '../store/disk.ts'
 import { awakeMs } from './os/clock.ts'
 import { describeSystemError, systemError } from './os/system-error.ts'
@@ -65,14 +66,14 @@ export class Recorder {
   /** By `awakeMs`: when all that has been deflated, or was too much for that, is paid for. */
   private deflatedUntilMs = -Infinity
 
-  constructor(config: MonitorConfig, disk: Disk, log: Recorder['log']) {
+  constructor(config: MonitorConfig, disk: Disk, log: Recorder['log'], jobs?: Jobs) {
     const { options, name } = config
     const bytesMax = options.int('monclave_recorder_size')
     this.config = config
     this.log = log
     this.bytesMax = bytesMax
     this.partBytes = Math.min(Math.floor(bytesMax * PART_SHARE), PART_BYTES_MAX)
-    this.tape = new Tape(disk, (error) => this.pause(describeSystemError(error)))
+    this.tape = new Tape(disk, (error) => this.pause(describeSystemError(error)), jobs)
     this.files = new RecorderFiles(options.string('monclave_recorder'), name, bytesMax, (why) =>
       this.pause(why),
     )

@@ -14,11 +14,11 @@ import type { RawMessage } from '../message/raw.ts'
 import { optionsOf } from '../monitor/context.ts'
 import { type MonitorEffect, printLogText } from '../monitor/effect.ts'
 import type { Stamp, TimerName } from '../monitor/event.ts'
+import { Jobs } from '../monitor/jobs.ts'
 import { ownRelease } from '../monitor/release.ts'
 import { isLoginMessage } from '../monitor/session/login.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorState } from '../monitor/state.ts'
-import { step } from '../monitor/step.ts'
 import type { NetEvent } from '../net/contract.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { combinedKey } from '../store/key.ts'
@@ -67,6 +67,7 @@ class Runtime {
   private readonly clusterLog: ClusterLog
   private readonly chores: BackgroundTasks
   private readonly entropy = new EntropyPool()
+  private readonly jobs = new Jobs()
   private readonly events: EventQueue
   private readonly admin = new AdminRequests()
   private readonly poller = new PeerPoller({
@@ -106,15 +107,22 @@ class Runtime {
     }
     const { kv, logger } = setup
     const log = (text: string): void => logger.log('mon', 0, text)
-    if (options.string('monclave_recorder') !== '') this.recorder = new Recorder(config, kv.disk, log)
+    if (options.string('monclave_recorder') !== '')
+      this.recorder = new Recorder(config, kv.disk, log, this.jobs)
     this.state = this.recorder?.start(monmap) ?? initialMonitor(config, store, monmap)
     const handle = (happening: Happening): void => this.handle(happening)
     this.events = new EventQueue({
       handle: (happening) =>
         this.watch === undefined ? handle(happening) : this.watch.longSteps.measure(happening, handle),
+      advance: (runnable, isOver) => {
+        const advance = (): boolean => this.isEnding || this.jobs.advance(runnable, isOver)
+        return this.watch?.longSteps.measure({ _tag: 'Resume', runnable }, advance) ?? advance()
+      },
+      clockMs: awakeMs,
+      defer: setImmediate,
       onInternalError: (error) => this.crash(error),
       readsWait: kv.readsWait,
-      load: storeLoader({ load: kv.load, peers: () => this.state.monConnections, clockMs: awakeMs, log }),
+      load: storeLoader({ load: kv.load, state: () => this.state, clockMs: awakeMs, log }),
     })
     this.timers = timers((timer) => this.happen({ _tag: 'TimerFired', timer }))
     this.messenger = monMessenger(
@@ -142,8 +150,6 @@ class Runtime {
       )
       this.watch = await openWatch(this.setup, () => this.state, this.poller)
       this.happen({ _tag: 'Started' })
-      // A monitor is ready only when it has read its store.
-      while (this.state.unfinished.length > 0 && !this.isEnding) await new Promise(setImmediate)
       const exit = (reason: string): void => void this.stop(1, reason)
       void this.ended.then(watchMemory(this.setup, (happening) => this.happen(happening), exit))
       this.manager = tellReady(process.env, this.state, (why) =>
@@ -195,7 +201,7 @@ class Runtime {
     const stamp: Stamp = { now: now(), bootMs: bootMs(), awakeMs: awakeMs(), entropy, logLevelMax }
     const before = this.state
     const event = Object.assign(stamp, happening)
-    const [state, effects] = (this.recorder?.step ?? step)(before, event)
+    const [state, effects] = (this.recorder ?? this.jobs).step(before, event)
     const { options } = state.config
     if (options !== before.config.options) this.setup.logger.configure(options)
     this.state = state
@@ -258,10 +264,10 @@ class Runtime {
       case 'Maintain':
         void this.chores.run(effect.chore)
         return
-      case 'Continue':
-        this.events.hold()
-        // Sockets are read and written in between.
-        setImmediate(() => this.happen({ _tag: 'Continued' }))
+      case 'Yield':
+        this.events.schedule(effect.runnable)
+        return
+      case 'StartJob':
         return
       case 'MeasureDisk':
         void this.chores.measureDisk()

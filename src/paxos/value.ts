@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../base/assert.ts'
 import { version, type Version } from '../base/brand.ts'
+import { memoize } from '../base/memo.ts'
 import { describeDecodeError, type DecodeError } from '../codec/error.ts'
 import { decodeWhole } from '../codec/reader.ts'
 import { u64Of } from '../store/key.ts'
@@ -17,15 +18,10 @@ import {
 } from '../store/transaction.ts'
 import { PAXOS_PREFIX } from './state.ts'
 
-// A value is looked into when it is accepted, when it is committed, and when the commit is made known.
-const decoded = new WeakMap<Buffer, E.Either<DecodeError, Transaction>>()
-
 /** The transaction in a value. Errors: the decoder's error; a peer can send a malformed value. */
-export const transactionIn = (value: Buffer): E.Either<DecodeError, Transaction> => {
-  const transaction = decoded.get(value) ?? decodeWhole(decodeTransaction, value)
-  decoded.set(value, transaction)
-  return transaction
-}
+export const transactionIn = memoize((value: Buffer): E.Either<DecodeError, Transaction> =>
+  decodeWhole(decodeTransaction, value),
+)
 
 /** The transaction in a value that was checked when it was accepted. Errors: asserts when it does not decode. */
 export const acceptedTransaction = (value: Buffer): Transaction => {

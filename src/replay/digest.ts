@@ -153,7 +153,7 @@ const isDump = ({ data, cmd }: MMonCommandAck): boolean =>
 
 /** Whether an effect counts in one of the hashes. */
 export const isHashed = (tag: MonitorEffect['_tag']): boolean =>
-  tag !== 'Log' && tag !== 'Trace' && tag !== 'ReadAhead'
+  tag !== 'Log' && tag !== 'Trace' && tag !== 'ReadAhead' && tag !== 'Yield' && tag !== 'StartJob'
 
 export const stateHashOf = (state: MonitorState): number => foldFacts(state, 0, withFact)
 

@@ -5,15 +5,16 @@
  * else, the replay goes on only where the next file begins. After other messages or timers it goes on at once.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import type { Tap } from '../auth/entropy.ts'
 import { known } from '../base/assert.ts'
-import { forgetAll } from '../base/forgetful-map.ts'
-import { setWitness, type Witness } from '../base/witness.ts'
+import { Memo } from '../base/memo.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { decodeMonMap } from '../map/mon-map/mon-map.ts'
 import type { MonitorEffect } from '../monitor/effect.ts'
+import { Jobs, type Stepped } from '../monitor/jobs.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
-import { step } from '../monitor/step.ts'
+import type { step } from '../monitor/step.ts'
 import { UnreadError } from '../store/unread.ts'
 import { StoreView } from '../store/view.ts'
 import { type Digest, digestOf, mixed, type Part, PARTS, stateHashOf } from './digest.ts'
@@ -21,7 +22,6 @@ import type { RecordingFile } from './file.ts'
 import { RecordedDisk } from './recorded-disk.ts'
 import { firstDifference, stateIn } from './snapshot.ts'
 import { type Cause, readSteps, type StepRecord } from './step-record.ts'
-import type { Stepped } from './tape.ts'
 
 export interface ReplayedStep {
   /** Counts all steps of the monitor's files, from 0. */
@@ -80,7 +80,7 @@ const withDigest = (hash: number, digest: Digest): number =>
   PARTS.reduce((all, part) => mixed(all, digest[part]), mixed(hash, 1)) >>> 0
 
 /** A result that was not recorded is computed, from stand-ins. */
-const witnessOf = ({ witnessed }: StepRecord, ofMissed: ReadonlyMap<string, unknown>): Witness => {
+const tapOf = ({ witnessed }: StepRecord, ofMissed: ReadonlyMap<string, unknown>): Tap => {
   const results = new Map<string, unknown[]>()
   for (const [label, result] of witnessed.toReversed()) {
     const same = results.get(label) ?? []
@@ -103,6 +103,12 @@ export class MonitorReplay {
     untilMs: 0,
   }
   private readonly settings: ReplaySettings
+  private readonly jobs: Jobs
+  /** That of the current step, also for a job that an earlier step has begun. */
+  private tap: Tap = (_, compute) => compute()
+  private readonly entropy = Object.assign<Buffer, { tap: Tap }>(Buffer.alloc(32), {
+    tap: (label, compute) => this.tap(label, compute),
+  })
   private disk = new RecordedDisk()
   private state: MonitorState | undefined
   /** What steps that missed a value have witnessed, by label. A cache may have kept it, though their replay ends sooner. */
@@ -112,6 +118,7 @@ export class MonitorReplay {
 
   constructor(settings: ReplaySettings = {}) {
     this.settings = settings
+    this.jobs = new Jobs(settings.step)
   }
 
   /** Replays the monitor's next file, and pauses after each block. Errors: what is wrong with the bytes of a block. */
@@ -132,7 +139,7 @@ export class MonitorReplay {
     this.next = { startedMs, firstStep }
     const field = this.state && snapshot && firstDifference(this.state, snapshot)
     if (field !== undefined) this.found({ _tag: 'StateDiffers', field })
-    forgetAll()
+    Memo.clear('inputs')
     this.ofMissed.clear()
     if (this.state !== undefined && field === undefined) return
     this.disk = new RecordedDisk()
@@ -170,10 +177,15 @@ export class MonitorReplay {
     this.disk.learn(record)
     if (record.outcome === 'missed')
       for (const [label, result] of record.witnessed) this.ofMissed.set(label, result)
-    setWitness(witnessOf(record, this.ofMissed))
-    const stepped = E.tryCatch(
+    this.tap = tapOf(record, this.ofMissed)
+    return E.tryCatch(
       (): Stepped => {
-        if (cause._tag !== 'Start') return (this.settings.step ?? step)(known(this.state, 'a state'), cause)
+        if (cause._tag !== 'Start') {
+          const state = known(this.state, 'a state')
+          // The release whose recordings lack this field did in one step what is now left to the scheduler.
+          const run = state.config.awakeOriginMs === undefined ? this.jobs.runToCompletion : this.jobs.step
+          return run(state, { ...cause, entropy: this.entropy })
+        }
         const monmap = E.getOrElseW(() => undefined)(decodeFrom(decodeMonMap, cause.monmap))
         return [
           initialMonitor(this.changed(cause.config), StoreView.over(this.disk), known(monmap, 'a monmap')),
@@ -182,8 +194,6 @@ export class MonitorReplay {
       },
       (error) => error,
     )
-    setWitness(undefined)
-    return stepped
   }
 
   /** The state with which the replay can go on. */

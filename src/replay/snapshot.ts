@@ -3,7 +3,7 @@
  * of it, only the writes that are not on disk yet: what later steps read is recorded with them.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { forgetAll } from '../base/forgetful-map.ts'
+import { Memo } from '../base/memo.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
@@ -41,13 +41,13 @@ interface Snapshot {
   readonly unflushed: readonly Transaction[]
 }
 
-/** Work that several steps continue is not recorded; most of it is a generator, which cannot be. */
-export const isBetweenJobs = ({ longAnswers, isEncoding, unfinished }: MonitorState): boolean =>
-  longAnswers.size === 0 && !isEncoding && unfinished.length === 0
+/** A job is a generator, which cannot be recorded. */
+export const isBetweenJobs = ({ jobs, encodingJob }: MonitorState): boolean =>
+  jobs.size === 0 && encodingJob === undefined
 
 /** The state is immutable, so the monitor may go on between the pieces. Grammar: u32 release, value of a Snapshot. */
 export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
-  forgetAll()
+  Memo.clear('inputs')
   const { store: _store, leaderCommands, answers, logQueue, ...rest } = whole
   const release = releaseOf(whole)
   const state = leaderCommands === monCommands(release) ? rest : { ...rest, leaderCommands }

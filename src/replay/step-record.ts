@@ -2,12 +2,12 @@
  * A step as it is recorded: its event, what it has read, and what it has led to.
  *
  * Grammar: step    = cause, (VALUE | NOTE | WITNESS)*, END
- *          cause   = START value | BRIEF?, (MESSAGE message | TIMER string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
+ *          cause   = START value | (MESSAGE message | TIMER string | RESUME string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
  *          message = i32 connection, u64 seq, u64 tid, u16 type, u16 priority, u16 version, u16 compat,
  *                    three u32 lengths, front, middle, data
  *          VALUE   = string key, optional blob: a value of the store, the first time that a step of this file reads it
  *          NOTE    = value: any other read; see Note
- *          WITNESS = string label, value: see base/witness.ts
+ *          WITNESS = string label, value: see `tapped` in auth/entropy.ts
  *          END     = u8 outcome, four i32: see digest.ts
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -15,7 +15,8 @@ import { describeDecodeError } from '../codec/error.ts'
 import { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { decodeMessage } from '../message/message.ts'
-import type { MonitorEvent, TimerName } from '../monitor/event.ts'
+import type { MonitorEvent } from '../monitor/event.ts'
+import type { Queue } from '../monitor/run-queue.ts'
 import type { MonitorConfig } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Digest } from './digest.ts'
@@ -33,7 +34,9 @@ const TAG = {
   note: 7,
   witness: 8,
   end: 9,
-  brief: 10,
+  /** Only in older recordings, before a cause. */
+  unused: 10,
+  resume: 11,
 } as const
 
 /** What a process is made of besides its store. */
@@ -119,7 +122,6 @@ export const writeCause = (w: Writer, cause: Cause): void => {
     writeValue(w, cause)
     return
   }
-  if (cause.isBrief === true) w.u8(TAG.brief)
   if (cause._tag === 'WriteDone') writeWritten(w, cause)
   else if (cause._tag === 'MessageReceived') writeMessage(w, cause)
   else writeOther(w, cause)
@@ -137,6 +139,9 @@ const writeOther = (w: Writer, cause: MonitorEvent): void => {
   if (cause._tag === 'TimerFired') {
     w.u8(TAG.timer)
     w.string(cause.timer)
+  } else if (cause._tag === 'Resume' && typeof cause.runnable === 'string') {
+    w.u8(TAG.resume)
+    w.string(cause.runnable)
   } else {
     const {
       now: _now,
@@ -165,7 +170,7 @@ const MESSAGE_HEAD_BYTES = 41
 const WRITTEN_BYTES = 5
 const END_BYTES = 18
 
-/** For a step that is not brief, the same as `writeCause`. */
+/** The same as `writeCause`. */
 export const writeMessage = (
   w: Writer,
   { connection, raw, message, now, bootMs, awakeMs }: Received,
@@ -222,7 +227,7 @@ const NO_ENTROPY = Buffer.alloc(32)
 const readCause = (r: Reader): Cause => {
   const tag = r.u8()
   if (tag === TAG.start) return readValue(r) as Start
-  const happening = tag === TAG.brief ? { ...readHappening(r, r.u8()), isBrief: true } : readHappening(r, tag)
+  const happening = readHappening(r, tag === TAG.unused ? r.u8() : tag)
   return {
     ...happening,
     now: r.f64(),
@@ -232,8 +237,22 @@ const readCause = (r: Reader): Cause => {
   } as MonitorEvent
 }
 
+/** Timers of older recordings. */
+const FORMER_TIMERS: Readonly<Record<string, Queue>> = {
+  wake: 'requests',
+  output: 'catchUp',
+  expiry: 'expiry',
+  lateTick: 'tick',
+  versions: 'versions',
+}
+
 const readHappening = (r: Reader, tag: number): object => {
-  if (tag === TAG.timer) return { _tag: 'TimerFired', timer: r.string() as TimerName }
+  if (tag === TAG.resume) return { _tag: 'Resume', runnable: r.string() }
+  if (tag === TAG.timer) {
+    const timer = r.string()
+    const runnable = FORMER_TIMERS[timer]
+    return runnable === undefined ? { _tag: 'TimerFired', timer } : { _tag: 'Resume', runnable }
+  }
   if (tag === TAG.written) return { _tag: 'WriteDone', write: r.u32() }
   if (tag === TAG.event) return readValue(r) as object
   if (tag !== TAG.message) r.bad(`unknown kind of event ${tag}`)

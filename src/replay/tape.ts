@@ -6,11 +6,11 @@
  *
  * Limits: KEPT_STEPS_MAX steps, or as many as have received and read KEPT_BYTES_MAX.
  */
-import { setWitness, type Witness } from '../base/witness.ts'
+import type { Tap } from '../auth/entropy.ts'
 import { Writer } from '../codec/writer.ts'
 import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
-import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
+import { Jobs, type Stepped } from '../monitor/jobs.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import { step } from '../monitor/step.ts'
@@ -33,8 +33,6 @@ import {
   writeRest,
 } from './step-record.ts'
 
-export type Stepped = readonly [MonitorState, readonly MonitorEffect[]]
-
 /** Keys whose values are in the current file already. With more, values are recorded again. */
 const KNOWN_KEYS_MAX = 100_000
 /** The memory of a block is used again, unless a large step has made it grow beyond this. */
@@ -52,7 +50,7 @@ interface Gathered extends Inputs {
 /** A step that is not written yet. */
 interface Kept {
   readonly cause: Cause
-  /** The cause again, if it is a message and the step was not brief. Later, the kind of an event takes longer to find out. */
+  /** The cause again, if it is a message. Later, the kind of an event takes longer to find out. */
   message: Received | undefined
   /** Most steps have none. */
   inputs: Gathered | undefined
@@ -84,6 +82,7 @@ export class Tape {
   /** Of the steps that are written and not taken yet. */
   length = 0
   private readonly disk: Disk
+  private readonly jobs: Jobs
   private readonly onError: (error: unknown) => void
   /** Undefined while nothing is recorded. */
   private block: Writer | undefined = new Writer()
@@ -98,7 +97,8 @@ export class Tape {
   private unflushed: readonly Transaction[] = []
 
   /** An error of the recording never reaches the monitor: it is given to `onError`, and the recording pauses. */
-  constructor(disk: Disk, onError: Tape['onError']) {
+  constructor(disk: Disk, onError: Tape['onError'], jobs = new Jobs()) {
+    this.jobs = jobs
     this.disk = disk
     this.onError = onError
   }
@@ -115,11 +115,13 @@ export class Tape {
     }
   }
 
+  /** Adds its tap to the event. */
   step(state: MonitorState, event: MonitorEvent): Stepped {
     const kept = this.begin(event)
     try {
-      kept.stepped = step(state, event)
-      if (event._tag === 'MessageReceived' && event.isBrief === undefined) kept.message = event
+      Object.assign(event.entropy, { tap: this.tap })
+      kept.stepped = this.jobs.step(state, event)
+      if (event._tag === 'MessageReceived') kept.message = event
       return kept.stepped
     } finally {
       this.end(kept)
@@ -159,12 +161,10 @@ export class Tape {
   private begin(cause: Cause): Kept {
     this.stepCount++
     this.hasMissed = false
-    setWitness(this.witness)
     return (this.current = { cause, message: undefined, inputs: undefined, stepped: 'failed' })
   }
 
   private end(kept: Kept): void {
-    setWitness(undefined)
     this.current = undefined
     if (this.hasMissed && kept.stepped === 'failed') kept.stepped = 'missed'
     if (this.kept.push(kept) >= KEPT_STEPS_MAX || this.keptBytes >= KEPT_BYTES_MAX) this.writeKept()
@@ -190,7 +190,7 @@ export class Tape {
     }
   }
 
-  private readonly witness: Witness = (label, compute) => {
+  private readonly tap: Tap = (label, compute) => {
     const { current } = this
     this.current = undefined
     try {

@@ -111,8 +111,6 @@ const isPlain = (value: object): value is Readonly<Record<string, unknown>> =>
   Object.getPrototypeOf(value) === Object.prototype
 
 const opened = (value: object): Open => {
-  // Reading the other fields of an unfinished output would finish it: see service/long-reply.ts.
-  invariant(!('job' in value && value.job !== undefined), 'the output of a command is being made')
   if (isPlain(value) && COMMAND.partsOf(value) === undefined) {
     const shown = withStandIns(value)
     return { value, tag: TAG.object, names: Object.keys(shown), parts: Object.values(shown), at: 0 }

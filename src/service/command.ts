@@ -6,7 +6,7 @@ import type { MonCommand } from '../codec/type/mon-command.ts'
 import type { ArgsOf } from './command-args.ts'
 import type {
   Command,
-  CommandReply,
+  Output,
   Context,
   Request,
   ServiceName,
@@ -30,11 +30,7 @@ export interface CommandSource<S extends string> extends Offered {
   /** Ceph's error text when a required argument is missing; without it, a missing text is read as an empty one. */
   readonly absent?: string
   /** Answers from committed state, on any monitor; undefined when the leader must prepare an update. */
-  readonly query?: (
-    context: Context,
-    request: Request,
-    command: Command<ArgsOf<S>>,
-  ) => CommandReply | undefined
+  readonly query?: (context: Context, request: Request, command: Command<ArgsOf<S>>) => Output | undefined
   /** Changes pending values, on the leader. */
   readonly update?: (
     context: Context,
@@ -49,7 +45,7 @@ export interface ServiceCommand extends MonCommand, Offered {
   readonly service: ServiceName
   readonly absent?: string
   // Methods, so that handlers with arguments of any type fit.
-  query?(this: void, context: Context, request: Request, command: Command): CommandReply | undefined
+  query?(this: void, context: Context, request: Request, command: Command): Output | undefined
   update?(
     this: void,
     context: Context,

@@ -14,7 +14,7 @@
  *
  * Source: ceph src/mon/PaxosService.h, PaxosService.cc.
  */
-import type { Job } from '../base/work.ts'
+import type { StoreWork } from '../store/long-range.ts'
 import type { ServiceCommand } from './command.ts'
 import type { AuthIdentity } from '../auth/contract.ts'
 import type { KeyMap } from '../auth/entity-auth.ts'
@@ -237,6 +237,8 @@ export interface Request {
   readonly receivedMs?: number
   /** The first confirmation of the quorum to begin after it arrived; absent when it is the monitor's own. */
   readonly confirmation?: number
+  /** The result of the job that its update has asked for; see long-input.ts. */
+  readonly loaded?: { readonly value: unknown }
   /** A reply that needs no commit, while it waits for the confirmation of the quorum of this epoch. */
   readonly heldReply?: { readonly epoch: number; readonly effects: readonly ServiceEffect[] }
 }
@@ -246,17 +248,24 @@ export interface CommandReply {
   readonly code: number
   readonly text: string
   readonly data: Buffer
-  /** Set while a long output is not complete; reading another field then completes it at once. See long-reply.ts. */
-  readonly job?: OutputJob
 }
 
-export type OutputJob = Job<CommandReply, StoreView>
+/** A reply whose output grows with the cluster; see long-reply.ts. */
+export interface LongReply {
+  readonly work: StoreWork<CommandReply>
+  /** Requests with the same key share one job. */
+  readonly key?: string
+}
+
+export type Output = CommandReply | LongReply
 
 export type LogLevel = 'debug' | 'info' | 'sec' | 'warn' | 'error'
 
 export type ServiceEffect =
   /** Ends the request with a command's outcome. */
   | { readonly _tag: 'CommandAnswer'; readonly request: Request; readonly reply: CommandReply }
+  /** The same, once the output is complete. Only a query may ask for it. */
+  | { readonly _tag: 'LongReply'; readonly request: Request; readonly reply: LongReply }
   /** Answers the request with a message; the tid is the request's. */
   | { readonly _tag: 'Reply'; readonly request: Request; readonly message: Message }
   /** Ends the request without an answer, so that a peon forgets it. */
@@ -316,11 +325,8 @@ export type UpdateResult =
       readonly pendings?: Partial<ServicePendings>
       readonly effects?: readonly ServiceEffect[]
     }
-  /** Too much work for one step: dispatched again in a later one. `pendings` note what is done, and cause no proposal. */
-  | {
-      readonly _tag: 'Unfinished'
-      readonly pendings: Partial<ServicePendings>
-    }
+  /** Dispatched again with the result of `work`. */
+  | { readonly _tag: 'NeedsJob'; readonly work: StoreWork<unknown>; readonly pendings?: never }
 
 /** What a subscriber gets now, and the next start of its subscription. */
 export interface SubscriptionAnswer {
@@ -328,8 +334,8 @@ export interface SubscriptionAnswer {
   readonly next: bigint
   /** What is missing from the answer, for the log. */
   readonly lack?: string
-  /** Units of work that it took, if that is more than a message; see base/work.ts. */
-  readonly work?: number
+  /** Its size, if that is more than one item; see base/work.ts. */
+  readonly items?: number
   /** Versions from `next` on are committed too, and follow in later steps. */
   readonly isPartial?: boolean
 }
@@ -341,6 +347,8 @@ export interface Subscription {
   readonly start: bigint
   readonly onetime: boolean
 }
+
+export type Encoding = readonly Op[] | StoreWork<readonly Op[]>
 
 export interface PaxosService<N extends ServiceName> {
   readonly name: N
@@ -359,13 +367,8 @@ export interface PaxosService<N extends ServiceName> {
   readonly createInitial: (context: Context) => ServicePendings[N]
   /** `previous` is the last pending value; it holds what a leader remembers across commits. */
   readonly createPending: (context: Context, previous?: ServicePendings[N]) => ServicePendings[N]
-  /**
-   * Does up to `max` units of the work that `encodePending` would otherwise do at once, and returns how many; less than `max`
-   * when nothing is left. Until then nothing else is prepared. A unit is about 50 µs.
-   */
-  readonly workAhead?: (context: Context, pending: ServicePendings[N], max: number) => number
-  /** Operations of the proposal in the order that Ceph writes them; see service/encode.ts. */
-  readonly encodePending: (context: Context, pending: ServicePendings[N]) => readonly Op[]
+  /** Operations of the proposal in the order that Ceph writes them, or the work that gives them; see service/encode.ts. */
+  readonly encodePending: (context: Context, pending: ServicePendings[N]) => Encoding
   readonly preprocessQuery: (context: Context, request: Request) => QueryResult
   readonly prepareUpdate: (context: Context, pendings: ServicePendings, request: Request) => UpdateResult
   /** Leader only, every mon_tick_interval, when writeable. */

@@ -1,7 +1,6 @@
 /**
- * Output that grows with the cluster: `osd dump` has 25 MB for 10,000 OSDs, and takes a second. It is made in several steps
- * (monitor/request/answers-due.ts), from the state that the command found. After it has first yielded, the work may read the store
- * only through store/long-range.ts.
+ * Output that grows with the cluster: `osd dump` has 25 MB for 10,000 OSDs, and takes a second. It becomes a job
+ * (monitor/request/job.ts) on the state that the command found, and may read the store only through store/long-range.ts.
  *
  * Limits: structured output has at most OUTPUT_BYTES_MAX.
  * Differs (safe): Structured output of more than 120 MiB, such as `report` of 10,000 OSDs in the format `table`, is refused with
@@ -9,46 +8,20 @@
  */
 import type { Json } from '../base/json.ts'
 import { wireBytes } from '../base/text.ts'
-import { afterwards, Job, type Work } from '../base/work.ts'
+import { afterwards, type Work } from '../base/work.ts'
 import type { StoreWork } from '../store/long-range.ts'
-import type { CommandReply, ParsedCommand } from './contract.ts'
+import type { CommandReply, LongReply, Output, ParsedCommand } from './contract.ts'
 import { ERRNO } from './errno.ts'
 import { failed, lines, output, structuredPieces, wantsJson } from './reply.ts'
 
-/** Units of work after which the rest is left to later steps. */
-const AT_ONCE_MAX = 100
-const CHARS_PER_WORK = 800
-/** Most of the time of a copy goes into getting new memory from the system. */
-const BYTES_PER_WORK = 8192
-const PIECES_PER_WORK = 32
 const CHUNK_CHARS = 1 << 15
 /** With more than UNSENT_BYTES_MAX of net/limit.ts a client would lose its connection, and ask again for ever. */
 export const OUTPUT_BYTES_MAX = 120 << 20
 
-export const longReply = (work: StoreWork<CommandReply>): CommandReply => {
-  const job = new Job(work)
-  job.advance(AT_ONCE_MAX)
-  if (job.isDone) return job.result()
-  return {
-    job,
-    get code() {
-      return job.result().code
-    },
-    get text() {
-      return job.result().text
-    },
-    get data() {
-      return job.result().data
-    },
-  }
-}
+export const longReply = (work: StoreWork<CommandReply>): LongReply => ({ work })
 
-/** The rest of the work for a reply that may be a long one itself. */
-export function* completed(reply: CommandReply): StoreWork<CommandReply> {
-  const { job } = reply
-  if (job === undefined) return reply
-  while (!job.isDone) yield (store) => job.advance(1, store)
-  return job.result()
+export function* completed(reply: Output): StoreWork<CommandReply> {
+  return 'work' in reply ? yield* reply.work : reply
 }
 
 /** Structured output, indented JSON unless another format is asked for; then `end`. */
@@ -64,64 +37,25 @@ export function* longStructured(
 export const streamedOutput = (command: ParsedCommand, value: Json): Work<CommandReply> =>
   outputOf(command, linePieces(structuredPieces(command, value)))
 
-/**
- * Structured output of `count` values that are secret. A replay has only stand-ins for them, which are printed with another length,
- * so the portions depend only on the `bytes` that the values have in the store.
- */
-export function* secretOutput(
-  command: ParsedCommand,
-  value: Json,
-  { count, bytes, end }: { readonly count: number; readonly bytes: number; readonly end: string },
-): Work<CommandReply> {
-  const units = bytes / Math.max(1, count) / CHARS_PER_WORK + 1 / PIECES_PER_WORK
-  const text = new LongText()
-  for (const piece of structuredPieces(command, value)) {
-    text.add(piece)
-    if (text.bytes > OUTPUT_BYTES_MAX) return tooLong(command)
-    yield units
-  }
-  return output(Buffer.concat(text.chunks(end)))
-}
-
 /** `reply` with a text for the user's stderr, unless it has failed. */
 export const withText = (work: StoreWork<CommandReply>, text: string): StoreWork<CommandReply> =>
   afterwards(work, (reply) => (reply.code === 0 ? { ...reply, text } : reply))
 
-/** Text that comes in small pieces, kept as bytes. */
-class LongText {
-  /** Of the complete chunks. */
-  bytes = 0
-  private readonly complete: Buffer[] = []
-  private text = ''
-
-  /** Whether the piece has completed a chunk. */
-  add(piece: string): boolean {
-    this.text += piece
-    if (this.text.length < CHUNK_CHARS) return false
-    const chunk = wireBytes(this.text)
-    this.complete.push(chunk)
-    this.bytes += chunk.length
-    this.text = ''
-    return true
-  }
-
-  chunks(end: string): readonly Buffer[] {
-    return [...this.complete, wireBytes(this.text + end)]
-  }
-}
-
 /** The output that consists of `pieces` and `end`. */
 export function* outputOf(command: ParsedCommand, pieces: Iterable<string>, end = ''): Work<CommandReply> {
-  const text = new LongText()
-  let units = 0
+  const chunks: Buffer[] = []
+  let [text, bytes] = ['', 0]
   for (const piece of pieces) {
-    units += piece.length / CHARS_PER_WORK + 1 / PIECES_PER_WORK
-    if (!text.add(piece)) continue
-    if (text.bytes > OUTPUT_BYTES_MAX) return tooLong(command)
-    yield units
-    units = 0
+    text += piece
+    yield 1
+    if (text.length < CHUNK_CHARS) continue
+    const chunk = wireBytes(text)
+    chunks.push(chunk)
+    bytes += chunk.length
+    text = ''
+    if (bytes > OUTPUT_BYTES_MAX) return tooLong(command)
   }
-  return output(yield* joined(text.chunks(end)))
+  return output(Buffer.concat([...chunks, wireBytes(text + end)]))
 }
 
 const tooLong = ({ prefix, format }: ParsedCommand): CommandReply =>
@@ -141,22 +75,12 @@ function* linePieces(pieces: Iterable<string>): Generator<string> {
   if (isLineOpen) yield '\n'
 }
 
-function* joined(chunks: readonly Buffer[]): Work<Buffer> {
-  const all = Buffer.allocUnsafe(chunks.reduce((sum, { length }) => sum + length, 0))
-  let at = 0
-  for (const chunk of chunks) {
-    at += chunk.copy(all, at)
-    yield chunk.length / BYTES_PER_WORK
-  }
-  return all
-}
-
 /** JSON or plain text, both passed through `lines`. Only the work for the format that is asked for is done. */
 export const longLines = (
   command: ParsedCommand,
   json: StoreWork<Json>,
   plain: StoreWork<string>,
-): CommandReply => longReply(linesOf(command, json, plain))
+): LongReply => longReply(linesOf(command, json, plain))
 
 function* linesOf(
   command: ParsedCommand,
@@ -175,5 +99,5 @@ export const longFormatted = (
   json: StoreWork<Json>,
   plain: StoreWork<string>,
   text = '',
-): CommandReply =>
+): LongReply =>
   longReply(withText(wantsJson(command) ? longStructured(command, json) : afterwards(plain, output), text))

@@ -5,6 +5,7 @@ import { wireBytes } from '../base/text.ts'
 import { htmlPieces, xmlPieces } from '../base/xml.ts'
 import type {
   CommandReply,
+  Output,
   ParsedCommand,
   Request,
   ServiceEffect,
@@ -99,11 +100,8 @@ export const streamed = (reply: CommandReply): CommandReply => ({
   data: Buffer.from(lines(reply.data.toString('latin1')), 'latin1'),
 })
 
-export const answer = (request: Request, reply: CommandReply): ServiceEffect => ({
-  _tag: 'CommandAnswer',
-  request,
-  reply,
-})
+export const answer = (request: Request, reply: Output): ServiceEffect =>
+  'work' in reply ? { _tag: 'LongReply', request, reply } : { _tag: 'CommandAnswer', request, reply }
 
 /** An update that turns out to change nothing. */
 export const answered = (request: Request, reply: CommandReply): UpdateResult => ({

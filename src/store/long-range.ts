@@ -1,78 +1,52 @@
-/** Reads thousands of entries in portions, each from the store as it is in the step that reads it. */
+/** Reads thousands of entries in chunks, each from the store as it is by then. */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant, known } from '../base/assert.ts'
-import type { ReadOf, Work } from '../base/work.ts'
-import { mustRead, passMiss, UnreadError } from './unread.ts'
+import { known } from '../base/assert.ts'
+import { attempt, itemsInBytes, type ReadOf, STEP_ITEMS_MAX, type Work } from '../base/work.ts'
+import { passMiss } from './unread.ts'
 import type { StoreView } from './view.ts'
 
 /** Work that reads the store in later steps too. */
 export type StoreWork<A> = Work<A, ReadOf<StoreView>>
 
-export const RANGE_PORTION = 256
-/** Units of work to read an entry of a few kilobytes. */
-const ENTRY_WORK = 1 / 4
+/** Does all of the work at once. */
+export const finishedOn = <A>(store: StoreView, work: StoreWork<A>): A =>
+  known(attempt(work, store, Infinity), 'the result of unlimited work').value
+
+/** The result of `read` on the current store. After a miss it is called again; any other failure ends the work. */
+export function* readLater<A>(read: (store: StoreView) => A): StoreWork<A> {
+  let outcome: E.Either<unknown, A> | undefined
+  yield (store) => {
+    outcome = E.tryCatch(
+      () => read(store),
+      (error) => (passMiss(error), error),
+    )
+  }
+  const result = known(outcome, 'the result of a read')
+  if (E.isLeft(result)) throw result.left
+  return result.right
+}
 
 type Entry = readonly [key: string, value: Buffer]
 
-interface Portion {
-  readonly entries: readonly Entry[]
-  /** The key that follows them; undefined at the end of the prefix. */
-  readonly next: string | undefined
-}
-
-/** Up to `count` entries of `prefix`, from the key `from` on. */
-export const portionOf = (store: StoreView, prefix: string, from: string, count: number): Portion => {
-  const entries: Entry[] = []
-  for (const entry of store.range(prefix, from)) {
-    if (entries.length === count) return { entries, next: entry[0] }
-    entries.push(entry)
-  }
-  return { entries, next: undefined }
-}
-
 /**
- * Calls `visit`, which takes `units` of work, for each entry of `prefix`, in order of the keys. `first` is the store of the step
- * in which the work begins. An entry that is written meanwhile is seen with its old or its new value, and at most once.
+ * Gives each entry of `range` to `visit`, in order, until that returns false. `range` begins at `from`, or without it at its first
+ * key. An entry that is written meanwhile is seen at most once, with its old or its new value.
  */
 export function* eachInRange(
-  first: StoreView,
-  prefix: string,
-  units: number,
-  visit: (key: string, value: Buffer) => void,
+  range: (store: StoreView, from?: string) => Iterable<Entry>,
+  visit: (key: string, value: Buffer) => unknown,
 ): StoreWork<void> {
-  for (let from: string | undefined = ''; from !== undefined;) {
-    const { entries, next }: Portion = yield* portionFrom(first, prefix, from)
+  let from: string | undefined
+  do {
+    const entries = yield* readLater((store) => {
+      const chunk: Entry[] = []
+      for (const entry of range(store, from)) if (chunk.push(entry) > STEP_ITEMS_MAX) break
+      return chunk
+    })
+    from = entries.length > STEP_ITEMS_MAX ? entries.pop()?.[0] : undefined
     for (const [key, value] of entries) {
-      visit(key, value)
-      yield units
+      if (visit(key, value) === false) return
+      yield itemsInBytes(value.length)
     }
-    from = next
-  }
-}
-
-const portionFrom = (first: StoreView, prefix: string, from: string): StoreWork<Portion> =>
-  readLater(
-    first,
-    (store) => portionOf(store, prefix, from, RANGE_PORTION),
-    ({ entries }) => entries.length * ENTRY_WORK,
-  )
-
-/** The result of `read` on the store of the step that gets here. A miss ends the step; any other failure ends the work. */
-export function* readLater<A>(
-  first: StoreView,
-  read: (store: StoreView) => A,
-  workOf: (result: A) => number,
-): StoreWork<A> {
-  let outcome: E.Either<UnreadError['why'], A> | undefined
-  yield (store = first) => {
-    try {
-      outcome = E.right(read(store))
-    } catch (error) {
-      passMiss(error)
-      invariant(error instanceof UnreadError, `reading the store has failed: ${String(error)}`)
-      outcome = E.left(error.why)
-    }
-    return E.isRight(outcome) ? workOf(outcome.right) : 0
-  }
-  return mustRead(known(outcome, 'the result of a read'))
+  } while (from !== undefined)
 }

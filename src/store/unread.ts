@@ -11,8 +11,6 @@ export interface StoreMiss {
   /** A value's combined key; for a range the last key that was read, or its first; for names the prefix. */
   readonly key: string
   readonly of: 'value' | 'range' | 'names'
-  /** The step may do without this data, if it is a brief one. */
-  readonly isAvoidable?: true
 }
 
 /** Data that is, or may be, in the store could not be read. */
@@ -54,12 +52,6 @@ export const missOf = (run: () => void): StoreMiss | undefined => {
     if (miss === undefined) throw error
     return miss
   }
-}
-
-/** Calls `run`. A miss in it is marked as avoidable if `isAvoidable` holds at that time. */
-export const markingMiss = (run: () => void, isAvoidable: () => boolean): void => {
-  const miss = missOf(run)
-  if (miss !== undefined) mustRead(E.left(isAvoidable() ? { ...miss, isAvoidable: true } : miss))
 }
 
 /** For code that catches errors: rethrows a miss, so that a caller can load the missing data. */

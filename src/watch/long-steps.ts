@@ -20,9 +20,11 @@ export interface StepClocks {
 type Named =
   | Pick<Extract<MonitorEvent, { _tag: 'TimerFired' }>, '_tag' | 'timer'>
   | Pick<Extract<MonitorEvent, { _tag: 'MessageReceived' }>, '_tag' | 'message'>
-  | { readonly _tag: Exclude<MonitorEvent['_tag'], 'TimerFired' | 'MessageReceived'> }
+  | Pick<Extract<MonitorEvent, { _tag: 'Resume' }>, '_tag' | 'runnable'>
+  | { readonly _tag: Exclude<MonitorEvent['_tag'], 'Resume' | 'TimerFired' | 'MessageReceived'> }
 
 const nameOf = (event: Named): string => {
+  if (event._tag === 'Resume') return typeof event.runnable === 'number' ? 'job' : `queue ${event.runnable}`
   if (event._tag === 'TimerFired') return `timer ${event.timer}`
   return event._tag === 'MessageReceived' ? event.message._tag : event._tag
 }
@@ -38,12 +40,12 @@ export class LongSteps {
   }
 
   /** A step that throws, because it has to wait for the disk, has taken its time too. */
-  measure<E extends Named>(event: E, handle: (event: E) => void): void {
+  measure<E extends Named, A>(event: E, handle: (event: E) => A): A {
     const { awakeMs, threadMs } = this.clocks
     const beganMs = awakeMs()
     if (beganMs - this.readAtMs >= GRAIN_MS) [this.readAtMs, this.threadMs] = [beganMs, threadMs()]
     try {
-      handle(event)
+      return handle(event)
     } finally {
       if (awakeMs() - beganMs >= LONG_MS) this.note(nameOf(event), threadMs() - this.threadMs)
     }

@@ -87,6 +87,8 @@ const describe = (happening: Happening): string => {
     case 'MessageReceived':
       if (happening.message._tag === 'MMonCommand') return happening.message.cmd.join()
       return `message ${happening.message._tag}${happening.message._tag === 'MMonPaxos' ? ` op ${happening.message.op}` : ''}`
+    case 'Resume':
+      return typeof happening.runnable === 'number' ? 'job' : `queue ${happening.runnable}`
     case 'TimerFired':
       return `timer ${happening.timer}`
     default:

@@ -59,7 +59,7 @@ export class FaultRun {
 
   constructor(world: World) {
     const { simulation, lateness, workload, setup = [] } = world
-    const quorum = new SimulatedQuorum(simulation)
+    const quorum = new SimulatedQuorum({ purityPeriod: 199, ...simulation })
     this.world = world
     this.random = new Random(simulation.seed * 7919)
     this.quorum = quorum

@@ -10,6 +10,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { Reader } from '../../codec/reader.ts'
 import { encoded, type Writer } from '../../codec/writer.ts'
+import { type Entropy, tapped } from '../entropy.ts'
 import {
   AUTH_MODE,
   type CephxAuthorize,
@@ -39,7 +40,11 @@ interface OpenedAuthorizer {
  * Errors: Unsealable for a key that we do not have, a ticket or proof that does not open, or a global id that is
  *         not the ticket's.
  */
-export const openAuthorizer = (r: Reader, secretOf: SecretOf): E.Either<UnsealError, OpenedAuthorizer> => {
+export const openAuthorizer = (
+  r: Reader,
+  secretOf: SecretOf,
+  entropy: Entropy,
+): E.Either<UnsealError, OpenedAuthorizer> => {
   r.u8()
   const globalId = r.u64()
   const serviceId = r.u32()
@@ -48,10 +53,12 @@ export const openAuthorizer = (r: Reader, secretOf: SecretOf): E.Either<UnsealEr
   if (r.failed) return refused('malformed authorizer')
   const secret = secretOf(serviceId, blob.secretId)
   if (E.isLeft(secret)) return refused(`its ticket is sealed with ${secret.left}`)
-  const info = openTicketBlob(secret.right, blob)
+  const info = tapped(entropy, 'unseal', () => openTicketBlob(secret.right, blob))
   if (E.isLeft(info)) return info
   if (info.right.ticket.globalId !== globalId) return refused(`global id ${globalId} is not in the ticket`)
-  const authorize = unseal(info.right.sessionKey, USAGE.authorize, sealedProof, decodeAuthorize)
+  const authorize = tapped(entropy, 'unseal', () =>
+    unseal(info.right.sessionKey, USAGE.authorize, sealedProof, decodeAuthorize),
+  )
   return E.isLeft(authorize) ? authorize : E.right({ info: info.right, authorize: authorize.right })
 }
 

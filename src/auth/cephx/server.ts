@@ -27,7 +27,7 @@ import {
 import type { GlobalIdStatus } from '../contract.ts'
 import { calcClientServerChallenge, sameProof, USAGE, writeBoxedBlob } from '../crypto.ts'
 import { type CryptoKey, isUsableKey } from '../crypto-key.ts'
-import { entropyBytes } from '../entropy.ts'
+import { entropyBytes, tapped } from '../entropy.ts'
 import { capsText, type EntityAuth, pendingKeyOf, withPendingKeyUsed } from '../entity-auth.ts'
 import { authOf, capsOf, currentServiceSecret, type KeyServer, serviceSecretById } from '../key-server.ts'
 import type { MonCap } from '../cap/mon-cap.ts'
@@ -122,7 +122,7 @@ const decodeRequest = (payload: Buffer): E.Either<Refusal, CephxAuthenticate> =>
 const proven = (
   { entityName, serverChallenge }: CephxClaim,
   request: CephxAuthenticate,
-  { keys, options }: CephxContext,
+  { keys, options, entropy }: CephxContext,
 ): E.Either<Refusal, EntityAuth> => {
   const auth = authOf(keys, entityName)
   if (auth === undefined) return refused('UnknownEntity', RESULT.EACCES, 'unknown entity')
@@ -133,7 +133,9 @@ const proven = (
   if (allowed.length === 0)
     return refused('WrongKey', RESULT.EACCES, `keys of type ${cryptoTypeName(auth.key.type)} are not allowed`)
   const proved = allowed.find(({ key }) =>
-    sameProof(request.key, calcClientServerChallenge(key, serverChallenge, request.clientChallenge)),
+    tapped(entropy, 'proof', () =>
+      sameProof(request.key, calcClientServerChallenge(key, serverChallenge, request.clientChallenge)),
+    ),
   )
   return proved === undefined
     ? refused('WrongKey', RESULT.EACCES, 'wrong key, or proof for a different challenge')
@@ -173,12 +175,12 @@ const verifyOldTicket = (
 const sessionKeyOfOldTicket = (
   claim: CephxClaim,
   { oldTicket }: CephxAuthenticate,
-  { keys }: CephxContext,
+  { keys, entropy }: CephxContext,
 ): E.Either<string, CryptoKey> => {
   if (oldTicket.blob.length === 0) return E.left('without a ticket')
   const secret = serviceSecretById(keys, ENTITY_TYPE.auth, oldTicket.secretId)
   if (E.isLeft(secret)) return E.left(`with a ticket sealed with ${secret.left}`)
-  const opened = openTicketBlob(secret.right, oldTicket)
+  const opened = tapped(entropy, 'unseal', () => openTicketBlob(secret.right, oldTicket))
   if (E.isLeft(opened)) return E.left(`with a ticket that cannot be decrypted: ${opened.left.what}`)
   const { ticket, sessionKey } = opened.right
   if (ticket.globalId !== claim.globalId) return E.left(`with the ticket of global_id ${ticket.globalId}`)

@@ -15,8 +15,6 @@ import {
 import { crushRequirement, minRequiredVersion, tunablesProfile } from './requirement.ts'
 import { classOfItem } from './tree.ts'
 
-const BUCKET_WORK = 1 / 8
-
 /** The map as a cluster of `release` shows it; the same applies to the functions below. */
 export function* crushMapJson(map: CrushMap, release: number): Work<JsonRecord> {
   return {
@@ -28,7 +26,6 @@ export function* crushMapJson(map: CrushMap, release: number): Work<JsonRecord> 
     types: typesJson(map),
     buckets: yield* mapped(
       map.buckets.filter((bucket) => bucket !== undefined),
-      BUCKET_WORK,
       (bucket) => bucketJson(map, bucket),
     ),
     rules: crushRulesJson(map, release),

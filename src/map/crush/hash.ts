@@ -8,9 +8,8 @@ const X = 231232
 const Y = 1232
 
 // The three results of `mix`: returning a new array from each call would cost more than the arithmetic.
-let outA = 0
-let outB = 0
-let outC = 0
+// eslint-disable-next-line no-restricted-syntax -- written before each read
+let [outA, outB, outC] = [0, 0, 0]
 
 const mix = (p: number, q: number, s: number): void => {
   let a = p

@@ -75,6 +75,7 @@ const computeLn = (u: number): number => {
 }
 
 // The results for all arguments, computed on first use.
+// eslint-disable-next-line no-restricted-syntax -- a constant in CRUSH's innermost loop
 let table: Float64Array | undefined
 
 /** crush_ln(u) - 2⁴⁸ for u from 0 to 0xffff; never positive. */

@@ -2,6 +2,7 @@
  * Where an item is in the CRUSH forest.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::get_immediate_parent, get_full_location_ordered.
  */
+import { memoize } from '../../base/memo.ts'
 import { byBytes } from '../../base/ordered.ts'
 import { bucketOf, type CrushBucket, type CrushMap, RULE_OP } from './crush-map.ts'
 
@@ -19,21 +20,15 @@ interface Index {
 }
 
 // Made once for each map, because a change of the whole cluster asks for the place of every OSD.
-const keptIndexes = new WeakMap<CrushMap, Index>()
-
-const indexOf = (map: CrushMap): Index => {
-  const kept = keptIndexes.get(map)
-  if (kept !== undefined) return kept
+const indexOf = memoize((map: CrushMap): Index => {
   const parents = new Map<number, CrushBucket>()
   for (const bucket of map.buckets)
     if (bucket !== undefined && !isShadowItem(map, bucket.id))
       for (const item of bucket.items) if (!parents.has(item)) parents.set(item, bucket)
   const ids = new Map<string, number>()
   for (const [id, name] of map.itemNames) if (!ids.has(name)) ids.set(name, id)
-  const index: Index = { parents, ids, paths: new Map(), reached: new Map() }
-  keptIndexes.set(map, index)
-  return index
-}
+  return { parents, ids, paths: new Map(), reached: new Map() }
+})
 
 /** The bucket with the lowest index that holds `id`, shadow buckets excluded. */
 export const parentOf = (map: CrushMap, id: number): CrushBucket | undefined => indexOf(map).parents.get(id)

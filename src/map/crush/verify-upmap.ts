@@ -2,6 +2,7 @@
  * Whether a rule could have chosen certain OSDs.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::verify_upmap, get_parent_of_type, get_rule_weight_osd_map.
  */
+import { Memo } from '../../base/memo.ts'
 import { bucketOf, type CrushMap, type CrushRuleStep, itemWeight, RULE_OP } from './crush-map.ts'
 import { devicesUnder } from './location.ts'
 
@@ -38,7 +39,7 @@ interface Below {
 }
 
 // Made once for each map and root, because a cluster may have an exception for every placement group.
-const keptBelow = new WeakMap<CrushMap, Map<number, Below>>()
+const keptBelow = new Memo<CrushMap, Map<number, Below>>()
 
 const belowOf = (map: CrushMap, root: number): Below => {
   const roots = keptBelow.get(map) ?? new Map<number, Below>()

@@ -4,6 +4,7 @@
  * Source: ceph src/osd/OSDMap.cc OSDMap::apply_incremental, set_max_osd, set_weight, set_primary_affinity.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { Memo } from '../../base/memo.ts'
 import type { DecodeError } from '../../codec/error.ts'
 import { NO_ADDRS } from '../../codec/type/packed-addrs.ts'
 import { OSD_STATE, OSD_WEIGHT_OUT } from './constant.ts'
@@ -83,7 +84,7 @@ interface Applied {
 
 // The last incremental that was applied to an array of OSDs. A leader applies an incremental several times while it completes
 // its other fields, and then gets the same OSDs, whose encoding is known.
-const lastApplied = new WeakMap<OsdMap['osds'], Applied>()
+const lastApplied = new Memo<OsdMap['osds'], Applied>()
 
 /** The OSDs after `inc`; `map` already has the epoch and time of `inc`. Errors: BadValue for an OSD at or above max_osd. */
 export const applyOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPart> => {

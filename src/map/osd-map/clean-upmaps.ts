@@ -9,11 +9,8 @@ import { allowsOsds } from '../crush/verify-upmap.ts'
 import { OSD_WEIGHT_OUT } from './constant.ts'
 import type { Incremental } from './incremental.ts'
 import type { OsdMap, UpmapItems } from './osd-map.ts'
-import { choosesSame, crushWork, mappedOsds } from './placement.ts'
+import { choosesSame, mappedOsds } from './placement.ts'
 import type { Pool } from './pool.ts'
-
-/** Units of work to judge a group whose place is known. CRUSH counts its own. */
-const JUDGE_WORK = 1 / 2
 
 /** `inc`, which turns `old` into `next`, changed so that it adds no needless exceptions and removes existing ones. */
 export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
@@ -22,7 +19,6 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
   const newPgUpmapItems = new Map(inc.newPgUpmapItems)
   const oldPgUpmapItems = new Set(inc.oldPgUpmapItems)
   for (const pg of doubtfulGroups(old, next, inc)) {
-    const before = crushWork.done
     const items = next.pgUpmapItems.get(pg)
     const kept = judge(next, pg)
     if (kept === 'none') {
@@ -31,7 +27,7 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
       if (next.pgUpmap.has(pg)) oldPgUpmap.add(pg)
       if (items !== undefined) oldPgUpmapItems.add(pg)
     } else if (items !== undefined && kept.length < items.length) newPgUpmapItems.set(pg, kept)
-    yield JUDGE_WORK + crushWork.done - before
+    yield 1
   }
   return { ...inc, newPgUpmap, oldPgUpmap, newPgUpmapItems, oldPgUpmapItems }
 }
@@ -72,7 +68,6 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
   }
   const merging = new Set<bigint>()
   for (const pg of doubtfulGroups(old, next, inc)) {
-    const before = crushWork.done
     const primary = next.pgUpmapPrimaries.get(pg)
     if (isMerging(next, pg)) merging.add(poolOfPgKey(pg))
     else if (
@@ -80,7 +75,7 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
       (judge(next, pg) === 'none' || mappedOsds(next, pg).raw.indexOf(primary) < 1)
     )
       remove(pg)
-    yield JUDGE_WORK + crushWork.done - before
+    yield 1
   }
   if (merging.size > 0)
     for (const pg of next.pgUpmapPrimaries.keys()) if (merging.has(poolOfPgKey(pg))) remove(pg)

@@ -8,6 +8,7 @@
  * Source: ceph src/osd/OSDMap.cc OSDMap::encode, decode. Sections older than Nautilus are refused.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { memoize } from '../../base/memo.ts'
 import { CRC_SEED, crc32c } from '../../codec/crc32c.ts'
 import type { DecodeError } from '../../codec/error.ts'
 import { decodeFrom, decodeWhole, type Reader } from '../../codec/reader.ts'
@@ -195,18 +196,11 @@ const encodeStretchMode = (w: Writer, stretch: StretchMode): void => {
   w.i32(stretch.bucket)
 }
 
-// Length and bytes of encoded CRUSH maps, cached because a CRUSH map changes rarely and is part of every full map.
-const crushBlobs = new WeakMap<CrushMap, readonly Buffer[]>()
-
-/** A CRUSH map as encoded in full maps. */
-export const crushPieces = (crush: CrushMap): readonly Buffer[] => {
-  const cached = crushBlobs.get(crush)
-  if (cached !== undefined) return cached
+/** Length and bytes of a CRUSH map, which changes rarely and is part of every full map. */
+export const crushPieces = memoize((crush: CrushMap): readonly Buffer[] => {
   const bytes = crushMapBytes(crush)
-  const pieces = [encoded((w) => void w.u32(bytes.length)), bytes]
-  crushBlobs.set(crush, pieces)
-  return pieces
-}
+  return [encoded((w) => void w.u32(bytes.length)), bytes]
+})
 
 /** Decodes a full map without verifying its checksum; see `osdMapOf`. */
 export const decodeOsdMap = (r: Reader): OsdMap => decodeWith(r, PLAIN)

@@ -12,7 +12,7 @@ import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import { osdMapFlagNames, osdStateNames, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import { printPool } from './dump-pool.ts'
-import { ENTRY_WORK, OSD_WORK, weightFraction } from './dump.ts'
+import { weightFraction } from './dump.ts'
 import { minCompatClient } from './min-compat-client.ts'
 import type { OsdInfo } from './osd-info.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf } from './osd-map.ts'
@@ -26,12 +26,11 @@ export function* printOsdMap(map: OsdMap, release: number = RELEASE.pacific): Wo
 }
 
 /** A line for each OSD. */
-export const printOsds = (map: OsdMap): Work<string> =>
-  printEach(osdIds(map), OSD_WORK, (id) => printOsd(map, id))
+export const printOsds = (map: OsdMap): Work<string> => printEach(osdIds(map), (id) => printOsd(map, id))
 
-function* printEach<A>(items: Iterable<A>, units: number, print: (item: A) => string): Work<string> {
+function* printEach<A>(items: Iterable<A>, print: (item: A) => string): Work<string> {
   // Joining makes one flat string of a line's pieces.
-  return (yield* mapped(items, units, (item) => [print(item), '\n'].join(''))).join('')
+  return (yield* mapped(items, (item) => [print(item), '\n'].join(''))).join('')
 }
 
 /** The lines of all pools, each ending in a newline: `ceph osd pool ls detail`. */
@@ -119,37 +118,27 @@ function* placementLines(map: OsdMap): Work<string> {
   return [
     yield* printEach(
       sortedGroups(map.pgUpmap),
-      ENTRY_WORK,
       ([pg, osds]) => `pg_upmap ${printPgKey(pg)} [${osds.join(',')}]`,
     ),
     yield* printEach(
       sortedGroups(map.pgUpmapItems),
-      ENTRY_WORK,
       ([pg, items]) => `pg_upmap_items ${printPgKey(pg)} [${items.flat().join(',')}]`,
     ),
     yield* printEach(
       sortedGroups(map.pgUpmapPrimaries),
-      ENTRY_WORK,
       ([pg, osd]) => `pg_upmap_primary ${printPgKey(pg)} ${osd}`,
     ),
     yield* printEach(
       sortedGroups(map.pgTemp),
-      ENTRY_WORK,
       ([pg, osds]) => `pg_temp ${printPgKey(pg)} [${osds.join(',')}]`,
     ),
-    yield* printEach(
-      sortedGroups(map.primaryTemp),
-      ENTRY_WORK,
-      ([pg, osd]) => `primary_temp ${printPgKey(pg)} ${osd}`,
-    ),
+    yield* printEach(sortedGroups(map.primaryTemp), ([pg, osd]) => `primary_temp ${printPgKey(pg)} ${osd}`),
     yield* printEach(
       sortedEntries(map.blocklist, byAddrKey),
-      ENTRY_WORK,
       ([addr, until]) => `blocklist ${printAddr(addrOfKey(addr))} expires ${printUtime(until)}`,
     ),
     yield* printEach(
       sortedEntries(map.rangeBlocklist, byAddrKey),
-      ENTRY_WORK,
       ([addr, until]) => `range blocklist ${printAddr(addrOfKey(addr))} expires ${printUtime(until)}`,
     ),
   ].join('')

@@ -19,10 +19,6 @@ import type { OsdXinfo } from './osd-info.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf, type StretchMode } from './osd-map.ts'
 import { readBalances } from './read-balance.ts'
 
-/** Units of work to show an OSD, and a small entry. */
-export const OSD_WORK = 1.5
-export const ENTRY_WORK = 1 / 8
-
 /** All fields of `map` in Ceph's order, as a cluster of `release` shows them. */
 export function* osdMapDump(map: OsdMap, release: number = RELEASE.pacific): Work<JsonRecord> {
   return {
@@ -52,8 +48,8 @@ export function* osdMapDump(map: OsdMap, release: number = RELEASE.pacific): Wor
       pool_name: map.poolNames.get(id) ?? '<unknown>',
       ...poolJson(pool, release, readBalances(map, release).get(id)),
     })),
-    osds: yield* mapped(osdIds(map), OSD_WORK, (id) => osdJson(map, id)),
-    osd_xinfo: yield* mapped(osdIds(map), OSD_WORK / 4, (id) => ({
+    osds: yield* mapped(osdIds(map), (id) => osdJson(map, id)),
+    osd_xinfo: yield* mapped(osdIds(map), (id) => ({
       osd: id,
       ...osdXinfoJson(osdOf(map, id).xinfo),
     })),
@@ -117,23 +113,23 @@ const osdXinfoJson = (xinfo: OsdXinfo): JsonRecord => ({
 
 function* placementJson(map: OsdMap, release: number): Work<JsonRecord> {
   return {
-    pg_upmap: yield* mapped(sortedGroups(map.pgUpmap), ENTRY_WORK, ([pg, osds]) => ({
+    pg_upmap: yield* mapped(sortedGroups(map.pgUpmap), ([pg, osds]) => ({
       pgid: printPgKey(pg),
       osds,
     })),
-    pg_upmap_items: yield* mapped(sortedGroups(map.pgUpmapItems), ENTRY_WORK, ([pg, items]) => ({
+    pg_upmap_items: yield* mapped(sortedGroups(map.pgUpmapItems), ([pg, items]) => ({
       pgid: printPgKey(pg),
       mappings: items.map(([from, to]) => ({ from, to })),
     })),
     ...(release >= SINCE.readBalance
       ? {
-          pg_upmap_primaries: yield* mapped(sortedGroups(map.pgUpmapPrimaries), ENTRY_WORK, ([pg, osd]) => ({
+          pg_upmap_primaries: yield* mapped(sortedGroups(map.pgUpmapPrimaries), ([pg, osd]) => ({
             pgid: printPgKey(pg),
             primary_osd: osd,
           })),
         }
       : {}),
-    pg_temp: yield* mapped(sortedGroups(map.pgTemp), ENTRY_WORK, ([pg, osds]) => ({
+    pg_temp: yield* mapped(sortedGroups(map.pgTemp), ([pg, osds]) => ({
       pgid: printPgKey(pg),
       osds,
     })),

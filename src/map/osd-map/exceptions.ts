@@ -2,6 +2,7 @@
  * The exceptions to CRUSH's placement: temporary mappings and upmaps. A monitor keeps large maps of them packed; see
  * packed-groups.ts. Other programs get ordinary maps.
  */
+import { Memo } from '../../base/memo.ts'
 import type { Reader } from '../../codec/reader.ts'
 import { decodePgKey, type PgKey } from '../../codec/type/pg-key.ts'
 import { encoded } from '../../codec/writer.ts'
@@ -57,7 +58,7 @@ export const decodePackedExceptions: DecodeExceptions = (r, value) => {
   return packed
 }
 
-const encodings = new WeakMap<Exceptions<unknown>, Buffer>()
+const encodings = new Memo<Exceptions<unknown>, Buffer>()
 
 export const exceptionBytes = <V>(map: Exceptions<V>, value: ExceptionValue<V>): Buffer => {
   if (map instanceof PackedGroups) return map.bytes

@@ -5,6 +5,7 @@
  * bytes of a run are reused as long as its OSDs are the same objects; the bytes of a column are reused as long as its values
  * are the same. Encoding an epoch therefore costs only what has changed.
  */
+import { Memo } from '../../base/memo.ts'
 import type { PackedAddrs } from '../../codec/type/packed-addrs.ts'
 import { UUID_BYTES, writeUuid } from '../../codec/type/uuid.ts'
 import { INFO_BYTES, writeOsdInfo, writeOsdXinfo, XINFO_BYTES } from './osd-info.ts'
@@ -59,10 +60,10 @@ interface Run {
 }
 
 // Keyed by the first OSD of a run: the bytes are freed together with the last map that contains this object.
-const runs = new WeakMap<Osd, Run>()
+const runs = new Memo<Osd, Run>()
 
 // Changed OSDs → those that they replace, until the changed ones are encoded.
-const replaced = new WeakMap<readonly Osd[], readonly Osd[]>()
+const replaced = new Memo<readonly Osd[], readonly Osd[]>()
 
 /** Notes that `next` is a changed copy of `osds`: columns without changes need not be encoded again. */
 export const noteReplaced = (osds: readonly Osd[], next: readonly Osd[]): void => {

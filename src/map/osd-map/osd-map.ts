@@ -4,6 +4,7 @@
  * Source: ceph src/osd/OSDMap.h.
  */
 import { known } from '../../base/assert.ts'
+import { Memo } from '../../base/memo.ts'
 import type { AddrKey } from '../../codec/type/addr-key.ts'
 import { NO_ADDRS, type PackedAddrs } from '../../codec/type/packed-addrs.ts'
 import type { PgKey } from '../../codec/type/pg-key.ts'
@@ -188,7 +189,7 @@ interface OsdCounts {
 }
 
 // Cached for each array of OSDs: a change to an OSD creates a new array, but most epochs change none.
-const keptCounts = new WeakMap<OsdMap['osds'], OsdCounts>()
+const keptCounts = new Memo<OsdMap['osds'], OsdCounts>()
 
 const countsOf = (map: OsdMap): OsdCounts => {
   const kept = keptCounts.get(map.osds)

@@ -3,6 +3,7 @@
  * temporary overrides.
  * Source: ceph src/osd/OSDMap.cc OSDMap::_pg_to_up_acting_osds and what it calls; src/osd/osd_types.cc pg_pool_t.
  */
+import { Memo, memoize } from '../../base/memo.ts'
 import { wireBytes } from '../../base/text.ts'
 import { type PgKey, pgKey, pgOfKey } from '../../codec/type/pg-key.ts'
 import { CRUSH_ITEM_NONE, type CrushMap } from '../crush/crush-map.ts'
@@ -111,10 +112,10 @@ interface Devices {
   readonly isAnyIn: boolean
 }
 
-const keptDevices = new WeakMap<OsdMap['osds'], Devices>()
+const keptDevices = new Memo<OsdMap['osds'], Devices>()
 /** Most epochs change neither weights nor the existence of an OSD, and then the placements of the last epoch hold. */
 const RECENT_MAX = 4
-const recentDevices: Devices[] = []
+const recentByCrush = memoize((_: CrushMap): Devices[] => [])
 
 const isSameList = <A>(a: readonly A[], b: readonly A[]): boolean => {
   if (a.length !== b.length) return false
@@ -128,6 +129,7 @@ const devicesOf = (map: OsdMap): Devices => {
   if (kept !== undefined) return kept
   const weights = map.osds.map(({ weight }) => weight)
   const exist = map.osds.map((_, osd) => osdExists(map, osd))
+  const recentDevices = recentByCrush(map.crush)
   const same = recentDevices.find(
     (recent) => isSameList(recent.weights, weights) && isSameList(recent.exist, exist),
   )
@@ -143,7 +145,7 @@ type Chosen = Map<number, readonly number[]>
 
 // At most one entry for each placement group that was asked for, by pool and rule.
 type ChosenByPool = Map<bigint, Map<string, Chosen>>
-const keptChosen = new WeakMap<CrushMap, WeakMap<Devices, ChosenByPool>>()
+const keptChosen = new Memo<CrushMap, WeakMap<Devices, ChosenByPool>>()
 
 const chosenIn = ({ crush, pools }: OsdMap, devices: Devices, poolId: bigint, what: string): Chosen => {
   const byDevices = keptChosen.get(crush) ?? new WeakMap<Devices, ChosenByPool>()
@@ -160,15 +162,6 @@ const chosenIn = ({ crush, pools }: OsdMap, devices: Devices, poolId: bigint, wh
   return chosen
 }
 
-/**
- * Items that CRUSH examines in 50 µs. It examines about 250 for a group of a large healthy cluster, and many more when most
- * OSDs are out.
- */
-const ITEMS_PER_UNIT = 125
-
-/** CRUSH's work so far, in units of 50 µs, for code that limits this work. */
-export const crushWork = { done: 0 }
-
 const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] => {
   const rule = findRule(map.crush, pool.crushRule, pool.type, pool.size)
   if (rule === undefined) return []
@@ -178,10 +171,12 @@ const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonl
   const chosen = chosenIn(map, devices, poolId, `${rule} ${pool.type} ${pool.size}`)
   const kept = chosen.get(x)
   if (kept !== undefined) return kept
-  const effort = { left: Number.MAX_SAFE_INTEGER }
   const chooseArgs = chooseArgsOf(map.crush, poolId)
-  const all = runRule({ map: map.crush, x, weights: devices.weights, chooseArgs, effort }, rule, pool.size)
-  crushWork.done += Math.max(1, Math.floor((Number.MAX_SAFE_INTEGER - effort.left) / ITEMS_PER_UNIT))
+  const all = runRule(
+    { map: map.crush, x, weights: devices.weights, chooseArgs, effort: undefined },
+    rule,
+    pool.size,
+  )
   const osds = filtered(pool, all, (osd) => devices.exist[osd] === true)
   chosen.set(x, osds)
   return osds

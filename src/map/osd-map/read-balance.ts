@@ -12,6 +12,7 @@
  * Source: ceph src/osd/OSDMap.cc OSDMap::calc_read_balance_score, dump_read_balance_score; recorded from 18.2.7 and 20.2.4.
  */
 import { jsonFloat, type JsonRecord } from '../../base/json.ts'
+import { Memo } from '../../base/memo.ts'
 import { type PgKey, pgKey, printPgKey } from '../../codec/type/pg-key.ts'
 import { ruleWeights } from '../crush/rule-weight.ts'
 import { SINCE } from '../release-rule.ts'
@@ -40,7 +41,7 @@ export type ReadBalance =
 
 type Balances = ReadonlyMap<bigint, ReadBalance>
 
-const kept = new WeakMap<OsdMap, { readonly release: number; readonly balances: Balances }>()
+const kept = new Memo<OsdMap, { readonly release: number; readonly balances: Balances }>()
 
 /** The score of each pool that has one, as a cluster of `release` computes it; cached for each map. */
 export const readBalances = (map: OsdMap, release: number): Balances => {

@@ -1,4 +1,5 @@
 /** Command tables (this monitor's, the leader's, the manager's), and how to find a prefix in one. */
+import { memoize } from '../../base/memo.ts'
 import { encodeCommandTable, type MonCommand } from '../../codec/type/mon-command.ts'
 import { encoded } from '../../codec/writer.ts'
 import { parseSignature } from '../../service/command-signature.ts'
@@ -9,11 +10,7 @@ interface Entry {
   readonly argumentNames: ReadonlySet<string>
 }
 
-const INDEXES = new WeakMap<readonly MonCommand[], ReadonlyMap<string, Entry>>()
-
-const indexOf = (table: readonly MonCommand[]): ReadonlyMap<string, Entry> => {
-  const known = INDEXES.get(table)
-  if (known !== undefined) return known
+const indexOf = memoize((table: readonly MonCommand[]): ReadonlyMap<string, Entry> => {
   const index = new Map<string, Entry>()
   for (const command of table) {
     const { prefix, parameters } = parseSignature(command.signature)
@@ -25,18 +22,13 @@ const indexOf = (table: readonly MonCommand[]): ReadonlyMap<string, Entry> => {
       argumentNames: new Set([...(first?.argumentNames ?? []), ...names]),
     })
   }
-  INDEXES.set(table, index)
   return index
-}
-
-const BYTES = new WeakMap<readonly MonCommand[], Buffer>()
+})
 
 /** The command table as a leader sends it with its victory message. Each table is encoded once. */
-export const tableBytes = (table: readonly MonCommand[]): Buffer => {
-  const bytes = BYTES.get(table) ?? encoded((w) => encodeCommandTable(w, table))
-  BYTES.set(table, bytes)
-  return bytes
-}
+export const tableBytes = memoize((table: readonly MonCommand[]) =>
+  encoded((w) => encodeCommandTable(w, table)),
+)
 
 /** The table's first entry for `prefix`. */
 export const findCommand = (table: readonly MonCommand[], prefix: string): MonCommand | undefined =>

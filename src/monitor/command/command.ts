@@ -6,6 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { formatJson } from '../../base/json.ts'
+import { Memo } from '../../base/memo.ts'
 import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
 import { COMMAND_FLAG, type MonCommand } from '../../codec/type/mon-command.ts'
 import type { MMonCommand } from '../../message/mon-command.ts'
@@ -13,7 +14,7 @@ import { mayDo } from '../../service/access.ts'
 import { capabilityArgs } from '../../service/capability-args.ts'
 import { commandDescriptions } from '../../service/command-descriptions.ts'
 import { parseCommand } from '../../service/command-parse.ts'
-import type { CommandReply, ParsedCommand, Request } from '../../service/contract.ts'
+import type { CommandReply, Output, ParsedCommand, Request } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { answer, failed, output } from '../../service/reply.ts'
 import { contextOf, releaseOf } from '../context.ts'
@@ -31,7 +32,7 @@ import { findCommand, withSignedFields } from './command-table.ts'
 import type { MonitorCommand } from './monitor-command.ts'
 import { findKnown, type KnownCommand, knownOf, monCommands, withArguments } from './registry.ts'
 
-const finish = (turn: Turn<'request'>, request: Request, reply: CommandReply): void =>
+const finish = (turn: Turn<'request'>, request: Request, reply: Output): void =>
   runServiceEffects(turn, [answer(request, reply)])
 
 export const handleCommand = (
@@ -51,18 +52,21 @@ export const handleCommand = (
 }
 
 // Every start of the `ceph` program asks for the descriptions of a thousand commands.
-let described: { readonly of: readonly unknown[]; readonly reply: CommandReply } | undefined
+const described = new Memo<
+  readonly MonCommand[],
+  { readonly of: readonly unknown[]; readonly reply: CommandReply }
+>()
 
 const descriptions = (turn: Turn, { session }: Request): CommandReply => {
   const { services, leaderCommands } = turn.state
   const release = releaseOf(turn.state)
   const knowsPositional = hasFeature(session.features, FEATURE.SERVER_QUINCY)
-  const of = [services.mgr.commandDescs, leaderCommands, release, knowsPositional]
-  if (described?.of.every((part, i) => part === of[i]) !== true) {
-    const commands = [...services.mgr.commandDescs, ...leaderCommands]
-    described = { of, reply: output(formatJson(commandDescriptions(commands, release, { knowsPositional }))) }
-  }
-  return described.reply
+  const of = [services.mgr.commandDescs, release, knowsPositional]
+  const last = described.get(leaderCommands)
+  if (last?.of.every((part, i) => part === of[i]) === true) return last.reply
+  const commands = [...services.mgr.commandDescs, ...leaderCommands]
+  const reply = output(formatJson(commandDescriptions(commands, release, { knowsPositional })))
+  return described.set(leaderCommands, { of, reply }).reply
 }
 
 /** `request` with `command`, whose arguments are not decoded yet. A spread that adds fields is several times slower. */

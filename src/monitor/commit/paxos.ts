@@ -96,9 +96,6 @@ const runEffect = (
   }
 }
 
-/** Bytes of a value that are a unit of work; see WORK_MAX in turn.ts. */
-const BYTES_PER_WORK = 10_000
-
 /**
  * A write that need not be durable counts as done once the store view has it, without waiting for the disk.
  *
@@ -116,7 +113,6 @@ const write = (
     answers: withAnswersIn(turn.state.answers, ops),
     unread: withChanges(turn.state.unread, ops),
   })
-  turn.spend(ops.reduce((sum, op) => sum + ('value' in op ? op.value.length : 0), 0) / BYTES_PER_WORK)
   const event = durable && then !== undefined ? ({ machine: 'paxos', event: then } as const) : undefined
   turn.write(ops, durable, event, latency)
   if (!durable && then !== undefined) turn.defer({ _tag: 'Paxos', event: { ...then, now: turn.now } })

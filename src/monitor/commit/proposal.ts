@@ -6,9 +6,11 @@
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::propose_pending.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../base/assert.ts'
 import { EMPTY_FIFO, itemsOf, pushed } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
+import { attempt } from '../../base/work.ts'
 import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
 import { isProposable, isWriteable as paxosWriteable } from '../../paxos/readable.ts'
 import { trimOps as paxosTrimOps } from '../../paxos/trim.ts'
@@ -22,8 +24,10 @@ import {
 } from '../../service/contract.ts'
 import { withFormerNotes } from '../../service/osdmap/pending.ts'
 import { SERVICES } from '../../service/registry.ts'
+import { readLater, type StoreWork } from '../../store/long-range.ts'
 import { transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import { passMiss } from '../../store/unread.ts'
+import type { JobOutcome } from '../event.ts'
 import { writeClockMs } from '../lease/lease.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { isImpatient, proposeDelayMs } from './pace.ts'
@@ -36,7 +40,7 @@ import { contextOf } from '../context.ts'
 export const isWriteable = (turn: Turn): boolean =>
   turn.state.phase === 'leader' &&
   turn.state.proposal === undefined &&
-  !turn.state.isEncoding &&
+  turn.state.encodingJob === undefined &&
   turn.state.pendings !== undefined &&
   paxosWriteable(turn.state.paxos, writeClockMs(turn))
 
@@ -51,6 +55,8 @@ export const markDirty = (
   turn.update({
     pendings: { ...known(state.pendings, 'pending values of an active leader'), ...pendings },
     dirty: new Set([...state.dirty, ...changed]),
+    // What a job is encoding would lack this change.
+    encodingJob: undefined,
     afterCommit: afterCommit.reduce(pushed, state.afterCommit),
     prepared: answers.reduce((all, answer) => all.with(answer.id, answer), state.prepared),
   })
@@ -73,7 +79,7 @@ export const maybePropose = (turn: Turn<'commit'>): void => {
   if (isEmpty || !mayPropose(turn) || !isProposable(state.paxos)) return
   if (state.proposeDueMs !== undefined && state.proposeDueMs <= turn.awakeMs) return
   const delayMs = proposeDelayMs(turn)
-  if (delayMs <= 0 && !turn.isBusy) propose(turn)
+  if (delayMs <= 0) propose(turn)
   else if (state.proposeDueMs === undefined || turn.awakeMs + delayMs < state.proposeDueMs - SOONER_MS_MIN)
     proposeIn(turn, delayMs)
 }
@@ -88,34 +94,61 @@ const proposeIn = (turn: Turn<'commit'>, ms: number): void => {
 
 /** The propose timer has fired: the leader has waited long enough for more changes. */
 export const proposeTimeout = (turn: Turn<'commit'>): void => {
-  turn.update({ proposeDueMs: undefined, isEncoding: false })
+  turn.update({ proposeDueMs: undefined })
   if (mayPropose(turn)) propose(turn)
 }
 
-/**
- * Encodes every changed service and hands the transaction to Paxos. Pending values that cannot be encoded are a bug in this
- * program. They are dropped, and their requests fail; otherwise they would crash every leader in turn.
- */
+const changedServices = ({ state }: Turn): readonly ServiceName[] =>
+  SERVICE_ORDER.filter((service) => state.dirty.has(service))
+
+/** Encodes every changed service, in a job if that takes long. */
 const propose = (turn: Turn<'commit'>): void => {
-  const { state } = turn
-  const services = SERVICE_ORDER.filter((service) => state.dirty.has(service))
+  const { store, pendings } = turn.state
+  const services = changedServices(turn)
   turn.log(10, () => `propose ${services.join(',')}`)
-  let encodedOps: readonly Op[]
+  const work = encodeServices(
+    contextOf(turn),
+    services,
+    known(pendings, 'pending values of an active leader'),
+  )
+  let outcome: E.Either<unknown, Encoded> | undefined
   try {
-    if (!isReadyToEncode(turn, services)) {
-      turn.update({ isEncoding: true })
-      proposeIn(turn, 0)
-      return
-    }
-    encodedOps = encodeServices(turn, services)
+    const result = attempt(work, store)
+    outcome = result && E.right(result.value)
   } catch (error) {
     passMiss(error)
+    outcome = E.left(error)
+  }
+  if (outcome === undefined) turn.update({ encodingJob: turn.startJob(work) })
+  else proposeEncoded(turn, outcome)
+}
+
+/** The job has ended. If Paxos cannot take its result now, the values stay pending. */
+export const encodingDone = (turn: Turn<'commit'>, outcome: JobOutcome): void => {
+  turn.update({ encodingJob: undefined })
+  // The job is that of `encodeServices`.
+  if (isWriteable(turn) && isProposable(turn.state.paxos))
+    proposeEncoded(turn, outcome as E.Either<unknown, Encoded>)
+}
+
+/**
+ * Hands the transaction to Paxos. Pending values that cannot be encoded are a bug in this program. They are dropped, and their
+ * requests fail; otherwise they would crash every leader in turn.
+ */
+const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded>): void => {
+  const { state } = turn
+  const services = changedServices(turn)
+  if (E.isLeft(outcome)) {
     turn.update({ dirty: new Set(), locks: NO_LOCKS, afterCommit: EMPTY_FIFO, prepared: Table.empty() })
     createPendings(turn)
     const what = `encoding pending ${services.join(',')}`
-    turn.defer({ _tag: 'ProposalFailed', what, error, effects: itemsOf(state.afterCommit) })
+    turn.defer({ _tag: 'ProposalFailed', what, error: outcome.left, effects: itemsOf(state.afterCommit) })
     return
   }
+  const encodedOps = outcome.right.flatMap(([service, serviceOps]) => {
+    turn.log(10, () => `encode ${service}: ${serviceOps.length} operations`)
+    return serviceOps
+  })
   turn.defer({ _tag: 'HealthProposed', ops: encodedOps })
   const ops = [
     ...state.extraOps,
@@ -138,42 +171,21 @@ const propose = (turn: Turn<'commit'>): void => {
   turn.defer({ _tag: 'Paxos', event: { _tag: 'Propose', value, now: turn.now } })
 }
 
-/** Works ahead as far as this step has room; false when encoding should wait for a later step. */
-const isReadyToEncode = (turn: Turn, services: readonly ServiceName[]): boolean => {
-  const context = contextOf(turn)
-  const { pendings } = turn.state
-  const work = services.reduce(
-    (sum, service) => sum + workAhead(context, service, pendings, turn.room - sum),
-    0,
-  )
-  turn.spend(work)
-  return !turn.isBusy
-}
+type Encoded = (readonly [ServiceName, readonly Op[]])[]
 
-const workAhead = <N extends ServiceName>(
+function* encodeServices<N extends ServiceName>(
   context: Context,
-  name: N,
-  pendings: ServicePendings | undefined,
-  max: number,
-): number =>
-  SERVICES[name].workAhead?.(context, known(pendings, 'pending values of an active leader')[name], max) ?? 0
-
-const encodeServices = (turn: Turn, services: readonly ServiceName[]): readonly Op[] => {
-  const context = contextOf(turn)
-  return services.flatMap((service) => {
-    const serviceOps = encodeService(context, service, turn.state.pendings)
-    turn.log(10, () => `encode ${service}: ${serviceOps.length} operations`)
-    return serviceOps
-  })
-}
-
-const encodeService = <N extends ServiceName>(
-  context: Context,
-  name: N,
-  pendings: ServicePendings | undefined,
-): readonly Op[] => {
-  const service = SERVICES[name]
-  return service.encodePending(context, known(pendings, 'pending values of an active leader')[name])
+  services: readonly N[],
+  pendings: ServicePendings,
+): StoreWork<Encoded> {
+  const all: Encoded = []
+  for (const name of services) {
+    const ops = yield* readLater((store) =>
+      SERVICES[name].encodePending(store === context.store ? context : { ...context, store }, pendings[name]),
+    )
+    all.push([name, 'next' in ops ? yield* ops : ops])
+  }
+  return all
 }
 
 /** Drops everything that the ended quorum had not committed. */
@@ -182,7 +194,7 @@ export const endProposals = (turn: Turn<'commit'>): void => {
   turn.emit({ _tag: 'StopTimer', timer: 'propose' })
   turn.update({
     proposal: undefined,
-    isEncoding: false,
+    encodingJob: undefined,
     lateTick: 'none',
     afterCommit: EMPTY_FIFO,
     prepared: Table.empty(),

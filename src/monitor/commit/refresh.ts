@@ -1,9 +1,6 @@
 /**
  * After a commit, the services that read what it has changed read it from the store. The reactions to them are in order.ts.
  *
- * At a start and after a store copy they read everything. In a large cluster each of them then gets a step of its own; the other
- * tasks of the turn wait in `unfinished`.
- *
  * Source: ceph src/mon/Monitor.cc Monitor::refresh_from_paxos; src/mon/Paxos.cc Paxos::do_refresh.
  */
 import {
@@ -18,48 +15,18 @@ import { type Changes, NO_CHANGES, touches } from '../../store/changes.ts'
 import { contextOf } from '../context.ts'
 import { isFirstOfSame } from '../quorum/first-monmap.ts'
 import { beginPings } from '../quorum/ping.ts'
-import type { Refresh, RefreshProgress } from '../task.ts'
+import type { Refresh } from '../task.ts'
 import type { Turn } from '../turn.ts'
 
-/** With so many OSDs or keys, reading all services takes more than a tenth of the time that a step may take. */
-export const LARGE_COUNT = 2000
-
-const isLarge = ({ osdmap, auth }: ServiceStates): boolean =>
-  osdmap.map.osds.length >= LARGE_COUNT || auth.keys.secrets.size >= LARGE_COUNT
-
-export const refresh = (turn: Turn<'commit' | 'quorum'>, { then, begun }: Refresh): void => {
-  const { services, monmap, unread } = turn.state
-  const progress: RefreshProgress = begun ?? {
-    changes: unread,
-    before: services,
-    monmap,
-    left: SERVICE_ORDER,
-    changed: new Map(),
-  }
-  const { changes, left } = progress
-  const changed = new Map(progress.changed)
-  // Paxos must not wait for further steps, and they would wait for the disk.
-  const mayPause = changes === 'everything' && turn.state.quorum.ranks.length === 0
-  turn.update({ unread: NO_CHANGES })
-  for (const name of left) {
-    const effects = refreshService(turn, name, changes)
-    if (effects === undefined) continue
-    changed.set(name, effects)
-    if (!mayPause || !isLarge(turn.state.services)) continue
-    const rest = { ...progress, left: left.slice(left.indexOf(name) + 1), changed }
-    turn.update({ unfinished: [{ _tag: 'Refresh', then, begun: rest }, ...turn.takeTasks()] })
-    turn.emit({ _tag: 'Continue' })
-    return
-  }
-  endRefresh(turn, then, { ...progress, changed })
-}
-
 /** A new monmap ends the quorum: all monitors probe again under it, unless it changes nothing for them. */
-const endRefresh = (
-  turn: Turn<'commit' | 'quorum'>,
-  then: Refresh['then'],
-  { changes, before, monmap, changed }: RefreshProgress,
-): void => {
+export const refresh = (turn: Turn<'commit' | 'quorum'>, { then }: Refresh): void => {
+  const { services: before, monmap, unread: changes } = turn.state
+  const changed = new Map<ServiceName, readonly ServiceEffect[]>()
+  turn.update({ unread: NO_CHANGES })
+  for (const name of SERVICE_ORDER) {
+    const effects = refreshService(turn, name, changes)
+    if (effects !== undefined) changed.set(name, effects)
+  }
   for (const effects of changed.values())
     if (effects.length > 0) turn.deferFirst({ _tag: 'ServiceEffects', effects })
   turn.defer({ _tag: 'Refreshed', changes, changed: new Set(changed.keys()), before })

@@ -7,7 +7,6 @@ import type { ServiceEffect, ServiceName, ServicePendings, ServiceStates } from 
 import type { FormerNotes } from '../../service/osdmap/leader-notes.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
-import type { Task } from '../task.ts'
 import type { AnswerMemory } from './answer-memory.ts'
 import type { Locks } from './conflict.ts'
 
@@ -21,8 +20,6 @@ export interface CommitState {
   readonly services: ServiceStates
   /** What has been committed since the services last read the store. */
   readonly unread: Changes
-  /** Tasks that a step has left to the event `Continued`. */
-  readonly unfinished: readonly Task[]
   /** Set on an active leader. */
   readonly pendings: ServicePendings | undefined
   /** The committed state that the pending values are based on. */
@@ -42,8 +39,8 @@ export interface CommitState {
   /** Whether the extra operations are reason enough to propose. */
   readonly mustPropose: boolean
   readonly proposal: Proposal | undefined
-  /** Whether the next proposal is being made in several steps; nothing else is prepared meanwhile. */
-  readonly isEncoding: boolean
+  /** The job that encodes the next proposal; nothing else is prepared meanwhile. */
+  readonly encodingJob: number | undefined
   /** A tick that came while the leader could not write `waits`; when it is `next`, proposals wait for it. */
   readonly lateTick: 'none' | 'waits' | 'next'
   /** Whether a client waits for the next proposal; see pace.ts. */

@@ -106,7 +106,7 @@ const withdraw = (turn: Turn<'disk'>): void => {
   updateDisk(turn, { withdrawals: isRelapse ? withdrawals + 1 : 1, quorumSeenMs: turn.awakeMs })
   turn.defer({ _tag: 'Bootstrap', reason: 'the disk of this monitor is slow' })
   // Its clients go to other monitors.
-  turn.emit({ _tag: 'StartTimer', timer: 'expiry', ms: 0 })
+  turn.schedule('expiry')
 }
 
 const rejoin = (turn: Turn<'disk'>): void => {

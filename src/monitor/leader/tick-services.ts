@@ -10,9 +10,6 @@ import { believedMoves } from '../quorum/move.ts'
 import { maybeTrim } from './trim.ts'
 import { applyUpdate } from '../request/update.ts'
 
-/** How many OSDs a tick looks at in a unit of work; see WORK_MAX in turn.ts. */
-const OSDS_PER_WORK = 20
-
 const mayTick = (turn: Turn): boolean =>
   isWriteable(turn) && !SERVICE_ORDER.some((service) => isLockedByClient(turn.state.locks, service))
 
@@ -23,12 +20,10 @@ export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
     return
   }
   turn.update({ lateTick: 'none' })
-  turn.spend(turn.state.services.osdmap.map.osds.length / OSDS_PER_WORK)
   for (const name of SERVICE_ORDER) tickService(turn, name)
   maybeTrim(turn)
   const versions = turn.state.pendings?.health.versions
-  if (versions !== undefined && areVersionsDue(contextOf(turn), versions))
-    turn.emit({ _tag: 'StartTimer', timer: 'versions', ms: 0 })
+  if (versions !== undefined && areVersionsDue(contextOf(turn), versions)) turn.schedule('versions')
 }
 
 /**
@@ -58,7 +53,7 @@ export const catchUpServices = (turn: Turn<'commit' | 'request'>): void => {
   if ((state.lateTick !== 'waits' && !hasMoves) || !state.areServicesActive || !mayTick(turn)) return
   if (state.lateTick === 'waits') {
     turn.update({ lateTick: 'next' })
-    turn.emit({ _tag: 'StartTimer', timer: 'lateTick', ms: 0 })
+    turn.schedule('tick')
   }
   if (hasMoves) tickService(turn, 'monmap')
 }

@@ -1,83 +1,74 @@
 /**
- * A commit may answer thousands of requests. Their answers are sent in portions, in order, and the timer `wake` continues with
- * the next ones. If the quorum ends first, the rest are handled again like all requests under way: their values are committed,
+ * A commit may answer thousands of requests. The queue `replies` sends them in chunks, in order.
+ * If the quorum ends first, the rest are handled again like all requests under way: their values are committed,
  * so the next leader only answers them.
  */
-import { EMPTY_FIFO, itemsOf, oldest, pushed, taken } from '../../base/fifo.ts'
-import type { OutputJob, Request, ServiceEffect } from '../../service/contract.ts'
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../base/assert.ts'
+import { EMPTY_FIFO, itemsOf, pushed, taken } from '../../base/fifo.ts'
+import { withoutEntry } from '../../base/ordered.ts'
+import { STEP_ITEMS_MAX } from '../../base/work.ts'
+import type { CommandReply, ServiceEffect } from '../../service/contract.ts'
 import { answer } from '../../service/reply.ts'
+import type { JobOutcome } from '../event.ts'
 import type { Turn } from '../turn.ts'
 import { excuse, logInternalError } from './contain.ts'
+import { isAwaited } from './job.ts'
 import { runServiceEffects } from './service-effect.ts'
+import { wait } from './waiter.ts'
 
-const ANSWERS: ReadonlySet<ServiceEffect['_tag']> = new Set([
+/** The effects that end a request. */
+export const ENDING: ReadonlySet<ServiceEffect['_tag']> = new Set([
   'CommandAnswer',
   'Reply',
   'NoReply',
   'SendOsdmaps',
 ])
 
-/** Does what follows from a commit: answers as far as there is room, everything else at once. */
+/** Does what follows from a commit: replies through their queue, everything else at once. */
 export const afterCommit = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
   runServiceEffects(
     turn,
-    effects.filter(({ _tag }) => !ANSWERS.has(_tag)),
+    effects.filter(({ _tag }) => !ENDING.has(_tag)),
   )
-  answerInPortions(
+  enqueueReplies(
     turn,
-    effects.filter(({ _tag }) => ANSWERS.has(_tag)),
+    effects.filter(({ _tag }) => ENDING.has(_tag)),
   )
 }
 
-export const answerInPortions = (turn: Turn<'request'>, answers: readonly ServiceEffect[]): void => {
+export const enqueueReplies = (turn: Turn<'request'>, answers: readonly ServiceEffect[]): void => {
   if (answers.length === 0) return
-  turn.update({ answersDue: answers.reduce(pushed, turn.state.answersDue) })
-  sendAnswersDue(turn)
-}
-
-/** Sends the next answers that are due. */
-export const sendAnswersDue = (turn: Turn<'request'>): void => {
   const { answersDue } = turn.state
-  if (answersDue.length === 0) return
-  const [answers, rest] = taken(answersDue, turn.room)
+  turn.update({ answersDue: answers.reduce(pushed, answersDue) })
+  // Old osdmaps may have to be read from the disk.
+  if (answersDue.length > 0 || answers.some(({ _tag }) => _tag === 'SendOsdmaps')) turn.schedule('replies')
+  else sendAnswersDue(turn)
+}
+
+export const sendAnswersDue = (turn: Turn<'request'>): void => {
+  const [answers, rest] = taken(turn.state.answersDue, STEP_ITEMS_MAX)
   turn.update({ answersDue: rest.length === 0 ? EMPTY_FIFO : rest })
-  turn.serve(answers.length)
   runServiceEffects(turn, answers)
-  if (rest.length > 0) turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
+  if (rest.length > 0) turn.schedule('replies')
 }
 
-const STORE_WAIT_MS = 1000
-
-/**
- * Works on a long output; when it is complete, its answers are due. The two oldest take turns, so that one does not hold up all
- * others, and few are in memory at once. See service/long-reply.ts.
- */
-export const continueLongAnswers = (turn: Turn<'request'>): void => {
-  const all = [...turn.state.longAnswers]
-  if (all.length === 0) return
-  // The store was dropped for a copy of another one: an output would lack what it has yet to read. Those of `ceph tell` read nothing.
-  const isDropped = turn.state.paxos.stored.lastCommitted === 0n
-  const first = all.find(([, askers]) => !isDropped || oldest(askers)?.message._tag === 'MCommand')
-  const others = all.filter((one) => one !== first)
-  if (first === undefined) {
-    turn.emit({ _tag: 'StartTimer', timer: 'output', ms: STORE_WAIT_MS })
-    return
-  }
-  const [job, askers] = first
-  turn.spend(job.advance(turn.room, turn.state.store))
-  if (job.isDone) {
-    turn.update({ longAnswers: new Map(others) })
-    answerInPortions(turn, itemsOf(askers).map(answerOf(turn, job)))
-  } else turn.update({ longAnswers: new Map(others.toSpliced(1, 0, first)) })
-  if (turn.state.longAnswers.size > 0) turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
-}
-
-const answerOf = (turn: Turn, job: OutputJob): ((request: Request) => ServiceEffect) => {
-  try {
-    const reply = job.result()
-    return (request) => answer(request, reply)
-  } catch (error) {
-    logInternalError(turn, "a command's output", error)
-    return excuse
+export const requestJobDone = (turn: Turn<'request'>, id: number, outcome: JobOutcome): void => {
+  const job = known(turn.state.jobs.get(id), 'a job that has ended')
+  const requests = itemsOf(job.requests).filter((request) => isAwaited(turn, request))
+  turn.update({ jobs: withoutEntry(turn.state.jobs, id) })
+  if (E.isLeft(outcome)) {
+    logInternalError(turn, `a command's ${job.of}`, outcome.left)
+    enqueueReplies(turn, requests.map(excuse))
+  } else if (job.of === 'input') {
+    for (const request of requests)
+      wait(turn, { _tag: 'Quorum' }, { ...request, loaded: { value: outcome.right } })
+  } else {
+    // The job is the work of a LongReply.
+    const reply = outcome.right as CommandReply
+    enqueueReplies(
+      turn,
+      requests.map((request) => answer(request, reply)),
+    )
   }
 }

@@ -29,7 +29,7 @@ import { noteRequest } from '../lease/overload.ts'
 import { describeRequest } from '../log/audit.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import { ping } from '../quorum/ping.ts'
-import { answerInPortions } from './answers-due.ts'
+import { enqueueReplies } from './answers-due.ts'
 import { noteEnd } from './op-history.ts'
 import { bytesOf, RequestTable } from './request-table.ts'
 import { NO_FORWARDING } from './state.ts'
@@ -207,5 +207,5 @@ export const handleRoute = (turn: Turn<'request' | 'lease'>, connection: number,
       turn.log(0, `routed message of type ${m.embedded.message.type}: ${describeDecodeError(message.left)}`)
   }
   if (m.sendOsdmapFirst !== 0)
-    answerInPortions(turn, [{ _tag: 'SendOsdmaps', request: routed.request, since: m.sendOsdmapFirst }])
+    enqueueReplies(turn, [{ _tag: 'SendOsdmaps', request: routed.request, since: m.sendOsdmapFirst }])
 }

@@ -11,9 +11,9 @@
  *         Objecter::_pool_op_submit, src/msg/Messenger.cc Messenger::get_random_nonce,
  *         Messenger::get_pid_nonce.
  */
-import { witnessed } from '../../base/witness.ts'
-import { ForgetfulMap } from '../../base/forgetful-map.ts'
+import { tapped } from '../../auth/entropy.ts'
 import { fingerprint } from '../../auth/fingerprint.ts'
+import { Memo } from '../../base/memo.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
@@ -22,27 +22,25 @@ import { answersAfterTick } from '../commit/answer-memory.ts'
 import type { Turn } from '../turn.ts'
 
 // A write is looked up when it arrives, and named when it is prepared.
-const identities = new ForgetfulMap<Request, bigint>()
+const identities = new Memo<Request, bigint>('inputs')
 
 /** Undefined for a request that may be carried out again: one that changes nothing, or whose sender does not number it. */
-const identityOf = (request: Request): bigint | undefined => {
+const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => {
   const content = writeIn(request)
   const from = content === undefined ? undefined : senderOf(request.session)
   if (content === undefined || from === undefined || request.tid === 0n) return undefined
   const { entityName } = request.session.identity
   const numbered = `${from} ${request.tid}`
-  const id =
-    identities.get(request) ??
-    witnessed(numbered, () => fingerprint([printEntityName(entityName), numbered, ...content]))
-  identities.set(request, id)
-  return id
+  const compute = (): bigint => fingerprint([printEntityName(entityName), numbered, ...content])
+  return identities.get(request) ?? identities.set(request, tapped(entropy, numbered, compute))
 }
 
 export const isWrite = ({ message, definition }: Request): boolean =>
   message._tag === 'MPoolOp' || definition?.update !== undefined
 
 /** Whether the reply to `request` is committed, even if nothing changes: a late copy of it might change something. */
-export const isRemembered = (request: Request): boolean => identityOf(request) !== undefined
+export const isRemembered = (request: Request): boolean =>
+  isWrite(request) && request.tid !== 0n && senderOf(request.session) !== undefined
 
 /** Whether `effects` refuse a request for lack of a capability. */
 export const isDenial = (effects: readonly ServiceEffect[]): boolean =>
@@ -70,7 +68,7 @@ const senderOf = ({ peerType, addrs, identity }: Session): string | undefined =>
  * committed. Undefined for a new one.
  */
 export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'Pending' | undefined => {
-  const id = identityOf(request)
+  const id = identityOf(turn, request)
   if (id === undefined) return undefined
   const { answers, prepared, paxos } = turn.state
   const known = answers.byId.get(id)
@@ -100,10 +98,10 @@ export const expireAnswers = (turn: Turn<'commit'>): void => {
 const NOTHING = Buffer.alloc(0)
 
 /** The requests that `effects` answer once their value is committed, with these answers. */
-export const answersIn = (effects: readonly ServiceEffect[]): readonly KeptAnswer[] =>
+export const answersIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly KeptAnswer[] =>
   effects.flatMap((effect) => {
     const outcome = outcomeOf(effect)
-    const id = outcome === undefined ? undefined : identityOf(outcome.request)
+    const id = outcome === undefined ? undefined : identityOf(turn, outcome.request)
     return outcome === undefined || id === undefined ? [] : [{ ...outcome.answer, id }]
   })
 

@@ -30,7 +30,7 @@ import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
 import { isReadable, readableFor, waitsToRead } from './may-read.ts'
 import type { Readable } from './state.ts'
-import { fitsIntoStep, mustQueue, putOff, wait } from './waiter.ts'
+import { mustQueue, scheduleWaiters, wait } from './waiter.ts'
 import { contextOf } from '../context.ts'
 
 const queryOf = (context: Context, service: ServiceName, request: Request): QueryResult => {
@@ -98,7 +98,13 @@ export const dispatchToService = (
   }
   // A command that may write needs no lease: its commit confirms the quorum.
   const until = definition?.update === undefined ? readable : { ...readable, confirmation: 0 }
-  if (!waitsToRead(turn, request, until)) execute(turn, request, readable)
+  if (waitsToRead(turn, request, until)) return
+  // The next ACCEPT of a peon comes over the same connection as the requests that it forwards.
+  if (!request.session.isRouted || turn.woken !== undefined) execute(turn, request, readable)
+  else if (!turn.tryFromMemory(() => execute(turn, request, readable))) {
+    wait(turn, { _tag: 'Writeable' }, request)
+    scheduleWaiters(turn)
+  }
 }
 
 /** The reply waits for a lease or a confirmation, not the command: executed later, it could undo its client's next one. */
@@ -114,11 +120,6 @@ const replyWithoutCommit = (
 
 const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: Readable): void => {
   const { service } = readable
-  // The peon's next ACCEPT and its signs of life come over the same connection.
-  if (request.session.isRouted && !turn.mayReadOld()) {
-    putOff(turn, request)
-    return
-  }
   const earlier = earlierOutcome(turn, request)
   if (earlier === 'Pending') {
     wait(turn, { _tag: 'Committed', version: turn.state.paxos.stored.lastCommitted }, request)
@@ -158,7 +159,6 @@ const prepare = (
     return
   }
   const isBlocked = isWrite(request) && locks.blocked.has(service)
-  if (!isBlocked && !fitsIntoStep(turn, request)) return
   const run = (context: Context, open: ServicePendings): UpdateResult =>
     query._tag === 'Answered' ? query : updateOf(context, service, open, request)
   const update = isWrite(request)

@@ -1,13 +1,12 @@
 /** Carries out what services ask for: answers to clients and peons, lines of the cluster log. */
-import { EMPTY_FIFO, pushed } from '../../base/fifo.ts'
+import { attempt } from '../../base/work.ts'
 import { encodeMessage, type Message } from '../../message/message.ts'
-import type { OutputJob, Request, ServiceEffect } from '../../service/contract.ts'
-import { ERRNO } from '../../service/errno.ts'
-import { failed } from '../../service/reply.ts'
+import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { auditFinished, replyForLog } from '../log/audit.ts'
 import { releaseOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
 import { holdReport } from './held-report.ts'
+import { awaitJob, jobWithKey } from './job.ts'
 import { noteEnd } from './op-history.ts'
 
 export const runServiceEffects = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
@@ -23,8 +22,10 @@ const endWithoutReply = (turn: Turn<'request'>, request: Request): void => {
 const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void => {
   switch (effect._tag) {
     case 'CommandAnswer':
-      if (effect.reply.job?.isDone === false) answerLater(turn, effect.request, effect.reply.job)
-      else answerCommand(turn, effect)
+      answerCommand(turn, effect)
+      return
+    case 'LongReply':
+      answerLong(turn, effect)
       return
     case 'Reply':
       reply(turn, effect.request, effect.message)
@@ -64,22 +65,13 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
   }
 }
 
-/** So many different long outputs may be under way, each for so many requests. Each keeps the maps that it shows in memory. */
-export const LONG_ANSWERS_MAX = 64
-const ASKERS_MAX = 20_000
-
-/** Keeps a request until answers-due.ts has made its output. */
-const answerLater = (turn: Turn<'request'>, request: Request, job: OutputJob): void => {
-  const { longAnswers } = turn.state
-  const askers = longAnswers.get(job)
-  if (askers === undefined) turn.spend(turn.room)
-  if (askers === undefined ? longAnswers.size >= LONG_ANSWERS_MAX : askers.length >= ASKERS_MAX) {
-    const busy = failed(ERRNO.EAGAIN, 'too many commands with a long output are under way; try again later')
-    answerCommand(turn, { _tag: 'CommandAnswer', request, reply: busy })
-    return
-  }
-  turn.update({ longAnswers: new Map(longAnswers).set(job, pushed(askers ?? EMPTY_FIFO, request)) })
-  if (longAnswers.size === 0) turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
+const answerLong = (
+  turn: Turn<'request'>,
+  { request, reply: long }: Extract<ServiceEffect, { _tag: 'LongReply' }>,
+): void => {
+  const short = jobWithKey(turn, long.key) === undefined ? attempt(long.work, turn.state.store) : undefined
+  if (short === undefined) awaitJob(turn, request, 'output', long)
+  else answerCommand(turn, { _tag: 'CommandAnswer', request, reply: short.value })
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
 import type { Utime } from '../../codec/type/utime.ts'
-import type { OutputJob, Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
+import type { Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
 import type { OsdsAhead } from '../../service/health/older-osdmap.ts'
 import type { OpHistory } from './op-history.ts'
 import type { RequestTable } from './request-table.ts'
@@ -21,6 +21,8 @@ export interface Readable {
 export type Condition =
   | { readonly _tag: 'Quorum' }
   | Readable
+  /** Another job may start; see job.ts. */
+  | { readonly _tag: 'JobFree' }
   | { readonly _tag: 'Writeable' }
   /** The leader can write, and no write to this service conflicts with the open proposal. */
   | { readonly _tag: 'Unblocked'; readonly service: ServiceName }
@@ -62,17 +64,21 @@ interface RouteBack {
   readonly tid: bigint
 }
 
+/** A job that computes the reply to its requests, or what the update of one request needs. */
+export interface RequestJob {
+  readonly of: 'output' | 'input'
+  readonly key: string | undefined
+  readonly requests: Fifo<Request>
+}
+
 export interface RequestState {
   readonly waiters: WaiterTable
-  /**
-   * Waiters handled so far, while others whose condition holds still wait because one step does not handle them all;
-   * 0 when there are none. One that is much work counts as several.
-   */
-  readonly wakingCount: number
+  /** Set while there are waiters whose condition holds: how many have been handled for the next proposal, and since when. */
+  readonly backlog: { readonly count: number; readonly sinceMs: number } | undefined
   /** What is still to be done for requests whose values are committed; see answers-due.ts. */
   readonly answersDue: Fifo<ServiceEffect>
-  /** Long outputs that are being made, oldest first, and the requests that wait for each. */
-  readonly longAnswers: ReadonlyMap<OutputJob, Fifo<Request>>
+  /** By their numbers, oldest first; see job.ts. */
+  readonly jobs: ReadonlyMap<number, RequestJob>
   readonly routed: RequestTable<bigint, RoutedRequest>
   readonly nextRoutedTid: bigint
   readonly forwarding: Forwarding

@@ -5,6 +5,8 @@ import { ERRNO } from '../../service/errno.ts'
 import { answered, failed } from '../../service/reply.ts'
 import { shareOf } from '../../service/sharing.ts'
 import { withLocks } from '../commit/conflict.ts'
+import { ENDING } from './answers-due.ts'
+import { awaitJob } from './job.ts'
 import { answersIn, isRemembered, isWrite } from './once.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -18,7 +20,7 @@ const keepPendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> |
   if (now !== undefined && pendings !== undefined) turn.update({ pendings: { ...now, ...pendings } })
 }
 
-const needsProposal = ({ _tag }: UpdateResult): boolean => _tag !== 'Answered' && _tag !== 'Unfinished'
+const needsProposal = ({ _tag }: UpdateResult): boolean => _tag !== 'Answered' && _tag !== 'NeedsJob'
 
 const changesOsdmap = (result: UpdateResult): boolean =>
   needsProposal(result) && result.pendings?.osdmap !== undefined
@@ -57,10 +59,8 @@ export const applyUpdate = (
           afterCommit: [],
         })
       return
-    case 'Unfinished':
-      keepPendings(turn, result.pendings)
-      turn.spend(Math.max(0, turn.room))
-      if (request !== undefined) wait(turn, { _tag: 'Writeable' }, request)
+    case 'NeedsJob':
+      if (request !== undefined) awaitJob(turn, request, 'input', result)
       return
     case 'RetryAfterCommit':
       if (result.pendings !== undefined) markDirty(turn, result.pendings, [])
@@ -70,7 +70,7 @@ export const applyUpdate = (
       return
     case 'Prepared': {
       const { now, later } = endedByCommit(request, result)
-      markDirty(turn, result.pendings, later, answersIn(later))
+      markDirty(turn, result.pendings, later, answersIn(turn, later))
       runServiceEffects(turn, now)
     }
   }
@@ -90,10 +90,3 @@ const endedByCommit = (
   const isEnded = later.some((effect) => ENDING.has(effect._tag))
   return { now, later: isEnded ? later : [...later, { _tag: 'NoReply', request }] }
 }
-
-const ENDING: ReadonlySet<ServiceEffect['_tag']> = new Set([
-  'CommandAnswer',
-  'Reply',
-  'NoReply',
-  'SendOsdmaps',
-])

@@ -4,10 +4,9 @@
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { Table } from '../../base/table.ts'
+import type { Request } from '../../service/contract.ts'
 import { type LimitOption, RequestTable } from './request-table.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Condition, Waiter } from './state.ts'
-import { REQUEST_WORK, workOf } from './work.ts'
 
 interface Group {
   readonly until: Condition
@@ -71,11 +70,11 @@ export class WaiterTable {
     return this.parts.requests.bytesUnder(option)
   }
 
-  /** One more: at `position` if that is free, else at the end and behind `after`. */
-  with(waiter: Waiter, after = 0, position?: number): WaiterTable {
+  /** One more: at `position` if that is free, else at the end. */
+  with(waiter: Waiter, position?: number): WaiterTable {
     const { requests, groups } = this.parts
     const isFree = position !== undefined && requests.get(position) === undefined
-    const number = isFree ? position : Math.max(requests.lastKey ?? 0, after) + 1
+    const number = isFree ? position : (requests.lastKey ?? 0) + 1
     const key = keyOf(waiter.until)
     const { numbers } = groups.get(key) ?? { numbers: Table.empty<number, true>() }
     return new WaiterTable({
@@ -92,31 +91,20 @@ export class WaiterTable {
     return this.without(this.parts.requests.keysOfSession(id))
   }
 
-  /** Takes the first requests whose condition holds, for `room` units of work; also returns the rest, and their work. */
-  take(
+  /** The oldest request whose condition holds. Every condition is tested. */
+  first(
     holds: (until: Condition) => boolean,
-    room: number,
-    map: OsdMap,
-  ): readonly [taken: readonly (readonly [position: number, Waiter])[], rest: WaiterTable, work: number] {
-    const { requests, groups } = this.parts
-    const ready = [...groups.values()].filter(({ until }) => holds(until))
-    if (ready.length === 0) return [[], this, 0]
-    const countMax = Math.ceil(Math.max(0, room) / REQUEST_WORK)
-    const numbers = ready.flatMap((group) => firstOf(group.numbers.keys(), countMax)).sort((a, b) => a - b)
-    const waiters: [number, Waiter][] = []
-    let work = 0
-    for (const number of numbers) {
-      const waiter = requests.get(number)
-      if (waiter === undefined || work >= room) break
-      waiters.push([number, waiter])
-      work += workOf(waiter, map)
+  ): { readonly position: number; readonly request: Request } | undefined {
+    let position = Infinity
+    for (const { until, numbers } of this.parts.groups.values()) {
+      const [oldest = Infinity] = holds(until) ? numbers.keys() : []
+      position = Math.min(position, oldest)
     }
-    const rest =
-      waiters.length === requests.size ? WaiterTable.empty : this.without(numbers.slice(0, waiters.length))
-    return [waiters, rest, work]
+    const waiter = this.parts.requests.get(position)
+    return waiter && { position, request: waiter.request }
   }
 
-  private without(numbers: readonly number[]): WaiterTable {
+  without(numbers: readonly number[]): WaiterTable {
     let { requests, groups } = this.parts
     for (const number of numbers) {
       const waiter = requests.get(number)
@@ -132,13 +120,4 @@ export class WaiterTable {
     }
     return numbers.length === 0 ? this : new WaiterTable({ requests, groups })
   }
-}
-
-const firstOf = (keys: Iterable<number>, max: number): readonly number[] => {
-  const first: number[] = []
-  for (const key of keys) {
-    if (first.length >= max) break
-    first.push(key)
-  }
-  return first
 }

@@ -4,7 +4,7 @@
  * and writes the result to the cluster log. A peon that has another version by then does not answer, and the leader starts
  * again after mon_scrub_timeout.
  *
- * Most of a store is not in memory. While a stretch is loaded, the timer `scrub` waits for it, not the connection between
+ * Most of a store is not in memory. While a stretch is loaded, the queue `scrub` waits for it, not the connection between
  * leader and peon, which carries their commits and leases.
  *
  * Differs (timing): Among Monclave's monitors, commits go on while a peon reads a stretch of a scrub from its disk. If one has
@@ -52,19 +52,24 @@ export const forgetScrub = (turn: Turn<'scrub'>): void => {
 /** A command has told the leader to scrub. */
 export const startScrub = (turn: Turn<'scrub'>): void => {
   if (turn.state.scrub !== undefined) turn.clusterLog('cluster', 'info', 'scrub already in progress')
-  else scrubAfter(turn, BEGINNING)
+  else enqueue(turn, { _tag: 'Loading', place: BEGINNING })
 }
 
 /** Under the strict rule, no member of the quorum is one of Ceph's. */
 const isAmongOurs = ({ state }: Turn): boolean => state.lease.rule === 'strict'
 
-/** The timer `scrub`: the next scrub is due, a stretch had to be loaded, or a peon has not answered in time. */
+/** The timer `scrub`: the next scrub is due, or a peon has not answered in time. */
 export const scrubTimeout = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
   if (scrub === undefined) compareAfter(turn, BEGINNING)
-  else if (scrub._tag === 'Loading') compareAfter(turn, scrub.place)
-  else if (scrub._tag === 'Asked') answer(turn, scrub.connection, scrub.asked)
-  else askAgain(turn, scrub)
+  else if (scrub._tag === 'Comparing') askAgain(turn, scrub)
+}
+
+/** The queue `scrub`. */
+export const continueScrub = (turn: Turn<'scrub'>): void => {
+  const { scrub } = turn.state
+  if (scrub?._tag === 'Loading') compareAfter(turn, scrub.place)
+  else if (scrub?._tag === 'Asked') answer(turn, scrub.connection, scrub.asked)
 }
 
 /**
@@ -85,22 +90,20 @@ const startTimeout = (turn: Turn): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'scrub', ms: isAmongOurs(turn) ? Math.min(ms, ASK_AGAIN_MS) : ms })
 }
 
-const scrubAfter = (turn: Turn<'scrub'>, place: ScrubPlace): void => {
-  if (turn.mayReadOld()) compareAfter(turn, place)
-  else leaveToTimer(turn, { _tag: 'Loading', place })
-}
-
-const leaveToTimer = (turn: Turn<'scrub'>, scrub: ScrubState): void => {
+const enqueue = (turn: Turn<'scrub'>, scrub: ScrubState): void => {
   turn.update({ scrub })
-  turn.emit({ _tag: 'StartTimer', timer: 'scrub', ms: 0 })
+  turn.schedule('scrub')
 }
 
 const compareAfter = (turn: Turn<'scrub'>, place: ScrubPlace): void => {
-  const { store, paxos, quorum, rank, config } = turn.state
+  const { paxos, quorum, rank, config } = turn.state
   const peons = quorum.ranks.filter((peer) => peer !== rank)
-  if (peons.length === 0) return
+  if (peons.length === 0) {
+    forgetScrub(turn)
+    return
+  }
   const keysMax = config.options.int('mon_scrub_max_keys')
-  const { result, keyCount, lastKey, isLast } = stretchAfter(store, place, keysMax, STRETCH_BYTES_MAX)
+  const { result, keyCount, lastKey, isLast } = stretchAfter(turn, place, keysMax, STRETCH_BYTES_MAX)
   const version = paxos.stored.lastCommitted
   const results = new Map([[rank, result]])
   turn.update({ scrub: { _tag: 'Comparing', place, version, lastKey, isLast, results } })
@@ -130,16 +133,16 @@ export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScru
   }
   if (phase !== 'peon' || from !== quorum.leader || m.version !== paxos.stored.lastCommitted) return
   // Ceph's leader would begin again after minutes if a commit overtook the stretch, and it waits ten seconds for a peon.
-  if (!isAmongOurs(turn) || turn.mayReadOld()) answer(turn, connection, m)
-  else leaveToTimer(turn, { _tag: 'Asked', connection, asked: m })
+  if (!isAmongOurs(turn)) answer(turn, connection, m)
+  else enqueue(turn, { _tag: 'Asked', connection, asked: m })
 }
 
 /** Reads the stretch even if a commit has overtaken the request: the next request will find it in memory. */
 const answer = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
-  const { store, paxos } = turn.state
+  const { paxos } = turn.state
   // A leader of Ceph has then checked the first keys again: see `placeAfter`.
   const place = m.lastKey[1] === '' && !isAmongOurs(turn) ? BEGINNING : m.lastKey
-  const { result, keyCount, lastKey } = stretchAfter(store, place, m.keyCount)
+  const { result, keyCount, lastKey } = stretchAfter(turn, place, m.keyCount)
   if (turn.state.scrub !== undefined) forgetScrub(turn)
   if (m.version === paxos.stored.lastCommitted)
     turn.send(connection, scrubMessage(SCRUB_OP.RESULT, m.version, keyCount, lastKey, result))
@@ -156,7 +159,7 @@ const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MM
   }
   tellResults(turn, compared)
   if (!compared.isLast) {
-    scrubAfter(turn, placeAfter(compared.lastKey))
+    enqueue(turn, { _tag: 'Loading', place: placeAfter(compared.lastKey) })
     return
   }
   forgetScrub(turn)

@@ -4,13 +4,14 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::_scrub.
  */
+import { tapped } from '../../auth/entropy.ts'
 import { byBytes, sameEntries, sortedEntries } from '../../base/ordered.ts'
-import { witnessed } from '../../base/witness.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import type { ScrubResult } from '../../message/mon-scrub.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import type { StoreView } from '../../store/view.ts'
 import { SYNC_PREFIXES } from '../sync/state.ts'
+import type { Turn } from '../turn.ts'
 import type { ScrubPlace } from './state.ts'
 
 const PREFIXES = SYNC_PREFIXES.filter((prefix) => prefix !== PAXOS_PREFIX)
@@ -25,11 +26,11 @@ interface Stretch {
 
 /** The keys after `place`: at most `keysMax`, or all when that is 0 or less, and no more once there are `bytesMax` bytes. */
 export const stretchAfter = (
-  store: StoreView,
+  { state: { store }, entropy }: Turn,
   place: ScrubPlace,
   keysMax: number,
   bytesMax = Infinity,
-): Stretch => witnessed('scrub', () => checksums(store, place, keysMax, bytesMax))
+): Stretch => tapped(entropy, 'scrub', () => checksums(store, place, keysMax, bytesMax))
 
 const checksums = (store: StoreView, place: ScrubPlace, keysMax: number, bytesMax: number): Stretch => {
   const prefixCrc = new Map<string, number>()

@@ -1,6 +1,6 @@
 /**
- * Ends the sessions that this monitor should no longer serve. There may be thousands at once: what a step has no room for is left
- * to the timer `expiry`. Sessions of monitors are kept.
+ * Ends the sessions that this monitor should no longer serve. The queue `expiry` continues with thousands.
+ * Sessions of monitors are kept.
  *
  * Differs (refuses): Ceph keeps a session open when the key that it was opened with is changed or removed; this monitor closes
  * it.
@@ -8,6 +8,7 @@
  */
 import { isKeyOf } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
+import { STEP_ITEMS_MAX } from '../../base/work.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { ServiceStates } from '../../service/contract.ts'
 import { isWithdrawn, WITHDRAWN } from '../disk/state.ts'
@@ -18,8 +19,6 @@ import { trimSession } from './session.ts'
 import { isAtOtherSite, OTHER_SITE } from './site.ts'
 import type { SessionState } from './state.ts'
 
-/** To forget a session and close its socket. */
-const SESSION_WORK = 2
 // Twice the lease: by then an existing quorum has had time to readmit this monitor.
 const PATIENCE_LEASES = 2
 
@@ -27,15 +26,15 @@ export const expireSessions = (turn: Turn<'session'>): void => {
   const { exitedQuorumMs, config, sessions } = turn.state
   const isLeftOut =
     exitedQuorumMs !== 0 && turn.steadyMs > exitedQuorumMs + PATIENCE_LEASES * config.options.ms('mon_lease')
+  let count = 0
   for (const [connection, session] of sessions) {
     if (session.peerType === ENTITY_TYPE.mon) continue
     const reason = whyExpired(turn, session) ?? (isLeftOut ? 'out of quorum for too long' : undefined)
     if (reason === undefined) continue
-    if (turn.room <= 0) {
-      turn.emit({ _tag: 'StartTimer', timer: 'expiry', ms: 0 })
+    if (++count > STEP_ITEMS_MAX) {
+      turn.schedule('expiry')
       return
     }
-    turn.spend(SESSION_WORK)
     trimSession(turn, connection, reason)
   }
 }

@@ -57,10 +57,7 @@ export const sendMgrDigests = (turn: Turn<'session'>): void => {
 const storedChecks = ({ state }: Turn): DigestHealth =>
   SERVICE_ORDER.map((service) => state.store.get('health', service))
 
-/** More stored health checks have thousands of details, which take as long to print as a large commit takes to apply. */
-const AT_ONCE_BYTES_MAX = 64 << 10
-
-/** After a commit: sends a digest when the health has changed; a long one in the next step. */
+/** After a commit: sends a digest when the health has changed. */
 export const sendChangedHealth = (turn: Turn<'session'>, changes: Changes): void => {
   if (!touches(changes, 'health')) return
   const before = turn.state.digestHealth
@@ -69,8 +66,5 @@ export const sendChangedHealth = (turn: Turn<'session'>, changes: Changes): void
     const known = before[i]
     return checks === known || (checks !== undefined && known !== undefined && checks.equals(known))
   })
-  if (isSame) return
-  if (stored.reduce((sum, checks) => sum + (checks?.length ?? 0), 0) <= AT_ONCE_BYTES_MAX)
-    sendMgrDigests(turn)
-  else if (subscribersOf(turn).length > 0) turn.emit({ _tag: 'StartTimer', timer: 'mgrDigest', ms: 0 })
+  if (!isSame && subscribersOf(turn).length > 0) turn.schedule('digest')
 }

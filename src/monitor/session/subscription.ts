@@ -8,6 +8,7 @@
  */
 import { refusal, RESULT } from '../../auth/refusal.ts'
 import type { Table } from '../../base/table.ts'
+import { STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
 import { mayDo } from '../../service/access.ts'
 import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
@@ -70,49 +71,47 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
   if (m.what.has(MGR_DIGEST)) sendMgrDigests(turn)
 }
 
-/** When earlier ones have used up the step, the others fall behind. */
-const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: Iterable<string>): void => {
-  const { room } = turn
+/** Returns the items sent. What is too much for the step, or is not in memory, is left to the queue `catchUp`. */
+const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: Iterable<string>): number => {
+  let items = 0
   for (const what of names) {
     if (turn.state.unsent.behind.get(connection)?.has(what) === true) continue
-    if (turn.room < room && turn.room <= 0) fallBehind(turn, connection, what)
-    else checkSubscription(turn, connection, what)
+    const check = (): void => void (items += checkSubscription(turn, connection, what))
+    // The client's own connection may wait for the disk.
+    if (items < STEP_ITEMS_MAX && turn.received?.connection === connection) check()
+    else if (items >= STEP_ITEMS_MAX || !turn.tryFromMemory(check)) fallBehind(turn, connection, what)
   }
+  return items
 }
 
 const fallBehind = (turn: Turn<'session'>, connection: number, what: string): void => {
   const { unsent } = turn.state
   const names = new Set(unsent.behind.get(connection)).add(what)
   turn.update({ unsent: { ...unsent, behind: unsent.behind.with(connection, names) } })
-  turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
+  turn.schedule('catchUp')
 }
 
-/** Sends a portion to the next sessions that are behind; to one even in a step without room, so that they all arrive. */
+/** The queue `catchUp`: sends a chunk to the next session that is behind. */
 export const pushBehind = (turn: Turn<'session'>): void => {
-  const { behind, nextBehind } = turn.state.unsent
-  for (const connection of around(behind, nextBehind)) {
-    const [what, ...others] = behind.get(connection) ?? []
-    const { unsent } = turn.state
-    const left =
-      others.length === 0
-        ? unsent.behind.without(connection)
-        : unsent.behind.with(connection, new Set(others))
-    turn.update({ unsent: { ...unsent, behind: left, nextBehind: connection + 1 } })
-    turn.spend(1)
-    if (what !== undefined) checkSubscription(turn, connection, what)
-    if (turn.room <= 0) break
-  }
-  if (turn.state.unsent.behind.size > 0) turn.emit({ _tag: 'StartTimer', timer: 'output', ms: 0 })
+  const { unsent } = turn.state
+  const [connection] = around(unsent.behind, unsent.nextBehind)
+  if (connection === undefined) return
+  const [what, ...others] = unsent.behind.get(connection) ?? []
+  const behind =
+    others.length === 0 ? unsent.behind.without(connection) : unsent.behind.with(connection, new Set(others))
+  turn.update({ unsent: { ...unsent, behind, nextBehind: connection + 1 } })
+  if (what !== undefined) checkSubscription(turn, connection, what)
+  if (behind.size > 0) turn.schedule('catchUp')
 }
 
 /** Sends the versions that a subscription has not received yet, if there are any, or the first portion of them. */
-const checkSubscription = (turn: Turn<'session'>, connection: number, what: string): void => {
+const checkSubscription = (turn: Turn<'session'>, connection: number, what: string): number => {
   const session = turn.state.sessions.get(connection)
   const subscription = session?.subscriptions.get(what)
   const name = ruleOf(what)?.service
-  if (session === undefined || subscription === undefined || name === undefined) return
+  if (session === undefined || subscription === undefined || name === undefined) return 0
   const answer = SERVICES[name].subscribe?.(contextOf(turn), session, { what, ...subscription })
-  if (answer === undefined) return
+  if (answer === undefined) return 0
   const subscriptions = new Map(session.subscriptions)
   // A full map does not count: an OSD may still need the epochs before it.
   const osdmapSent =
@@ -130,13 +129,13 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
   turn.log(10, () => `check_sub ${what}: ${answer.messages.length} messages to session ${connection}`)
   if (answer.lack !== undefined) turn.log(0, `check_sub ${what} of session ${connection}: ${answer.lack}`)
   for (const message of answer.messages) turn.send(connection, message)
-  turn.spend(answer.work ?? 0)
   if (answer.isPartial === true) fallBehind(turn, connection, what)
+  return answer.items ?? 1
 }
 
 /**
- * After a commit: sends the newer versions of these services to all sessions that wait for them. There may be thousands: what a
- * step has no room for is left to the timer `wake`. A further commit begins a new round where the last one has stopped.
+ * After a commit: sends the newer versions of these services to all sessions that wait for them. The queue `subscribers`
+ * continues with thousands. A further commit begins a new round where the last one has stopped.
  */
 export const pushSubscriptions = (turn: Turn<'session'>, changed: ReadonlySet<ServiceName>): void => {
   const { subscribers, unsent } = turn.state
@@ -152,21 +151,18 @@ export const pushSubscriptions = (turn: Turn<'session'>, changed: ReadonlySet<Se
 
 /** Checks the next sessions that have not got what was committed last. */
 export const pushUnsent = (turn: Turn<'session'>): void => {
+  let items = 0
   for (const service of SERVICE_ORDER) {
     const { to, next } = turn.state.unsent
     const sessions = to[service]
     if (sessions === undefined) continue
     const checked: number[] = []
     for (const connection of around(sessions, next)) {
-      if (turn.room <= 0) break
+      if (items >= STEP_ITEMS_MAX) break
       checked.push(connection)
-      turn.serve(1)
       const names = [...(turn.state.sessions.get(connection)?.subscriptions.keys() ?? [])]
-      checkSubscriptions(
-        turn,
-        connection,
-        names.filter((what) => ruleOf(what)?.service === service),
-      )
+      const ofService = names.filter((what) => ruleOf(what)?.service === service)
+      items += Math.max(1, checkSubscriptions(turn, connection, ofService))
     }
     const { unsent } = turn.state
     const { [service]: _, ...others } = to
@@ -178,7 +174,7 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
     turn.update({
       unsent: { ...unsent, to: { ...others, [service]: left }, next: 1 + (checked.at(-1) ?? next - 1) },
     })
-    turn.emit({ _tag: 'StartTimer', timer: 'wake', ms: 0 })
+    turn.schedule('subscribers')
     return
   }
 }

@@ -17,8 +17,6 @@ interface Waiting {
   readonly isForwarded?: boolean
 }
 
-const OP_WORK = 1 / 2
-
 /** In the order in which they came. */
 export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]> => {
   const { waiters, routed, mgrClient } = state
@@ -48,7 +46,6 @@ export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]
   const receivedMs = ({ request, sinceMs }: Waiting): number => request.receivedMs ?? sinceMs
   return mapped(
     waiting.toSorted((a, b) => receivedMs(a) - receivedMs(b)),
-    OP_WORK,
     (one) => opJson(opOf(one.request, receivedMs(one), one.isForwarded), [[one.event, one.sinceMs]], at),
   )
 }
@@ -62,6 +59,8 @@ const eventOf = (until: Condition, request: Request): string => {
       return 'wait_for_quorum'
     case 'Readable':
       return `${until.service}:wait_for_readable`
+    case 'JobFree':
+      return 'wait_for_job'
     case 'Writeable':
     case 'Unblocked':
     case 'Unlocked':

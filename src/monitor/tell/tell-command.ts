@@ -4,7 +4,7 @@
  */
 import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { ArgsOf } from '../../service/command-args.ts'
-import type { Command, CommandReply, LogLevel } from '../../service/contract.ts'
+import type { Command, Output, LogLevel } from '../../service/contract.ts'
 import type { Offered } from '../../service/offered.ts'
 import type { BackupWork } from '../backup/state.ts'
 import type { Turn } from '../turn.ts'
@@ -14,7 +14,7 @@ export type ToldOwner = 'option' | 'quorum' | 'sync' | 'counter'
 export type TellTurn = Turn<ToldOwner>
 
 /** An answer, or the work after which backup/ answers. */
-export type Told = CommandReply | { readonly after: BackupWork }
+export type Told = Output | { readonly after: BackupWork }
 
 interface Source<S extends string> extends Offered {
   /** Literal words, then parameters; see service/command-signature.ts. */

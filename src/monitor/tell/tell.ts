@@ -9,11 +9,13 @@ import { formatJson } from '../../base/json.ts'
 import { mayDo } from '../../service/access.ts'
 import { capabilityArgs } from '../../service/capability-args.ts'
 import { parseCommand } from '../../service/command-parse.ts'
-import type { Command, CommandReply, ParsedCommand, Request, Session } from '../../service/contract.ts'
+import type { Command, Output, ParsedCommand, Request, Session } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson } from '../../service/health/status.ts'
-import { failed } from '../../service/reply.ts'
+import { completed } from '../../service/long-reply.ts'
+import { answer, failed } from '../../service/reply.ts'
+import { finishedOn } from '../../store/long-range.ts'
 import { requestBackup } from '../backup/backup.ts'
 import { withSignedFields } from '../command/command-table.ts'
 import { contextOf, releaseOf } from '../context.ts'
@@ -31,12 +33,12 @@ const answerTell = (turn: TellTurn, { audit, answer }: TellCommand, command: Com
   const { dispatch, end } = auditLines(command)
   turn.clusterLog('audit', audit, dispatch)
   const outcome = answer(turn, command)
-  turn.clusterLog('audit', audit, end('after' in outcome || outcome.job !== undefined || outcome.code === 0))
+  turn.clusterLog('audit', audit, end('after' in outcome || 'work' in outcome || outcome.code === 0))
   return outcome
 }
 
 /** The answer to a command of clients before Nautilus, which send it as one to the quorum. */
-export const answerOldClient = (turn: TellTurn, session: Session, parsed: ParsedCommand): CommandReply => {
+export const answerOldClient = (turn: TellTurn, session: Session, parsed: ParsedCommand): Output => {
   const outcome = answerTold(turn, session, parsed)
   return 'after' in outcome ? failed(ERRNO.ENOTSUP, 'this command needs a newer client') : outcome
 }
@@ -60,7 +62,7 @@ export const handleTell = (turn: Turn<ToldOwner | 'backup' | 'request'>, request
       : E.left(failed(ERRNO.EPERM, 'wrong fsid'))
   const outcome = E.isLeft(parsed) ? parsed.left : judged(turn, session, parsed.right)
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'Client', request })
-  else runServiceEffects(turn, [{ _tag: 'CommandAnswer', request, reply: outcome }])
+  else runServiceEffects(turn, [answer(request, outcome)])
 }
 
 /**
@@ -94,7 +96,7 @@ export const handleAdminRequest = (
   const found = findTell(parsed, releaseOf(turn.state))
   const outcome = E.isLeft(found) ? found.left : answerTell(turn, found.right.known, found.right.command)
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'AdminSocket', id })
-  else turn.emit({ _tag: 'AdminReply', id, code: outcome.code, text: outcome.text, data: outcome.data })
+  else turn.emit({ _tag: 'AdminReply', id, ...finishedOn(turn.state.store, completed(outcome)) })
 }
 
 /** Clients older than Octopus send commands to a single monitor as ordinary commands. */

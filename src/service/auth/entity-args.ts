@@ -8,16 +8,13 @@ import { capsProblem } from '../../auth/cap/caps-syntax.ts'
 import type { CapsMap } from '../../auth/entity-auth.ts'
 import { type EntityName, parseEntityName } from '../../codec/type/entity-name.ts'
 import { SINCE } from '../../map/release-rule.ts'
-import type { CommandReply, Context } from '../contract.ts'
+import type { CommandReply, Context, Output } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { failed } from '../reply.ts'
 import { capsOfPairs } from './keys.ts'
 
 /** Runs a query about an entity; `undefined` when the command names none. */
-export const queryEntity = (
-  text: string,
-  run: (entity: EntityName | undefined) => CommandReply,
-): CommandReply => {
+export const queryEntity = (text: string, run: (entity: EntityName | undefined) => Output): Output => {
   if (text === '') return run(undefined)
   const entity = parseEntityName(text)
   return entity === undefined ? failed(ERRNO.EINVAL, `invalid entity_auth ${text}`) : run(entity)

@@ -13,6 +13,7 @@ import { keyringWork } from '../../auth/keyring.ts'
 import { invariant } from '../../base/assert.ts'
 import type { Work } from '../../base/work.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
+import { readLater, type StoreWork } from '../../store/long-range.ts'
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { authOptionsOf } from './auth-options.ts'
@@ -23,17 +24,18 @@ export const createInitial = ({ store }: Context): AuthPending => ({
   mkfsKeyring: store.get('mkfs', 'keyring') ?? Buffer.alloc(0),
 })
 
-const SORT_WORK = 1 / 32
-
 /** `pending`, with all of its changes listed. */
-export function* withFirstKeys(context: Context, pending: AuthPending): Work<AuthPending> {
+export function* withFirstKeys(context: Context, pending: AuthPending): StoreWork<AuthPending> {
   if (pending.mkfsKeyring === undefined) return pending
   const ciphers = ciphersOf(context)
   const options = authOptionsOf(context)
   const needsKeys = [...options.clusterMethods, ...options.serviceMethods].includes(AUTH_METHOD.cephx)
   const keys = needsKeys ? yield* keysIn(pending.mkfsKeyring) : undefined
-  const first = initialChanges(keys, options, utimeOfMs(context.now), context.entropy, ciphers?.preferred)
-  yield first.length * SORT_WORK
+  // Like a read, this is recorded: it draws keys.
+  const first = yield* readLater(() =>
+    initialChanges(keys, options, utimeOfMs(context.now), context.entropy, ciphers?.preferred),
+  )
+  yield first.length
   return { changes: [...first, ...pending.changes] }
 }
 

@@ -4,18 +4,19 @@
  * Source: ceph src/mon/AuthMonitor.cc encode_pending; src/mon/HealthMonitor.cc check_member_health.
  */
 import { applyKeyServerIncrementals } from '../../auth/key-server-data.ts'
+import type { Work } from '../../base/work.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
 import { HEALTH, type HealthCheck, type HealthCheckMap, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { cipherHealth } from './cipher-health.ts'
-import { findingsJob, type KeyFindings } from './key-findings.ts'
+import { findingsOf, type KeyFindings } from './key-findings.ts'
 import { type AuthPending, keyChanges } from './state.ts'
 
 /** The health checks of the keys once `pending` is committed. */
-export const authHealth = (context: Context, pending: AuthPending): HealthCheckMap => {
-  const findings = findingsJob(context, pending).result()
+export function* authHealth(context: Context, pending: AuthPending): Work<HealthCheckMap> {
+  const findings = yield* findingsOf(context, pending)
   const policy = ciphersOf(context)
   if (policy === undefined) return badCapsHealth(findings)
   const rotations = keyChanges(pending).filter(({ op }) => op === 'setRotating')

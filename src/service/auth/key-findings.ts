@@ -1,6 +1,6 @@
 /**
  * What health checks say about single entities. A commit checks only the entities that it changes. All are checked once by a new
- * leader, in several steps.
+ * leader.
  *
  * Differs (timing): a weak key that is replaced leaves the health checks at once; in Ceph 20.2.4, later.
  * Source: ceph src/mon/AuthMonitor.cc encode_pending, check_health (20).
@@ -9,9 +9,9 @@ import { capsProblem } from '../../auth/cap/caps-syntax.ts'
 import { capsText, type KeyEntry, type KeyMap } from '../../auth/entity-auth.ts'
 import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
 import { BTree } from '../../base/btree.ts'
-import { ForgetfulMap } from '../../base/forgetful-map.ts'
+import { Memo } from '../../base/memo.ts'
 import { byCodeUnits, sortable } from '../../base/ordered.ts'
-import { awaited, Job, type Work } from '../../base/work.ts'
+import type { Work } from '../../base/work.ts'
 import { CRYPTO_TYPE, cryptoTypeName } from '../../codec/type/crypto-type.ts'
 import { ENTITY_TYPE, entityNameKey, printEntityName } from '../../codec/type/entity-name.ts'
 import type { Context } from '../contract.ts'
@@ -39,7 +39,7 @@ interface Basis {
 
 interface Search {
   readonly basis: Basis
-  readonly job: Job<KeyFindings>
+  readonly findings: KeyFindings
 }
 
 const basisOf = (context: Context): Basis => ({
@@ -48,26 +48,24 @@ const basisOf = (context: Context): Basis => ({
   hasPolicy: ciphersOf(context) !== undefined,
 })
 
-const searches = new ForgetfulMap<KeyMap | AuthPending, Search>()
+const searches = new Memo<KeyMap | AuthPending, Search>()
 
-const searchOf = (of: KeyMap | AuthPending, basis: Basis, work: Work<KeyFindings>): Job<KeyFindings> => {
+function* searchOf(of: KeyMap | AuthPending, basis: Basis, work: Work<KeyFindings>): Work<KeyFindings> {
   const known = searches.get(of)
   const isCurrent =
     known?.basis.secrets === basis.secrets &&
     known.basis.validatesAll === basis.validatesAll &&
     known.basis.hasPolicy === basis.hasPolicy
-  const job = isCurrent ? known.job : new Job(work)
-  searches.set(of, { basis, job })
-  return job
+  return searches.set(of, { basis, findings: isCurrent ? known.findings : yield* work }).findings
 }
 
 /** The findings once `pending` is committed. */
-export const findingsJob = (context: Context, pending: AuthPending): Job<KeyFindings> => {
+export function* findingsOf(context: Context, pending: AuthPending): Work<KeyFindings> {
   const basis = basisOf(context)
-  const committed = searchOf(basis.secrets, basis, findAll(basis))
-  return pending.changes.length === 0
-    ? committed
-    : searchOf(pending, basis, findPending(basis, committed, pending))
+  // Counted here, because the searches may be cached.
+  yield basis.secrets.size + pending.changes.length
+  const committed = yield* searchOf(basis.secrets, basis, findAll(basis))
+  return yield* searchOf(pending, basis, findAfter(basis, committed, keyChanges(pending)))
 }
 
 /** `pending` has become the committed state of `context`, which therefore has its findings. */
@@ -75,7 +73,7 @@ export const keepFindings = (context: Context, pending: AuthPending): void => {
   const known = searches.get(pending)
   const { secrets } = context.committed.auth.keys
   if (known !== undefined && known.basis.secrets !== secrets)
-    searches.set(secrets, { basis: { ...known.basis, secrets }, job: known.job })
+    searches.set(secrets, { basis: { ...known.basis, secrets }, findings: known.findings })
 }
 
 const nobody = <A>(): ByEntity<A> => new BTree<string, A>(undefined, byCodeUnits)
@@ -90,13 +88,6 @@ const findAll = (basis: Basis): Work<KeyFindings> =>
     { badCaps: nobody(), weakClients: nobody(), weakServices: nobody() },
     additionsOf(basis.secrets),
   )
-
-function* findPending(basis: Basis, committed: Job<KeyFindings>, pending: AuthPending): Work<KeyFindings> {
-  return yield* findAfter(basis, yield* awaited(committed), keyChanges(pending))
-}
-
-const ENTITY_WORK = 1 / 16
-const PARSE_WORK = 1 / 4
 
 function* findAfter(
   { validatesAll, hasPolicy }: Basis,
@@ -117,12 +108,11 @@ function* findAfter(
   for (const change of changes) {
     if (change.op !== 'add' && change.op !== 'del') continue
     const { op, name } = change
-    const { size } = parsed
     const problems = op === 'add' ? problemsOf(change) : []
     note(badCaps, printEntityName(name), problems.length === 0 ? undefined : problems)
     const weakness = op === 'add' && hasPolicy ? weaknessOf(change) : undefined
     note(name.type === ENTITY_TYPE.client ? weakClients : weakServices, entityNameKey(name), weakness)
-    yield ENTITY_WORK + PARSE_WORK * (parsed.size - size)
+    yield 0
   }
   return { badCaps, weakClients, weakServices }
 }

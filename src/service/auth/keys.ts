@@ -46,9 +46,6 @@ export const freshKey = ({ entropy, now }: Context, name: EntityName, type: numb
 /** `{"key": …}`. Source: ceph src/auth/Crypto.cc CryptoKey::encode_formatted. */
 export const keyJson = (auth: EntityAuth): Json => ({ key: printCryptoKey(auth.key) })
 
-/** Units of work to print an entity. */
-export const ENTRY_WORK = 1 / 2
-
 export const entityJson = ({ name, auth }: KeyEntry): Json => ({
   entity: printEntityName(name),
   key: printCryptoKey(auth.key),

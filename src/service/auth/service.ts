@@ -18,6 +18,7 @@ import { rotateServices } from '../../auth/key-server.ts'
 import { handleMAuth } from '../../auth/mauth.ts'
 import { promotions, type UsedKeys } from '../../auth/used-key.ts'
 import { invariant } from '../../base/assert.ts'
+import { finished } from '../../base/work.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { encodeHealthCheckMap } from '../../codec/type/health.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
@@ -27,10 +28,10 @@ import { erase } from '../../store/transaction.ts'
 import type { PaxosService, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { ignored } from '../effects.ts'
 import { authOptionsOf } from './auth-options.ts'
-import { encodePending, trimTo, workAhead } from './encode.ts'
+import { encodePending, trimTo } from './encode.ts'
 import { createInitial } from './first-keys.ts'
 import { authHealth } from './health.ts'
-import { findingsJob, keepFindings } from './key-findings.ts'
+import { keepFindings } from './key-findings.ts'
 import { keysOf } from './keys.ts'
 import {
   type AuthPending,
@@ -83,8 +84,8 @@ const withVersionsUpTo = (store: Context['store'], known: AuthVersion, last: big
 /** A leader's previous pending value is committed when the keys have changed since it was encoded. */
 const createPending = (context: Context, previous?: AuthPending): AuthPending => {
   if (previous !== undefined) keepFindings(context, previous)
-  // A new object, because work that is done ahead is kept by the identity of the value.
-  return { changes: [] }
+  // A new object, because findings are cached by the identity of the value.
+  return { changes: [], checkedUnder: previous?.checkedUnder }
 }
 
 // ── global ids and rotation ──
@@ -122,20 +123,21 @@ const maintain = (context: Context, { auth }: ServicePendings): UpdateResult | u
   const pending = shouldIncreaseMax(context.globalIds, prealloc(context))
     ? increaseMax(context, rotated)
     : rotated
-  return pending === auth && !isHealthStale(context, auth) ? undefined : prepared(pending)
+  return pending === auth ? renewHealth(context, auth) : prepared(pending)
 }
 
-const TICK_WORK = 400
+/** More keys are checked only while a proposal is encoded, which can be a job. */
+const TICK_KEYS_MAX = 2000
 
-/**
- * Whether a change of the monmap or an option has outdated the stored health checks. A new leader of thousands of entities needs
- * several ticks to find out. Source: AuthMonitor::check_health (20).
- */
-const isHealthStale = (context: Context, pending: AuthPending): boolean => {
-  if (context.release < SINCE.cipherChecks && context.monmap.ciphers === undefined) return false
-  if (findingsJob(context, pending).advance(TICK_WORK) >= TICK_WORK) return false
-  const health = encoded((w) => encodeHealthCheckMap(w, authHealth(context, pending)))
-  return context.store.get('health', 'auth')?.equals(health) !== true
+/** Proposes a version if the monmap or an option has outdated the stored health checks. Source: AuthMonitor::check_health (20). */
+const renewHealth = (context: Context, pending: AuthPending): UpdateResult | undefined => {
+  if (context.release < SINCE.cipherChecks && context.monmap.ciphers === undefined) return undefined
+  if (context.committed.auth.keys.secrets.size > TICK_KEYS_MAX) {
+    const checkedUnder = `${context.options.bool('mon_auth_validate_all_caps')} ${context.monmap.epoch}`
+    if (pending.checkedUnder !== checkedUnder) return prepared({ ...pending, checkedUnder })
+  }
+  const health = encoded((w) => encodeHealthCheckMap(w, finished(authHealth(context, pending))))
+  return context.store.get('health', 'auth')?.equals(health) === true ? undefined : prepared(pending)
 }
 
 const prepared = (auth: AuthPending): UpdateResult => ({
@@ -152,7 +154,6 @@ export const authService: PaxosService<'auth'> = {
   updateFromPaxos,
   createInitial,
   createPending,
-  workAhead,
   encodePending,
   preprocessQuery: (context, request) => {
     const { message, session } = request

@@ -13,6 +13,8 @@ export interface AuthPending {
   readonly changes: readonly AuthChange[]
   /** Only in a new cluster: its first changes are made from this, and come before `changes`. */
   readonly mkfsKeyring?: Buffer
+  /** The settings under which this leader has proposed the health checks of many keys. */
+  readonly checkedUnder?: string | undefined
 }
 
 export const INITIAL_AUTH_STATE: AuthState = { firstCommitted: 0n, lastCommitted: 0n, ...NO_AUTH_VERSION }

@@ -8,8 +8,6 @@ import { findOption, isRuntime, strayOption } from './known-option.ts'
 
 export type SectionRow = readonly [section: string, value: MaskedValue]
 
-export const ROW_WORK = 1 / 16
-
 const COLUMNS: readonly Column[] = ['WHO', 'MASK', 'LEVEL', 'OPTION', 'VALUE', 'RO'].map((heading) => ({
   heading,
   align: 'left',
@@ -19,7 +17,7 @@ const COLUMNS: readonly Column[] = ['WHO', 'MASK', 'LEVEL', 'OPTION', 'VALUE', '
 export const printValues = (context: Context, rows: readonly SectionRow[]): Work<string> =>
   longTable(
     COLUMNS,
-    mapped(rows, ROW_WORK, ([section, { name, value, mask }]) => {
+    mapped(rows, ([section, { name, value, mask }]) => {
       const option = findOption(context, name) ?? strayOption(name)
       return [section, printMask(mask), option.level, name, value, isRuntime(option) ? '' : '*']
     }),

@@ -64,8 +64,7 @@ export const configService: PaxosService<'config'> = {
   reads: ['config', KV_PREFIX],
   updateFromPaxos,
   createInitial: () => NOTHING_PENDING,
-  createPending: (_context, previous) =>
-    previous?.resets === undefined ? NOTHING_PENDING : { ...NOTHING_PENDING, resets: previous.resets },
+  createPending: () => NOTHING_PENDING,
   encodePending,
   preprocessQuery: (context, request) =>
     request.message._tag === 'MGetConfig'

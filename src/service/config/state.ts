@@ -20,26 +20,11 @@ export interface ConfigState extends Committed {
   readonly cleanup: ConfigChanges
 }
 
-/** A version, and one of its keys in the history without their common prefix. */
-export interface HistoryPlace {
-  readonly version: bigint
-  readonly key: string
-}
-
-/** What a `config reset` has read so far. */
-export interface ResetRead {
-  /** By key: the first version that changed it, and its value before that. */
-  readonly values: ReadonlyMap<string, { readonly version: bigint; readonly text: string | undefined }>
-  readonly next: HistoryPlace
-}
-
 /** A version holds the changes of one command, and a proposal may have several versions. */
 export interface ConfigPending {
   /** Of all its versions. */
   readonly changes: ConfigChanges
   readonly versionCount: number
-  /** By the version to go back to. Only the leader remembers them. */
-  readonly resets?: ReadonlyMap<string, ResetRead>
 }
 
 export const INITIAL_CONFIG_STATE: ConfigState = {

@@ -5,6 +5,7 @@
  * Source: ceph src/mon/HealthMonitor.cc gather_all_health_checks.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { memoize } from '../../base/memo.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { decodeHealthCheckMap, type HealthCheckMap, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
 import type { StoreView } from '../../store/view.ts'
@@ -26,16 +27,16 @@ interface Decoded {
 }
 
 // The last checks of each service: they are read at every commit and tick, and name each OSD that is down.
-const lastDecoded = new Map<ServiceName, Decoded>()
+const lastDecoded = memoize((_: typeof SERVICE_ORDER) => new Map<ServiceName, Decoded>())
 
 /** The checks that one service has committed. */
 export const storedHealth = (store: StoreView, name: ServiceName): HealthCheckMap => {
   const bytes = store.get('health', name)
   if (bytes === undefined) return NO_HEALTH_CHECKS
-  const last = lastDecoded.get(name)
+  const last = lastDecoded(SERVICE_ORDER).get(name)
   if (last?.bytes.equals(bytes) === true) return last.checks
   const decoded = decodeFrom(decodeHealthCheckMap, bytes)
   const checks = E.isRight(decoded) ? decoded.right : NO_HEALTH_CHECKS
-  lastDecoded.set(name, { bytes, checks })
+  lastDecoded(SERVICE_ORDER).set(name, { bytes, checks })
   return checks
 }

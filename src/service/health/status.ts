@@ -4,6 +4,7 @@
  * Source: ceph src/mon/HealthMonitor.cc get_health_status; src/mon/health_check.h.
  */
 import { formatJson, type Json, type JsonRecord, printedJson } from '../../base/json.ts'
+import { memoize } from '../../base/memo.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printTimespan } from '../../base/timespan.ts'
 import { msOfUtime, printUtime } from '../../codec/type/utime.ts'
@@ -56,17 +57,10 @@ export const healthJson = (health: Health, detail: boolean): JsonRecord =>
   healthJsonWith(health, detail ? detailJson : undefined)
 
 // A check may have a line for each key or OSD, and stay the same for months.
-const printedDetails = new WeakMap<HealthCheck, Json>()
+const printedDetails = memoize((check: HealthCheck): Json => printedJson(detailJson(check)))
 
 /** The text of `health detail -f json`. */
-export const healthDetailText = (health: Health): string =>
-  formatJson(
-    healthJsonWith(health, (check) => {
-      const printed = printedDetails.get(check) ?? printedJson(detailJson(check))
-      printedDetails.set(check, printed)
-      return printed
-    }),
-  )
+export const healthDetailText = (health: Health): string => formatJson(healthJsonWith(health, printedDetails))
 
 const healthJsonWith = (health: Health, detailOf?: (check: HealthCheck) => Json): JsonRecord => ({
   status: healthStatusName(overallHealth(health)),

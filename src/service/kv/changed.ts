@@ -1,10 +1,10 @@
 /** Changes that versions of the config-key store made. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
+import { itemsInBytes } from '../../base/work.ts'
 import { decodeWhole } from '../../codec/reader.ts'
 import type { StoreView } from '../../store/view.ts'
 import { decodeDelta } from './delta.ts'
-import { entryWork } from './keys.ts'
 import type { KvChanges } from './state.ts'
 
 interface Changed {
@@ -12,27 +12,27 @@ interface Changed {
   readonly changes: KvChanges
   /** The last version that was read. */
   readonly to: bigint
-  readonly work: number
+  readonly items: number
 }
 
 /**
  * The changes below `prefix` in the versions `from` to `last`, all of which must be in the store. Reading stops after the version
- * that reaches `workMax`.
+ * that reaches `itemsMax`.
  */
 export const changedBetween = (
   store: StoreView,
   prefix: string,
   [from, last]: readonly [bigint, bigint],
-  workMax = Infinity,
+  itemsMax = Infinity,
 ): Changed => {
   const changes = new Map<string, Buffer | undefined>()
-  let [to, work] = [from - 1n, 0]
-  while (to < last && work < workMax)
+  let [to, items] = [from - 1n, 0]
+  while (to < last && items < itemsMax)
     for (const [key, value] of deltaOf(store, ++to)) {
-      work += entryWork(key, value)
+      items += itemsInBytes(value?.length ?? 0)
       if (key.startsWith(prefix)) changes.set(key, value)
     }
-  return { changes, to, work }
+  return { changes, to, items }
 }
 
 const deltaOf = (store: StoreView, version: bigint): KvChanges => {

@@ -2,8 +2,8 @@
 import type { StoreView } from '../../store/view.ts'
 import type { CommandReply, Command } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { secretOutput } from '../long-reply.ts'
-import { failed } from '../reply.ts'
+import { outputOf } from '../long-reply.ts'
+import { failed, structuredPieces } from '../reply.ts'
 import { KV_PREFIX } from './state.ts'
 import type { Json } from '../../base/json.ts'
 import type { Work } from '../../base/work.ts'
@@ -34,12 +34,6 @@ export function* keysFrom(
 /** The size of an entry, as it counts towards ANSWER_BYTES_MAX. */
 export const answerBytesOf = (key: string, value: Buffer): number => BYTES_PER_KEY + key.length + value.length
 
-export const BYTES_PER_WORK = 32 << 10
-
-/** Units of work to read an entry and to send it as it is. */
-export const entryWork = (key: string, value: Buffer | undefined): number =>
-  1 / 16 + (key.length + (value?.length ?? 0)) / BYTES_PER_WORK
-
 /** All keys that start with `prefix`, and their values. Undefined when they exceed ANSWER_BYTES_MAX; reading stops there. */
 export const answerFrom = (store: StoreView, prefix: string): ReadonlyMap<string, Buffer> | undefined => {
   const answer = new Map<string, Buffer>()
@@ -52,9 +46,6 @@ export const answerFrom = (store: StoreView, prefix: string): ReadonlyMap<string
   return answer
 }
 
-/**
- * Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. `count` keys
- * and their values, if shown, have `bytes`.
- */
-export const listOutput = (command: Command, value: Json, count: number, bytes: number): Work<CommandReply> =>
-  secretOutput(command, value, { count, bytes, end: /^(json|xml)$/.test(command.format) ? '\n' : '' })
+/** Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. */
+export const listOutput = (command: Command, value: Json): Work<CommandReply> =>
+  outputOf(command, structuredPieces(command, value), /^(json|xml)$/.test(command.format) ? '\n' : '')

@@ -6,15 +6,13 @@
  * Source: ceph src/mon/KVMonitor.cc KVMonitor::maybe_send_update; src/mgr/Mgr.cc Mgr::ms_dispatch2, which applies each message
  *         as it comes.
  */
+import { itemsInBytes, STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
 import { changedBetween } from './changed.ts'
-import { ANSWER_BYTES_MAX, answerFrom, BYTES_PER_WORK, entryWork } from './keys.ts'
+import { ANSWER_BYTES_MAX, answerFrom } from './keys.ts'
 
 /** Subscription names start with this; the rest is the prefix of the keys. */
 export const KV_SUBSCRIPTION = 'kv:'
-
-/** The changes of further versions follow in another message. */
-const PORTION_WORK = 200
 
 export const subscribeKv = (
   context: Context,
@@ -26,9 +24,14 @@ export const subscribeKv = (
   const prefix = what.slice(KV_SUBSCRIPTION.length)
   const message = { _tag: 'MKVData', version: lastCommitted, prefix, incremental: false } as const
   if (start > 0n && start > firstCommitted) {
-    const { changes, to, work } = changedBetween(context.store, prefix, [start, lastCommitted], PORTION_WORK)
+    const { changes, to, items } = changedBetween(
+      context.store,
+      prefix,
+      [start, lastCommitted],
+      STEP_ITEMS_MAX,
+    )
     const messages = [{ ...message, version: to, incremental: true, data: changes }]
-    return { messages, next: to + 1n, work, isPartial: to < lastCommitted }
+    return { messages, next: to + 1n, items, isPartial: to < lastCommitted }
   }
   const data = answerFrom(context.store, prefix)
   const next = lastCommitted + 1n
@@ -37,10 +40,10 @@ export const subscribeKv = (
     return {
       messages: [{ ...message, data: new Map() }],
       next,
-      work: ANSWER_BYTES_MAX / BYTES_PER_WORK,
+      items: itemsInBytes(ANSWER_BYTES_MAX),
       lack,
     }
   }
-  const work = [...data].reduce((sum, [key, value]) => sum + entryWork(key, value), 0)
-  return { messages: [{ ...message, data }], next, work }
+  const items = [...data.values()].reduce((sum, { length }) => sum + itemsInBytes(length), 0)
+  return { messages: [{ ...message, data }], next, items }
 }

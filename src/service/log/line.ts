@@ -8,39 +8,29 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { decodeWhole } from '../../codec/reader.ts'
 import { decodeLogEntry, type LogBounds, type LogEntry } from '../../codec/type/log-entry.ts'
-import { RANGE_PORTION, readLater, type StoreWork } from '../../store/long-range.ts'
-import type { StoreView } from '../../store/view.ts'
+import { eachInRange, type StoreWork } from '../../store/long-range.ts'
 
 const DIGITS = 8
 
 export const lineKey = (channel: string, number: bigint): string =>
   `${channel}/${number.toString(16).padStart(DIGITS, '0')}`
 
-/** Units of work to read and decode a line. */
-const LINE_WORK = 1 / 4
-
 /** The last `count` lines of a channel, oldest first. Lines that are trimmed before their portion is read are missing. */
 export function* lastLines(
-  firstStore: StoreView,
   channel: string,
   { first, end }: LogBounds,
   count: number,
 ): StoreWork<readonly LogEntry[]> {
   const wanted = end - BigInt(count)
   const lines: LogEntry[] = []
-  for (let from = wanted > first ? wanted : first; from < end; from += BigInt(RANGE_PORTION)) {
-    const next = from + BigInt(RANGE_PORTION)
-    const keys = [lineKey(channel, from), lineKey(channel, next < end ? next : end)] as const
-    const portion = yield* readLater(
-      firstStore,
-      (store) => [...store.range('logm', ...keys)],
-      ({ length }) => length * LINE_WORK,
-    )
-    for (const [key, bytes] of portion) {
+  const start = lineKey(channel, wanted > first ? wanted : first)
+  yield* eachInRange(
+    (store, from = start) => store.range('logm', from, lineKey(channel, end)),
+    (key, bytes) => {
       const entry = decodeWhole(decodeLogEntry, bytes)
       invariant(E.isRight(entry), `logm/${key} in the store cannot be decoded`)
       lines.push(entry.right)
-    }
-  }
+    },
+  )
   return lines
 }

@@ -5,7 +5,8 @@
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::check_sub, _create_sub_incremental; src/librados/RadosClient.cc handle_log, which
  *         takes each message with a newer version.
  */
-import { ForgetfulMap } from '../../base/forgetful-map.ts'
+import { memoize } from '../../base/memo.ts'
+import { itemsInBytes, STEP_ITEMS_MAX } from '../../base/work.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { CLOG, type LogEntry } from '../../codec/type/log-entry.ts'
 import type { MLog } from '../../message/log.ts'
@@ -31,7 +32,7 @@ export const subscribeLog = (
   if (level === undefined || start > lastCommitted) return undefined
   const wanted = start === 0n ? lastCommitted : start
   const from = wanted < firstCommitted ? firstCommitted : wanted
-  const { message, work } = sharedPortion(context, level, from)
+  const { message, items } = sharedPortion(context, level, from)
   const sent =
     wanted < from
       ? { ...message, entries: [skippedEntry(context, wanted, from), ...message.entries] }
@@ -39,7 +40,7 @@ export const subscribeLog = (
   return {
     messages: sent.entries.length === 0 ? [] : [sent],
     next: message.version + 1n,
-    work,
+    items,
     isPartial: message.version < lastCommitted,
   }
 }
@@ -48,40 +49,33 @@ interface Portion {
   readonly from: bigint
   /** Its version is the last one that was read. */
   readonly message: MLog
-  readonly work: number
+  readonly items: number
 }
 
 /** By level, what was read last: after a commit, all followers get the same message. */
-const lastRead = new ForgetfulMap<LogState, Map<number, Portion>>()
+const lastRead = memoize((_: LogState) => new Map<number, Portion>(), 'inputs')
 
 const sharedPortion = (context: Context, level: number, from: bigint): Portion => {
-  const { logm } = context.committed
-  const byLevel = lastRead.get(logm) ?? new Map<number, Portion>()
+  const byLevel = lastRead(context.committed.logm)
   const before = byLevel.get(level)
-  if (before?.from === from) return { ...before, work: 0 }
-  const portion = portionFrom(context, level, from)
-  lastRead.set(logm, byLevel.set(level, portion))
+  const portion = before?.from === from ? before : portionFrom(context, level, from)
+  byLevel.set(level, portion)
   return portion
 }
 
-/** A portion ends with the version that reaches this much work. */
-const PORTION_WORK = 200
-const VERSION_WORK = 4
-const LINE_WORK = 1 / 8
-const CHARS_PER_WORK = 8192
-
+/** Ends with the version that reaches STEP_ITEMS_MAX. */
 const portionFrom = ({ committed, store, fsid }: Context, level: number, from: bigint): Portion => {
   const entries: LogEntry[] = []
-  let work = 0
+  let items = 0
   let version = from === 0n ? 1n : from
-  for (; version <= committed.logm.lastCommitted && work < PORTION_WORK; version++) {
-    work += VERSION_WORK
+  for (; version <= committed.logm.lastCommitted && items < STEP_ITEMS_MAX; version++) {
+    items++
     for (const entry of logValueOf(store, version).entries) {
-      work += LINE_WORK + entry.msg.length / CHARS_PER_WORK
+      items += itemsInBytes(entry.msg.length)
       if (entry.prio >= level) entries.push(entry)
     }
   }
-  return { from, message: { _tag: 'MLog', version: version - 1n, fsid, entries }, work }
+  return { from, message: { _tag: 'MLog', version: version - 1n, fsid, entries }, items }
 }
 
 const skippedEntry = (context: Context, wanted: bigint, from: bigint): LogEntry => ({

@@ -4,6 +4,7 @@
  *
  * Source: ceph src/common/LogEntry.h LogSummary; src/mon/LogMonitor.cc LogMonitor::update_from_paxos.
  */
+import { memoize } from '../../base/memo.ts'
 import type { LogBounds, LogEntry, LogEntryKey, LogIndex, LogSummary } from '../../codec/type/log-entry.ts'
 import type { LogValue } from './value.ts'
 
@@ -66,20 +67,14 @@ const withLines = (
   return { bounds, recentKeys: [...index.recentKeys, ...keys].slice(-tailMax) }
 }
 
-const keptKeys = new WeakMap<LogSummary, ReadonlySet<string>>()
-
 /** Keys of all lines that are remembered. */
-export const entryKeys = (summary: LogSummary): ReadonlySet<string> => {
-  const kept = keptKeys.get(summary)
-  if (kept !== undefined) return kept
-  const { tailByChannel, index = NO_INDEX } = summary
-  const keys = new Set([
-    ...[...tailByChannel.values()].flatMap((tail) => tail.map(([, entry]) => entryKey(entry))),
-    ...index.recentKeys.map(entryKey),
-  ])
-  keptKeys.set(summary, keys)
-  return keys
-}
+export const entryKeys = memoize(
+  ({ tailByChannel, index = NO_INDEX }: LogSummary): ReadonlySet<string> =>
+    new Set([
+      ...[...tailByChannel.values()].flatMap((tail) => tail.map(([, entry]) => entryKey(entry))),
+      ...index.recentKeys.map(entryKey),
+    ]),
+)
 
 /** Lines of all channels in the order in which they were committed. */
 export const orderedTail = (summary: LogSummary): readonly LogEntry[] =>

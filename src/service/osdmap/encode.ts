@@ -7,10 +7,9 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending.
  */
-import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { known } from '../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { finished, Job, type Work } from '../../base/work.ts'
+import { itemsInBytes, type Work } from '../../base/work.ts'
 import { type Utime, utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
 import { crushMapBytes } from '../../map/crush/codec.ts'
@@ -24,6 +23,7 @@ import { mapFeaturesOf } from '../../map/osd-map/map-form.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { SINCE } from '../../map/release-rule.ts'
+import { readLater, type StoreWork } from '../../store/long-range.ts'
 import { erase, eraseRange, put, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { putHealth, putVersion } from '../encode.ts'
@@ -31,7 +31,7 @@ import { type CreatingPgs, encodeCreatingPgs, stillCreatingPool } from './pg/cre
 import { updateCreatingPgs } from './pg/creating-pgs/update.ts'
 import { checkOfRelease } from './health-release.ts'
 import { checkOsdMapHealth } from './health.ts'
-import { withPreparedMap, workOfFullMap } from './initial.ts'
+import { withPreparedMap } from './initial.ts'
 import { withCleanTemps, withPrimedTemps } from './pg/clean-temps.ts'
 import { withoutOldLags } from './osd/old-lag.ts'
 import { noteProposed, projectedMap } from './projected.ts'
@@ -41,53 +41,11 @@ import { pruneOps } from './prune.ts'
 import type { OsdmapPending } from './state.ts'
 import { withTiersFollowing } from './tier/tier-propagation.ts'
 
-/** What an epoch consists of, apart from what depends on the store. */
-interface Epoch {
-  readonly inc: Incremental
-  readonly next: OsdMap
-  readonly incremental: Buffer
-  readonly full: Buffer
-  readonly creating: Buffer
-  readonly health: Op
-}
-
-// An epoch of a large cluster takes several steps. It has the time of the first one.
-const begun = new ForgetfulMap<OsdmapPending, Job<Epoch>>()
-
-/** Does about `max` units of the work for the next epoch; returns how many, which is less than `max` when nothing is left. */
-export const workAhead = (context: Context, pending: OsdmapPending, max: number): number => {
-  const job = begun.get(pending) ?? new Job(nextEpoch(context, pending))
-  begun.set(pending, job)
-  return job.advance(max)
-}
-
-/** Operations of the proposal that makes `pending` the next epoch. */
-export const encodePending = (context: Context, pending: OsdmapPending): readonly Op[] => {
-  const { map } = context.committed.osdmap
-  const { inc, next, incremental, full, creating, health } =
-    begun.get(pending)?.result() ?? finished(nextEpoch(context, pending))
-  noteProposed(map, inc, incremental, next)
-  return [
-    ...pruneOps(context),
-    put('osd_pg_creating', 'creating', creating),
-    ...firstOctopusOps(map, next),
-    put('osdmap', `full_${inc.epoch}`, full),
-    ...putVersion(context, 'osdmap', BigInt(inc.epoch), incremental),
-    ...metadataOps(pending),
-    ...purgedSnapOps(context, inc, pending.pseudoPurgedSnaps),
-    health,
-  ]
-}
-
-/** Entries of a map that are copied, encoded or checked in a unit of work. */
-const ENTRIES_PER_WORK = 25
-
-/** Reads nothing from the store, which may only be read in the step of `context`. */
-function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
+/** Operations of the proposal that makes `pending` the next epoch, which has the time of `context`. */
+export function* encodePending(context: Context, pending: OsdmapPending): StoreWork<readonly Op[]> {
   const { map, creatingPgs } = context.committed.osdmap
   const given = yield* withCrushBytes(yield* withPreparedMap(context, pending), pending)
-  const entries = map.osds.length + map.pgTemp.size + map.pgUpmapItems.size
-  const pass = entries / ENTRIES_PER_WORK + workOfFullMap(given.fullmap)
+  const pass = map.osds.length + map.pgTemp.size + map.pgUpmapItems.size + itemsInBytes(given.fullmap.length)
   yield pass
   const asked = withTiersFollowing(
     map,
@@ -129,12 +87,26 @@ function* nextEpoch(context: Context, pending: OsdmapPending): Work<Epoch> {
   const checks = new Map([...checkOsdMapHealth(context.options, next), ...checkOfRelease(context, next)])
   const health = putHealth('osdmap', checks)
   yield pass
-  return { inc, next, incremental, full, creating: encoded((w) => encodeCreatingPgs(w, creating)), health }
+  noteProposed(map, inc, incremental, next)
+  return yield* readLater((store) => [
+    ...pruneOps({ ...context, store }),
+    put(
+      'osd_pg_creating',
+      'creating',
+      encoded((w) => encodeCreatingPgs(w, creating)),
+    ),
+    ...firstOctopusOps(map, next),
+    put('osdmap', `full_${inc.epoch}`, full),
+    ...putVersion(context, 'osdmap', BigInt(inc.epoch), incremental),
+    ...metadataOps(pending),
+    ...purgedSnapOps({ ...context, store }, inc, pending.pseudoPurgedSnaps),
+    health,
+  ])
 }
 
 function* withCrushBytes(inc: Incremental, { crush }: OsdmapPending): Work<Incremental> {
   if (crush === undefined) return inc
-  yield crush.itemNames.size / ENTRIES_PER_WORK
+  yield crush.itemNames.size
   return { ...inc, crush: crushMapBytes(crush) }
 }
 

@@ -1,43 +1,55 @@
 /** The osdmap of the epoch that a command asks about. */
-import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { known } from '../../base/assert.ts'
+import { memoize } from '../../base/memo.ts'
 import { osdMapBytes } from '../../map/osd-map/codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { StoreWork } from '../../store/long-range.ts'
-import type { Command, CommandReply, Context } from '../contract.ts'
+import type { Command, CommandReply, Context, Output } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { completed, longReply } from '../long-reply.ts'
 import { failed } from '../reply.ts'
 import { fullMapBytes, mapOf, type StoredMap, storedMap } from './version.ts'
 
 /** Maximum number of cached replies per map. */
-const KEPT_REPLIES_MAX = 8
+const CACHED_REPLIES_MAX = 8
 
-const keptReplies = new ForgetfulMap<OsdMap, Map<string, CommandReply>>()
+const cachedReplies = memoize((_: OsdMap) => new Map<string, readonly [CommandReply, items: number]>())
 
-/** The reply that `make` builds from `map`; for a command without arguments it is cached per map, format and `release`. */
-export const oncePerMap = (
-  map: OsdMap,
-  command: Command,
-  make: () => CommandReply,
-  release = 0,
-): CommandReply => {
+/** The reply that `make` builds from `map` alone; for a command without arguments it is cached per map, format and `release`. */
+export const oncePerMap = (map: OsdMap, command: Command, make: () => Output, release = 0): Output => {
   if (command.fields.size > 0) return make()
-  const kept = keptReplies.get(map) ?? new Map<string, CommandReply>()
-  keptReplies.set(map, kept)
-  const name = `${release} ${command.prefix} ${command.format}`
-  const reply = kept.get(name) ?? make()
-  if (kept.size < KEPT_REPLIES_MAX) kept.set(name, reply)
-  return reply
+  const key = `${map.epoch} ${release} ${command.prefix} ${command.format}`
+  return { key, work: cached(cachedReplies(map), key, make) }
 }
 
-type Run = (map: OsdMap, bytes: () => Buffer) => CommandReply
+/** A hit counts as many items as a miss. */
+function* cached(
+  cache: ReturnType<typeof cachedReplies>,
+  key: string,
+  make: () => Output,
+): StoreWork<CommandReply> {
+  const hit = cache.get(key)
+  if (hit !== undefined) {
+    yield hit[1]
+    return hit[0]
+  }
+  const work = completed(make())
+  let [next, items] = [work.next(), 0]
+  for (; next.done !== true; next = work.next()) {
+    if (typeof next.value === 'number') items += next.value
+    yield next.value
+  }
+  if (cache.size < CACHED_REPLIES_MAX) cache.set(key, [next.value, items])
+  return next.value
+}
+
+type Run = (map: OsdMap, bytes: () => Buffer) => Output
 
 /**
  * Calls `run` with the map of epoch `asked` (default: the newest) and a function that returns its bytes. For an old epoch that may
  * be in a later step, so `run` must not read the store.
  */
-export const withMapOfEpoch = (context: Context, asked: number | undefined, run: Run): CommandReply => {
+export const withMapOfEpoch = (context: Context, asked: number | undefined, run: Run): Output => {
   const { map } = context.committed.osdmap
   const epoch = asked ?? map.epoch
   if (epoch === map.epoch && epoch > 0)

@@ -5,6 +5,7 @@
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health; texts recorded from 18.2.7 and 20.2.4.
  */
 import { networkContains } from '../../auth/cap/cap-network.ts'
+import { Memo } from '../../base/memo.ts'
 import { type EntityAddr, ipOf } from '../../codec/type/entity-addr.ts'
 import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
 import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
@@ -70,7 +71,7 @@ const unevenSites = (context: Context, { crush, stretchMode }: OsdMap): readonly
 }
 
 // An epoch shares most of its OSDs with the one before.
-const verdicts = new WeakMap<Osd, { readonly networks: string; readonly isOutside: boolean }>()
+const verdicts = new Memo<Osd, { readonly networks: string; readonly isOutside: boolean }>()
 
 const unreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
   const list = listOf(networks)

@@ -1,7 +1,7 @@
 /** The first epoch of a new cluster. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::create_initial. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant, known } from '../../base/assert.ts'
-import type { Work } from '../../base/work.ts'
+import { itemsInBytes, type Work } from '../../base/work.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
@@ -45,19 +45,15 @@ export const createInitial = (context: Context): OsdmapPending => {
   return prepared === undefined ? first : { ...first, prepared }
 }
 
-/** Bytes of a map that are decoded or encoded in a unit of work. */
-const BYTES_PER_WORK = 4000
-
 /** Units of work to decode or encode a full map. */
-export const workOfFullMap = (bytes: Buffer): number => bytes.length / BYTES_PER_WORK
 
 /** The pending incremental, with the map that was passed to `--mkfs --osdmap FILE`. That has checked that it can be decoded. */
 export function* withPreparedMap(context: Context, { inc, prepared }: OsdmapPending): Work<Incremental> {
   if (prepared === undefined) return inc
-  yield workOfFullMap(prepared)
+  yield itemsInBytes(prepared.length)
   const seed = packedOsdMapOf(prepared)
   invariant(E.isRight(seed), 'mkfs/osdmap in the store is not an osdmap')
-  yield workOfFullMap(prepared)
+  yield itemsInBytes(prepared.length)
   const fullmap = osdMapBytes(initialMap(context, seed.right))
   return { ...inc, fullmap }
 }

@@ -30,14 +30,6 @@ export interface LeaderNotes {
   readonly cleanEpochs: ReadonlyMap<bigint, CleanEpochs>
   /** When this leader first saw placement groups recover onto a lost site; undefined when there is no such recovery. */
   readonly recoveringSinceMs: number | undefined
-  /** OSD → what a command that takes several steps has read of its metadata. */
-  readonly releases?: ReadonlyMap<number, ReleaseNote>
-}
-
-/** The release of the process that came up in epoch `upFrom`; undefined when its metadata names none. */
-export interface ReleaseNote {
-  readonly upFrom: number
-  readonly release: number | undefined
 }
 
 /** These are lower bounds, so they stay true however old they are. */

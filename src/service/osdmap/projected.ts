@@ -1,6 +1,7 @@
 /** The map that a pending incremental leads to. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
+import { Memo } from '../../base/memo.ts'
 import { applyIncremental, decodedOnce } from '../../map/osd-map/apply.ts'
 import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { withPackedExceptions } from '../../map/osd-map/exceptions.ts'
@@ -22,9 +23,9 @@ interface Proposed {
   readonly parts: LargeParts
 }
 
-const lastProposed = new WeakMap<OsdMap, Proposed>()
+const lastProposed = new Memo<OsdMap, Proposed>()
 
-const NONE = new Map<never, never>()
+const NONE: ReadonlyMap<never, never> = new Map<never, never>()
 
 const NO_LARGE_CHANGES: Partial<Incremental> = {
   newWeight: NONE,

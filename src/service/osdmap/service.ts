@@ -2,7 +2,7 @@
 import { READ_MON } from '../access.ts'
 import type { PaxosService } from '../contract.ts'
 import { ignored } from '../effects.ts'
-import { encodePending, workAhead } from './encode.ts'
+import { encodePending } from './encode.ts'
 import { createInitial } from './initial.ts'
 import { MESSAGE_HANDLERS } from './message/table.ts'
 import { createPending } from './pending.ts'
@@ -24,7 +24,6 @@ export const osdmapService: PaxosService<'osdmap'> = {
   localOps,
   createInitial,
   createPending,
-  workAhead,
   encodePending,
   preprocessQuery: (context, request) =>
     MESSAGE_HANDLERS.get(request.message._tag)?.query(context, request) ?? ignored(request),

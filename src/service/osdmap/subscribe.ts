@@ -3,8 +3,9 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_osdmap_sub, send_incremental, build_incremental.
  */
-import { ForgetfulMap } from '../../base/forgetful-map.ts'
 import { known } from '../../base/assert.ts'
+import { memoize } from '../../base/memo.ts'
+import { itemsInBytes } from '../../base/work.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { readsOldMaps } from '../../codec/type/feature.ts'
 import { lackingMapFeatures } from '../../map/osd-map/map-form.ts'
@@ -35,9 +36,14 @@ export const subscribeOsdmap = (
   }
   const lacking = lackingMapFeatures(map.requireOsdRelease, features)
   const asked = { start: Number(start), pause: pauseFor(map, session, start) }
-  const { messages, last, work } = sharedMaps({ context, lacking }, asked)
+  const { messages, last, bytes } = sharedMaps({ context, lacking }, asked)
   // Who subscribes once asks again for what follows. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
-  return { messages, next: BigInt(last) + 1n, work, isPartial: !onetime && last < lastCommitted }
+  return {
+    messages,
+    next: BigInt(last) + 1n,
+    items: itemsInBytes(bytes),
+    isPartial: !onetime && last < lastCommitted,
+  }
 }
 
 interface Asked {
@@ -78,11 +84,8 @@ interface SentMaps {
   readonly last: number
 }
 
-/** Bytes of maps for a unit of work: to read and send them, and to encode them for a peer that lacks features. */
-const BYTES_PER_WORK = { stored: 64 << 10, reduced: 4 << 10 }
-
 /** Answers by what was asked for, the least recently used first. */
-const lastSent = new ForgetfulMap<OsdmapState, { readonly answers: Map<string, SentMaps>; bytes: number }>()
+const lastSent = memoize((_: OsdmapState) => ({ answers: new Map<string, SentMaps>(), bytes: 0 }), 'inputs')
 
 const bytesIn = (messages: readonly MOSDMap[]): number =>
   messages
@@ -90,20 +93,16 @@ const bytesIn = (messages: readonly MOSDMap[]): number =>
     .reduce((sum, { length }) => sum + length, 0)
 
 // Thousands of subscribers need the same maps, after a commit or a power failure: they share one message, which is encoded once.
-const sharedMaps = (reading: Reading, what: Asked): SentMaps & { readonly work: number } => {
-  const { osdmap } = reading.context.committed
-  const sent = lastSent.get(osdmap) ?? { answers: new Map<string, SentMaps>(), bytes: 0 }
-  lastSent.set(osdmap, sent)
+const sharedMaps = (reading: Reading, what: Asked): SentMaps => {
+  const sent = lastSent(reading.context.committed.osdmap)
   const { answers } = sent
   const asked = `${what.start} ${what.pause} ${reading.lacking}`
   let answer = answers.get(asked)
-  let work = 0
   if (answer === undefined) {
     const messages = what.start === 0 ? [latestFull(reading)] : mapsFrom(reading, what)
     const epochs = messages.flatMap(({ fulls, incrementals }) => [...fulls.keys(), ...incrementals.keys()])
     answer = { messages, bytes: bytesIn(messages), last: epochs.reduce((a, b) => Math.max(a, b)) }
     sent.bytes += answer.bytes
-    work = epochs.length + answer.bytes / BYTES_PER_WORK[reading.lacking === 0n ? 'stored' : 'reduced']
   }
   answers.delete(asked)
   for (const [oldest, { bytes }] of answers) {
@@ -112,7 +111,7 @@ const sharedMaps = (reading: Reading, what: Asked): SentMaps & { readonly work: 
     sent.bytes -= bytes
   }
   answers.set(asked, answer)
-  return { ...answer, work }
+  return answer
 }
 
 const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'incrementals'>>): MOSDMap => {

@@ -1,7 +1,7 @@
 /** Encoded maps of past epochs. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant, known } from '../../base/assert.ts'
-import { finished, type Work } from '../../base/work.ts'
+import { finished, itemsInBytes, type Work } from '../../base/work.ts'
 import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { incrementalOf } from '../../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -40,21 +40,18 @@ export const storedMap = (store: StoreView, epoch: number): StoredMap | undefine
   }
 }
 
-/** Bytes of a full map for which decoding it, or applying an incremental to it, is a unit of work. */
-const BYTES_PER_WORK = 8192
-
 /** `like`: a map of another epoch; see `packedOsdMapOf`. */
 export function* mapOf({ full, incrementals }: StoredMap, like?: OsdMap): Work<OsdMap> {
   const start = packedOsdMapOf(full, like)
   invariant(E.isRight(start), 'a full osdmap in the store cannot be decoded')
   let map = start.right
   for (const bytes of incrementals) {
-    yield full.length / BYTES_PER_WORK
+    yield itemsInBytes(full.length)
     const inc = incrementalOf(bytes)
     invariant(E.isRight(inc), `osdmap ${map.epoch + 1} in the store cannot be decoded`)
     map = projectedMap(map, inc.right)
   }
-  yield full.length / BYTES_PER_WORK
+  yield itemsInBytes(full.length)
   return map
 }
 

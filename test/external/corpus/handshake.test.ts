@@ -80,8 +80,8 @@ const checkAuthorizer = (h: Handshake): void => {
   const key = known(h.key, 'the shared key')
   const secretOf = (_service: number, id: bigint): E.Either<string, typeof key> =>
     id === SECRET_ID_SHARED ? E.right(key) : E.left('another key')
-  const first = right(openAuthorizer(new Reader(h.request), secretOf))
-  const second = right(openAuthorizer(new Reader(h.requestMore), secretOf))
+  const first = right(openAuthorizer(new Reader(h.request), secretOf, Buffer.alloc(32)))
+  const second = right(openAuthorizer(new Reader(h.requestMore), secretOf, Buffer.alloc(32)))
   const challenge = right(
     unseal(first.info.sessionKey, USAGE.authorizeChallenge, h.replyMore, decodeServerChallenge),
   )
@@ -124,8 +124,8 @@ describe('recorded handshakes', () => {
   it('mon-mon-aes256k-crc: authorizer, challenge and reply are read', () => {
     const h = capturedHandshake('mon-mon-aes256k-crc')
     const key = known(h.key, 'the shared key')
-    const first = right(openAuthorizer(new Reader(h.request), () => E.right(key)))
-    const second = right(openAuthorizer(new Reader(h.requestMore), () => E.right(key)))
+    const first = right(openAuthorizer(new Reader(h.request), () => E.right(key), Buffer.alloc(32)))
+    const second = right(openAuthorizer(new Reader(h.requestMore), () => E.right(key), Buffer.alloc(32)))
     const { sessionKey } = first.info
     assert.deepEqual(sessionKey.secret, h.sessionKey)
     const challenge = right(unseal(sessionKey, USAGE.authorizeChallenge, h.replyMore, decodeServerChallenge))
@@ -144,7 +144,7 @@ describe('recorded handshakes', () => {
   it('an authorizer reply with another nonce is refused', () => {
     const h = capturedHandshake('mon-mon-crc')
     const key = known(h.key, 'the shared key')
-    const opened = right(openAuthorizer(new Reader(h.request), () => E.right(key)))
+    const opened = right(openAuthorizer(new Reader(h.request), () => E.right(key), Buffer.alloc(32)))
     const ticket = {
       serviceId: ENTITY_TYPE.mon,
       sessionKey: opened.info.sessionKey,

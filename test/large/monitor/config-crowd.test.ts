@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { encodeMessage } from '../../../src/message/message.ts'
-import { RESETS_MAX } from '../../../src/service/config/command/reset.ts'
+import { JOBS_MAX } from '../../../src/monitor/request/job.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -139,7 +139,7 @@ describe('when every OSD stores an option', () => {
     assert.deepEqual(valuesOf(quorum), all)
   })
 
-  it('one reset too many at once is refused, and the others end', () => {
+  it('more resets at once than jobs may run all end', () => {
     const quorum = started()
     atOnce(
       quorum,
@@ -147,11 +147,11 @@ describe('when every OSD stores an option', () => {
     )
     const codes = resultsOf(
       quorum,
-      Array.from({ length: RESETS_MAX + 1 }, (_, i) => ({ prefix: 'config reset', num: 3 + i })),
+      Array.from({ length: 3 * JOBS_MAX }, (_, i) => ({ prefix: 'config reset', num: 3 + i })),
     )
     assert.deepEqual(
       codes.filter((code) => code !== 0),
-      [-11],
+      [],
     )
   })
 

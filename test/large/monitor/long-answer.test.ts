@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict'
+import { JOBS_MAX, restartJobs } from '../../../src/monitor/request/job.ts'
+import { Turn } from '../../../src/monitor/turn.ts'
+import { finishedOn } from '../../../src/store/long-range.ts'
+import { StoreView } from '../../../src/store/view.ts'
 import { mock } from 'node:test'
 import { formatJson } from '../../../src/base/json.ts'
 import { finished, mapped } from '../../../src/base/work.ts'
 import { osdMapDump } from '../../../src/map/osd-map/dump.ts'
-import { LONG_ANSWERS_MAX } from '../../../src/monitor/request/service-effect.ts'
 import { UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import { longStructured, OUTPUT_BYTES_MAX } from '../../../src/service/long-reply.ts'
@@ -26,13 +29,17 @@ const inSteps = (
   fields: Readonly<Record<string, unknown>>,
 ): { readonly data: Buffer; readonly steps: number } => {
   let steps = 0
-  quorum.onStep = (_mon, _before, happening) => {
-    if (happening._tag === 'TimerFired' && happening.timer === 'output') steps++
-  }
+  quorum.onSlice = (_, run) => (steps++, run())
   const client = quorum.client(0)
   const tid = client.command(fields)
   quorum.until(() => client.answers(tid).length > 0)
   return { data: client.answers(tid)[0]!.data, steps }
+}
+
+/** Until the result is called. */
+const pauseJobs = (quorum: SimulatedQuorum): (() => void) => {
+  quorum.onSlice = () => false
+  return () => void (quorum.onSlice = (_, run) => run())
 }
 
 describe('a long output', () => {
@@ -96,18 +103,15 @@ describe('a long output', () => {
       const mon = quorum.mon(0)
       const client = quorum.client(0)
       const tid = client.command({ prefix: 'config-key dump', key: 'key', format: 'json' })
-      quorum.until(() => mon.state.longAnswers.size > 0)
-      // The output does not go on during these commits.
-      const { longAnswers } = mon.state
-      mon.state = { ...mon.state, longAnswers: new Map() }
+      const resume = pauseJobs(quorum)
+      quorum.until(() => mon.state.jobs.size > 0)
       quorum.ask(0, { prefix: 'config-key rm', key: 'key10000' })
       quorum.ask(0, { prefix: 'config-key set', key: 'key100005', val: 'new' })
       for (let i = 2; i < count; i++)
         quorum.ask(0, { prefix: 'config-key set', key: 'key18999', val: `${i}` })
       quorum.wait(10_000)
       assert.equal(mon.state.services.kv.firstCommitted > 5n, trimmed)
-      mon.state = { ...mon.state, longAnswers }
-      quorum.happen(mon, { _tag: 'TimerFired', timer: 'output' })
+      resume()
       quorum.until(() => client.answers(tid).length > 0)
       assert.deepEqual(Object.entries(JSON.parse(client.answers(tid)[0]!.data.toString()) as object), [
         ['key100005', 'new'],
@@ -129,13 +133,13 @@ describe('a long output', () => {
       cmd: ['{"prefix":"sessions"}'],
       data: Buffer.alloc(0),
     })
-    quorum.until(() => quorum.mon(0).state.longAnswers.size > 0)
+    quorum.until(() => quorum.mon(0).state.jobs.size > 0)
     quorum.until(() => client.all('MCommandReply').length > 0, 500)
     assert.equal((JSON.parse(client.all('MCommandReply')[0]!.data.toString()) as unknown[]).length, 501)
   })
 
   it('is refused if no connection could carry it', () => {
-    const value = mapped(Array(121).keys(), 1, () => 'x'.repeat(1 << 20))
+    const value = mapped(Array(121).keys(), () => 'x'.repeat(1 << 20))
     const command = {
       prefix: 'report',
       format: 'xml',
@@ -143,13 +147,13 @@ describe('a long output', () => {
       input: Buffer.alloc(0),
       text: '',
     } as const
-    const { code, text } = finished(longStructured(command, value))
+    const { code, text } = finishedOn(StoreView.empty, longStructured(command, value))
     assert.equal(code, -ERRNO.EFBIG)
     assert.equal(text, "the output of 'report' in the format xml has more than 120 MiB: use the format json")
     assert.ok(OUTPUT_BYTES_MAX + (1 << 20) < UNSENT_BYTES_MAX)
   })
 
-  it('about a pruned epoch is rebuilt in several steps', () => {
+  it('about a pruned epoch is rebuilt in a job', () => {
     const quorum = clusterOf(4000)
     const settings = { mon_min_osdmap_epochs: 2, mon_osdmap_full_prune_min: 10 }
     for (const [name, value] of Object.entries(settings))
@@ -161,7 +165,7 @@ describe('a long output', () => {
     }
     assert.ok(!quorum.mon(0).state.store.has('osdmap', 'full_10'))
     const { data, steps } = inSteps(quorum, { prefix: 'osd getmap', epoch: 10 })
-    assert.ok(data.equals(maps.get(10)!) && steps >= 3, `${steps} steps`)
+    assert.ok(data.equals(maps.get(10)!) && steps > 0, `${steps} steps`)
     const dump = quorum.ask(0, { prefix: 'osd dump', epoch: 10, format: 'json' }).data
     assert.match(dump, /^\{"epoch":10,.*\}\n$/)
   })
@@ -170,48 +174,37 @@ describe('a long output', () => {
     const quorum = clusterOf(1000)
     const expected = formatJson(finished(osdMapDump(quorum.mon(0).state.services.osdmap.map)), true)
     let steps = 0
-    quorum.onStep = (_mon, _before, happening) => {
-      if (happening._tag === 'TimerFired' && happening.timer === 'output') steps++
-    }
+    quorum.onSlice = (_, run) => (steps++, run())
     const client = quorum.client(0)
+    const { nextJob } = quorum.mon(0).state
     const tids = [1, 2, 3].map(() => client.command({ prefix: 'osd dump', format: 'json-pretty' }))
     quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
     for (const tid of tids) assert.ok(client.answers(tid)[0]?.data.toString() === expected)
-    assert.ok(steps >= 8 && steps < 20, `${steps} steps`)
+    assert.ok(steps > 1, `${steps} steps`)
+    assert.equal(quorum.mon(0).state.nextJob, nextJob + 1)
   })
 
-  it('is joined in portions of a few megabytes', () => {
-    const quorum = clusterOf(4000)
-    // Node's types declare no prototype.
-    const copy = mock.method(Buffer.prototype as Buffer, 'copy')
-    let most = 0
-    quorum.onStep = (_mon, _before, happening) => {
-      const bytes = copy.mock.calls.reduce((sum, { result }) => sum + Number(result), 0)
-      if (happening._tag === 'TimerFired' && happening.timer === 'output') most = Math.max(most, bytes)
-      copy.mock.resetCalls()
-    }
-    try {
-      const { length } = quorum.ask(0, { prefix: 'osd dump', format: 'json-pretty' }).data
-      assert.ok(length > 8e6 && most > 1e6 && most < 4e6, `${most} of ${length} bytes in one step`)
-    } finally {
-      copy.mock.restore()
-    }
-  })
-
-  it('is refused while too many others are under way', () => {
-    const quorum = clusterOf(100)
+  it('waits while too many others are under way, and a short one does not', () => {
+    const quorum = clusterOf(1000)
     const client = quorum.client(0)
-    // The work is held up.
-    const happen = quorum.happen.bind(quorum)
-    quorum.happen = (mon, happening) => {
-      if (happening._tag !== 'TimerFired' || happening.timer !== 'output') happen(mon, happening)
-    }
-    const tids = Array.from({ length: LONG_ANSWERS_MAX }, () => client.command({ prefix: 'osd info' }))
-    quorum.wait(1000)
-    assert.equal(quorum.ask(0, { prefix: 'osd info' }).code, -ERRNO.EAGAIN)
+    const resume = pauseJobs(quorum)
+    const tids = Array.from({ length: 10 }, () => client.command({ prefix: 'osd info' }))
+    quorum.wait(100)
     assert.equal(quorum.ask(0, { prefix: 'osd info', id: 3 }).code, 0)
-    quorum.happen = happen
-    happen(quorum.mon(0), { _tag: 'TimerFired', timer: 'output' })
+    assert.deepEqual([quorum.mon(0).state.jobs.size, client.received.length], [JOBS_MAX, 0])
+    resume()
     quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
+  })
+
+  it('is begun again if the store is replaced meanwhile', () => {
+    const quorum = clusterOf(1000)
+    const mon = quorum.mon(0)
+    pauseJobs(quorum)
+    quorum.client(0).command({ prefix: 'osd metadata' })
+    quorum.until(() => mon.state.jobs.size > 0)
+    const turn = new Turn<'request'>(mon.state, quorum.stampOf(mon))
+    restartJobs(turn)
+    const waiting = [...turn.state.waiters.values()].map(({ request }) => request.command?.prefix)
+    assert.deepEqual([turn.state.jobs.size, waiting], [0, ['osd metadata']])
   })
 })

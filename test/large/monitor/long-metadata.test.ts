@@ -1,21 +1,19 @@
 /** Commands that show the metadata of all OSDs. Counted are the entries that a step reads from the disk. */
 import assert from 'node:assert/strict'
-import { version } from '../../../src/base/brand.ts'
+import { STEP_ITEMS_MAX } from '../../../src/base/work.ts'
 import { encodeStringMap } from '../../../src/codec/type/string-map.ts'
 import { encoded } from '../../../src/codec/writer.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import { combinedKey } from '../../../src/store/key.ts'
-import { RANGE_PORTION } from '../../../src/store/long-range.ts'
 import { put } from '../../../src/store/transaction.ts'
 import { bootAt, largeMap, osdPeer } from '../../../tools/harness/simulated/large-cluster.ts'
-import { firstStore } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { startWithMap } from '../../unit/monitor/start-with-map.ts'
 
 const OSDS = 4000
 /** As many as the work of a step allows. */
-const READ_MAX = 7 * (RANGE_PORTION + 1)
+const READ_MAX = 2 * (STEP_ITEMS_MAX + 2)
 const VERSIONS = { prefix: 'osd versions', format: 'json' }
 const COUNTED = { odd: OSDS / 2, even: OSDS / 2 }
 
@@ -108,26 +106,5 @@ describe('the metadata of thousands of OSDs', () => {
     assert.equal(quorum.ask(0, VERSIONS).code, -ERRNO.EIO)
     damaged.clear()
     assert.deepEqual(outputOf(quorum, VERSIONS), COUNTED)
-  })
-
-  it('is not read further while the store is dropped for a copy', () => {
-    const quorum = clusterOf(0)
-    const mon = quorum.mon(0)
-    const happen = quorum.happen.bind(quorum)
-    let portions = 0
-    quorum.happen = (to, happening) => {
-      const isDropped = happening._tag === 'TimerFired' && happening.timer === 'output' && ++portions === 1
-      const { store, paxos } = mon.state
-      if (isDropped)
-        mon.state = {
-          ...mon.state,
-          store: firstStore(['a']),
-          paxos: { ...paxos, stored: { ...paxos.stored, lastCommitted: version(0n) } },
-        }
-      happen(to, happening)
-      if (isDropped) mon.state = { ...mon.state, store, paxos }
-    }
-    assert.deepEqual(outputOf(quorum, VERSIONS), COUNTED)
-    assert.ok(portions > 1)
   })
 })

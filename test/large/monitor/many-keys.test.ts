@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { printCryptoKey } from '../../../src/auth/crypto-key.ts'
-import { forgetAll } from '../../../src/base/forgetful-map.ts'
+import { Memo } from '../../../src/base/memo.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import { storedHealth } from '../../../src/service/health/gather.ts'
@@ -57,7 +57,7 @@ const onVisit = (quorum: SimulatedQuorum, mon: number, visit: () => void): void 
 /** How many steps a request waits for, from its arrival until its change is prepared. */
 const stepsOfReading = (quorum: SimulatedQuorum, run: () => void): number => {
   let steps = 0
-  quorum.onStep = ({ state }) => (steps += Number(state.waiters.size > 0))
+  quorum.onSlice = ({ state }, slice) => ((steps += state.jobs.size), slice())
   run()
   return steps
 }
@@ -66,7 +66,7 @@ describe('thousands of keys', () => {
   it('have their capabilities checked in several steps, and the last one is still found to be bad', () => {
     const quorum = started()
     let portions = 0
-    quorum.onStep = ({ state }) => (portions += Number(state.isEncoding))
+    quorum.onSlice = ({ state }, run) => ((portions += Number(state.encodingJob !== undefined)), run())
     give(quorum, IMPORT, KEYRING + entryOf(KEYS, 'nonsense'))
     assert.ok(portions >= 3, `${portions} portions`)
     assert.match(
@@ -115,21 +115,23 @@ describe('thousands of keys', () => {
     )
     assert.match(detailOf(quorum, 'AUTH_BAD_CAPS').join('\n'), /^client\.n9 .*'rubbish'$/)
     const stored = quorum.mon(0).state.store.get('health', 'auth')
-    forgetAll()
+    Memo.clear()
     quorum.ask(0, { prefix: 'auth caps', entity: 'client.m', caps: ['mon', 'allow rw'] })
     assert.deepEqual(quorum.mon(0).state.store.get('health', 'auth'), stored)
   })
 
-  it('are checked by a new leader over several ticks, which then finds a changed option', () => {
+  it('are checked by a new leader in a job, which then finds a changed option', () => {
     const quorum = upgraded(3)
     give(quorum, IMPORT, KEYRING)
     let visits = 0
     onVisit(quorum, 1, () => visits++)
     let most = 0
-    quorum.onStep = () => {
+    const note = (): void => {
       most = Math.max(most, visits)
       visits = 0
     }
+    quorum.onStep = note
+    quorum.onSlice = (_, run) => (note(), run())
     quorum.crash(0)
     quorum.until(() => quorum.isQuorum(1, 2))
     const isCreatable = (): boolean =>
@@ -187,10 +189,7 @@ describe('a long input', () => {
     const store = firstStore(['a', 'b', 'c']).apply(transactionOf([put('mkfs', 'keyring', keyring)]))
     for (const { index } of quorum.mons) quorum.start(index, store)
     let portions = 0
-    quorum.onStep = ({ state }, _before, happening) => {
-      const isPortion = happening._tag === 'TimerFired' && happening.timer === 'propose' && state.isEncoding
-      portions += Number(isPortion)
-    }
+    quorum.onSlice = (_, run) => (portions++, run())
     quorum.until(() => portions === 5)
     assert.equal(secretsOf(quorum).size, 0)
     quorum.crash(0)

@@ -9,8 +9,8 @@ import { decodeMessage, encodeMessage, type Message } from '../../../src/message
 import type { RawMessage } from '../../../src/message/raw.ts'
 import { printLogText } from '../../../src/monitor/effect.ts'
 import type { MonitorEvent, Stamp, TimerName } from '../../../src/monitor/event.ts'
+import { Jobs } from '../../../src/monitor/jobs.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import { step } from '../../../src/monitor/step.ts'
 import type { Peer } from '../../../src/net/contract.ts'
 import { printLogEntry } from '../../../src/service/log/print.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -74,7 +74,11 @@ export class LoneMonitor {
       assert.ok(count < STEPS_MAX, `more than ${STEPS_MAX} steps follow ${first._tag}`)
       this.now += 1
       const entropy = Buffer.alloc(32, this.now & 0xff)
-      const [state, effects] = step(this.state, { ...next, ...stampAt(this.now), entropy })
+      const [state, effects] = new Jobs().runToCompletion(this.state, {
+        ...next,
+        ...stampAt(this.now),
+        entropy,
+      })
       this.state = state
       for (const effect of effects) {
         switch (effect._tag) {
@@ -111,9 +115,8 @@ export class LoneMonitor {
           case 'Maintain':
             if (typeof effect.chore === 'object') queue.push({ _tag: 'BackupEnded', outcome: NO_BACKUP })
             break
-          case 'Continue':
-            queue.unshift({ _tag: 'Continued' })
-            break
+          case 'Yield':
+          case 'StartJob':
           case 'SetRank':
           case 'SetFormerAddrs':
           case 'SetRelease':

@@ -4,6 +4,7 @@ import { initialMgrMap, mgrMapBytes } from '../../../src/map/mgr-map/mgr-map.ts'
 import { osdMapBytes, osdMapCrc, decodeOsdMap } from '../../../src/map/osd-map/codec.ts'
 import { decodeIncremental, fullCrcOf } from '../../../src/map/osd-map/incremental-codec.ts'
 import { INITIAL_OSD_MAP_OPTIONS, initialOsdMap } from '../../../src/map/osd-map/initial.ts'
+import { pendingOps } from '../../../tools/harness/service/completed.ts'
 import { initialIncremental } from './initial-incremental.ts'
 import { mgrstatService } from '../../../src/service/mgrstat/service.ts'
 import { put, putU64, transactionOf } from '../../../src/store/transaction.ts'
@@ -33,9 +34,10 @@ describe('first maps of a cluster have the bytes of a real monitor', () => {
       'everything',
     ).serviceMap
     const first = mgrstatService.createInitial(context)
-    const written = mgrstatService
-      .encodePending(context, { ...first, serviceMap: { ...first.serviceMap, modified } })
-      .find((op) => op.prefix === 'mgrstat' && op.key === '1')
+    const written = pendingOps(mgrstatService, context, {
+      ...first,
+      serviceMap: { ...first.serviceMap, modified },
+    }).find((op) => op.prefix === 'mgrstat' && op.key === '1')
     assert.ok(written?.type === 'put')
     assert.deepEqual(written.value, real)
   })

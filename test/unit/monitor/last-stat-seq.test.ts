@@ -7,6 +7,7 @@ import { findKnown, withArguments } from '../../../src/monitor/command/registry.
 import { EMPTY_PG_MAP_DIGEST } from '../../../src/map/pg-map-digest/pg-map-digest.ts'
 import { INITIAL_MGRSTAT_STATE } from '../../../src/service/mgrstat/state.ts'
 import { parsedCommand } from '../../../tools/harness/service/command-of.ts'
+import { replyOf } from '../../../tools/harness/service/completed.ts'
 import { testContext } from '../../../tools/harness/service/context.ts'
 
 describe('osd last-stat-seq', () => {
@@ -22,7 +23,10 @@ describe('osd last-stat-seq', () => {
     })
     const command = withArguments(known(findKnown(parsed, RELEASE.pacific), 'the command'), parsed)
     assert.ok(E.isRight(command))
-    return osdLastStatSeq.answer(state as never, testContext({}), command.right).data.toString()
+    return replyOf(
+      testContext({}),
+      osdLastStatSeq.answer(state as never, testContext({}), command.right),
+    ).data.toString()
   }
 
   it('returns the last number that the manager received from the OSD, or 0 for an unknown OSD', () => {

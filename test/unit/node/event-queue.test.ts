@@ -1,5 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
+import { SLICE_MS } from '../../../src/net/limit.ts'
 import {
   EventQueue,
   LANE_EVENTS_MAX,
@@ -25,6 +26,9 @@ const setUp = (isStarted = true, nextMiss = () => RANGE) => {
       if (missing.has(name) && !waits) mustRead(E.left(nextMiss()))
       handled.push(`${event._tag} ${name}${waits ? ' waits' : ''}`)
     },
+    advance: () => true,
+    clockMs: () => 0,
+    defer: setImmediate,
     onInternalError: (error) => mistakes.push(error),
     readsWait: (wait) => {
       waits = wait
@@ -42,17 +46,28 @@ const setUp = (isStarted = true, nextMiss = () => RANGE) => {
 const keepalive = (connection: number): Happening => ({ _tag: 'KeepaliveReceived', connection })
 const closed = (connection: number): Happening => ({ _tag: 'ConnectionClosed', connection, reason: '' })
 
-describe('an event that arrives while a step is to be continued', () => {
-  it('is handled after that, unless it is of a timer that was stopped', () => {
-    const { queue, handled } = setUp()
-    queue.hold()
+describe('a queue that is scheduled', () => {
+  it('runs once however often it was scheduled, and lets other events in after each time slice', () => {
+    const handled: string[] = []
+    const deferred: (() => void)[] = []
+    const queue: EventQueue = new EventQueue({
+      handle: ({ _tag }) => {
+        handled.push(_tag)
+        queue.schedule('requests')
+        queue.schedule('requests')
+      },
+      advance: () => true,
+      clockMs: () => (handled.length * SLICE_MS) / 2,
+      defer: (run) => deferred.push(run),
+      onInternalError: assert.ifError,
+      readsWait: () => undefined,
+      load: () => assert.fail('nothing is read'),
+    })
+    queue.add({ _tag: 'Started' })
     queue.add(keepalive(1))
-    queue.add({ _tag: 'TimerFired', timer: 'probe' })
-    queue.add(closed(1))
-    queue.forgetTimer('probe')
-    assert.deepEqual(handled, [])
-    queue.add({ _tag: 'Continued' })
-    assert.deepEqual(handled, ['Continued -1 waits', 'KeepaliveReceived 1', 'ConnectionClosed 1'])
+    assert.deepEqual([handled, deferred.length], [['Started', 'Resume', 'Resume', 'KeepaliveReceived'], 1])
+    deferred.pop()?.()
+    assert.deepEqual([handled.slice(4), deferred.length], [['Resume', 'Resume', 'Resume'], 1])
   })
 })
 

@@ -33,7 +33,10 @@ const loaded = async (happening: Happening, takesMs = 0) => {
       nowMs += takesMs
       return Promise.resolve(E.right(undefined))
     },
-    peers: () => new Map([[PEER, 'mon.b']]),
+    state: () => ({
+      monConnections: new Map([[PEER, { addrs: [], features: 0n, resets: 0 }]]),
+      encodingJob: 7,
+    }),
     clockMs: () => nowMs,
     log: (line) => seen.lines.push(line),
   })
@@ -49,7 +52,8 @@ describe('a load of missed data', () => {
     ['a proposal', { _tag: 'TimerFired', timer: 'propose' }, true],
     ['a client', from(CLIENT), false],
     ['a store copy', from(PEER, GET_CHUNK), false],
-    ['a long output', { _tag: 'TimerFired', timer: 'output' }, false],
+    ['a long output', { _tag: 'Resume', runnable: 8 }, false],
+    ['a large proposal', { _tag: 'Resume', runnable: 7 }, true],
     ['a scrub', { _tag: 'TimerFired', timer: 'scrub' }, false],
   ]
   for (const [what, happening, isUrgent] of CASES)

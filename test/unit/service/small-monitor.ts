@@ -15,6 +15,8 @@ import type { Message } from '../../../src/message/message.ts'
 import { configService } from '../../../src/service/config/service.ts'
 import type {
   CommandReply,
+  Context,
+  PaxosService,
   Request,
   ServiceEffect,
   ServiceName,
@@ -24,7 +26,6 @@ import type {
   Subscription,
   SubscriptionAnswer,
   UpdateResult,
-  Context,
 } from '../../../src/service/contract.ts'
 import { kvService } from '../../../src/service/kv/service.ts'
 import { logService } from '../../../src/service/log/service.ts'
@@ -33,6 +34,7 @@ import { type Changes, NO_CHANGES, withChanges } from '../../../src/store/change
 import { transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { type CommandJson, commandOf } from '../../../tools/harness/service/command-of.ts'
+import { pendingOps, replyOf } from '../../../tools/harness/service/completed.ts'
 import { monMapOf } from './small-monmap.ts'
 
 const SERVICES = { logm: logService, config: configService, kv: kvService } as const
@@ -107,13 +109,7 @@ export class SmallMonitor {
   private commit(pendings: ServicePendings, names: readonly ServiceName[]): void {
     const { context } = this
     const ops = ORDER.filter((name) => names.includes(name)).flatMap((name) =>
-      // The pending value with the name of a service has the type that this service expects.
-      (
-        SERVICES[name].encodePending as (
-          w: Context,
-          p: unknown,
-        ) => ReturnType<typeof logService.encodePending>
-      )(context, pendings[name]),
+      pendingOps(SERVICES[name] as PaxosService<ServiceName>, context, pendings[name]),
     )
     this.store = this.store.apply(transactionOf(ops))
     const changes = withChanges(NO_CHANGES, ops)
@@ -132,7 +128,7 @@ export class SmallMonitor {
 
   private finish(result: UpdateResult, pendings: ServicePendings): readonly ServiceEffect[] {
     assert.notEqual(result._tag, 'RetryAfterCommit')
-    assert.ok(result._tag !== 'Unfinished')
+    assert.ok(result._tag !== 'NeedsJob')
     if (result._tag === 'RetryAfterCommit') return []
     if (result._tag === 'Answered') return result.effects
     this.commit({ ...pendings, ...result.pendings }, Object.keys(result.pendings) as ServiceName[])
@@ -164,7 +160,7 @@ export class SmallMonitor {
     }
     const request: Request = { session, message, tid: 1n, command }
     const answer = handler.query?.(this.context, request, command)
-    if (answer !== undefined) return answer
+    if (answer !== undefined) return replyOf(this.context, answer)
     const pendings = this.freshPendings()
     assert.ok(handler.update !== undefined, `${command.prefix} has neither answer nor update`)
     const effects = this.finish(handler.update(this.context, pendings, request, command), pendings)

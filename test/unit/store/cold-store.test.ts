@@ -206,6 +206,9 @@ describe('a store of several tables', () => {
     let hasWaited = false
     const bytes = await new Promise<number>((resolve, reject) => {
       const queue = new EventQueue({
+        advance: () => true,
+        clockMs: () => 0,
+        defer: setImmediate,
         handle: ({ _tag }) => {
           if (_tag === 'Started') hasWaited = false
           else resolve(readToLimit())

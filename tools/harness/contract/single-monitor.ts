@@ -2,8 +2,8 @@
 import { known } from '../../../src/base/assert.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import type { Stamp } from '../../../src/monitor/event.ts'
+import { Jobs } from '../../../src/monitor/jobs.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import { step } from '../../../src/monitor/step.ts'
 import type { Happening } from '../../../src/node/event-queue.ts'
 import { SimulatedQuorum } from '../simulated/simulated-quorum.ts'
 import { messageOf, outcomeIn } from './message.ts'
@@ -41,7 +41,7 @@ export const execute = (
     raw: encodeMessage(message, { tid: BigInt(i + 1) }),
   }))
   for (const event of events) {
-    const [next, effects] = step(state, { ...event, ...stamp })
+    const [next, effects] = new Jobs().runToCompletion(state, { ...event, ...stamp })
     onStep?.(state, next)
     state = next
     for (const effect of effects)

@@ -26,6 +26,7 @@ import { transactionOf, type Op } from '../../../src/store/transaction.ts'
 import { NO_CHANGES, withChanges } from '../../../src/store/changes.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { commandOf } from './command-of.ts'
+import { pendingOps, replyOf } from './completed.ts'
 
 const ADDR: EntityAddr = entityAddr('msgr2', '127.0.0.1', 21600)
 export const FSID = '59b9cebe-caae-4653-9c65-c861d9e195dd'
@@ -134,7 +135,7 @@ export class Harness<N extends ServiceName> {
 
   /** Proposes and commits a pending value. */
   propose(pending: ServicePendings[N]): void {
-    this.commit(this.service.encodePending(this.context, pending))
+    this.commit(pendingOps(this.service, this.context, pending))
   }
 
   /** Commits operations as if the leader had proposed them. */
@@ -152,7 +153,7 @@ export class Harness<N extends ServiceName> {
     const { known: handler, command } = found.right
     const request = this.request(undefined, command)
     const reply = handler.query?.(this.context, request, command)
-    if (reply !== undefined) return reply
+    if (reply !== undefined) return replyOf(this.context, reply)
     assert.ok(handler.update !== undefined, `${command.prefix} neither answers nor changes anything`)
     return answerIn(this.update((context, pendings) => handler.update?.(context, pendings, request, command)))
   }
@@ -186,7 +187,7 @@ export class Harness<N extends ServiceName> {
     const pendings = { ...this.otherPendings, [name]: pending } as unknown as ServicePendings
     const result = prepare(this.context, pendings)
     assert.ok(result)
-    assert.ok(result._tag !== 'Unfinished', 'an update that takes several steps needs a whole monitor')
+    assert.ok(result._tag !== 'NeedsJob', 'an update that takes several steps needs a whole monitor')
     if (result._tag === 'RetryAfterCommit') {
       this.propose(result.pendings?.[name] ?? pending)
       return this.update(prepare)

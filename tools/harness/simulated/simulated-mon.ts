@@ -11,6 +11,7 @@ import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import type { TimerName } from '../../../src/monitor/event.ts'
 import { initialMonitor, loadMonmap } from '../../../src/monitor/start.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
+import { SLICE_MS } from '../../../src/net/limit.ts'
 import { EventQueue, type EventQueueOptions, type Happening } from '../../../src/node/event-queue.ts'
 import { MonSender } from '../../../src/node/mon-sender.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
@@ -87,6 +88,7 @@ export const endProcess = (mon: SimulatedMon): void => {
 
 /** Effects without a meaning for processes that have no sockets, files and operator. */
 export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
+  'StartJob',
   'SetFormerAddrs',
   'ConnectToMgr',
   'Keepalive',
@@ -169,11 +171,14 @@ export const monitorOf = (
 /** The event queue of a process; `later` runs a callback after the read of the disk that an event waits for. */
 export const eventsOf = (
   disk: SimulatedDisk,
-  handle: EventQueueOptions['handle'],
+  shell: Pick<EventQueueOptions, 'handle' | 'advance' | 'defer'>,
   later: (happening: Happening, run: () => void) => void,
-): EventQueue =>
-  new EventQueue({
-    handle,
+): EventQueue => {
+  let calls = 0
+  return new EventQueue({
+    ...shell,
+    // Steps take no simulated time, so a slice ends after a number of steps, or of a job's yields.
+    clockMs: () => (calls++ * SLICE_MS) / 500,
     onInternalError: (error) => {
       throw error
     },
@@ -182,6 +187,7 @@ export const eventsOf = (
     },
     load: (_miss, _bytes, done, happening) => later(happening, () => done(true)),
   })
+}
 
 /** Whether the monitor is this leader, or follows it and has a lease. */
 const isMember = ({ up, name, state }: SimulatedMon, leader: SimulatedMon, now: number): boolean => {

@@ -11,14 +11,15 @@ import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
 import { type MonitorEffect, printLogText } from '../../../src/monitor/effect.ts'
 import type { Stamp } from '../../../src/monitor/event.ts'
+import { Jobs } from '../../../src/monitor/jobs.ts'
 import { ownRelease } from '../../../src/monitor/release.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import { step } from '../../../src/monitor/step.ts'
 import type { Peer } from '../../../src/net/contract.ts'
 import type { Happening } from '../../../src/node/event-queue.ts'
 import { MonSender } from '../../../src/node/mon-sender.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { Agreement } from './agreement.ts'
+import { sampledStep } from './purity.ts'
 import { SimulatedClient } from './simulated-client.ts'
 import { SimulatedDisk } from './simulated-disk.ts'
 import { SimulatedMachine } from './simulated-machine.ts'
@@ -55,6 +56,8 @@ export class SimulatedQuorum extends SimulatedNetwork {
   onEffect: (mon: SimulatedMon, effect: MonitorEffect) => void = () => undefined
   /** An event is put off, because its step has missed something in the store. */
   onMiss: (mon: SimulatedMon, happening: Happening) => void = () => undefined
+  /** Runs a time slice of a job; false if the job needs another. */
+  onSlice = (_mon: SimulatedMon, run: () => boolean): boolean => run()
   readonly agreement = new Agreement()
   private readonly settings: SimulationOptions
   private readonly store: StoreView
@@ -87,9 +90,14 @@ export class SimulatedQuorum extends SimulatedNetwork {
     assert.ok(!mon.up)
     const disk = new SimulatedDisk(store)
     Object.assign(mon, { up: true, life: mon.life + 1, exited: undefined, disk })
+    const jobs = new Jobs(sampledStep(disk, this.settings.purityPeriod))
     mon.events = eventsOf(
       disk,
-      (happening) => this.handle(mon, happening),
+      {
+        handle: (happening) => this.handle(mon, jobs, happening),
+        advance: (job, isOver) => this.onSlice(mon, () => jobs.advance(job, isOver)),
+        defer: (run) => this.afterInLife(mon, 0.1, run),
+      },
       (happening, run) => {
         this.onMiss(mon, happening)
         this.afterInLife(mon, this.random.next() * mon.writeMsMax, run)
@@ -166,12 +174,12 @@ export class SimulatedQuorum extends SimulatedNetwork {
     return { now: now + machine.aheadMs, bootMs: machine.bootMs(now), awakeMs: machine.awakeMs(now), entropy }
   }
 
-  private handle(mon: SimulatedMon, happening: Happening): void {
+  private handle(mon: SimulatedMon, jobs: Jobs, happening: Happening): void {
     if (!mon.up) return
     const before = mon.state
     const stamp = this.stampOf(mon, this.random.bytes(32))
     const began = this.meterMs()
-    const [state, effects] = step(before, { ...happening, ...stamp })
+    const [state, effects] = jobs.step(before, { ...happening, ...stamp })
     const tookMs = this.meterMs() - began
     mon.state = state
     mon.disk.wait = true
@@ -283,9 +291,8 @@ export class SimulatedQuorum extends SimulatedNetwork {
         for (const connection of mon.peers.values()) this.close(mon, connection, 'our features have changed')
         this.estrange(mon)
         return
-      case 'Continue':
-        known(mon.events, 'a monitor that was started').hold()
-        this.afterInLife(mon, this.random.next(), () => this.happen(mon, { _tag: 'Continued' }))
+      case 'Yield':
+        mon.events?.schedule(effect.runnable)
         return
       case 'MeasureDisk':
         this.afterInLife(mon, 1, () => this.happen(mon, { _tag: 'DiskMeasured', disk: ROOMY_DISK }))

@@ -3,6 +3,8 @@ import type { StoreView } from '../../../src/store/view.ts'
 
 /** Options of a simulated quorum; its seed decides everything else. */
 export interface SimulationOptions {
+  /** One in so many steps is checked for purity. */
+  readonly purityPeriod?: number
   readonly size: number
   /** How many of them are in the first monmap; all when left out. */
   readonly founders?: number

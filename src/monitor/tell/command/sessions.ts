@@ -5,8 +5,6 @@ import { releaseOf } from '../../context.ts'
 import { sessionJson } from '../../status/session-json.ts'
 import { tellCommand } from '../tell-command.ts'
 
-const SESSION_WORK = 1 / 2
-
 export const sessions = tellCommand({
   signature: 'sessions',
   help: 'list existing sessions',
@@ -15,7 +13,7 @@ export const sessions = tellCommand({
     longReply(
       longStructured(
         command,
-        mapped(state.sessions.values(), SESSION_WORK, (session) => sessionJson(session, releaseOf(state))),
+        mapped(state.sessions.values(), (session) => sessionJson(session, releaseOf(state))),
       ),
     ),
 })

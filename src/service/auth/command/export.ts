@@ -8,7 +8,7 @@ import { ERRNO } from '../../errno.ts'
 import { longFormatted } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
 import { queryEntity } from '../entity-args.ts'
-import { ENTRY_WORK, entityJson, keyringText, remark } from '../keys.ts'
+import { entityJson, keyringText, remark } from '../keys.ts'
 
 export const authExport = serviceCommand({
   service: 'auth',
@@ -25,9 +25,9 @@ export const authExport = serviceCommand({
       const entries = name === undefined || auth === undefined ? entriesInOrder(secrets) : [{ name, auth }]
       return longFormatted(
         command,
-        mapped(entries, ENTRY_WORK, entityJson),
+        mapped(entries, entityJson),
         afterwards(
-          mapped(entries, ENTRY_WORK, (entry) => keyringText([entry])),
+          mapped(entries, (entry) => keyringText([entry])),
           (all) => all.join(''),
         ),
         remark(

@@ -5,17 +5,14 @@
  * empty keyring is answered at once; Ceph awaits another commit.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { KeyMap } from '../../../auth/entity-auth.ts'
 import { addEntity, entriesInOrder } from '../../../auth/key-server-data.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { CHANGES_MAX, LongInputs, tooMany } from '../../long-input.ts'
+import { CHANGES_MAX, tooMany, withLoaded } from '../../long-input.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
 import { givenKeyring } from '../given-key.ts'
 import { remark } from '../keys.ts'
 import { withKeyChanges } from '../state.ts'
-
-const keyrings = new LongInputs<E.Either<string, KeyMap>>()
 
 export const authImport = serviceCommand({
   service: 'auth',
@@ -27,7 +24,7 @@ export const authImport = serviceCommand({
     const refuse = (text: string): ReturnType<typeof answered> =>
       answered(request, failed(ERRNO.EINVAL, text))
     if (input.length === 0) return refuse('auth import: no data supplied')
-    return keyrings.read(input, givenKeyring(context, input), (keyring) => {
+    return withLoaded(context, request, givenKeyring(context, input), (keyring) => {
       if (E.isLeft(keyring)) return refuse(`error decoding keyring ${keyring.left}: Malformed input`)
       if (keyring.right.size > CHANGES_MAX) return answered(request, tooMany(keyring.right.size, 'entities'))
       const entries = entriesInOrder(keyring.right)

@@ -9,7 +9,7 @@ import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import { longReply, longStructured } from '../../long-reply.ts'
 import { output, wantsJson } from '../../reply.ts'
-import { capsTexts, ENTRY_WORK, entityJson, remark } from '../keys.ts'
+import { capsTexts, entityJson, remark } from '../keys.ts'
 
 const entryText = ({ name, auth }: KeyEntry): string =>
   [
@@ -32,16 +32,14 @@ export const authLs = serviceCommand({
   query: (context, _request, command) => {
     const entries = entriesInOrder(context.committed.auth.keys.secrets)
     if (wantsJson(command)) {
-      const json = afterwards(mapped(entries, ENTRY_WORK, withoutPendingKey), (all) =>
+      const json = afterwards(mapped(entries, withoutPendingKey), (all) =>
         all.length === 0 ? {} : { auth_dump: all },
       )
       return longReply(longStructured(command, json))
     }
     const text = entries.length === 0 ? 'no installed auth entries!\n' : 'installed auth entries:\n'
     return longReply(
-      afterwards(mapped(entries, ENTRY_WORK, entryText), (all) =>
-        output(all.join(''), remark(context, text)),
-      ),
+      afterwards(mapped(entries, entryText), (all) => output(all.join(''), remark(context, text))),
     )
   },
 })

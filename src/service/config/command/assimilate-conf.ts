@@ -13,7 +13,7 @@ import { parseOptionValue, printOptionValue } from '../../../config/option-value
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { CHANGES_MAX, LongInputs, tooMany } from '../../long-input.ts'
+import { CHANGES_MAX, tooMany, withLoaded } from '../../long-input.ts'
 import { answered, failed, output } from '../../reply.ts'
 import { sectionNamed } from '../config-map.ts'
 import { findOption, hasFlag } from '../known-option.ts'
@@ -27,7 +27,7 @@ export const configAssimilateConf = serviceCommand({
   module: 'config',
   perms: 'rw',
   update: (context, pendings, request, { input }) =>
-    files.read(input, sectionsOf(context, input), (sections) => {
+    withLoaded(context, request, sectionsOf(context, input), (sections) => {
       if (E.isLeft(sections)) return answered(request, failed(ERRNO.EINVAL, sections.left))
       const { changes, rest } = assimilated(context, sections.right)
       if (changes.size > CHANGES_MAX) return answered(request, tooMany(changes.size, 'new options'))
@@ -45,16 +45,12 @@ interface Setting {
 /** In the order of their names. */
 type Sections = readonly (readonly [name: string, readonly Setting[]])[]
 
-const files = new LongInputs<E.Either<string, Sections>>()
-
-const SETTING_WORK = 1 / 16
-
 function* sectionsOf(context: Context, input: Buffer): Work<E.Either<string, Sections>> {
   const conf = yield* confFileWork(fileText(input))
   if (E.isLeft(conf)) return conf
   const sections: Sections[number][] = []
   for (const [section, keys] of sortedEntries(conf.right, byBytes)) {
-    const settings = yield* mapped(sortedEntries(keys, byBytes), SETTING_WORK, ([name, text]) => ({
+    const settings = yield* mapped(sortedEntries(keys, byBytes), ([name, text]) => ({
       name,
       text,
       value: acceptable(context, name, text),

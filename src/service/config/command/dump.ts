@@ -8,7 +8,7 @@ import type { Context } from '../../contract.ts'
 import { longFormatted } from '../../long-reply.ts'
 import { type ConfigMap, type MaskedValue, printMask } from '../config-map.ts'
 import { findOption, isRuntime, strayOption } from '../known-option.ts'
-import { maskJson, printValues, ROW_WORK, type SectionRow } from '../print.ts'
+import { maskJson, printValues, type SectionRow } from '../print.ts'
 
 // The sections of these types are shown, in this order; others are not.
 const TYPES = ['mon', 'mgr', 'osd', 'mds', 'client'] as const
@@ -24,7 +24,7 @@ export const configDump = serviceCommand({
     const isIndented = context.release < SINCE.flatConfigDump
     return longFormatted(
       command,
-      mapped(rows, ROW_WORK, ([section, value]) => valueJson(context, section, value)),
+      mapped(rows, ([section, value]) => valueJson(context, section, value)),
       printValues(
         context,
         rows.map(([section, value]) => [isIndented ? indented(section) : section, value]),

@@ -26,16 +26,11 @@ export const configLog = serviceCommand({
   },
 })
 
-/** Units of work to show a version, or one of its changes. */
-const LINE_WORK = 1 / 16
-
 // Newest first. A negative number is treated as a very large one.
-const lastChangesets = ({ committed, store }: Context, num: number): StoreWork<readonly Changeset[]> => {
+const lastChangesets = ({ committed }: Context, num: number): StoreWork<readonly Changeset[]> => {
   const { lastCommitted } = committed.config
   const count = num < 0 || BigInt(num) > lastCommitted ? lastCommitted : BigInt(num)
-  return afterwards(loadChangesets(store, lastCommitted - count + 1n, lastCommitted), (all) =>
-    all.toReversed(),
-  )
+  return afterwards(loadChangesets(lastCommitted - count + 1n, lastCommitted), (all) => all.toReversed())
 }
 
 function* eachOf<A>(
@@ -45,7 +40,7 @@ function* eachOf<A>(
   const shown: A[] = []
   for (const changeset of yield* changesets) {
     shown.push(show(changeset))
-    yield (1 + changeset.diff.size) * LINE_WORK
+    yield 1 + changeset.diff.size
   }
   return shown
 }

@@ -1,23 +1,16 @@
 /**
- * `config reset <num>`: reverts to a version of the history. A long history is read in several steps.
+ * `config reset <num>`: reverts to a version of the history.
  *
- * Limits: RESETS_MAX resets to different versions read at once.
  * Source: ceph src/mon/ConfigMonitor.cc prepare_command.
  */
-import { withEntry } from '../../../base/ordered.ts'
-import { textOf } from '../../../base/text.ts'
+import { finishedOn, type StoreWork } from '../../../store/long-range.ts'
 import { serviceCommand } from '../../command.ts'
-import type { Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
+import { withLoaded } from '../../long-input.ts'
 import { answered, done, failed } from '../../reply.ts'
-import { historyPortion } from '../changeset.ts'
+import { changesetOf } from '../changeset.ts'
 import { prepareChanges } from '../prepare.ts'
-import type { ResetRead } from '../state.ts'
-
-const PORTION_SIZE = 2048
-export const RESETS_MAX = 16
-
-const TOO_MANY = `more than ${RESETS_MAX} resets to different versions are under way; try again later`
+import type { ConfigChanges } from '../state.ts'
 
 const NO_SUCH_VERSION =
   'must specify a valid historical version to revert to; ' +
@@ -34,49 +27,26 @@ export const configReset = serviceCommand({
     const version = BigInt(args.num)
     if (version < 0n || version > context.committed.config.lastCommitted)
       return answered(request, failed(ERRNO.EINVAL, NO_SUCH_VERSION))
-    return resetTo(context, pendings, request, version)
+    const last = context.committed.config.lastCommitted
+    return withLoaded(context, request, undone({ changes: new Map(), until: version }, last), (read) => {
+      // Versions may have been committed while the history was read.
+      const { changes } = finishedOn(context.store, undone(read, last))
+      return prepareChanges(context, pendings, request, changes, done(), `reset to ${version}`)
+    })
   },
 })
 
-const resetTo = (
-  context: Context,
-  pendings: ServicePendings,
-  request: Request,
-  version: bigint,
-): UpdateResult => {
-  const { resets, ...plain } = pendings.config
-  const others = new Map(resets)
-  const before = others.get(`${version}`) ?? { values: new Map(), next: { version: version + 1n, key: '' } }
-  others.delete(`${version}`)
-  // Their clients may have left. The others read again from the beginning.
-  if (others.size >= RESETS_MAX)
-    return { ...answered(request, failed(ERRNO.EAGAIN, TOO_MANY)), pendings: { config: plain } }
-  const read = readOn(context, before)
-  if (read.next.version <= context.committed.config.lastCommitted)
-    return { _tag: 'Unfinished', pendings: { config: { ...plain, resets: others.set(`${version}`, read) } } }
-  const config = others.size === 0 ? plain : { ...plain, resets: others }
-  const changes = new Map([...read.values].map(([key, { text }]) => [key, text]))
-  const result = prepareChanges(
-    context,
-    { ...pendings, config },
-    request,
-    changes,
-    done(),
-    `reset to ${version}`,
-  )
-  return result._tag === 'Answered' ? { ...result, pendings: { config } } : result
+/** The changes that undo the versions up to `until`. */
+interface Undone {
+  readonly changes: ConfigChanges
+  readonly until: bigint
 }
 
-/** Reads the next portion of the history. The oldest version that has changed an option decides its value. */
-const readOn = ({ committed, store }: Context, before: ResetRead): ResetRead => {
-  const { entries, next } = historyPortion(store, before.next, committed.config.lastCommitted, PORTION_SIZE)
-  let { values } = before
-  for (const { version, key: signed, bytes } of entries) {
-    const key = signed.slice(1)
-    const isFirst = (values.get(key)?.version ?? version) === version
-    // The new value of an option comes before its old one.
-    if (isFirst && /^[+-]/.test(signed))
-      values = withEntry(values, key, { version, text: signed.startsWith('-') ? textOf(bytes) : undefined })
-  }
-  return { values, next }
+/** The oldest version that has changed an option decides its value. */
+function* undone(before: Undone, last: bigint): StoreWork<Undone> {
+  const changes = new Map(before.changes)
+  for (let version = before.until + 1n; version <= last; version++)
+    for (const [key, value] of (yield* changesetOf(version)).diff)
+      if (!changes.has(key)) changes.set(key, value.before)
+  return { changes, until: last }
 }

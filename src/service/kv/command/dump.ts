@@ -7,7 +7,7 @@
  */
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { textOf } from '../../../base/text.ts'
-import { RANGE_PORTION, readLater, type StoreWork } from '../../../store/long-range.ts'
+import { eachInRange, readLater, type StoreWork } from '../../../store/long-range.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Command, CommandReply } from '../../contract.ts'
@@ -24,28 +24,6 @@ const isText = (value: Buffer): boolean => /^[\t\n\x20-\x7e]*$/.test(value.toStr
 const shown = (value: Buffer): string =>
   isText(value) ? textOf(value) : `<<< binary blob of length ${value.length} >>>`
 
-const BYTES_PER_WORK = 2048
-
-interface Portion {
-  readonly version: bigint
-  readonly entries: readonly (readonly [key: string, shown: string])[]
-  readonly bytes: number
-  /** The key that follows them. */
-  readonly next: string | undefined
-}
-
-const portionOf = (store: StoreView, prefix: string, from: string): Portion => {
-  const version = store.u64('kv', 'last_committed')
-  const entries: Portion['entries'][number][] = []
-  let bytes = 0
-  for (const [key, value] of keysFrom(store, prefix, from)) {
-    if (entries.length === RANGE_PORTION) return { version, entries, bytes, next: key }
-    bytes += answerBytesOf(key, value)
-    entries.push([key, shown(value)])
-  }
-  return { version, entries, bytes, next: undefined }
-}
-
 /** Undefined if the store no longer has the changes after `version`. */
 const changedAfter = (store: StoreView, prefix: string, version: bigint): KvChanges | undefined => {
   const last = store.u64('kv', 'last_committed')
@@ -55,38 +33,23 @@ const changedAfter = (store: StoreView, prefix: string, version: bigint): KvChan
     : changedBetween(store, prefix, [version + 1n, last]).changes
 }
 
-function* dumped(first: StoreView, command: Command, prefix: string): StoreWork<CommandReply> {
+function* dumped(command: Command, prefix: string): StoreWork<CommandReply> {
   const all = new Map<string, string>()
-  let [version, bytes]: [bigint | undefined, number] = [undefined, 0]
-  for (let next: string | undefined = prefix; next !== undefined;) {
-    const from: string = next
-    const portion = yield* readLater(
-      first,
-      (store) => portionOf(store, prefix, from),
-      (read) => read.bytes / BYTES_PER_WORK,
-    )
-    version ??= portion.version
-    bytes += portion.bytes
-    if (bytes > ANSWER_BYTES_MAX) return tooMany(prefix)
-    for (const [key, text] of portion.entries) all.set(key, text)
-    next = portion.next
+  const version = yield* readLater((store) => store.u64('kv', 'last_committed'))
+  let bytes = 0
+  const visit = (key: string, value: Buffer): boolean => {
+    all.set(key, shown(value))
+    bytes += answerBytesOf(key, value)
+    return bytes <= ANSWER_BYTES_MAX
   }
-  const since = version ?? 0n
-  const changes = yield* readLater(
-    first,
-    (store) => changedAfter(store, prefix, since),
-    (read) => read?.size ?? 0,
-  )
-  if (changes === undefined) return yield* dumped(first, command, prefix)
+  yield* eachInRange((store, from) => keysFrom(store, prefix, from), visit)
+  if (bytes > ANSWER_BYTES_MAX) return tooMany(prefix)
+  const changes = yield* readLater((store) => changedAfter(store, prefix, version))
+  if (changes === undefined) return yield* dumped(command, prefix)
   for (const [key, value] of changes)
     if (value === undefined) all.delete(key)
     else all.set(key, shown(value))
-  return yield* listOutput(
-    command,
-    changes.size === 0 ? all : new Map(sortedEntries(all, byBytes)),
-    all.size,
-    bytes,
-  )
+  return yield* listOutput(command, changes.size === 0 ? all : new Map(sortedEntries(all, byBytes)))
 }
 
 const tooMany = (prefix: string): CommandReply =>
@@ -101,5 +64,5 @@ export const configKeyDump = serviceCommand({
   help: 'dump keys and values (with optional prefix)',
   module: 'config-key',
   perms: 'r',
-  query: ({ store }, _request, command) => longReply(dumped(store, command, command.args.key ?? '')),
+  query: (_context, _request, command) => longReply(dumped(command, command.args.key ?? '')),
 })

@@ -11,10 +11,7 @@ export const configKeyLs = serviceCommand({
   help: 'list keys',
   module: 'config-key',
   perms: 'r',
-  query: ({ store }, _request, command) => {
-    const keys = [...store.keys(KV_PREFIX)]
-    return longReply(listOutput(command, keys, keys.length, 0))
-  },
+  query: ({ store }, _request, command) => longReply(listOutput(command, [...store.keys(KV_PREFIX)])),
 })
 
 export const configKeyList = {

@@ -8,7 +8,6 @@ import { afterwards, mapped } from '../../../base/work.ts'
 import { CLOG, type LogEntry, type LogIndex, type LogSummary } from '../../../codec/type/log-entry.ts'
 import { compareUtime } from '../../../codec/type/utime.ts'
 import type { StoreWork } from '../../../store/long-range.ts'
-import type { StoreView } from '../../../store/view.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -20,7 +19,6 @@ import { logEntryJson, printLogEntry } from '../print.ts'
 import { NO_LINES, orderedTail } from '../summary.ts'
 
 const NUM_DEFAULT = 20
-const LINE_WORK = 1 / 4
 const CHANNEL_DEFAULT = 'cluster'
 const CHANNEL_ALL = '*'
 
@@ -49,7 +47,7 @@ export const logLast = serviceCommand({
 })
 
 function* printedLines<A>(
-  { committed, store }: Context,
+  { committed }: Context,
   { channel, num, priority }: { readonly channel: string; readonly num: number; readonly priority: number },
   print: (entry: LogEntry) => A,
 ): StoreWork<A[]> {
@@ -57,19 +55,14 @@ function* printedLines<A>(
   const entries =
     summary.index === undefined || summary.tailByChannel.size > 0
       ? lastOf(channelOf(summary, channel), num, priority)
-      : (yield* storedLines(store, summary.index, channel, num)).filter(({ prio }) => prio >= priority)
-  return yield* mapped(entries, LINE_WORK, print)
+      : (yield* storedLines(summary.index, channel, num)).filter(({ prio }) => prio >= priority)
+  return yield* mapped(entries, print)
 }
 
-function* storedLines(
-  store: StoreView,
-  { bounds }: LogIndex,
-  channel: string,
-  num: number,
-): StoreWork<readonly LogEntry[]> {
-  if (channel !== CHANNEL_ALL) return yield* lastLines(store, channel, bounds.get(channel) ?? NO_LINES, num)
+function* storedLines({ bounds }: LogIndex, channel: string, num: number): StoreWork<readonly LogEntry[]> {
+  if (channel !== CHANNEL_ALL) return yield* lastLines(channel, bounds.get(channel) ?? NO_LINES, num)
   const all: LogEntry[] = []
-  for (const [name, its] of bounds) append(all, yield* lastLines(store, name, its, num))
+  for (const [name, its] of bounds) append(all, yield* lastLines(name, its, num))
   return all.sort((a, b) => compareUtime(a.stamp, b.stamp)).slice(-num)
 }
 

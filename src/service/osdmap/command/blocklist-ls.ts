@@ -16,17 +16,15 @@ import { output, structuredPieces, wantsJson } from '../../reply.ts'
 
 type Entries = readonly (readonly [AddrKey, until: Utime])[]
 
-const ENTRY_WORK = 1 / 4
-
 const plainList = (entries: Entries): Work<CommandReply> =>
   afterwards(
-    mapped(entries, ENTRY_WORK, ([key, until]) => `${printAddr(addrOfKey(key))} ${printUtime(until)}\n`),
+    mapped(entries, ([key, until]) => `${printAddr(addrOfKey(key))} ${printUtime(until)}\n`),
     (all) => output(all.join('')),
   )
 
 function* sections(command: Command, entries: Entries, ranges: Entries): Work<CommandReply> {
   const json = (list: Entries, name: string): Work<Json> =>
-    mapped(list, ENTRY_WORK, ([key, until]) => ({
+    mapped(list, ([key, until]) => ({
       [name]: printAddrNoType(addrOfKey(key)),
       until: printUtime(until),
     }))

@@ -5,18 +5,20 @@
  * features, so OSDs of release 16 get maps that they cannot verify.
  * Source:  ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl; answers recorded from 20.2.4.
  */
+import { afterwards } from '../../../base/work.ts'
 import { FEATURE } from '../../../codec/type/feature.ts'
-import { countUpOsds } from '../../../map/osd-map/osd-map.ts'
+import type { StringMap } from '../../../codec/type/string-map.ts'
+import { countUpOsds, osdIsUp } from '../../../map/osd-map/osd-map.ts'
 import { upOsdFeatures } from '../../../map/osd-map/up-features.ts'
 import { RELEASE, releaseName, releaseOfName } from '../../../codec/type/release.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
+import { withLoaded } from '../../long-input.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
-import type { ReleaseNote } from '../leader-notes.ts'
-import { releasesOfUpOsds } from '../osd/metadata.ts'
-import { withInc, withNotes } from '../pending.ts'
+import { metadataOfOsd, metadataOfOsds, releaseOfMetadata } from '../osd/metadata.ts'
+import { withInc } from '../pending.ts'
 
 const SERVER_FEATURES: ReadonlyMap<number, readonly [name: string, mask: bigint]> = new Map([
   [RELEASE.mimic, ['SERVER_MIMIC', FEATURE.SERVER_MIMIC]],
@@ -50,19 +52,15 @@ export const osdRequireOsdRelease = serviceCommand({
       return answered(request, done())
     const refusal = (context.release >= SINCE.osdReleaseWindow ? whyNot : whyNotReady)(context, release, sure)
     if (refusal !== undefined) return answered(request, failed(ERRNO.EPERM, refusal))
-    if (context.release >= SINCE.osdReleaseWindow) {
-      const { notes } = pendings.osdmap
-      const { releases, isComplete } = releasesOfUpOsds(context, notes.releases)
-      if (!isComplete)
-        return {
-          _tag: 'Unfinished',
-          pendings: { osdmap: withNotes(pendings.osdmap, { ...notes, releases }) },
-        }
-      const older = whoIsOlder(releases, release)
-      if (older !== undefined) return answered(request, failed(ERRNO.EPERM, older))
-    }
     const osdmap = withInc(pendings.osdmap, { newRequireOsdRelease: release })
-    return prepared(request, { osdmap }, done())
+    const accepted = prepared(request, { osdmap }, done())
+    if (context.release < SINCE.osdReleaseWindow) return accepted
+    const { epoch } = context.committed.osdmap.map
+    const work = afterwards(metadataOfOsds(context, 'ceph_release'), (metadata) => ({ epoch, metadata }))
+    return withLoaded(context, request, work, (read) => {
+      const older = whoIsOlder(context, read, release)
+      return older === undefined ? accepted : answered(request, failed(ERRNO.EPERM, older))
+    })
   },
 })
 
@@ -91,10 +89,19 @@ const whyNot = (context: Context, release: number, sure: boolean): string | unde
   return whyNotReady(context, release, sure)
 }
 
-const whoIsOlder = (releases: ReadonlyMap<number, ReleaseNote>, release: number): string | undefined => {
-  const older = [...releases].flatMap(([osd, { release: its = release }]) =>
-    its < release ? [[osd, its] as const] : [],
-  )
+/** `metadata` was read in `epoch` or later; that of OSDs which have booted since is read again. */
+const whoIsOlder = (
+  context: Context,
+  { epoch, metadata }: { readonly epoch: number; readonly metadata: ReadonlyMap<number, StringMap> },
+  release: number,
+): string | undefined => {
+  const { map } = context.committed.osdmap
+  const older = map.osds.flatMap(({ info }, osd) => {
+    if (!osdIsUp(map, osd)) return []
+    const fields = info.upFrom > epoch ? metadataOfOsd(context, osd) : metadata.get(osd)
+    const its = (fields && releaseOfMetadata(fields)) ?? release
+    return its < release ? [[osd, its] as const] : []
+  })
   if (older.length === 0) return undefined
   const list = older.map(([osd, its]) => `osd.${osd} (${releaseName(its)})`).join(', ')
   return `these OSDs are up and older than ${releaseName(release)}: ${list}`

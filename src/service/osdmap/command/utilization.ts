@@ -8,7 +8,7 @@ import { jsonFloat, printGeneral } from '../../../base/json.ts'
 import { afterwards, type Work } from '../../../base/work.ts'
 import { pgKey } from '../../../codec/type/pg-key.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { crushWork, placementOf } from '../../../map/osd-map/placement.ts'
+import { placementOf } from '../../../map/osd-map/placement.ts'
 import { serviceCommand } from '../../command.ts'
 import { longReply } from '../../long-reply.ts'
 import { formatted, output } from '../../reply.ts'
@@ -89,17 +89,13 @@ const utilizationOf = (map: OsdMap, counts: ReadonlyMap<number, number>): Utiliz
   }
 }
 
-/** Units of work for a group whose place is known. CRUSH counts its own. */
-const GROUP_WORK = 1 / 8
-
 function* pgsByOsd(map: OsdMap): Work<ReadonlyMap<number, number>> {
   const counts = new Map<number, number>()
   for (const [pool, { pgNum }] of map.pools)
     for (let seed = 0; seed < pgNum; seed++) {
-      const before = crushWork.done
       for (const osd of placementOf(map, pgKey({ pool, seed })).up)
         counts.set(osd, (counts.get(osd) ?? 0) + 1)
-      yield GROUP_WORK + crushWork.done - before
+      yield 1
     }
   return counts
 }

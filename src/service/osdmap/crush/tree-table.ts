@@ -33,6 +33,3 @@ export const itemName = (crush: CrushMap, { id, depth }: TreeItem): string => {
 /** Tree items for devices that are in no bucket. */
 export const strayItems = (ids: readonly number[]): readonly TreeItem[] =>
   ids.map((id) => ({ id, parent: 0, depth: 0, weight: 0, children: [] }))
-
-/** Units of work to show an item. */
-export const ITEM_WORK = 1 / 4

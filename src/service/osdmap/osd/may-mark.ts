@@ -2,6 +2,7 @@
  * Whether the flags and the state of the cluster let an OSD be marked up, down, in or out.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::can_mark_*; src/osd/OSDMap.cc OSDMap::is_noup and its like.
  */
+import { Memo } from '../../../base/memo.ts'
 import type { OptionsView } from '../../../config/view.ts'
 import { locationOf, itemIdOfName } from '../../../map/crush/location.ts'
 import { OSD_STATE, OSDMAP_FLAG } from '../../../map/osd-map/constant.ts'
@@ -35,7 +36,7 @@ export const canMarkUp = (map: OsdMap, osd: number): boolean => !isBanned(map, o
 export const canMarkIn = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOIN')
 
 // Once no more OSDs may go down, every further report asks about the same pending states.
-const counted = new WeakMap<Incremental['newState'], number>()
+const counted = new Memo<Incremental['newState'], number>()
 
 /** How many OSDs fewer will be up after `inc`. A caller that asks about many OSDs counts once, and then adds its own. */
 export const countGoingDown = (map: OsdMap, { newState, newUpClient }: Incremental): number => {

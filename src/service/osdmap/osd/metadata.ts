@@ -12,11 +12,10 @@ import { afterwards, mapped } from '../../../base/work.ts'
 import { decodeFrom, Reader } from '../../../codec/reader.ts'
 import { releaseOfName } from '../../../codec/type/release.ts'
 import { decodeStringMap, type StringMap } from '../../../codec/type/string-map.ts'
-import { osdIds, osdIsUp, osdOf } from '../../../map/osd-map/osd-map.ts'
-import { eachInRange, portionOf, type StoreWork } from '../../../store/long-range.ts'
+import { osdIds, osdIsUp } from '../../../map/osd-map/osd-map.ts'
+import { eachInRange, type StoreWork } from '../../../store/long-range.ts'
 import type { Context } from '../../contract.ts'
 import { countMetadata } from '../../count-metadata.ts'
-import type { ReleaseNote } from '../leader-notes.ts'
 
 const PREFIX = 'osd_metadata'
 
@@ -52,24 +51,17 @@ const someFieldsOf = (bytes: Buffer, names: readonly string[]): StringMap | unde
   return r.failed ? undefined : fields
 }
 
-/** Units of work to list an OSD, to decode some of its fields, and to decode and sort all. */
-const LISTING_WORK = 1 / 64
-const SKIMMING_WORK = 1 / 4
-const DECODING_WORK = 4
-
 /** Each existing OSD, lowest id first, with what `read` makes of its metadata. A range is read faster than many keys. */
 function* eachStored<A>(
-  { store, committed }: Context,
-  units: number,
+  { committed }: Context,
   read: (bytes: Buffer) => A,
 ): StoreWork<readonly (readonly [osd: number, read: A | undefined])[]> {
   const found = new Map<string, A>()
-  yield* eachInRange(store, PREFIX, units, (key, bytes) => found.set(key, read(bytes)))
-  return yield* mapped(
-    osdIds(committed.osdmap.map),
-    LISTING_WORK,
-    (osd) => [osd, found.get(osd.toString())] as const,
+  yield* eachInRange(
+    (store, from) => store.range(PREFIX, from),
+    (key, bytes) => found.set(key, read(bytes)),
   )
+  return yield* mapped(osdIds(committed.osdmap.map), (osd) => [osd, found.get(osd.toString())] as const)
 }
 
 /** OSD → these fields of its metadata, for all that have any. */
@@ -78,7 +70,7 @@ export const metadataOfOsds = (
   ...names: readonly string[]
 ): StoreWork<ReadonlyMap<number, StringMap>> =>
   afterwards(
-    eachStored(context, SKIMMING_WORK, (bytes) => someFieldsOf(bytes, names)),
+    eachStored(context, (bytes) => someFieldsOf(bytes, names)),
     (osds) => new Map(osds.filter((osd): osd is readonly [number, StringMap] => osd[1] !== undefined)),
   )
 
@@ -97,45 +89,14 @@ export const countOsdMetadata = (
     )
   })
 
-const RELEASES_PER_STEP = 1024
-
-/** The releases of the OSDs that are up, lowest id first: those that `known` has, and as many more as a step may read. */
-export const releasesOfUpOsds = (
-  { store, committed }: Context,
-  known: ReadonlyMap<number, ReleaseNote> | undefined,
-): { readonly releases: ReadonlyMap<number, ReleaseNote>; readonly isComplete: boolean } => {
-  const { map } = committed.osdmap
-  const up = osdIds(map).filter((osd) => osdIsUp(map, osd))
-  const noteOf = (osd: number): ReleaseNote | undefined => {
-    const note = known?.get(osd)
-    return note?.upFrom === osdOf(map, osd).info.upFrom ? note : undefined
-  }
-  const unknown = up.filter((osd) => noteOf(osd) === undefined).map(String)
-  const from = unknown.reduce((least, key) => (key < least ? key : least), unknown[0] ?? '')
-  const { entries, next } = portionOf(store, PREFIX, from, RELEASES_PER_STEP)
-  const stored = new Map(entries)
-  const read = (osd: number): ReleaseNote | undefined => {
-    if (next !== undefined && osd.toString() >= next) return undefined
-    const bytes = stored.get(osd.toString())
-    const fields = bytes && someFieldsOf(bytes, ['ceph_release'])
-    return { upFrom: osdOf(map, osd).info.upFrom, release: fields && releaseOfMetadata(fields) }
-  }
-  const releases = new Map<number, ReleaseNote>()
-  for (const osd of up) {
-    const note = noteOf(osd) ?? read(osd)
-    if (note !== undefined) releases.set(osd, note)
-  }
-  return { releases, isComplete: releases.size === up.length }
-}
-
 /** The release in a daemon's metadata; undefined when it is missing or unknown. */
 export const releaseOfMetadata = (fields: StringMap): number | undefined =>
   releaseOfName(fields.get('ceph_release') ?? '')
 
 /** All existing OSDs with their metadata. */
 export function* osdMetadataList(context: Context): StoreWork<readonly Json[]> {
-  const osds = yield* eachStored(context, LISTING_WORK, (bytes) => bytes)
-  return yield* mapped(osds, DECODING_WORK, ([osd, bytes]) => osdMetadataJson(osd, bytes && fieldsOf(bytes)))
+  const osds = yield* eachStored(context, (bytes) => bytes)
+  return yield* mapped(osds, ([osd, bytes]) => osdMetadataJson(osd, bytes && fieldsOf(bytes)))
 }
 
 export const osdMetadataJson = (id: number, fields: StringMap | undefined): Json =>

@@ -26,13 +26,12 @@ import {
   osdStatus,
   type OsdMap,
 } from '../../../map/osd-map/osd-map.ts'
-import type { Command, CommandReply, Context } from '../../contract.ts'
+import type { Command, CommandReply, Context, Output } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { longLines } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
 import {
   ITEM_COLUMNS,
-  ITEM_WORK,
   itemCells,
   itemName,
   NAME_COLUMN,
@@ -58,7 +57,7 @@ type StateName = keyof typeof STATES
 const isStateName = (text: string): text is StateName => text in STATES
 
 /** The map of an epoch as a tree, whole or from a bucket on. The bucket is looked up in the newest map. */
-export const answerTree = (context: Context, command: Command<TreeArgs>, bucket?: string): CommandReply => {
+export const answerTree = (context: Context, command: Command<TreeArgs>, bucket?: string): Output => {
   const { epoch, states } = command.args
   return withMapOfEpoch(context, epoch, (map) => {
     const root = bucket === undefined ? undefined : itemIdOfName(context.committed.osdmap.map.crush, bucket)
@@ -85,7 +84,7 @@ const showTree = (
   map: OsdMap,
   root: number | undefined,
   wanted: ReadonlySet<StateName>,
-): CommandReply => {
+): Output => {
   const showDevice = (osd: number): boolean => [...wanted].some((state) => STATES[state](map, osd))
   const items = crushTree(map.crush, {
     ...(root === undefined ? {} : { root }),
@@ -95,10 +94,10 @@ const showTree = (
   const strayIds = osdIds(map).filter((osd) => !shown.has(osd) && (wanted.size === 0 || showDevice(osd)))
   const stray = root === undefined ? strayItems(strayIds) : []
   function* json(): Work<Json> {
-    const nodes = yield* mapped(items, ITEM_WORK, (item) => itemJson(map, item))
+    const nodes = yield* mapped(items, (item) => itemJson(map, item))
     return { nodes, ...(root === undefined ? { stray: stray.map((item) => itemJson(map, item)) } : {}) }
   }
-  const rows = mapped([...items, ...stray], ITEM_WORK, (item) => [
+  const rows = mapped([...items, ...stray], (item) => [
     ...itemCells(map.crush, item),
     itemName(map.crush, item),
     ...osdCells(map, item),

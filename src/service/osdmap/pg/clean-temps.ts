@@ -11,7 +11,7 @@ import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
 import { PRIMARY_AFFINITY_DEFAULT } from '../../../map/osd-map/constant.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { crushWork, mappedOsds, placementOf } from '../../../map/osd-map/placement.ts'
+import { mappedOsds, placementOf } from '../../../map/osd-map/placement.ts'
 import {
   actingOfPgTemp,
   isOptimized,
@@ -47,9 +47,6 @@ const judgePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Ve
   return natural === actingPrimary ? redundant(old.primaryTemp.has(pg)) : 'keep'
 }
 
-/** Units of work to judge a group whose place is known. CRUSH counts its own. */
-const JUDGE_WORK = 1 / 8
-
 function* corrected<V>(
   changes: ReadonlyMap<PgKey, V>,
   next: ReadonlyMap<PgKey, V>,
@@ -58,12 +55,11 @@ function* corrected<V>(
 ): Work<ReadonlyMap<PgKey, V>> {
   let result: Map<PgKey, V> | undefined
   for (const [pg, value] of next) {
-    const before = crushWork.done
     const verdict = judge(pg, value)
     if (verdict !== 'keep') result ??= new Map(changes)
     if (verdict === 'clear') result?.set(pg, none)
     if (verdict === 'forget') result?.delete(pg)
-    yield JUDGE_WORK + crushWork.done - before
+    yield 1
   }
   return result ?? changes
 }
@@ -105,11 +101,10 @@ export function* withPrimedTemps(old: OsdMap, next: OsdMap, inc: Incremental): W
   if (inc.newUpClient.size === 0) return inc
   const newPgTemp = new Map(inc.newPgTemp)
   for (const [pg, osds] of old.pgTemp) {
-    const before = crushWork.done
     const isDue = osds.some((osd) => inc.newUpClient.has(osd)) && !newPgTemp.has(pg)
     const mapping = isDue ? primed(old, next, pg) : undefined
     if (mapping !== undefined) newPgTemp.set(pg, mapping)
-    yield JUDGE_WORK + crushWork.done - before
+    yield 1
   }
   return newPgTemp.size === inc.newPgTemp.size ? inc : { ...inc, newPgTemp }
 }

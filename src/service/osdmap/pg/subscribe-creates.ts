@@ -2,6 +2,7 @@
  * Placement groups that a subscribing OSD must create, because it is their acting primary.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_creates_sub, send_pg_creates, update_creating_pgs.
  */
+import { Memo } from '../../../base/memo.ts'
 import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
 import { byPgKey, pgOfKey } from '../../../codec/type/pg-key.ts'
 import { encoded } from '../../../codec/writer.ts'
@@ -48,7 +49,7 @@ interface Group {
   readonly creating: CreatingPg
 }
 
-const keptGroups = new WeakMap<OsdmapState, ReadonlyMap<number, readonly Group[]>>()
+const keptGroups = new Memo<OsdmapState, ReadonlyMap<number, readonly Group[]>>()
 
 /** Made once for an epoch, because every OSD subscribes. */
 const groupsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Group[]> => {

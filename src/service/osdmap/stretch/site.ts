@@ -1,4 +1,5 @@
 /** Sites of a stretched cluster: buckets of one CRUSH type, each with monitors and OSDs. */
+import { Memo } from '../../../base/memo.ts'
 import type { CrushMap } from '../../../map/crush/crush-map.ts'
 import { devicesUnder, isShadowItem, itemIdOfName } from '../../../map/crush/location.ts'
 import type { MonMap } from '../../../map/mon-map/mon-map.ts'
@@ -54,7 +55,7 @@ export const mayServeOsd = (osdMap: OsdMap, monMap: MonMap, name: string, osd: n
   return own === (itemIdOfName(osdMap.crush, site) === undefined ? undefined : site)
 }
 
-const knownSites = new WeakMap<CrushMap, ReadonlyMap<number, string>>()
+const knownSites = new Memo<CrushMap, ReadonlyMap<number, string>>()
 
 // Needed for each message of an OSD, so the result is cached per CRUSH map.
 const sitesOfOsds = (crush: CrushMap, divider: number): ReadonlyMap<number, string> => {

@@ -3,7 +3,8 @@ import { pgKey, printPgKey } from '../../../../src/codec/type/pg-key.ts'
 import { OSD_WEIGHT_OUT } from '../../../../src/map/osd-map/constant.ts'
 import { osdMapBytes, osdMapOf } from '../../../../src/map/osd-map/codec.ts'
 import type { OsdMap } from '../../../../src/map/osd-map/osd-map.ts'
-import { crushWork, pgOfObject, placementOf, stableMod } from '../../../../src/map/osd-map/placement.ts'
+import { pgOfObject, placementOf, stableMod } from '../../../../src/map/osd-map/placement.ts'
+import { crushRuns } from '../../../../tools/harness/crush-runs.ts'
 import { fixture } from '../../../fixture/fixture.ts'
 import { placementLines, placementMap } from './placement-map.ts'
 import { right } from './sequence.ts'
@@ -35,7 +36,10 @@ describe('placementOf', () => {
       osds: map.osds.map((osd) => ({ ...osd, weight: OSD_WEIGHT_OUT })),
       ...{ pgUpmap: new Map(), pgUpmapItems: new Map(), pgTemp: new Map(), primaryTemp: new Map() },
     }
-    const before = crushWork.done
+    assert.equal(
+      crushRuns(out.crush, () => ourLines(out)),
+      out.pools.size,
+    )
     // Like osdmaptool 16.2.15.
     const NONE = 2147483647
     for (const line of ourLines(out))
@@ -45,7 +49,6 @@ describe('placementOf', () => {
           ? new RegExp(`up \\(\\[${NONE},${NONE},${NONE},${NONE}\\], p-1\\)`)
           : /up \(\[\], p-1\)/,
       )
-    assert.ok(crushWork.done - before < 200, `${crushWork.done - before} units of work for 108 groups`)
   })
 
   it('gives no OSDs for a pool or a group that does not exist', () => {

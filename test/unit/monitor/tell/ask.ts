@@ -8,6 +8,7 @@ import { findTell } from '../../../../src/monitor/tell/commands.ts'
 import type { TellTurn } from '../../../../src/monitor/tell/tell-command.ts'
 import { Turn } from '../../../../src/monitor/turn.ts'
 import { parsedCommand } from '../../../../tools/harness/service/command-of.ts'
+import { replyOf } from '../../../../tools/harness/service/completed.ts'
 import { stampAt } from '../../../../tools/harness/simulated/stamp.ts'
 
 export const turnOf = (state: object, at: number | Stamp = 0): TellTurn =>
@@ -19,7 +20,7 @@ export const ask = (turn: TellTurn, prefix: string, args: Readonly<Record<string
   const found = findTell(parsedCommand({ prefix, format: 'json', ...args }), RELEASE.tentacle)
   const told = E.isLeft(found) ? found.left : found.right.known.answer(turn, found.right.command)
   assert.ok(!('after' in told), `${prefix} is answered later`)
-  const { code, text, data } = told
+  const { code, text, data } = replyOf(turn.state, told)
   return [code, text, data.toString()]
 }
 

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { pendingKeyOf } from '../../../../src/auth/entity-auth.ts'
 import { usedKeysOf } from '../../../../src/auth/used-key.ts'
 import { known } from '../../../../src/base/assert.ts'
+import { finished } from '../../../../src/base/work.ts'
 import { CRYPTO_TYPE } from '../../../../src/codec/type/crypto-type.ts'
 import { ENTITY_TYPE, entityNameKey, parseEntityName } from '../../../../src/codec/type/entity-name.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
@@ -179,14 +180,14 @@ describe('health of keys in release 20', () => {
   const BOOTSTRAP = ['mds', 'mgr', 'osd', 'rbd', 'rbd-mirror', 'rgw'].map((what) => `bootstrap-${what}`)
 
   it('has no checks when all key types are secure', () => {
-    assert.equal(authHealth(clusterWith(NEW_CIPHERS).context, NOTHING).size, 0)
+    assert.equal(finished(authHealth(clusterWith(NEW_CIPHERS).context, NOTHING)).size, 0)
   })
 
   it('reports insecure key types that are allowed or in use', () => {
     const harness = clusterWith(UPGRADED_CIPHERS, { mon_auth_allow_insecure_key: 'true' })
     harness.command(ENTITY)
     harness.command({ ...ENTITY, entity: 'osd.0' })
-    const checks = authHealth(harness.context, NOTHING)
+    const checks = finished(authHealth(harness.context, NOTHING))
     const shown = Object.fromEntries(
       [...checks].map(([code, { severity, summary, detail }]) => [code, [severity, summary, ...detail]]),
     )

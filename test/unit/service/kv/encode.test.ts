@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { kvService } from '../../../../src/service/kv/service.ts'
+import { pendingOps } from '../../../../tools/harness/service/completed.ts'
 import { SmallMonitor } from '../small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
@@ -7,7 +8,7 @@ const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 describe('a version of kv', () => {
   it('is written as the version counter, the delta, and the changed keys in order', () => {
     const { context } = new SmallMonitor(FSID)
-    const ops = kvService.encodePending(context, {
+    const ops = pendingOps(kvService, context, {
       changes: new Map([
         ['b', undefined],
         ['a', Buffer.from('1')],

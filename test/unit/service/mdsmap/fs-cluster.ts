@@ -19,6 +19,7 @@ import { INITIAL_MGRSTAT_STATE } from '../../../../src/service/mgrstat/state.ts'
 import { osdmapService } from '../../../../src/service/osdmap/service.ts'
 import { type Op, transactionOf } from '../../../../src/store/transaction.ts'
 import { commandOf } from '../../../../tools/harness/service/command-of.ts'
+import { pendingOps, replyOf } from '../../../../tools/harness/service/completed.ts'
 import { monMapOf } from '../small-monmap.ts'
 import { FSID, testOptions, testSession, testContext } from '../../../../tools/harness/service/context.ts'
 
@@ -71,8 +72,8 @@ export class FsCluster {
     this.pendings = { ...this.pendings, ...changed }
     const { mdsmap, osdmap } = this.pendings
     const ops: readonly Op[] = [
-      ...(changed.mdsmap === undefined ? [] : mdsmapService.encodePending(this.context, mdsmap)),
-      ...(changed.osdmap === undefined ? [] : osdmapService.encodePending(this.context, osdmap)),
+      ...(changed.mdsmap === undefined ? [] : pendingOps(mdsmapService, this.context, mdsmap)),
+      ...(changed.osdmap === undefined ? [] : pendingOps(osdmapService, this.context, osdmap)),
     ]
     const stored = { ...this.context, store: this.context.store.apply(transactionOf(ops)) }
     const { committed } = stored
@@ -94,7 +95,7 @@ export class FsCluster {
   private update(prepare: (pendings: ServicePendings) => UpdateResult | undefined): readonly ServiceEffect[] {
     const result = prepare(this.pendings)
     if (result === undefined) return []
-    assert.ok(result._tag !== 'Unfinished')
+    assert.ok(result._tag !== 'NeedsJob')
     if (result._tag === 'RetryAfterCommit') {
       this.propose(result.pendings ?? {})
       return this.update(prepare)
@@ -113,7 +114,7 @@ export class FsCluster {
     const { known: handler, command } = found.right
     const request: Request = { session, message: NO_MESSAGE, tid: 1n, command }
     const reply = handler.query?.(this.context, request, command)
-    if (reply !== undefined) return reply
+    if (reply !== undefined) return replyOf(this.context, reply)
     const effects = this.update((pendings) => handler.update?.(this.context, pendings, request, command))
     const answer = effects.find((effect) => effect._tag === 'CommandAnswer')
     assert.ok(answer, 'the command was not answered')

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
+import { attempt } from '../../../../src/base/work.ts'
 import { Reader } from '../../../../src/codec/reader.ts'
 import { msOfUtime, utimeOfMs } from '../../../../src/codec/type/utime.ts'
 import { decodeOsdMap, osdMapBytes, osdMapCrc } from '../../../../src/map/osd-map/codec.ts'
@@ -8,7 +9,7 @@ import { OSD_STATE, OSDMAP_FLAG } from '../../../../src/map/osd-map/constant.ts'
 import { emptyOsdMap, NO_OSD } from '../../../../src/map/osd-map/osd-map.ts'
 import { defaultCrushMap } from '../../../../src/map/crush/default-map.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { workAhead } from '../../../../src/service/osdmap/encode.ts'
+import { encodePending } from '../../../../src/service/osdmap/encode.ts'
 import { osdmapService } from '../../../../src/service/osdmap/service.ts'
 import { storedU64 } from '../../../../src/store/key.ts'
 import { eraseRange, put, transactionOf } from '../../../../src/store/transaction.ts'
@@ -105,8 +106,8 @@ describe('the first osdmap', () => {
     }
     try {
       const pending = counted(() => osdmapService.createInitial(harness.context))
-      while (counted(() => workAhead(harness.context, pending, 100)) >= 100);
-      counted(() => osdmapService.encodePending(harness.context, pending))
+      const work = encodePending(harness.context, pending)
+      while (counted(() => attempt(work, store, 0)) === undefined);
     } finally {
       envelopes.mock.restore()
     }

@@ -1,14 +1,16 @@
 /** Counted is how often CRUSH places a group: the most expensive part of an epoch in a large cluster. */
 import assert from 'node:assert/strict'
+import { attempt } from '../../../../src/base/work.ts'
 import { type PgKey, pgKey } from '../../../../src/codec/type/pg-key.ts'
 import { OSD_STATE, OSD_WEIGHT_IN } from '../../../../src/map/osd-map/constant.ts'
 import type { UpmapItems } from '../../../../src/map/osd-map/osd-map.ts'
-import { crushWork, placementOf } from '../../../../src/map/osd-map/placement.ts'
+import { placementOf } from '../../../../src/map/osd-map/placement.ts'
 import { withInc } from '../../../../src/service/osdmap/pending.ts'
 import { NO_CREATING_PGS } from '../../../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import { osdmapService } from '../../../../src/service/osdmap/service.ts'
 import type { OsdmapPending } from '../../../../src/service/osdmap/state.ts'
-import { workAhead } from '../../../../src/service/osdmap/encode.ts'
+import { encodePending } from '../../../../src/service/osdmap/encode.ts'
+import { crushRuns } from '../../../../tools/harness/crush-runs.ts'
 import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
 import type { Harness } from '../../../../tools/harness/service/context.ts'
 import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
@@ -36,12 +38,6 @@ const withExceptions = (): Harness<'osdmap'> => {
   return harness
 }
 
-const runsOf = (run: () => void): number => {
-  const before = crushWork.done
-  run()
-  return crushWork.done - before
-}
-
 const pendingOf = ({ context }: Harness<'osdmap'>, change: Partial<OsdmapPending['inc']>): OsdmapPending =>
   withInc(osdmapService.createPending(context), change)
 
@@ -50,7 +46,7 @@ describe('an epoch of a cluster with many upmaps and temporary mappings', () => 
     const harness = withExceptions()
     const pending = pendingOf(harness, { newState: new Map([[3, OSD_STATE.UP]]) })
     assert.equal(
-      runsOf(() => harness.propose(pending)),
+      crushRuns(harness.state.map.crush, () => harness.propose(pending)),
       0,
     )
     assert.equal(harness.state.map.pgUpmapItems.size, GROUPS)
@@ -59,17 +55,15 @@ describe('an epoch of a cluster with many upmaps and temporary mappings', () => 
   it('is prepared in portions when the weight of an OSD changes', () => {
     const harness = withExceptions()
     const pending = pendingOf(harness, { newWeight: new Map([[3, OSD_WEIGHT_IN / 2]]) })
-    let portions = 0
-    for (let work = PORTION; work >= PORTION; portions++) {
-      const runs = runsOf(() => {
-        work = workAhead(harness.context, pending, PORTION)
-      })
-      assert.ok(runs <= PORTION, `${runs} groups at once`)
-    }
-    assert.ok(portions >= GROUPS / PORTION, `${portions} portions`)
-    assert.equal(
-      runsOf(() => harness.propose(pending)),
-      0,
-    )
+    const work = encodePending(harness.context, pending)
+    const runs: number[] = []
+    const ends: unknown[] = []
+    while (ends.at(-1) === undefined)
+      runs.push(
+        crushRuns(harness.state.map.crush, () =>
+          ends.push(attempt(work, harness.context.store, PORTION - 1)),
+        ),
+      )
+    assert.ok(Math.max(...runs) <= PORTION && runs.reduce((a, b) => a + b) >= GROUPS, runs.join())
   })
 })

@@ -15,15 +15,7 @@ import {
 } from '../../../../map/crush/tree.ts'
 import { serviceCommand } from '../../../command.ts'
 import { longFormatted } from '../../../long-reply.ts'
-import {
-  ITEM_COLUMNS,
-  ITEM_WORK,
-  itemCells,
-  itemName,
-  NAME_COLUMN,
-  strayItems,
-  treeColumn,
-} from '../tree-table.ts'
+import { ITEM_COLUMNS, itemCells, itemName, NAME_COLUMN, strayItems, treeColumn } from '../tree-table.ts'
 
 export const crushTree = serviceCommand({
   service: 'osdmap',
@@ -44,10 +36,10 @@ export const crushTree = serviceCommand({
     const sets = sortedEntries(crush.chooseArgs, byBigint).map(([set]) => set)
     return longFormatted(
       command,
-      afterwards(mapped(items, ITEM_WORK, json), (nodes) => ({ nodes, stray: stray.map(json) })),
+      afterwards(mapped(items, json), (nodes) => ({ nodes, stray: stray.map(json) })),
       longTable(
         [...ITEM_COLUMNS, ...sets.map((set) => treeColumn(weightSetName(set, poolNames))), NAME_COLUMN],
-        mapped(items, ITEM_WORK, (item) => [
+        mapped(items, (item) => [
           ...itemCells(crush, item),
           ...weightSetCells(crush, item, sets),
           itemName(crush, item),

@@ -1,6 +1,6 @@
 /** `osd info [<id>]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import { mapped } from '../../../../base/work.ts'
-import { OSD_WORK, osdJson } from '../../../../map/osd-map/dump.ts'
+import { osdJson } from '../../../../map/osd-map/dump.ts'
 import { printOsd, printOsds } from '../../../../map/osd-map/dump-plain.ts'
 import { osdExists, osdIds } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -21,7 +21,7 @@ export const osdInfo = serviceCommand({
     if (id === undefined)
       return longLines(
         command,
-        mapped(osdIds(map), OSD_WORK, (osd) => osdJson(map, osd)),
+        mapped(osdIds(map), (osd) => osdJson(map, osd)),
         printOsds(map),
       )
     return osdExists(map, id)

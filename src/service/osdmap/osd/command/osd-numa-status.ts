@@ -17,13 +17,11 @@ export const osdNumaStatus = serviceCommand({
   query: (context, _request, command) => {
     const osds = metadataOfOsds(context, 'hostname', 'numa_node_cpus', ...NUMA_NUMBERS, ...NUMA_LISTS)
     function* rows<A>(show: (osd: number, fields: StringMap) => A): StoreWork<A[]> {
-      return yield* mapped(yield* osds, ROW_WORK, ([osd, fields]) => show(osd, fields))
+      return yield* mapped(yield* osds, ([osd, fields]) => show(osd, fields))
     }
     return longFormatted(command, rows(numaJson), longTable(NUMA_COLUMNS, rows(numaCells)))
   },
 })
-
-const ROW_WORK = 1 / 4
 
 const right = (heading: string): Column => ({ heading, align: 'right' })
 const left = (heading: string): Column => ({ heading, align: 'left' })

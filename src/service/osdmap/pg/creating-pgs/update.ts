@@ -14,7 +14,7 @@ import type { Incremental } from '../../../../map/osd-map/incremental.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
 import type { Context } from '../../../contract.ts'
-import { crushWork, placementOf, type Placement } from '../../../../map/osd-map/placement.ts'
+import { placementOf, type Placement } from '../../../../map/osd-map/placement.ts'
 import { type CreatingPg, type CreatingPgs, newCreatingPg, type QueuedPool } from './creating-pgs.ts'
 import { addPastInterval, type PgShard } from './past-intervals.ts'
 import { newPgHistory } from './pg-history.ts'
@@ -81,13 +81,9 @@ const drainQueue = (creating: CreatingPgs, epoch: number, max: number): Creating
   return { ...creating, pgs, queue }
 }
 
-/** For a group, besides the work of CRUSH. */
-const GROUP_WORK = 1 / 4
-
 function* followPlacement(creating: CreatingPgs, change: CreatingPgsChange): Work<CreatingPgs> {
   const pgs = new Map<PgKey, CreatingPg>()
   for (const [key, pg] of creating.pgs) {
-    const before = crushWork.done
     const placement = placementOf(change.next, key)
     pgs.set(
       key,
@@ -95,7 +91,7 @@ function* followPlacement(creating: CreatingPgs, change: CreatingPgsChange): Wor
         ? { ...pg, ...placement, history: newPgHistory(pg.createEpoch, pg.createStamp) }
         : nextInterval(change, key, pg, placement),
     )
-    yield GROUP_WORK + crushWork.done - before
+    yield 1
   }
   return { ...creating, pgs }
 }

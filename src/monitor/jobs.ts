@@ -1,0 +1,91 @@
+/**
+ * The owner of a monitor's running generators. Whoever runs a monitor has one, and makes all steps through it.
+ *
+ * A job reads the store and ends only in the event Resume. In between it computes from immutable values, so `advance` may do that
+ * ahead in time slices, and a replay need not know of them.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import type { ReadOf } from '../base/work.ts'
+import type { StoreWork } from '../store/long-range.ts'
+import type { StoreView } from '../store/view.ts'
+import type { MonitorEffect } from './effect.ts'
+import type { JobOutcome, MonitorEvent, Stamp } from './event.ts'
+import type { Runnable } from './run-queue.ts'
+import type { MonitorState } from './state.ts'
+import { step } from './step.ts'
+
+export type Stepped = ReturnType<typeof step>
+
+interface Job {
+  readonly work: StoreWork<unknown>
+  /** The read at which it has stopped, or its end. */
+  stop?: ReadOf<StoreView> | JobOutcome | undefined
+}
+
+export class Jobs {
+  private readonly running = new Map<number, Job>()
+  private readonly pureStep: typeof step
+
+  constructor(pureStep = step) {
+    this.pureStep = pureStep
+  }
+
+  /** Computes until the job needs Resume, and then returns true; or until `isOver`. */
+  readonly advance = (id: number, isOver: () => boolean): boolean => {
+    const job = this.running.get(id)
+    if (job === undefined) return true
+    try {
+      while (job.stop === undefined) {
+        const next = job.work.next()
+        if (next.done === true) job.stop = E.right(next.value)
+        else if (typeof next.value !== 'number') job.stop = next.value
+        else if (isOver()) return false
+      }
+    } catch (error) {
+      job.stop = E.left(error)
+    }
+    return true
+  }
+
+  readonly step = (state: MonitorState, event: MonitorEvent): Stepped => {
+    if (event._tag !== 'Resume' || typeof event.runnable !== 'number') return this.run(state, event)
+    const { runnable } = event
+    this.advance(runnable, () => false)
+    const job = this.running.get(runnable)
+    if (job?.stop === undefined) return [state, []]
+    if (typeof job.stop !== 'function') return this.run(state, { ...event, outcome: job.stop })
+    job.stop(state.store)
+    job.stop = undefined
+    return [state, [{ _tag: 'Yield', runnable }]]
+  }
+
+  /** A step together with all that it yields to, for a monitor without a scheduler. */
+  readonly runToCompletion = (first: MonitorState, event: MonitorEvent): Stepped => {
+    const runnables = new Set<Runnable>()
+    const all: MonitorEffect[] = []
+    const collect = ([state, effects]: Stepped): MonitorState => {
+      for (const effect of effects)
+        if (effect._tag === 'Yield') runnables.add(effect.runnable)
+        else all.push(effect)
+      return state
+    }
+    const stamp: Stamp = event
+    let state = collect(this.step(first, event))
+    for (const runnable of runnables) {
+      runnables.delete(runnable)
+      state = collect(this.step(state, { ...stamp, _tag: 'Resume', runnable }))
+    }
+    return [state, all]
+  }
+
+  /** A job ends, or is cancelled, when the state no longer names it. */
+  private run(before: MonitorState, event: MonitorEvent): Stepped {
+    const stepped = this.pureStep(before, event)
+    const [{ jobs, encodingJob }, effects] = stepped
+    if (jobs === before.jobs && encodingJob === before.encodingJob) return stepped
+    for (const effect of effects)
+      if (effect._tag === 'StartJob') this.running.set(effect.job, { work: effect.work })
+    for (const id of this.running.keys()) if (id !== encodingJob && !jobs.has(id)) this.running.delete(id)
+    return stepped
+  }
+}

@@ -1,0 +1,52 @@
+/** Jobs that compute a long reply, or read a long input. */
+import { EMPTY_FIFO, itemsOf, oldest, pushed } from '../../base/fifo.ts'
+import type { Request } from '../../service/contract.ts'
+import type { StoreWork } from '../../store/long-range.ts'
+import type { Turn } from '../turn.ts'
+import type { RequestJob } from './state.ts'
+import { wait } from './waiter.ts'
+
+/** More than one, so that one does not hold up all others; few, because each has its output in memory. Further requests wait. */
+export const JOBS_MAX = 2
+const REQUESTS_PER_JOB_MAX = 20_000
+
+/** The running job that a request with this key can join. */
+export const jobWithKey = (
+  { state }: Turn,
+  key: string | undefined,
+): readonly [number, RequestJob] | undefined =>
+  [...state.jobs].find(
+    ([, job]) => key !== undefined && job.key === key && job.requests.length < REQUESTS_PER_JOB_MAX,
+  )
+
+export const awaitJob = (
+  turn: Turn<'request'>,
+  request: Request,
+  of: RequestJob['of'],
+  { work, key }: { readonly work: StoreWork<unknown>; readonly key?: string },
+): void => {
+  const { jobs } = turn.state
+  const same = jobWithKey(turn, key)
+  if (same === undefined && jobs.size >= JOBS_MAX) {
+    wait(turn, { _tag: 'JobFree' }, request)
+    return
+  }
+  const requests = pushed(same?.[1].requests ?? EMPTY_FIFO, request)
+  turn.update({ jobs: new Map(jobs).set(same?.[0] ?? turn.startJob(work), { of, key, requests }) })
+}
+
+/** Whether the client of `request` can still get its reply. */
+export const isAwaited = ({ state }: Turn, { session }: Request): boolean =>
+  session.isRouted ? state.routeBack.has(session.id) : state.sessions.has(session.id)
+
+/** Before a full copy of the store, without which a job would lack data. Those of `ceph tell` read none. */
+export const restartJobs = (turn: Turn<'request'>): void => {
+  const jobs = new Map(turn.state.jobs)
+  for (const [id, { requests }] of turn.state.jobs) {
+    if (oldest(requests)?.message._tag === 'MCommand') continue
+    jobs.delete(id)
+    for (const request of itemsOf(requests))
+      if (isAwaited(turn, request)) wait(turn, { _tag: 'Quorum' }, request)
+  }
+  turn.update({ jobs })
+}

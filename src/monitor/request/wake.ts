@@ -1,0 +1,61 @@
+/** The queue `requests`: waiters whose condition holds are dispatched again, oldest first. Each has a step of its own. */
+import { isLockedByClient } from '../commit/conflict.ts'
+import { isWriteable } from '../commit/proposal.ts'
+import { whyNoOsdmap } from '../osds-ahead.ts'
+import type { Turn } from '../turn.ts'
+import { JOBS_MAX } from './job.ts'
+import { isReadable } from './may-read.ts'
+import type { Condition } from './state.ts'
+import { scheduleWaiters } from './waiter.ts'
+
+/** The leader proposes after so many in a row, or after this time, even if more are waiting: a value is applied in one step. */
+const BATCH_MAX = 1500
+const BATCH_MS = 300
+
+const holds = (turn: Turn, until: Condition): boolean => {
+  const { paxos, locks, lateTick } = turn.state
+  if (until._tag === 'Quorum') return true
+  if (until._tag === 'JobFree') return turn.state.jobs.size < JOBS_MAX
+  if (until._tag === 'Readable') return isReadable(turn, until)
+  if (!isWriteable(turn)) return false
+  switch (until._tag) {
+    case 'Writeable':
+      return true
+    case 'Unblocked':
+      return lateTick !== 'next' && !locks.blocked.has(until.service)
+    case 'Unlocked':
+      return !isLockedByClient(locks, until.service)
+    case 'Committed':
+      return paxos.stored.lastCommitted > until.version
+    case 'OsdmapFree':
+      return whyNoOsdmap(turn.state) === undefined
+  }
+}
+
+const nextWaiter = (turn: Turn): Turn['woken'] => {
+  const { phase, waiters } = turn.state
+  return phase === 'leader' || phase === 'peon' ? waiters.first((until) => holds(turn, until)) : undefined
+}
+
+export const wakeWaiter = (turn: Turn<'request'>): void => {
+  const { waiters, backlog } = turn.state
+  turn.woken = nextWaiter(turn)
+  if (turn.woken === undefined) {
+    turn.update({ backlog: undefined })
+    return
+  }
+  const { count = 0, sinceMs = turn.awakeMs } = (isWriteable(turn) ? backlog : undefined) ?? {}
+  turn.update({ waiters: waiters.without([turn.woken.position]), backlog: { count: count + 1, sinceMs } })
+  turn.defer({ _tag: 'Dispatch', request: turn.woken.request })
+}
+
+/** At the end of every step. */
+export const checkWaiters = (turn: Turn<'request'>): void => {
+  if (!turn.mayWakeWaiters() && turn.woken === undefined) return
+  if (nextWaiter(turn) !== undefined) scheduleWaiters(turn)
+  else if (turn.state.backlog !== undefined) turn.update({ backlog: undefined })
+}
+
+/** Whether the next proposal should wait for requests that can be part of it. */
+export const isBatchOpen = ({ state: { backlog }, awakeMs }: Turn): boolean =>
+  backlog !== undefined && backlog.count < BATCH_MAX && awakeMs < backlog.sinceMs + BATCH_MS

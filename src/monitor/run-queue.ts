@@ -1,0 +1,26 @@
+/**
+ * Work that a step leaves to later ones. The core emits Yield for a queue or a job, and the shell replies with Resume: at once, or
+ * after other events if its time slice is over (node/event-queue.ts). A queue keeps its position in the state, and each Resume
+ * handles one chunk of it. A job is a generator, which jobs.ts keeps outside the state.
+ */
+
+/** Whether commits or leases may wait for a queue; its reads from the disk then come first. */
+const IS_URGENT = {
+  requests: true,
+  replies: true,
+  subscribers: true,
+  tick: true,
+  catchUp: false,
+  expiry: false,
+  digest: false,
+  scrub: false,
+  versions: false,
+} as const
+
+export type Queue = keyof typeof IS_URGENT
+
+/** A queue, or the number of a job. */
+export type Runnable = Queue | number
+
+export const isUrgent = (runnable: Runnable, encodingJob: number | undefined): boolean =>
+  typeof runnable === 'number' ? runnable === encodingJob : IS_URGENT[runnable]

@@ -1,0 +1,20 @@
+/** Counts how often CRUSH is run on `crush`: each run reads its tunables, and a cached placement does not. */
+import type { CrushMap } from '../../src/map/crush/crush-map.ts'
+
+export const crushRuns = (crush: CrushMap, run: () => void): number => {
+  const { tunables } = crush
+  const { chooseTotalTries } = tunables
+  let count = 0
+  Object.assign(crush, {
+    tunables: {
+      ...tunables,
+      get chooseTotalTries() {
+        count++
+        return chooseTotalTries
+      },
+    },
+  })
+  run()
+  Object.assign(crush, { tunables })
+  return count
+}

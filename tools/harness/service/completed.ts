@@ -1,0 +1,24 @@
+/** What a service would leave to a job, done at once. */
+import type { Op } from '../../../src/store/transaction.ts'
+import type {
+  CommandReply,
+  Context,
+  Output,
+  PaxosService,
+  ServiceName,
+  ServicePendings,
+} from '../../../src/service/contract.ts'
+import { completed } from '../../../src/service/long-reply.ts'
+import { finishedOn } from '../../../src/store/long-range.ts'
+
+export const replyOf = ({ store }: Pick<Context, 'store'>, reply: Output): CommandReply =>
+  finishedOn(store, completed(reply))
+
+export const pendingOps = <N extends ServiceName>(
+  service: PaxosService<N>,
+  context: Context,
+  pending: ServicePendings[N],
+): readonly Op[] => {
+  const ops = service.encodePending(context, pending)
+  return 'next' in ops ? finishedOn(context.store, ops) : ops
+}

@@ -4,6 +4,7 @@
  * here.
  */
 import type { CryptoKey } from '../auth/crypto-key.ts'
+import { isMap } from '../base/shared-map.ts'
 import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { ParsedCommand } from '../service/contract.ts'
@@ -36,7 +37,7 @@ export const withStandIns = (o: Fields): Fields => {
     return { ...o, cmd: hidden.pieces.map(textOf), data: hidden.data }
   }
   // The pending changes of `config-key`.
-  if (changes instanceof Map) return { ...o, changes: new Map([...changes].map(hiddenChange)) }
+  if (isMap(changes)) return { ...o, changes: new Map([...changes].map(hiddenChange)) }
   return o
 }
 

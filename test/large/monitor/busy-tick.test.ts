@@ -37,7 +37,7 @@ describe('a leader that always has a proposal under way', () => {
     // The health checks read this range. It never stays in memory, so the event reads from the disk in the end.
     leader.disk.evicted = (key) => key.startsWith(combinedKey('mon_config_key', 'monclave/vault'))
     writeFor(quorum, 15_000)
-    assert.deepEqual(new Set(missed), new Set(['TimerFired']))
+    assert.deepEqual(new Set(missed), new Set(['Resume']))
     assert.equal(blocked(quorum), 0)
     assert.equal(leader.state.quorum.epoch, epoch)
   })

@@ -41,7 +41,7 @@ describe('a scrub of data that is not in memory', () => {
         assert.ok(i < 500, 'the scrub ends although the version changes all the time')
         quorum.ask(0, { prefix: 'config-key set', key: 'cold0', val: `${i}` }, 600)
       }
-      assert.deepEqual(missed, new Set(['timer scrub']))
+      assert.deepEqual(missed, new Set(['queue scrub']))
       assert.equal(quorum.mon(0).state.quorum.epoch, epoch)
       quorum.wait(3000)
       const { data } = quorum.ask(0, { prefix: 'log last', num: 1000, level: 'debug' })
@@ -86,6 +86,6 @@ describe('a new leader', () => {
     const missed = evict(quorum, 1, [combinedKey('osd_metadata', '')])
     quorum.crash(0)
     quorum.until(() => missed.size > 0)
-    assert.deepEqual(missed, new Set(['timer versions']))
+    assert.deepEqual(missed, new Set(['queue versions']))
   })
 })

@@ -41,7 +41,7 @@ describe('changes of a large CRUSH map', () => {
     assert.equal(raised.mock.callCount(), 0)
   })
 
-  it('are few in one step, also if they have waited together to read', () => {
+  it('have a step each, also if they have waited together to read', () => {
     const quorum = started(3)
     const edits = mock.method(CrushDraft.prototype, 'done')
     let most = 0
@@ -62,7 +62,7 @@ describe('changes of a large CRUSH map', () => {
     quorum.ask(0, { prefix: 'osd unset', key: 'noout' })
     quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
     assert.equal([...crushOf(quorum).itemNames.values()].filter((name) => /^new\d+$/.test(name)).length, 40)
-    assert.equal(most, 4)
+    assert.equal(most, 1)
   })
 })
 

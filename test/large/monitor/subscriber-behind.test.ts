@@ -125,9 +125,12 @@ describe('a subscriber that lacks many versions', () => {
     const mon = quorum.mon(0)
     const client = quorum.client(0)
     client.subscribe('log-info', 1n)
-    quorum.until(() => mon.state.unsent.behind.size === 1)
-    quorum.leave(client)
+    quorum.onStep = (_, before) => {
+      if (mon.state.unsent.behind.size > before.unsent.behind.size)
+        quorum.happen(mon, { _tag: 'ConnectionClosed', connection: client.connection, reason: 'left' })
+    }
     quorum.wait(SETTLE_MS)
+    assert.equal(client.all('MLog').length, 1)
     assert.equal(mon.state.unsent.behind.size, 0)
   })
 })

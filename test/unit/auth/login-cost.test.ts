@@ -55,7 +55,7 @@ describe('a login', () => {
     const proof = client.more(first.reply.payload)
     assert.ok(E.isRight(proof))
     const counts = cryptoCalls(() => {
-      startAuth(SERVER, events, { now: NOW, entropy: hello })
+      startAuth(SERVER, events, { now: NOW, entropy: Buffer.from(hello) })
       const attempt = known(first.attempt, 'an attempt')
       const done = continueAuth(SERVER, attempt, proof.right.payload, { now: NOW, entropy: last })
       assert.equal(done.reply._tag, 'AuthDone')

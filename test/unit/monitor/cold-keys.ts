@@ -6,8 +6,8 @@ import type { SimulatedQuorum } from '../../../tools/harness/simulated/simulated
 export const COLD_SETTINGS = { size: 3, seed: 1, writeMsMax: [60, 60, 60], missChance: Number.MIN_VALUE }
 
 const nameOf = (happening: Happening): string =>
-  happening._tag === 'TimerFired'
-    ? `timer ${happening.timer}`
+  happening._tag === 'Resume'
+    ? `queue ${happening.runnable}`
     : happening._tag === 'MessageReceived'
       ? happening.message._tag
       : happening._tag

@@ -41,7 +41,7 @@ describe('clients whose data is not in memory', () => {
       quorum.wait(100)
       quorum.startAll()
       quorum.until(() => asked.every((answer) => answer() !== undefined))
-      assert.deepEqual(missed, new Set(['timer wake']))
+      assert.deepEqual(missed, new Set(['queue requests']))
       assert.deepEqual(
         asked.map((answer) => known(answer(), 'an answer').data.toString()),
         KEYS.map((key) => `value of ${key}`),
@@ -66,7 +66,7 @@ describe('clients whose data is not in memory', () => {
       const osd = quorum.client(index, osdPeer(3))
       osd.send(bootAt(seen, 3))
       quorum.until(() => osd.all('MOSDMap').some(({ incrementals }) => incrementals.has(seen + 1)))
-      assert.deepEqual(missed, new Set(['timer wake']))
+      assert.deepEqual(missed, new Set(['queue replies']))
       for (const life of lives) assertReplays(new Recording(life, { stepsPerFile: 97 }).files(), 'a monitor')
     })
 
@@ -85,7 +85,7 @@ describe('clients whose data is not in memory', () => {
     quorum.until(() => missed.size > 0)
     const tids = [destroy, client.setKey(key, 'new')]
     quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
-    assert.deepEqual(missed, new Set(['timer wake']))
+    assert.deepEqual(missed, new Set(['queue requests']))
     assert.deepEqual(
       tids.map((tid) => client.answers(tid)[0]?.result),
       [0, 0],

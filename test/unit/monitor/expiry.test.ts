@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
+import { STEP_ITEMS_MAX } from '../../../src/base/work.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const CLIENTS = 1000
-const CLOSED_MAX = 200
 
 describe('a thousand sessions that end at once', () => {
   const cases: Readonly<Record<string, (quorum: SimulatedQuorum) => void>> = {
@@ -28,7 +28,7 @@ describe('a thousand sessions that end at once', () => {
       }
       play(quorum)
       assert.ok(clients.every((client) => client.closed === reason))
-      assert.ok(most <= CLOSED_MAX, `${most} in one step`)
+      assert.ok(most <= STEP_ITEMS_MAX, `${most} in one step`)
       assert.ok(Math.max(...timesMs) - Math.min(...timesMs) < 100)
     })
 })

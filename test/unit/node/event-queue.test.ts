@@ -1,6 +1,5 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { SLICE_MS } from '../../../src/net/limit.ts'
 import {
   EventQueue,
   LANE_EVENTS_MAX,
@@ -8,6 +7,7 @@ import {
   RANGE_BYTES_MAX,
   VALUES_MAX,
   type Happening,
+  SLICE_MS,
 } from '../../../src/node/event-queue.ts'
 import { mustRead, type StoreMiss } from '../../../src/store/unread.ts'
 

@@ -63,3 +63,11 @@ describe('a recorded value', () => {
     assert.throws(() => again([new Date(0)]), /class Date cannot be recorded/)
   })
 })
+
+describe('the pending changes of config-key', () => {
+  it('are redacted also if they are too many for a Map', () => {
+    const changes = SharedMap.of([['dm-crypt/x', Buffer.from('a secret')]])
+    const bytes = encoded((w) => writeValue(w, { changes }))
+    assert.deepEqual([bytes.includes('xxxxxxxx'), bytes.includes('a secret')], [true, false])
+  })
+})

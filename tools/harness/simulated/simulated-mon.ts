@@ -11,8 +11,12 @@ import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import type { TimerName } from '../../../src/monitor/event.ts'
 import { initialMonitor, loadMonmap } from '../../../src/monitor/start.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import { SLICE_MS } from '../../../src/net/limit.ts'
-import { EventQueue, type EventQueueOptions, type Happening } from '../../../src/node/event-queue.ts'
+import {
+  EventQueue,
+  type EventQueueOptions,
+  type Happening,
+  SLICE_MS,
+} from '../../../src/node/event-queue.ts'
 import { MonSender } from '../../../src/node/mon-sender.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'

@@ -17,7 +17,8 @@ describe('a slow disk', () => {
         const { name, disk } = quorum.mon(index)
         const client = quorum.client(index)
         disk.syncMs = syncMs
-        const delayed = writes(quorum, 1, { forMs: 5000 }).filter((ms) => ms > 100)
+        // Health follows with the next tick.
+        const delayed = writes(quorum, 1, { forMs: 8000 }).filter((ms) => ms > 100)
         assert.ok(delayed.reduce((sum, ms) => sum + ms) <= 3000, `writes took ${delayed.join()} ms`)
         assert.match(health(quorum), new RegExp(`MON_DISK_SLOW.*\\n.*mon.${name} has left the quorum`))
         assert.match(quorum.log.join('\n'), new RegExp(`mon.b mon.${name} .*disk`))

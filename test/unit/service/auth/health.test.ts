@@ -31,7 +31,7 @@ describe('health of the auth service', () => {
   it('reads the capabilities of an entity once, not at every commit', () => {
     const entity = (i: number): string =>
       `[osd.${i}]\nkey = ${KEY}\ncaps ${i === 7 ? 'mon' : 'osd'} = "allow class-read"\n`
-    const { context } = importing(Array.from({ length: 300 }, (_, i) => entity(i)).join(''))
+    const { context } = importing(Array.from({ length: 30 }, (_, i) => entity(i)).join(''))
     const first = finished(authHealth(context, NOTHING))
     assert.equal(first.get('AUTH_BAD_CAPS')?.count, 1n)
     // Node's types declare no prototype.

@@ -9,7 +9,7 @@ import { known } from '../../src/base/assert.ts'
 import { microsecondsOf } from '../ceph-log/entry.ts'
 import { LoggedStep } from '../ceph-log/step.ts'
 import type { LoggedQuorum } from '../ceph-log/survey.ts'
-import { longWalk, type LongReport, type Portions } from '../trace/long-walk.ts'
+import { longWalk, type LongReport, type Chunks } from '../trace/long-walk.ts'
 import type { Adapter, Answer } from '../trace/walk.ts'
 import { LoggedElection } from './election.ts'
 import { refusal, type Assumed, type Refusal } from './finding.ts'
@@ -18,7 +18,7 @@ import { LoggedPaxos } from './paxos.ts'
 export interface MonitorSteps {
   readonly name: string
   readonly rank: number
-  readonly steps: Portions
+  readonly steps: Chunks
 }
 
 export interface Refused extends Refusal {

@@ -14,7 +14,7 @@ import type { TimerName } from '../../src/monitor/event.ts'
 import { Jobs } from '../../src/monitor/jobs.ts'
 import { LEASE_MS_MAX } from '../../src/monitor/lease/rule.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
-import type { Happening } from '../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../src/node/event-queue.ts'
 import { PAXOS_PREFIX } from '../../src/paxos/state.ts'
 import { eraseRange, erase, put, putU64, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
@@ -130,14 +130,14 @@ const named = (state: MonitorState): MonitorState =>
     ? state
     : { ...state, extraOps: [...state.extraOps, nameOp(10 * state.quorum.epoch + state.rank)] }
 
-const after = (monitor: Monitor, happening: Happening): Monitor => {
+const after = (monitor: Monitor, unstamped: UnstampedEvent): Monitor => {
   const [state, effects] = new Jobs().runToCompletion(known(monitor.state, 'a running monitor'), {
-    ...happening,
+    ...unstamped,
     ...STAMP,
     awakeMs: monitor.awakeMs,
   })
   const timers = new Set(monitor.timers)
-  if (happening._tag === 'TimerFired') timers.delete(happening.timer)
+  if (unstamped._tag === 'TimerFired') timers.delete(unstamped.timer)
   for (const effect of effects)
     if (effect._tag === 'StopTimer') timers.delete(effect.timer)
     else if (effect._tag === 'StartTimer' && TIMERS.has(effect.timer)) timers.add(effect.timer)

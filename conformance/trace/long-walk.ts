@@ -7,8 +7,8 @@
 import type { TraceLine } from '../../src/trace/line.ts'
 import { walk, type Adapter, type Answer, type WalkReport } from './walk.ts'
 
-/** A monitor's lines, in portions of any size. */
-export type Portions = AsyncIterable<readonly TraceLine[]>
+/** A monitor's lines, in chunks of any size. */
+export type Chunks = AsyncIterable<readonly TraceLine[]>
 
 /** The counts are those of the whole walk; `explanation` and `rejected` are those of the last window. */
 export type LongReport = Pick<WalkReport, 'verdict' | 'explanation' | 'rejected' | 'lineCount' | 'fieldCount'>
@@ -63,14 +63,14 @@ const resumed = <World>(
   },
 })
 
-/** As `walk`. `onProgress` gets the number of lines that were taken so far. Rejects when reading a portion does. */
+/** As `walk`. `onProgress` gets the number of lines that were taken so far. Rejects when reading a chunk does. */
 export const longWalk = async <World>(
   adapter: Adapter<World>,
-  perNode: readonly Portions[],
+  perNode: readonly Chunks[],
   onProgress: (takenCount: number) => void = () => undefined,
 ): Promise<LongReport> => {
-  const windows = perNode.map((portions) => ({
-    source: portions[Symbol.asyncIterator](),
+  const windows = perNode.map((chunks) => ({
+    source: chunks[Symbol.asyncIterator](),
     lines: [] as readonly TraceLine[],
     isWhole: false,
   }))

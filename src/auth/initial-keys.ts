@@ -59,7 +59,7 @@ export const initialChanges = (
   ]
 }
 
-/** The keyring without the monitors' own key, which stays in the data folder. */
+/** The keyring without the monitors' own key, which stays in the data directory. */
 export const withoutMonKey = (keyring: KeyMap): KeyMap => {
   const monKey = entityNameKey({ type: ENTITY_TYPE.mon, id: '' })
   return new Map([...keyring].filter(([key]) => key !== monKey))

@@ -13,7 +13,7 @@ import { factsOfRelease, printVersion } from '../map/release.ts'
 import { giveBack, isBackground } from '../node/os/daemonize.ts'
 import { keepFilesPrivate } from '../node/os/file-mode.ts'
 import { loggerOf } from '../node/log/logger.ts'
-import { orUnread } from '../store/unread.ts'
+import { orReadError } from '../store/unread.ts'
 import { failed, problem } from './check-directory.ts'
 import { argumentsOf, type Environment } from '../client/find-conf.ts'
 import { loadOptions, type LoadedOptions } from '../client/load-options.ts'
@@ -94,7 +94,7 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
     const code = await runMkfs(args, loaded)
     if (code !== 0) return code
   }
-  return orUnread(
+  return orReadError(
     () => (isTool(args) ? runMonmapTool(args, loaded) : runMonitor(args, loaded, context)),
     ({ message }) => failed(loggerOf(options), problem(message)),
   )

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
 import PACKAGE from '../../package.json' with { type: 'json' }
 import { parseCephArguments } from '../client/ceph-arguments.ts'
-import { askDaemon, cephCommand, DEFAULT_FOLDER, type Said } from '../client/ceph-command.ts'
+import { askDaemon, cephCommand, DEFAULT_DIRECTORY, type Said } from '../client/ceph-command.ts'
 import { rocksdbFrom } from '../node/rocksdb.ts'
 import { systemError } from '../node/os/system-error.ts'
 import { ERRNO } from '../service/errno.ts'
@@ -46,7 +46,7 @@ export const monclave = (finish: (code: number) => void): Command => {
   program
     .command('status')
     .description('show the state of each monitor of a running cluster')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .action(async ({ dir }: { dir: string }) => {
       finish(await status(resolve(dir)))
     })
@@ -55,7 +55,7 @@ export const monclave = (finish: (code: number) => void): Command => {
   program
     .command('top')
     .description('show the monitors of a running cluster, updated every two seconds')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .action(async ({ dir }: { dir: string }) => {
       const cluster = clusterIn(resolve(dir))
       finish(cluster === undefined ? 1 : await top(cluster))
@@ -127,7 +127,7 @@ const addRunning = (program: Command, finish: (code: number) => void): void => {
   program
     .command('wait')
     .description('wait until pools can be created in a cluster that `run` is starting')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .option('-t, --timeout <seconds>', 'how long to wait at most', '300')
     .action(async ({ dir, timeout }: { dir: string; timeout: string }) => {
       const seconds = Number(timeout)
@@ -137,7 +137,7 @@ const addRunning = (program: Command, finish: (code: number) => void): void => {
   program
     .command('stop')
     .description('stop a cluster that `run` has started, and keep its data')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .action(async ({ dir }: { dir: string }) => {
       finish(await stopCluster(resolve(dir), sayError))
     })

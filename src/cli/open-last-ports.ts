@@ -16,7 +16,7 @@ import { readLastPorts } from '../node/last-ports.ts'
 import {
   argumentsOf,
   clusterOfConf,
-  defaultDataFolder,
+  defaultDataDirectory,
   findConf,
   type Environment,
 } from '../client/find-conf.ts'
@@ -43,7 +43,7 @@ export const dataDirectoryOf = (args: readonly string[], env: Environment): stri
   const id = valueOf(args, '-i', '--id', '--user') ?? valueOf(args, '-n', '--name')?.replace(/^mon[.]/, '')
   const cluster = valueOf(args, '--cluster')
   const given = valueOf(args, '--mon_data')
-  const dataDirectory = given ?? defaultDataFolder(cluster, id)
+  const dataDirectory = given ?? defaultDataDirectory(cluster, id)
   const found = findConf({ conf: valueOf(args, '-c', '--conf'), cluster, dataFolder: dataDirectory }, env)
   if (id === undefined || E.isLeft(found)) return undefined
   const { conf, path } = found.right
@@ -60,7 +60,7 @@ export const dataDirectoryOf = (args: readonly string[], env: Environment): stri
     given ??
     values.get('mon_data') ??
     valueOf(args, '--default_mon_data') ??
-    defaultDataFolder(identity.cluster, id)
+    defaultDataDirectory(identity.cluster, id)
   return expand(directory, identity, (name) => values.get(name))
 }
 

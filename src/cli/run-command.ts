@@ -9,7 +9,7 @@ import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { parseSize } from '../config/parse-number.ts'
 import { RELEASE_NAMES } from '../map/release.ts'
 import { backgroundScreen, runInBackground } from './background.ts'
-import { DEFAULT_FOLDER } from '../client/ceph-command.ts'
+import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { freePort } from '../launch/cluster-place.ts'
 import { MONITORS_MAX, type ClusterKind } from '../launch/local-cluster.ts'
 import type { OsdStore } from '../launch/make-daemons.ts'
@@ -56,7 +56,7 @@ export const runCommand = (finish: (code: number) => void): Command =>
         'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports.',
     )
     .argument('[command...]', 'a command to run beside the cluster, after --')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_FOLDER)
+    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .option('-n, --monitors <number>', 'number of monitors of a new cluster (default: 3)')
     .option('-p, --port <port>', 'first port of a new cluster (default: 3300)')
     .addOption(new Option('--release <name>', 'Ceph release of a new cluster').choices(RELEASE_NAMES))

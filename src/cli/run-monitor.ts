@@ -24,7 +24,7 @@ import { systemError } from '../node/os/system-error.ts'
 import { parseLocation } from '../service/monmap/location.ts'
 import { describeStoreError, type StoreError } from '../store/kv.ts'
 import { erase, putU64, transactionOf } from '../store/transaction.ts'
-import { UnreadError } from '../store/unread.ts'
+import { ReadError } from '../store/unread.ts'
 import { checkDirectory, failed, problem, type StartProblem } from './check-directory.ts'
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
@@ -51,7 +51,7 @@ export const runMonitor = async (
   if (wrong !== undefined) return failed(logger, wrong)
   closeDataDirectory(loaded.options.string('mon_data'), logger)
   return runUntilEnd(args, loaded, logger, context).catch((error: unknown) => {
-    if (error instanceof UnreadError) return crashed(loaded, logger, error.message, error)
+    if (error instanceof ReadError) return crashed(loaded, logger, error.message, error)
     logInternalError(logger, error)
     return crashed(loaded, logger, `internal error: ${String(error)}`, error)
   })

@@ -31,7 +31,7 @@ export interface Said {
   readonly err: string
 }
 
-export const DEFAULT_FOLDER = 'cluster'
+export const DEFAULT_DIRECTORY = 'cluster'
 
 const REPLY_TIMEOUT_MS = 30_000
 // Monitors forward the manager's commands.
@@ -100,7 +100,7 @@ const confArguments = (args: CephArguments): ConfArguments => {
 // Without a directory option and without CEPH_CONF, the default is the cluster of `make run`, if it exists.
 const confIn = (folder: string | undefined): string | undefined => {
   if (folder !== undefined) return join(resolve(folder), 'ceph.conf')
-  const path = join(resolve(DEFAULT_FOLDER), 'ceph.conf')
+  const path = join(resolve(DEFAULT_DIRECTORY), 'ceph.conf')
   return process.env['CEPH_CONF'] === undefined && existsSync(path) ? path : undefined
 }
 

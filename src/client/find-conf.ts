@@ -73,7 +73,7 @@ export const clusterOfConf = (path: string | undefined): string => {
 }
 
 /** The data directory of a monitor whose options do not name another one. */
-export const defaultDataFolder = (cluster = DEFAULT_CLUSTER, id = ''): string =>
+export const defaultDataDirectory = (cluster = DEFAULT_CLUSTER, id = ''): string =>
   `/var/lib/ceph/mon/${cluster}-${id}`
 
 /**

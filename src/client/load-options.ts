@@ -11,7 +11,7 @@ import { confValues, type ConfFile } from '../config/conf-file.ts'
 import { Options, type OptionError } from '../config/options.ts'
 import {
   clusterOfConf,
-  defaultDataFolder,
+  defaultDataDirectory,
   findConf,
   NO_FILE,
   type Environment,
@@ -56,7 +56,7 @@ export const loadOptions = (
   const given = (option: string): string | undefined =>
     args.settings.findLast(([name]) => name === option)?.[1]
   const isUnwanted = given('no_config_file') === 'true'
-  const dataFolder = given('mon_data') ?? defaultDataFolder(args.cluster, args.id)
+  const dataFolder = given('mon_data') ?? defaultDataDirectory(args.cluster, args.id)
   const place = { conf: args.conf, cluster: args.cluster, ...(type === 'mon' ? { dataFolder } : {}) }
   return E.map((found: FoundConf): LoadedOptions => {
     const cluster = args.cluster ?? clusterOfConf(found.path)

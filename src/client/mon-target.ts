@@ -31,7 +31,7 @@ export const targetsOf = (
       return targets.length > 0
         ? E.right(targets)
         : E.left(
-            'no monitors specified to connect to: is there a ceph.conf with mon_host? (-c FILE, -d FOLDER)',
+            'no monitors specified to connect to: is there a ceph.conf with mon_host? (-c FILE, -d DIRECTORY)',
           )
     }),
   )

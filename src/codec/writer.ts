@@ -19,9 +19,9 @@ export class Writer {
   private bytes: Buffer
   private at = 0
 
-  /** `room` bytes can be written before the buffer must grow. */
-  constructor(room = BYTES_INITIAL) {
-    this.bytes = Buffer.allocUnsafe(room)
+  /** `capacity` bytes can be written before the buffer must grow. */
+  constructor(capacity = BYTES_INITIAL) {
+    this.bytes = Buffer.allocUnsafe(capacity)
   }
 
   /** Bytes written so far. */
@@ -32,7 +32,7 @@ export class Writer {
   private grow(need: number): number {
     const at = this.at
     if (at + need > this.bytes.length) {
-      // More data always follows a large value: a little extra room avoids another copy.
+      // More data always follows a large value: a little extra capacity avoids another copy.
       const bigger = Buffer.allocUnsafe(Math.max(at + need + (need >> 4), this.bytes.length * 2))
       this.bytes.copy(bigger, 0, 0, at)
       this.bytes = bigger
@@ -173,13 +173,14 @@ export class Writer {
 }
 
 // Empty writers. A new one leaves a buffer behind each time that it grows, which together take several times the result's size.
+// eslint-disable-next-line no-restricted-syntax -- empty buffers
 const spareWriters: Writer[] = []
 
-/** The bytes that `write` produces; `room` is their number, if known. */
-export const encoded = (write: (w: Writer) => void, room?: number): Buffer => {
-  const w = (room === undefined ? spareWriters.pop() : undefined) ?? new Writer(room)
+/** The bytes that `write` produces; `capacity` is their number, if known. */
+export const encoded = (write: (w: Writer) => void, capacity?: number): Buffer => {
+  const w = (capacity === undefined ? spareWriters.pop() : undefined) ?? new Writer(capacity)
   write(w)
-  const copy = room === undefined ? w.emptied() : undefined
+  const copy = capacity === undefined ? w.emptied() : undefined
   if (copy === undefined) return w.done()
   spareWriters.push(w)
   return copy

@@ -5,7 +5,7 @@
  */
 
 /**
- * Options that name a file or folder, a program to run or code to load, for a monitor of Monclave or Ceph. A monitor takes
+ * Options that name a file or directory, a program to run or code to load, for a monitor of Monclave or Ceph. A monitor takes
  * them only from its own `ceph.conf`, command line or admin socket: otherwise a client with write access to the database
  * could write, read and run files with the permissions of the monitor's user.
  */

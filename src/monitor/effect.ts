@@ -10,7 +10,7 @@ import type { LogEntry } from '../codec/type/log-entry.ts'
 import type { Message } from '../message/message.ts'
 import type { StoreWork } from '../store/long-range.ts'
 import type { Transaction } from '../store/transaction.ts'
-import type { BackupOrder } from './backup/state.ts'
+import type { BackupRequest } from './backup/state.ts'
 import type { TimerName } from './event.ts'
 import type { TraceStep } from '../trace/record.ts'
 import type { Runnable } from './run-queue.ts'
@@ -19,7 +19,7 @@ import type { Runnable } from './run-queue.ts'
  * Maintenance tasks: compact the store while it is in use, write the log lines kept in memory to the monitor's own log, reopen
  * that log after its file was moved away, and make a backup or remove old ones, which BackupEnded answers.
  */
-export type Chore = 'CompactStore' | 'DumpLog' | 'ReopenLog' | BackupOrder
+export type BackgroundTask = 'CompactStore' | 'DumpLog' | 'ReopenLog' | BackupRequest
 
 export const LOG_SUBSYSTEMS = ['mon', 'paxos', 'auth'] as const
 export type LogSubsystem = (typeof LOG_SUBSYSTEMS)[number]
@@ -89,8 +89,8 @@ export type MonitorEffect =
   | { readonly _tag: 'ClusterLogSent'; readonly entry: LogEntry }
   /** Announces that about `bytes` bytes of the store will soon be read, starting at `key`. */
   | { readonly _tag: 'ReadAhead'; readonly prefix: string; readonly key: string; readonly bytes: number }
-  /** Maintenance, requested by an operator or due; see Chore. */
-  | { readonly _tag: 'Maintain'; readonly chore: Chore }
+  /** Maintenance, requested by an operator or due; see BackgroundTask. */
+  | { readonly _tag: 'Maintain'; readonly task: BackgroundTask }
   /** There is more to do; see run-queue.ts. Several of these for one runnable need only one Resume. */
   | { readonly _tag: 'Yield'; readonly runnable: Runnable }
   /** Hands a generator that this step has created to jobs.ts. */
@@ -98,5 +98,5 @@ export type MonitorEffect =
   /** Measures how full the disk is; answered by DiskMeasured. */
   | { readonly _tag: 'MeasureDisk' }
   | { readonly _tag: 'Trace'; readonly line: TraceStep }
-  /** Stops the process; with `again`, stops everything and starts again from the data folder. */
+  /** Stops the process; with `again`, stops everything and starts again from the data directory. */
   | { readonly _tag: 'Exit'; readonly code: number; readonly reason: string; readonly again?: true }

@@ -1,5 +1,5 @@
 /**
- * The monitor's state as one immutable value. Each part has an owner, the folder that declares it. Only a turn with that
+ * The monitor's state as one immutable value. Each part has an owner, the directory that declares it. Only a turn with that
  * owner in its type may change the part; all code may read it.
  */
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
@@ -37,7 +37,7 @@ export interface MonitorConfig {
   readonly location: ReadonlyMap<string, string> | undefined
   /** The options given at the start and, with lower priority, those of the configuration database; see option/own-options.ts. */
   readonly options: Options
-  /** Keys of the data folder's keyring by entity name; `mon.` is the monitors' shared one. */
+  /** Keys of the data directory's keyring by entity name; `mon.` is the monitors' shared one. */
   readonly keyring: KeyMap
   /** Facts about this host and build, sent to the leader with every ACK. */
   readonly metadata: ReadonlyMap<string, string>

@@ -51,7 +51,7 @@ import { reachedMap } from './quorum/move.ts'
 import { sendToRank } from './quorum/peer.ts'
 import { pingTimer } from './quorum/ping.ts'
 import { timecheckRound } from './quorum/timecheck.ts'
-import { requestJobDone, sendAnswersDue } from './request/answers-due.ts'
+import { requestJobDone, sendReplies } from './request/reply-queue.ts'
 import { contained } from './request/contain.ts'
 import { dispatch } from './request/dispatch.ts'
 import { restartJobs } from './request/job.ts'
@@ -109,7 +109,7 @@ const settle = (turn: Whole): void => {
 
 const QUEUES: Readonly<Record<Queue, (turn: Whole) => void>> = {
   requests: wakeWaiter,
-  replies: sendAnswersDue,
+  replies: sendReplies,
   subscribers: pushUnsent,
   tick: lateTick,
   catchUp: pushBehind,

@@ -6,7 +6,7 @@ import type { ParsedCommand } from '../service/contract.ts'
 import { structuredFormat } from '../service/format.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
 import { CUT_OFF } from './cut-off.ts'
-import type { Happening } from './event-queue.ts'
+import type { UnstampedEvent } from './event-queue.ts'
 import { sharedMode } from './os/file-mode.ts'
 import { answerIntoFile } from './output-file.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -26,7 +26,7 @@ export class AdminRequests {
    */
   async listen(
     { options, logger }: Pick<MonitorSetup, 'options' | 'logger'>,
-    happen: (happening: Happening) => void,
+    happen: (event: UnstampedEvent) => void,
     cutOff: (args: ReadonlyMap<string, unknown>) => AdminReply,
   ): Promise<void> {
     const path = options.string('admin_socket')

@@ -1,9 +1,9 @@
 /** Work that the core asks for and does not wait for: backups, compactions, the log's files, the disk's usage. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Chore } from '../monitor/effect.ts'
+import type { BackgroundTask } from '../monitor/effect.ts'
 import { backUp } from '../backup/make/back-up.ts'
 import { compactStore } from './compact-store.ts'
-import type { Happening } from './event-queue.ts'
+import type { UnstampedEvent } from './event-queue.ts'
 import { now } from './os/clock.ts'
 import { DiskMeter } from './os/disk-usage.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -11,7 +11,7 @@ import type { MonitorSetup } from './setup.ts'
 export class BackgroundTasks {
   readonly disk: DiskMeter
   private readonly setup: MonitorSetup
-  private readonly happen: (happening: Happening) => void
+  private readonly happen: (event: UnstampedEvent) => void
 
   constructor(setup: MonitorSetup, happen: BackgroundTasks['happen']) {
     this.setup = setup
@@ -19,7 +19,7 @@ export class BackgroundTasks {
     this.disk = new DiskMeter(setup.options.string('mon_data'))
   }
 
-  async run(task: Chore): Promise<void> {
+  async run(task: BackgroundTask): Promise<void> {
     const { setup } = this
     if (typeof task === 'object')
       this.happen({ _tag: 'BackupEnded', outcome: await backUp(setup, task, now()) })

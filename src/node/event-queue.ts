@@ -26,7 +26,7 @@ const AHEAD_BYTES_MIN = 32 << 10
 
 /** An event without its stamp, which it gets when it is handled. */
 type Unstamped<A> = A extends unknown ? Omit<A, keyof Stamp> : never
-export type Happening = Unstamped<MonitorEvent>
+export type UnstampedEvent = Unstamped<MonitorEvent>
 
 /** What an event has had to wait for so far. */
 interface Tried {
@@ -44,7 +44,7 @@ const WAITS: Tried = { ...UNTRIED, misses: MISSES_MAX }
 
 export interface EventQueueOptions {
   /** Handles an event completely, or throws without any effect. */
-  readonly handle: (happening: Happening) => void
+  readonly handle: (event: UnstampedEvent) => void
   /** See `advance` in monitor/jobs.ts. */
   readonly advance: (job: number, isOver: () => boolean) => boolean
   readonly clockMs: () => number
@@ -54,12 +54,12 @@ export interface EventQueueOptions {
   readonly onInternalError: (error: unknown) => void
   /** Sets whether reads of the store wait for the disk from now on. */
   readonly readsWait: (wait: boolean) => void
-  /** Loads the data that a read has missed; in a range, `aheadBytes` of it. `happening` waits for it. */
+  /** Loads the data that a read has missed; in a range, `aheadBytes` of it. `event` waits for it. */
   readonly load: (
     miss: StoreMiss,
     aheadBytes: number,
     done: (isLoaded: boolean) => void,
-    happening: Happening,
+    event: UnstampedEvent,
   ) => void
 }
 
@@ -67,9 +67,9 @@ export class EventQueue {
   private readonly options: EventQueueOptions
   private readonly queue: (() => void)[] = []
   /** Waiting events by lane; data is being loaded for the first event of each lane. */
-  private readonly lanes = new Map<string, Happening[]>()
+  private readonly lanes = new Map<string, UnstampedEvent[]>()
   /** Events before `Started`, which reads the data that the others need; undefined after `Started`. */
-  private early: Happening[] | undefined = []
+  private early: UnstampedEvent[] | undefined = []
   /** Those for which a Resume is due. */
   private readonly scheduled = new Set<Runnable>()
   private sliceEndMs: number | undefined
@@ -80,14 +80,14 @@ export class EventQueue {
   }
 
   /** Handles an event now, or after the current one. Events before `Started` are handled after it. */
-  add(happening: Happening): void {
+  add(event: UnstampedEvent): void {
     const { early } = this
     if (early === undefined) {
-      this.handleNext(happening)
-    } else if (happening._tag === 'Started') {
+      this.handleNext(event)
+    } else if (event._tag === 'Started') {
       this.early = undefined
-      for (const next of [happening, ...early]) this.handleNext(next)
-    } else early.push(happening)
+      for (const next of [event, ...early]) this.handleNext(next)
+    } else early.push(event)
   }
 
   /** Runs the effect Yield. */
@@ -109,16 +109,16 @@ export class EventQueue {
     return nowMs >= (this.sliceEndMs ??= nowMs + SLICE_MS)
   }
 
-  private handleNext(happening: Happening): void {
+  private handleNext(event: UnstampedEvent): void {
     this.run(() => {
-      const lane = laneOf(happening)
+      const lane = laneOf(event)
       const waiting = this.lanes.get(lane)
       if (waiting === undefined) {
-        const first = happening._tag === 'Started' ? WAITS : UNTRIED
-        if (!this.isHandled(lane, happening, first)) this.lanes.set(lane, [happening])
+        const first = event._tag === 'Started' ? WAITS : UNTRIED
+        if (!this.isHandled(lane, event, first)) this.lanes.set(lane, [event])
         return
       }
-      waiting.push(happening)
+      waiting.push(event)
       if (waiting.length > LANE_EVENTS_MAX) this.resume(lane, WAITS)
     })
   }
@@ -143,19 +143,19 @@ export class EventQueue {
   }
 
   /** False when the event lacks data, which is then being loaded. */
-  private isHandled(lane: string, happening: Happening, tried: Tried): boolean {
+  private isHandled(lane: string, event: UnstampedEvent, tried: Tried): boolean {
     const { handle, readsWait, load } = this.options
     const { misses, values, rangeBytes, aheadBytes } = tried
     readsWait(misses >= MISSES_MAX || values.length >= VALUES_MAX || rangeBytes >= RANGE_BYTES_MAX)
-    if (happening._tag === 'Resume') this.scheduled.delete(happening.runnable)
-    const miss = missOf(() => handle(happening))
+    if (event._tag === 'Resume') this.scheduled.delete(event.runnable)
+    const miss = missOf(() => handle(event))
     if (miss === undefined) return true
-    if (happening._tag === 'Resume') this.scheduled.add(happening.runnable)
+    if (event._tag === 'Resume') this.scheduled.add(event.runnable)
     const done = (isLoaded: boolean): void => {
       // After a failed load the event reads from the disk directly, and that read reports the error.
       this.run(() => this.resume(lane, isLoaded ? afterLoad(tried, miss) : WAITS))
     }
-    load(miss, aheadBytes, done, happening)
+    load(miss, aheadBytes, done, event)
     return false
   }
 
@@ -182,9 +182,9 @@ const afterLoad = (tried: Tried, { of, key }: StoreMiss): Tried => {
 
 const timerLane = (timer: TimerName): string => `timer ${timer}`
 
-const laneOf = (happening: Happening): string => {
-  if ('connection' in happening) return `connection ${happening.connection}`
-  if (happening._tag === 'Resume') return `resume ${happening.runnable}`
-  if ('attempt' in happening) return `attempt ${happening.attempt}`
-  return happening._tag === 'TimerFired' ? timerLane(happening.timer) : happening._tag
+const laneOf = (event: UnstampedEvent): string => {
+  if ('connection' in event) return `connection ${event.connection}`
+  if (event._tag === 'Resume') return `resume ${event.runnable}`
+  if ('attempt' in event) return `attempt ${event.attempt}`
+  return event._tag === 'TimerFired' ? timerLane(event.timer) : event._tag
 }

@@ -5,13 +5,13 @@ import type { Tally } from '../monitor/tell/tally.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { type StoreMeasures, Times } from '../store/store-measures.ts'
 import type { Step } from '../watch/history.ts'
-import type { Happening } from './event-queue.ts'
+import type { UnstampedEvent } from './event-queue.ts'
 
 /** Whether the answer to this event may show counters. */
-export const showsCounters = (happening: Happening): boolean =>
-  happening._tag === 'AdminRequest' ||
-  (happening._tag === 'TimerFired' && happening.timer === 'mgrReport') ||
-  (happening._tag === 'MessageReceived' && happening.message._tag === 'MCommand')
+export const showsCounters = (unstamped: UnstampedEvent): boolean =>
+  unstamped._tag === 'AdminRequest' ||
+  (unstamped._tag === 'TimerFired' && unstamped.timer === 'mgrReport') ||
+  (unstamped._tag === 'MessageReceived' && unstamped.message._tag === 'MCommand')
 
 const average = ({ count, ms }: Times): Average => ({ count, sum: ms })
 

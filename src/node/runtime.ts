@@ -23,7 +23,7 @@ import type { NetEvent } from '../net/contract.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { combinedKey } from '../store/key.ts'
 import { describeStoreError } from '../store/kv.ts'
-import { UnreadError } from '../store/unread.ts'
+import { ReadError } from '../store/unread.ts'
 import { PeerPoller } from '../watch/peer-poller.ts'
 import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
@@ -33,7 +33,7 @@ import { logInternalError, reportCrash } from './crash-dump.ts'
 import { cutOff } from './cut-off.ts'
 import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
-import { EventQueue, type Happening } from './event-queue.ts'
+import { EventQueue, type UnstampedEvent } from './event-queue.ts'
 import { storeLoader } from './store-loader.ts'
 import { listenOn } from './listen.ts'
 import { ClusterLog } from './log/cluster-log.ts'
@@ -65,7 +65,7 @@ class Runtime {
   private readonly trace: TraceFile
   private readonly recorder: Recorder | undefined
   private readonly clusterLog: ClusterLog
-  private readonly chores: BackgroundTasks
+  private readonly tasks: BackgroundTasks
   private readonly entropy = new EntropyPool()
   private readonly jobs = new Jobs()
   private readonly events: EventQueue
@@ -90,7 +90,7 @@ class Runtime {
       this.end = resolve
     })
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
-    this.chores = new BackgroundTasks(setup, (happening) => this.happen(happening))
+    this.tasks = new BackgroundTasks(setup, (unstamped) => this.happen(unstamped))
     this.clusterLog = new ClusterLog(() => optionsOf(this.state), setup.logger)
     const config = {
       name: options.identity.id,
@@ -110,10 +110,10 @@ class Runtime {
     if (options.string('monclave_recorder') !== '')
       this.recorder = new Recorder(config, kv.disk, log, this.jobs)
     this.state = this.recorder?.start(monmap) ?? initialMonitor(config, store, monmap)
-    const handle = (happening: Happening): void => this.handle(happening)
+    const handle = (unstamped: UnstampedEvent): void => this.handle(unstamped)
     this.events = new EventQueue({
-      handle: (happening) =>
-        this.watch === undefined ? handle(happening) : this.watch.longSteps.measure(happening, handle),
+      handle: (unstamped) =>
+        this.watch === undefined ? handle(unstamped) : this.watch.longSteps.measure(unstamped, handle),
       advance: (runnable, isOver) => {
         const advance = (): boolean => this.isEnding || this.jobs.advance(runnable, isOver)
         return this.watch?.longSteps.measure({ _tag: 'Resume', runnable }, advance) ?? advance()
@@ -144,14 +144,14 @@ class Runtime {
       }
       await this.admin.listen(
         this.setup,
-        (happening) => this.happen(happening),
+        (unstamped) => this.happen(unstamped),
         (args) =>
           cutOff(this.setup.options, this.state.monmap, args, (peers) => this.messenger.cutOff(peers)),
       )
       this.watch = await openWatch(this.setup, () => this.state, this.poller)
       this.happen({ _tag: 'Started' })
       const exit = (reason: string): void => void this.stop(1, reason)
-      void this.ended.then(watchMemory(this.setup, (happening) => this.happen(happening), exit))
+      void this.ended.then(watchMemory(this.setup, (unstamped) => this.happen(unstamped), exit))
       this.manager = tellReady(process.env, this.state, (why) =>
         this.setup.logger.log('mon', 0, `cannot notify the service manager: ${why}`),
       )
@@ -190,17 +190,17 @@ class Runtime {
   }
 
   /** Queues what happened; events that effects cause are handled after the effects. */
-  private happen(happening: Happening): void {
-    if (showsCounters(happening)) this.events.add({ _tag: 'Measured', measured: this.measurements.tally() })
-    this.events.add(happening)
+  private happen(unstamped: UnstampedEvent): void {
+    if (showsCounters(unstamped)) this.events.add({ _tag: 'Measured', measured: this.measurements.tally() })
+    this.events.add(unstamped)
   }
 
-  private handle(happening: Happening): void {
+  private handle(unstamped: UnstampedEvent): void {
     if (this.isEnding) return
     const [entropy, logLevelMax] = [this.entropy.next(), this.setup.logger.levelMax()]
     const stamp: Stamp = { now: now(), bootMs: bootMs(), awakeMs: awakeMs(), entropy, logLevelMax }
     const before = this.state
-    const event = Object.assign(stamp, happening)
+    const event = Object.assign(stamp, unstamped)
     const [state, effects] = (this.recorder ?? this.jobs).step(before, event)
     const { options } = state.config
     if (options !== before.config.options) this.setup.logger.configure(options)
@@ -262,7 +262,7 @@ class Runtime {
         this.readAhead(effect)
         return
       case 'Maintain':
-        void this.chores.run(effect.chore)
+        void this.tasks.run(effect.task)
         return
       case 'Yield':
         this.events.schedule(effect.runnable)
@@ -270,7 +270,7 @@ class Runtime {
       case 'StartJob':
         return
       case 'MeasureDisk':
-        void this.chores.measureDisk()
+        void this.tasks.measureDisk()
         return
       case 'Trace':
         this.trace.write(effect.line)
@@ -346,7 +346,7 @@ class Runtime {
   private commit(effect: Extract<MonitorEffect, { _tag: 'Write' }>): void {
     const { write, transaction, durable } = effect
     this.sender.writeOrdered(effect)
-    this.chores.disk.storeChanged()
+    this.tasks.disk.storeChanged()
     const done = this.setup.kv.commit(transaction, { sync: durable })()
     void done.then((result) => {
       if (this.isEnding) return // What waited for it can no longer be sent.
@@ -361,7 +361,7 @@ class Runtime {
   }
 
   private crash(error: unknown): void {
-    const isInternal = !(error instanceof UnreadError)
+    const isInternal = !(error instanceof ReadError)
     const reason = isInternal ? `internal error: ${String(error)}` : error.message
     if (isInternal) logInternalError(this.setup.logger, error)
     if (this.isEnding) this.end({ code: 1, reason, again: false })

@@ -4,26 +4,26 @@ import { isUrgent } from '../monitor/run-queue.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Kv } from '../store/kv.ts'
-import type { EventQueueOptions, Happening } from './event-queue.ts'
+import type { EventQueueOptions, UnstampedEvent } from './event-queue.ts'
 
 /** Half of the time after which a silent monitor is replaced by default. */
 export const SLOW_MS = 500
 
 type State = Pick<MonitorState, 'monConnections' | 'encodingJob'>
 
-const delaysQuorum = (happening: Happening, { monConnections, encodingJob }: State): boolean => {
+const delaysQuorum = (event: UnstampedEvent, { monConnections, encodingJob }: State): boolean => {
   // A monitor that copies the store is not a member of the quorum.
-  if (happening._tag === 'MessageReceived' && happening.message._tag === 'MMonSync') return false
-  if ('connection' in happening) return monConnections.has(happening.connection)
-  if (happening._tag === 'Resume') return isUrgent(happening.runnable, encodingJob)
-  return happening._tag === 'TimerFired' ? happening.timer !== 'scrub' : happening._tag === 'WriteDone'
+  if (event._tag === 'MessageReceived' && event.message._tag === 'MMonSync') return false
+  if ('connection' in event) return monConnections.has(event.connection)
+  if (event._tag === 'Resume') return isUrgent(event.runnable, encodingJob)
+  return event._tag === 'TimerFired' ? event.timer !== 'scrub' : event._tag === 'WriteDone'
 }
 
-const nameOf = (happening: Happening): string => {
-  if (happening._tag === 'Resume')
-    return typeof happening.runnable === 'number' ? 'a proposal' : `the queue ${happening.runnable}`
-  if (happening._tag === 'TimerFired') return `the timer ${happening.timer}`
-  return happening._tag === 'MessageReceived' ? `a peer's ${happening.message._tag}` : happening._tag
+const nameOf = (event: UnstampedEvent): string => {
+  if (event._tag === 'Resume')
+    return typeof event.runnable === 'number' ? 'a proposal' : `the queue ${event.runnable}`
+  if (event._tag === 'TimerFired') return `the timer ${event.timer}`
+  return event._tag === 'MessageReceived' ? `a peer's ${event.message._tag}` : event._tag
 }
 
 interface Surroundings {
@@ -36,14 +36,14 @@ interface Surroundings {
 
 export const storeLoader =
   ({ load, state, clockMs, log }: Surroundings): EventQueueOptions['load'] =>
-  (miss, aheadBytes, done, happening) => {
-    const urgent = delaysQuorum(happening, state())
+  (miss, aheadBytes, done, event) => {
+    const urgent = delaysQuorum(event, state())
     const beganMs = clockMs()
     void load(miss, aheadBytes, urgent)().then((loaded) => {
       const ms = Math.round(clockMs() - beganMs)
       const prefix = miss.of === 'names' ? miss.key : splitKey(miss.key)[0]
       if (urgent && ms >= SLOW_MS)
-        log(`slow disk: ${nameOf(happening)} has waited ${ms} ms for data of '${prefix}'`)
+        log(`slow disk: ${nameOf(event)} has waited ${ms} ms for data of '${prefix}'`)
       done(E.isRight(loaded))
     })
   }

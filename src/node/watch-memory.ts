@@ -1,7 +1,7 @@
 /** Measures the process for memory-policy.ts, and runs its actions. */
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
-import type { Happening } from './event-queue.ts'
+import type { UnstampedEvent } from './event-queue.ts'
 import { CHECK_MS, exitReason, MemoryPolicy } from './memory-policy.ts'
 import { privateBytes, startCollection, trimAllocator } from './os/process-memory.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -19,7 +19,7 @@ const processorMs = (): number => {
 /** Returns a function that stops the measurements. */
 export const watchMemory = (
   { options, kv, logger }: MonitorSetup,
-  happen: (happening: Happening) => void,
+  happen: (event: UnstampedEvent) => void,
   exit: (reason: string) => void,
 ): (() => void) => {
   const policy = new MemoryPolicy()

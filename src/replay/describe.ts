@@ -58,11 +58,11 @@ const peerOf = (state: MonitorState | undefined, connection: number): string => 
 export const printCause = ({ number, cause, before }: ReplayedStep): string => {
   if (cause._tag === 'Start')
     return `step ${number}, ${printTime(cause.config.startedMs)}: the process starts`
-  const { now, bootMs: _bootMs, awakeMs: _awakeMs, entropy: _entropy, ...happening } = cause
+  const { now, bootMs: _bootMs, awakeMs: _awakeMs, entropy: _entropy, ...unstamped } = cause
   const event =
-    happening._tag === 'MessageReceived'
-      ? `from ${peerOf(before, happening.connection)}: ${printMessage(happening.message)}`
-      : fields(happening)
+    unstamped._tag === 'MessageReceived'
+      ? `from ${peerOf(before, unstamped.connection)}: ${printMessage(unstamped.message)}`
+      : fields(unstamped)
   return `step ${number}, ${printTime(now)}: ${oneLine(event, LINE_CHARS_MAX)}`
 }
 

@@ -1,6 +1,6 @@
 /**
  * What a step has led to, as four hashes of 32 bits. They are computed after every step of a monitor that records, so their cost
- * does not grow with the state, and they depend on no secret: a replay has only stand-ins. Text and bytes that may hold one count
+ * does not grow with the state, and they depend on no secret: a replay has only redacted values. Text and bytes that may hold one count
  * by their length. Log lines do not count.
  */
 import { isMap } from '../base/shared-map.ts'

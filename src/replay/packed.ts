@@ -2,49 +2,46 @@
  * The parts of a snapshot that are large in a busy monitor: the answers that it remembers after many writes, and its lines for the
  * audit log after many reads. As single objects they would cost more than all steps of a file.
  *
- * Grammar: a portion of answers = (u64 version, KeptAnswer)*; see codec/type/kept-answer.ts
- *          a portion of lines   = LogEntry*; see codec/type/log-entry.ts
+ * Grammar: a chunk of answers = (u64 version, RememberedReply)*; see codec/type/remembered-reply.ts
+ *          a chunk of lines   = LogEntry*; see codec/type/log-entry.ts
  */
 import { invariant } from '../base/assert.ts'
 import { EMPTY_FIFO, type Fifo, itemsOf, pushed } from '../base/fifo.ts'
 import { Table } from '../base/table.ts'
 import { Reader } from '../codec/reader.ts'
-import { decodeKeptAnswer, encodeKeptAnswer } from '../codec/type/kept-answer.ts'
+import { decodeRememberedReply, encodeRememberedReply } from '../codec/type/remembered-reply.ts'
 import { decodeLogEntry, encodeLogEntry, type LogEntry } from '../codec/type/log-entry.ts'
 import { Writer } from '../codec/writer.ts'
-import type { AnswerMemory, Remembered } from '../monitor/commit/answer-memory.ts'
+import type { ReplyMemory, Remembered } from '../monitor/commit/reply-memory.ts'
 
-export type Portions = readonly Buffer[]
+export type Chunks = readonly Buffer[]
 
-export interface PackedAnswers extends Pick<AnswerMemory, 'bytes' | 'storedFrom'> {
-  readonly portions: Portions
+export interface PackedAnswers extends Pick<ReplyMemory, 'bytes' | 'storedFrom'> {
+  readonly chunks: Chunks
   /** Older recordings lack them. */
   readonly ticks?: readonly bigint[]
 }
 
-/** A portion takes about a millisecond to make. */
-const PORTION_BYTES = 48 << 10
+/** A chunk takes about a millisecond to make. */
+const CHUNK_BYTES = 48 << 10
 const NOTHING = Buffer.alloc(0)
 
-/** Yields an empty piece of the snapshot after each portion, so that the monitor can go on in between. */
-function* portionsOf<A>(
-  items: Iterable<A>,
-  encode: (w: Writer, item: A) => void,
-): Generator<Buffer, Portions> {
-  const portions: Buffer[] = []
-  const w = new Writer(2 * PORTION_BYTES)
+/** Yields an empty piece of the snapshot after each chunk, so that the monitor can go on in between. */
+function* chunksOf<A>(items: Iterable<A>, encode: (w: Writer, item: A) => void): Generator<Buffer, Chunks> {
+  const chunks: Buffer[] = []
+  const w = new Writer(2 * CHUNK_BYTES)
   for (const item of items) {
     encode(w, item)
-    if (w.length < PORTION_BYTES) continue
-    portions.push(Buffer.from(w.rewind()))
+    if (w.length < CHUNK_BYTES) continue
+    chunks.push(Buffer.from(w.rewind()))
     yield NOTHING
   }
-  return [...portions, w.done()]
+  return [...chunks, w.done()]
 }
 
-/** Errors: asserts on a portion that is cut short. */
-function* itemsIn<A>(portions: Portions, decode: (r: Reader) => A): Generator<A> {
-  for (const r of portions.map((portion) => new Reader(portion)))
+/** Errors: asserts on a chunk that is cut short. */
+function* itemsIn<A>(chunks: Chunks, decode: (r: Reader) => A): Generator<A> {
+  for (const r of chunks.map((chunk) => new Reader(chunk)))
     while (r.remaining > 0) {
       const item = decode(r)
       invariant(!r.failed, 'the remembered answers or the log lines of a snapshot are malformed')
@@ -57,18 +54,18 @@ export function* packAnswers({
   bytes,
   storedFrom,
   ticks,
-}: AnswerMemory): Generator<Buffer, PackedAnswers> {
-  const portions = yield* portionsOf(byId.values(), (w, answer) => {
+}: ReplyMemory): Generator<Buffer, PackedAnswers> {
+  const chunks = yield* chunksOf(byId.values(), (w, answer) => {
     w.u64(answer.version)
-    encodeKeptAnswer(w, answer)
+    encodeRememberedReply(w, answer)
   })
-  return { bytes, storedFrom, portions, ticks: itemsOf(ticks) }
+  return { bytes, storedFrom, chunks, ticks: itemsOf(ticks) }
 }
 
-export const unpackAnswers = ({ bytes, storedFrom, portions, ticks = [] }: PackedAnswers): AnswerMemory => {
+export const unpackAnswers = ({ bytes, storedFrom, chunks, ticks = [] }: PackedAnswers): ReplyMemory => {
   const byId: (readonly [bigint, Remembered])[] = []
   const versions = new Map<bigint, bigint[]>()
-  for (const [version, answer] of itemsIn(portions, (r) => [r.u64(), decodeKeptAnswer(r)] as const)) {
+  for (const [version, answer] of itemsIn(chunks, (r) => [r.u64(), decodeRememberedReply(r)] as const)) {
     byId.push([answer.id, { ...answer, version }])
     const ids = versions.get(version) ?? []
     versions.set(version, ids)
@@ -83,8 +80,8 @@ export const unpackAnswers = ({ bytes, storedFrom, portions, ticks = [] }: Packe
   }
 }
 
-export const packLog = (queue: Fifo<LogEntry>): Generator<Buffer, Portions> =>
-  portionsOf(itemsOf(queue), encodeLogEntry)
+export const packLog = (queue: Fifo<LogEntry>): Generator<Buffer, Chunks> =>
+  chunksOf(itemsOf(queue), encodeLogEntry)
 
-export const unpackLog = (portions: Portions): Fifo<LogEntry> =>
-  [...itemsIn(portions, decodeLogEntry)].reduce<Fifo<LogEntry>>(pushed, EMPTY_FIFO)
+export const unpackLog = (chunks: Chunks): Fifo<LogEntry> =>
+  [...itemsIn(chunks, decodeLogEntry)].reduce<Fifo<LogEntry>>(pushed, EMPTY_FIFO)

@@ -15,7 +15,7 @@ import { Jobs, type Stepped } from '../monitor/jobs.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import type { step } from '../monitor/step.ts'
-import { UnreadError } from '../store/unread.ts'
+import { ReadError } from '../store/unread.ts'
 import { StoreView } from '../store/view.ts'
 import { type Digest, digestOf, mixed, type Part, PARTS, stateHashOf } from './digest.ts'
 import type { RecordingFile } from './file.ts'
@@ -79,10 +79,10 @@ const likeness = (finding: Finding): string =>
 const withDigest = (hash: number, digest: Digest): number =>
   PARTS.reduce((all, part) => mixed(all, digest[part]), mixed(hash, 1)) >>> 0
 
-/** A result that was not recorded is computed, from stand-ins. */
-const tapOf = ({ witnessed }: StepRecord, ofMissed: ReadonlyMap<string, unknown>): Tap => {
+/** A result that was not recorded is computed, from redacted values. */
+const tapOf = ({ tapped }: StepRecord, ofMissed: ReadonlyMap<string, unknown>): Tap => {
   const results = new Map<string, unknown[]>()
-  for (const [label, result] of witnessed.toReversed()) {
+  for (const [label, result] of tapped.toReversed()) {
     const same = results.get(label) ?? []
     same.push(result)
     results.set(label, same)
@@ -111,7 +111,7 @@ export class MonitorReplay {
   })
   private disk = new RecordedDisk()
   private state: MonitorState | undefined
-  /** What steps that missed a value have witnessed, by label. A cache may have kept it, though their replay ends sooner. */
+  /** What steps that missed a value have tapped, by label. A cache may have kept it, though their replay ends sooner. */
   private readonly ofMissed = new Map<string, unknown>()
   /** What the head of a file says that continues the last one. */
   private next = { startedMs: 0, firstStep: 0 }
@@ -176,7 +176,7 @@ export class MonitorReplay {
     const { cause } = record
     this.disk.learn(record)
     if (record.outcome === 'missed')
-      for (const [label, result] of record.witnessed) this.ofMissed.set(label, result)
+      for (const [label, result] of record.tapped) this.ofMissed.set(label, result)
     this.tap = tapOf(record, this.ofMissed)
     return E.tryCatch(
       (): Stepped => {
@@ -203,7 +203,7 @@ export class MonitorReplay {
   ): MonitorState | undefined {
     if (E.isLeft(stepped)) {
       const error = stepped.left
-      if (error instanceof UnreadError && error.why._tag === 'StoreMiss')
+      if (error instanceof ReadError && error.why._tag === 'StoreMiss')
         this.found({ _tag: 'ReadsMore', key: error.why.key })
       else this.found({ _tag: 'Fails', error, isRecorded: recorded === 'failed' })
       return undefined

@@ -17,15 +17,8 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
-import {
-  packAnswers,
-  type PackedAnswers,
-  packLog,
-  type Portions,
-  unpackAnswers,
-  unpackLog,
-} from './packed.ts'
-import { hideKeyTexts } from './stand-in.ts'
+import { packAnswers, type PackedAnswers, packLog, type Chunks, unpackAnswers, unpackLog } from './packed.ts'
+import { hideKeyTexts } from './redact.ts'
 import { type Maker, readValue, ValueWriter } from './value.ts'
 
 /** A piece takes about a millisecond to make. */
@@ -37,7 +30,7 @@ type Shown = Omit<MonitorState, 'store' | 'leaderCommands' | 'answers' | 'logQue
 
 interface Snapshot {
   /** Older recordings have `answers` instead of `packedAnswers`, and `logQueue` instead of `packedLog`. */
-  readonly state: Shown & { readonly packedAnswers?: PackedAnswers; readonly packedLog?: Portions }
+  readonly state: Shown & { readonly packedAnswers?: PackedAnswers; readonly packedLog?: Chunks }
   readonly unflushed: readonly Transaction[]
 }
 

@@ -1,13 +1,13 @@
 /**
  * A step as it is recorded: its event, what it has read, and what it has led to.
  *
- * Grammar: step    = cause, (VALUE | NOTE | WITNESS)*, END
+ * Grammar: step    = cause, (VALUE | NOTE | TAP)*, END
  *          cause   = START value | (MESSAGE message | TIMER string | RESUME string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
  *          message = i32 connection, u64 seq, u64 tid, u16 type, u16 priority, u16 version, u16 compat,
  *                    three u32 lengths, front, middle, data
  *          VALUE   = string key, optional blob: a value of the store, the first time that a step of this file reads it
  *          NOTE    = value: any other read; see Note
- *          WITNESS = string label, value: see `tapped` in auth/entropy.ts
+ *          TAP = string label, value: see `tapped` in auth/entropy.ts
  *          END     = u8 outcome, four i32: see digest.ts
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -20,8 +20,8 @@ import type { Queue } from '../monitor/run-queue.ts'
 import type { MonitorConfig } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Digest } from './digest.ts'
-import { hideStored } from './stand-in.ts'
-import { hideInMessage, mayHaveSecret } from './stand-in-message.ts'
+import { hideStored } from './redact.ts'
+import { hideInMessage, mayHaveSecret } from './redact-message.ts'
 import { readValue, writeCopy, writeValue } from './value.ts'
 
 const TAG = {
@@ -32,7 +32,7 @@ const TAG = {
   event: 5,
   value: 6,
   note: 7,
-  witness: 8,
+  tap: 8,
   end: 9,
   /** Only in older recordings, before a cause. */
   unused: 10,
@@ -74,7 +74,7 @@ const OUTCOMES = ['done', 'missed', 'failed'] as const
 export interface Inputs {
   readonly values: readonly (readonly [key: string, value: Buffer | undefined])[]
   readonly notes: readonly Note[]
-  readonly witnessed: readonly (readonly [label: string, result: unknown])[]
+  readonly tapped: readonly (readonly [label: string, result: unknown])[]
 }
 
 export interface StepRecord extends Inputs {
@@ -88,14 +88,14 @@ export const writeRest = (w: Writer, inputs: Inputs | undefined, outcome: Outcom
   writeEnd(w, outcome)
 }
 
-const writeInputs = (w: Writer, { values, notes, witnessed }: Inputs): void => {
+const writeInputs = (w: Writer, { values, notes, tapped }: Inputs): void => {
   for (const [key, value] of values) {
     w.u8(TAG.value)
     w.string(key)
     w.optional(value, (out, bytes) => writeCopy(out, bytes, (copy) => hideStored(...splitKey(key), copy)))
   }
-  for (const [label, result] of witnessed) {
-    w.u8(TAG.witness)
+  for (const [label, result] of tapped) {
+    w.u8(TAG.tap)
     w.string(label)
     writeValue(w, result)
   }
@@ -149,10 +149,10 @@ const writeOther = (w: Writer, cause: MonitorEvent): void => {
       awakeMs: _awake,
       entropy: _entropy,
       logLevelMax: _level,
-      ...happening
+      ...unstamped
     } = cause
     w.u8(TAG.event)
-    writeValue(w, happening)
+    writeValue(w, unstamped)
   }
   setStamp(viewOf(w.bytesAt(STAMP_BYTES)), w.length - STAMP_BYTES, cause.now, cause.bootMs, cause.awakeMs)
 }
@@ -219,7 +219,7 @@ const writeEnd = (w: Writer, outcome: Outcome): void => {
 
 const NO_DIGEST: Digest = { state: 0, writes: 0, messages: 0, timers: 0 }
 
-/** No recording has random bytes: what steps have drawn from them is witnessed. */
+/** No recording has random bytes: what steps have drawn from them is tapped. */
 const NO_ENTROPY = Buffer.alloc(32)
 
 // The casts in the rest of this file give values the types that they had when they were recorded.
@@ -227,9 +227,9 @@ const NO_ENTROPY = Buffer.alloc(32)
 const readCause = (r: Reader): Cause => {
   const tag = r.u8()
   if (tag === TAG.start) return readValue(r) as Start
-  const happening = readHappening(r, tag === TAG.unused ? r.u8() : tag)
+  const unstamped = readEvent(r, tag === TAG.unused ? r.u8() : tag)
   return {
-    ...happening,
+    ...unstamped,
     now: r.f64(),
     bootMs: r.f64(),
     awakeMs: r.f64(),
@@ -246,7 +246,7 @@ const FORMER_TIMERS: Readonly<Record<string, Queue>> = {
   versions: 'versions',
 }
 
-const readHappening = (r: Reader, tag: number): object => {
+const readEvent = (r: Reader, tag: number): object => {
   if (tag === TAG.resume) return { _tag: 'Resume', runnable: r.string() }
   if (tag === TAG.timer) {
     const timer = r.string()
@@ -276,15 +276,15 @@ const readStep = (r: Reader): StepRecord => {
   const cause = readCause(r)
   const values: [string, Buffer | undefined][] = []
   const notes: Note[] = []
-  const witnessed: [string, unknown][] = []
+  const tapped: [string, unknown][] = []
   for (let tag = r.u8(); tag !== TAG.end && !r.failed; tag = r.u8())
     if (tag === TAG.value) values.push([r.string(), r.optional(r.blob)])
     else if (tag === TAG.note) notes.push(readValue(r) as Note)
-    else if (tag === TAG.witness) witnessed.push([r.string(), readValue(r)])
+    else if (tag === TAG.tap) tapped.push([r.string(), readValue(r)])
     else r.bad(`unknown part of a step ${tag}`)
   const how = OUTCOMES[r.u8()] ?? 'failed'
   const digest = { state: r.i32(), writes: r.i32(), messages: r.i32(), timers: r.i32() }
-  return { cause, values, notes, witnessed, outcome: how === 'done' ? digest : how }
+  return { cause, values, notes, tapped, outcome: how === 'done' ? digest : how }
 }
 
 /** The steps of a block. Errors: what is wrong with its bytes. */

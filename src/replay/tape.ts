@@ -16,11 +16,11 @@ import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import { step } from '../monitor/step.ts'
 import type { Disk, DiskEntry } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
-import { UnreadError } from '../store/unread.ts'
+import { ReadError } from '../store/unread.ts'
 import { StoreView } from '../store/view.ts'
 import { digestOf, StateHasher } from './digest.ts'
 import { snapshotOf } from './snapshot.ts'
-import { hideKeyTexts } from './stand-in.ts'
+import { hideKeyTexts } from './redact.ts'
 import {
   type Cause,
   type Failure,
@@ -44,7 +44,7 @@ const KEPT_BYTES_MAX = 32 << 10
 interface Gathered extends Inputs {
   readonly values: Inputs['values'][number][]
   readonly notes: Note[]
-  readonly witnessed: Inputs['witnessed'][number][]
+  readonly tapped: Inputs['tapped'][number][]
 }
 
 /** A step that is not written yet. */
@@ -58,7 +58,7 @@ interface Kept {
   stepped: Stepped | 'missed' | 'failed'
 }
 
-const inputsOf = (kept: Kept): Gathered => (kept.inputs ??= { values: [], notes: [], witnessed: [] })
+const inputsOf = (kept: Kept): Gathered => (kept.inputs ??= { values: [], notes: [], tapped: [] })
 
 /** Writes end in their order, so those that are not on disk are the last ones. `before`: those before the first step. */
 const unflushedAfter = (kept: readonly Kept[], before: readonly Transaction[]): readonly Transaction[] => {
@@ -88,7 +88,7 @@ export class Tape {
   private block: Writer | undefined = new Writer()
   private kept: Kept[] = []
   private keptBytes = 0
-  /** Undefined where reads are not recorded: between steps, as for the live page, and for a witnessed result. */
+  /** Undefined where reads are not recorded: between steps, as for the live page, and for a tapped result. */
   private current: Kept | undefined
   private hasMissed = false
   private readonly hasher = new StateHasher()
@@ -195,7 +195,7 @@ export class Tape {
     this.current = undefined
     try {
       const result = compute()
-      if (current !== undefined) inputsOf(current).witnessed.push([label, result])
+      if (current !== undefined) inputsOf(current).tapped.push([label, result])
       return result
     } finally {
       this.current = current
@@ -280,7 +280,7 @@ export class Tape {
   }
 
   private failureOf(error: unknown): Failure {
-    const isMiss = error instanceof UnreadError && error.why._tag === 'StoreMiss'
+    const isMiss = error instanceof ReadError && error.why._tag === 'StoreMiss'
     this.hasMissed ||= isMiss
     return isMiss ? 'missed' : 'unreadable'
   }

@@ -7,7 +7,7 @@ import { Options } from '../config/options.ts'
 import { knownOf } from '../monitor/command/registry.ts'
 import { RequestTable } from '../monitor/request/request-table.ts'
 import { WaiterTable } from '../monitor/request/waiter-table.ts'
-import { HIDDEN } from './stand-in.ts'
+import { HIDDEN } from './redact.ts'
 
 interface Kind {
   /** In recordings. */

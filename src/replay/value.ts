@@ -1,5 +1,5 @@
 /**
- * Any value of the core as bytes, with stand-ins for its secrets. An object that occurs twice is written once, because the core
+ * Any value of the core as bytes, with redacted values for its secrets. An object that occurs twice is written once, because the core
  * compares parts of its state by identity. Neither direction is recursive: a queue is as deep as it is long.
  *
  * Grammar: value = item*, END. An item pushes a value onto a stack; OBJECT and MADE first pop their parts.
@@ -9,8 +9,8 @@
 import { invariant, known } from '../base/assert.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
-import { hideInTransaction, isTransaction } from './stand-in.ts'
-import { withStandIns } from './stand-in-value.ts'
+import { hideInTransaction, isTransaction } from './redact.ts'
+import { redacted } from './redact-value.ts'
 import { COMMAND, KINDS } from './value-kinds.ts'
 
 const TAG = {
@@ -41,7 +41,7 @@ interface Open {
   at: number
 }
 
-/** Writes one value, in as many portions as the caller likes: the value must not change meanwhile. */
+/** Writes one value, in as many chunks as the caller likes: the value must not change meanwhile. */
 export class ValueWriter {
   private readonly numbers = new Map<object, number>()
   private readonly nameLists = new Map<string, number>()
@@ -112,7 +112,7 @@ const isPlain = (value: object): value is Readonly<Record<string, unknown>> =>
 
 const opened = (value: object): Open => {
   if (isPlain(value) && COMMAND.partsOf(value) === undefined) {
-    const shown = withStandIns(value)
+    const shown = redacted(value)
     return { value, tag: TAG.object, names: Object.keys(shown), parts: Object.values(shown), at: 0 }
   }
   for (const { name, partsOf } of KINDS) {

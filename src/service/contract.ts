@@ -50,7 +50,7 @@ import type { MgrstatPending, MgrstatState } from './mgrstat/state.ts'
 import type { MonmapPending, MonmapState } from './monmap/state.ts'
 import type { NvmeofgwPending, NvmeofgwState } from './nvmeofgw/state.ts'
 import type { OsdmapPending, OsdmapState } from './osdmap/state.ts'
-import type { Load } from './patience.ts'
+import type { Load } from './grace.ts'
 
 /** Committed state of every service, keyed by its store prefix. */
 export interface ServiceStates {
@@ -149,10 +149,10 @@ export interface Context {
   readonly monmap: MonMap
   /** The cluster's release, one of RELEASE; values, defaults and answers are those of this release. See map/release.ts. */
   readonly release: number
-  /** Disk usage of this monitor's data folder; undefined until measured. */
+  /** Disk usage of this monitor's data directory; undefined until measured. */
   readonly disk: DiskUsage | undefined
   readonly memoryShortage?: MemoryShortage | undefined
-  /** Backups of this monitor's data folder. */
+  /** Backups of this monitor's data directory. */
   readonly backup: BackupHealth
   /** Sessions of this monitor, for counts by type and features. */
   readonly sessions: Iterable<Session>
@@ -329,7 +329,7 @@ export type UpdateResult =
   | { readonly _tag: 'NeedsJob'; readonly work: StoreWork<unknown>; readonly pendings?: never }
 
 /** What a subscriber gets now, and the next start of its subscription. */
-export interface SubscriptionAnswer {
+export interface SubscriptionReply {
   readonly messages: readonly Message[]
   readonly next: bigint
   /** What is missing from the answer, for the log. */
@@ -392,5 +392,5 @@ export interface PaxosService<N extends ServiceName> {
     context: Context,
     session: Session,
     subscription: Subscription,
-  ) => SubscriptionAnswer | undefined
+  ) => SubscriptionReply | undefined
 }

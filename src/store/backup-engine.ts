@@ -14,7 +14,7 @@ interface EngineBackup {
   readonly madeMs: number
 }
 
-/** Writes the newest backup in `folder` as a database to the folder `path`, after a check of all sums. */
+/** Writes the newest backup in `folder` as a database to the directory `path`, after a check of all sums. */
 export const extractNewest =
   (library: RocksdbLibrary, folder: string, path: string): TE.TaskEither<Error, EngineBackup> =>
   async () => {

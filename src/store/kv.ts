@@ -45,7 +45,7 @@ export interface Kv {
   /** Rewrites all tables, to free the space of erased keys. */
   readonly compact: TE.TaskEither<StoreError, void>
   /**
-   * Copies the store as it is now to the folder `path`, which must not exist; commits continue. The copy is on disk when the
+   * Copies the store as it is now to the directory `path`, which must not exist; commits continue. The copy is on disk when the
    * task ends. In the same file system it consists of links to the store's tables.
    */
   readonly checkpoint: (path: string) => TE.TaskEither<StoreError, void>

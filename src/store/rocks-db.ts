@@ -68,7 +68,7 @@ export interface OpenOptions {
   readonly isStrict?: boolean
 }
 
-/** Opens the database in folder `path`. */
+/** Opens the database in directory `path`. */
 export const openRocksDb =
   (
     library: RocksdbLibrary,
@@ -288,7 +288,7 @@ export class RocksDb {
     return this.unlessClosing(compacted)
   }
 
-  /** Copies the database as it is now to the folder `path`, which must not exist. Writes continue. */
+  /** Copies the database as it is now to the directory `path`, which must not exist. Writes continue. */
   checkpoint(path: string): TE.TaskEither<Error, void> {
     const { library, db } = this
     return this.operation(async () => {

@@ -38,7 +38,7 @@ interface Queued {
 }
 
 /**
- * Opens the store in folder `path`.
+ * Opens the store in directory `path`.
  *
  * Errors: StoreMissing when there is no store and `create` is false; StoreLocked when another process has it open.
  */
@@ -55,7 +55,7 @@ export const openRocksKv = (
     : TE.left({ _tag: 'StoreMissing', path })
 
 /**
- * Another process has the lock, or this one. Other failures name the file LOCK too: a folder that is not writable, or NFS
+ * Another process has the lock, or this one. Other failures name the file LOCK too: a directory that is not writable, or NFS
  * without locks. Source: fcntl(2) F_SETLK; rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
  */
 const IS_LOCKED = /while lock file: .*: (?:resource temporarily unavailable|permission denied)|lock hold/i

@@ -49,7 +49,7 @@ export interface RocksdbLibrary {
   /** Null with an error. */
   readonly checkpointsOf: (db: Pointer, error: ErrorOut) => Pointer | null
   /**
-   * Copies the database to the folder `path`, which must not exist; in the same file system as links to its tables. A write-ahead
+   * Copies the database to the directory `path`, which must not exist; in the same file system as links to its tables. A write-ahead
    * log of at least `logBytes` is written to a table first.
    */
   readonly checkpoint: KoffiFunc<
@@ -113,7 +113,7 @@ interface BackupEngine {
   readonly listDestroy: (list: Pointer) => void
   readonly restoreOptions: () => Pointer
   readonly restoreOptionsDestroy: (options: Pointer) => void
-  /** Into the folders for tables and for the write-ahead log, which may be the same. */
+  /** Into the directories for tables and for the write-ahead log, which may be the same. */
   readonly restoreNewest: KoffiFunc<
     (engine: Pointer, path: string, logPath: string, options: Pointer, error: ErrorOut) => void
   >

@@ -14,7 +14,7 @@ export interface StoreMiss {
 }
 
 /** Data that is, or may be, in the store could not be read. */
-export class UnreadError extends Error {
+export class ReadError extends Error {
   readonly why: StoreError | StoreMiss
 
   constructor(why: StoreError | StoreMiss) {
@@ -23,15 +23,15 @@ export class UnreadError extends Error {
   }
 }
 
-/** The result of a read. Throws an UnreadError when the read failed. */
+/** The result of a read. Throws an ReadError when the read failed. */
 export const mustRead = <A>(result: E.Either<StoreError | StoreMiss, A>): A => {
   if (E.isRight(result)) return result.right
   const why = result.left
-  throw why._tag === 'StoreMiss' ? withoutStack(() => new UnreadError(why)) : new UnreadError(why)
+  throw why._tag === 'StoreMiss' ? withoutStack(() => new ReadError(why)) : new ReadError(why)
 }
 
 /** Misses are common and their stack is never used; recording it takes longer than reading a value. */
-const withoutStack = (make: () => UnreadError): UnreadError => {
+const withoutStack = (make: () => ReadError): ReadError => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = 0
   const error = make()
@@ -40,7 +40,7 @@ const withoutStack = (make: () => UnreadError): UnreadError => {
 }
 
 const missIn = (error: unknown): StoreMiss | undefined =>
-  error instanceof UnreadError && error.why._tag === 'StoreMiss' ? error.why : undefined
+  error instanceof ReadError && error.why._tag === 'StoreMiss' ? error.why : undefined
 
 /** The miss that interrupted `run`; undefined when `run` completed. */
 export const missOf = (run: () => void): StoreMiss | undefined => {
@@ -60,14 +60,14 @@ export const passMiss = (error: unknown): void => {
 }
 
 /** For reads outside a step: the result of `run`, or that of `fail` when a read in `run` failed. */
-export const orUnread = async <A>(
+export const orReadError = async <A>(
   run: () => Promise<A>,
-  fail: (error: UnreadError) => A | Promise<A>,
+  fail: (error: ReadError) => A | Promise<A>,
 ): Promise<A> => {
   try {
     return await run()
   } catch (error) {
-    if (error instanceof UnreadError) return fail(error)
+    if (error instanceof ReadError) return fail(error)
     throw error
   }
 }

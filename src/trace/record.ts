@@ -20,7 +20,7 @@ interface MessageId {
   readonly seq: string
 }
 
-/** What one handler did; `before`, `after` and `out` are projections made by the machine's own folder. */
+/** What one handler did; `before`, `after` and `out` are projections made by the machine's own directory. */
 export interface TraceStep {
   readonly machine: 'election' | 'paxos'
   /** Tag of the event, which is the name of the spec's action. */

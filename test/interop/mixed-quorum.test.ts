@@ -87,7 +87,7 @@ for (const [title, port, monitors] of ARRANGEMENTS)
           (JSON.parse(cluster.ok(['report'])) as { paxos: { last_committed: number } }).paxos.last_committed
         const before = committed()
         execFileSync('/usr/bin/python3', [
-          join(import.meta.dirname, 'config-crowd.py'),
+          join(import.meta.dirname, 'config-burst.py'),
           cluster.conf,
           `${count}`,
         ])

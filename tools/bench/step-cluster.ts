@@ -13,7 +13,7 @@ import { encodeMessage, type Message } from '../../src/message/message.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
-import type { Happening } from '../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../src/node/event-queue.ts'
 import { threadMs } from '../../src/node/os/clock.ts'
 import type { Peer } from '../../src/net/contract.ts'
 import { lightKey } from '../light/light-cluster.ts'
@@ -82,17 +82,17 @@ export class Steps {
   }
 }
 
-const describe = (happening: Happening): string => {
-  switch (happening._tag) {
+const describe = (event: UnstampedEvent): string => {
+  switch (event._tag) {
     case 'MessageReceived':
-      if (happening.message._tag === 'MMonCommand') return happening.message.cmd.join()
-      return `message ${happening.message._tag}${happening.message._tag === 'MMonPaxos' ? ` op ${happening.message.op}` : ''}`
+      if (event.message._tag === 'MMonCommand') return event.message.cmd.join()
+      return `message ${event.message._tag}${event.message._tag === 'MMonPaxos' ? ` op ${event.message.op}` : ''}`
     case 'Resume':
-      return typeof happening.runnable === 'number' ? 'job' : `queue ${happening.runnable}`
+      return typeof event.runnable === 'number' ? 'job' : `queue ${event.runnable}`
     case 'TimerFired':
-      return `timer ${happening.timer}`
+      return `timer ${event.timer}`
     default:
-      return happening._tag
+      return event._tag
   }
 }
 
@@ -156,8 +156,8 @@ export class Cluster {
       ;[fromUs, toUs] = [toUs, profileUs()]
       return threadMs()
     }
-    this.quorum.onStep = (mon, _before, happening, ms) =>
-      this.steps.add(ms, () => ({ mon: mon.name, what: describe(happening), fromUs, toUs }))
+    this.quorum.onStep = (mon, _before, event, ms) =>
+      this.steps.add(ms, () => ({ mon: mon.name, what: describe(event), fromUs, toUs }))
   }
 
   create(): void {

@@ -43,7 +43,7 @@ export const AREAS: readonly Area[] = [
       [/waiter|answers-due/, ['test/{unit,large}/monitor/*-waiters.test.ts']],
       [/forward/, ['test/large/monitor/many-forwards.test.ts']],
       [/dispatch/, ['test/unit/monitor/osds-ahead.test.ts']],
-      [/work\.ts/, ['test/large/monitor/long-answer.test.ts']],
+      [/work\.ts/, ['test/large/monitor/long-reply.test.ts']],
     ],
   },
   {

@@ -16,7 +16,7 @@ export interface Failure {
   readonly says: string
 }
 
-/** The same folder each time, so that tsx finds what it has compiled before. */
+/** The same directory each time, so that tsx finds what it has compiled before. */
 export const makeCopy = (job: string): string => {
   const folder = join(ROOT, '.cache/mutant', job)
   rmSync(folder, { recursive: true, force: true })

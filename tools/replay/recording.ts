@@ -32,13 +32,13 @@ export const livesOf = (quorum: SimulatedQuorum): readonly Life[] => {
   let stamp: Stamp | undefined
   // Only the stamp of an event is asked for with random bytes.
   quorum.stampOf = (mon, entropy) => (entropy === undefined ? stampOf(mon) : (stamp = stampOf(mon, entropy)))
-  quorum.onStep = ({ name, disk }, before, happening) => {
-    if (happening._tag === 'Started') {
+  quorum.onStep = ({ name, disk }, before, unstamped) => {
+    if (unstamped._tag === 'Started') {
       const life = { first: before, store: disk.synced, events: [] }
       current.set(name, life)
       lives.push(life)
     }
-    current.get(name)?.events.push({ ...happening, ...known(stamp, 'a stamp') })
+    current.get(name)?.events.push({ ...unstamped, ...known(stamp, 'a stamp') })
   }
   return lives
 }

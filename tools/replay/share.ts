@@ -16,7 +16,7 @@ export type Kind = 'recorder' | 'garbage' | 'rest' | 'full' | 'compiler'
 export type Counts = Record<Kind, number>
 
 const RECORDER = /^src\/(?:replay\/|node\/recorder)/
-/** The functions of these files also call the monitor's own work: its step, reads of the store, and witnessed computations. */
+/** The functions of these files also call the monitor's own work: its step, reads of the store, and tapped computations. */
 const CALLERS = ['src/replay/tape.ts', 'src/node/recorder.ts']
 /** Not the tables, whose sizes the recorder asks for. */
 const MONITOR = /^src\/(?:monitor|store|auth|service|paxos|election)\/(?!.*-table\.ts)/

@@ -14,7 +14,7 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { promises as fs, type StatsFs } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { printKeyring } from '../../auth/keyring.ts'
-import type { BackupOrder, BackupOutcome, KeepRules } from '../../monitor/backup/state.ts'
+import type { BackupRequest, BackupOutcome, KeepRules } from '../../monitor/backup/state.ts'
 import { describeStoreError } from '../../store/kv.ts'
 import { openKv } from '../../node/open-kv.ts'
 import type { MonitorSetup } from '../../node/setup.ts'
@@ -39,7 +39,7 @@ const NOTHING: BackupOutcome = {
 }
 
 /** Never rejects: a failure is part of the outcome. */
-export const backUp = async (setup: Setup, request: BackupOrder, now: number): Promise<BackupOutcome> => {
+export const backUp = async (setup: Setup, request: BackupRequest, now: number): Promise<BackupOutcome> => {
   const { folder: directory, make, keep, ranks = '' } = request
   const failedWith =
     (known: BackupOutcome) =>
@@ -73,7 +73,7 @@ const disk = <A>(run: () => Promise<A>): TE.TaskEither<string, A> => TE.tryCatch
 
 const makeBackup = (
   setup: Setup,
-  { folder: directory, availMin, ranks = '' }: BackupOrder,
+  { folder: directory, availMin, ranks = '' }: BackupRequest,
   now: number,
 ): TE.TaskEither<string, Made> => {
   const monitor = setup.options.identity.id

@@ -22,7 +22,7 @@ const Manifest = t.intersection([
   t.partial({
     /** Higher than that of the monitor's earlier backups in the directory, whatever the clock has done. */
     sequence: t.number,
-    /** As in BackupOrder. */
+    /** As in BackupRequest. */
     ranks: t.string,
     /** Of all files but RocksDB's tables, which have checksums of their own. */
     sha256: t.record(t.string, t.string),

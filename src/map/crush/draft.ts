@@ -1,5 +1,5 @@
 /**
- * A CRUSH map while it is being edited. Only this folder and the callers that edit maps use drafts, and only within one
+ * A CRUSH map while it is being edited. Only this directory and the callers that edit maps use drafts, and only within one
  * function: its input and output are immutable maps.
  *
  * Source: ceph src/crush/builder.c, CrushWrapper.cc.

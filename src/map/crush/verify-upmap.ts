@@ -39,11 +39,11 @@ interface Below {
 }
 
 // Made once for each map and root, because a cluster may have an exception for every placement group.
-const keptBelow = new Memo<CrushMap, Map<number, Below>>()
+const cachedBelow = new Memo<CrushMap, Map<number, Below>>()
 
 const belowOf = (map: CrushMap, root: number): Below => {
-  const roots = keptBelow.get(map) ?? new Map<number, Below>()
-  keptBelow.set(map, roots)
+  const roots = cachedBelow.get(map) ?? new Map<number, Below>()
+  cachedBelow.set(map, roots)
   const kept = roots.get(root)
   if (kept !== undefined) return kept
   const weighed = new Set<number>()

@@ -20,7 +20,7 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
   const oldPgUpmapItems = new Set(inc.oldPgUpmapItems)
   for (const pg of doubtfulGroups(old, next, inc)) {
     const items = next.pgUpmapItems.get(pg)
-    const kept = judge(next, pg)
+    const kept = validate(next, pg)
     if (kept === 'none') {
       newPgUpmap.delete(pg)
       newPgUpmapItems.delete(pg)
@@ -72,7 +72,7 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
     if (isMerging(next, pg)) merging.add(poolOfPgKey(pg))
     else if (
       primary !== undefined &&
-      (judge(next, pg) === 'none' || mappedOsds(next, pg).raw.indexOf(primary) < 1)
+      (validate(next, pg) === 'none' || mappedOsds(next, pg).raw.indexOf(primary) < 1)
     )
       remove(pg)
     yield 1
@@ -90,7 +90,7 @@ const isMerging = (map: OsdMap, pg: PgKey): boolean => {
 }
 
 /** The group's pairs that still have an effect; `none` when the group must have no exception at all. */
-const judge = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
+const validate = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
   const pool = map.pools.get(poolOfPgKey(pg))
   if (pool === undefined || isMerging(map, pg)) return 'none'
   const { raw, mapped } = mappedOsds(map, pg)

@@ -189,10 +189,10 @@ interface OsdCounts {
 }
 
 // Cached for each array of OSDs: a change to an OSD creates a new array, but most epochs change none.
-const keptCounts = new Memo<OsdMap['osds'], OsdCounts>()
+const cachedCounts = new Memo<OsdMap['osds'], OsdCounts>()
 
 const countsOf = (map: OsdMap): OsdCounts => {
-  const kept = keptCounts.get(map.osds)
+  const kept = cachedCounts.get(map.osds)
   if (kept !== undefined) return kept
   const counts = { all: 0, up: 0, in: 0 }
   for (const osd of osdIds(map)) {
@@ -200,7 +200,7 @@ const countsOf = (map: OsdMap): OsdCounts => {
     if (osdIsUp(map, osd)) counts.up++
     if (osdIsIn(map, osd)) counts.in++
   }
-  keptCounts.set(map.osds, counts)
+  cachedCounts.set(map.osds, counts)
   return counts
 }
 

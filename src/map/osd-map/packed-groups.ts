@@ -95,8 +95,8 @@ export class PackedGroups<V> extends Map<PgKey, V> {
     const changed = new Float64Array([...values.keys()]).sort()
     if ((changed.at(-1) ?? 0) > Number.MAX_SAFE_INTEGER) return undefined
     const old = this.packed
-    const room = this.size + changes.size
-    const [numbers, starts] = [new Float64Array(room), new Uint32Array(room + 1)]
+    const capacity = this.size + changes.size
+    const [numbers, starts] = [new Float64Array(capacity), new Uint32Array(capacity + 1)]
     let [taken, count] = [0, 0]
     const keepUntil = (w: Writer, end: number): void => {
       if (end <= taken) return

@@ -112,7 +112,7 @@ interface Devices {
   readonly isAnyIn: boolean
 }
 
-const keptDevices = new Memo<OsdMap['osds'], Devices>()
+const cachedDevices = new Memo<OsdMap['osds'], Devices>()
 /** Most epochs change neither weights nor the existence of an OSD, and then the placements of the last epoch hold. */
 const RECENT_MAX = 4
 const recentByCrush = memoize((_: CrushMap): Devices[] => [])
@@ -125,7 +125,7 @@ const isSameList = <A>(a: readonly A[], b: readonly A[]): boolean => {
 
 /** The same object for maps whose OSDs do not differ in this. */
 const devicesOf = (map: OsdMap): Devices => {
-  const kept = keptDevices.get(map.osds)
+  const kept = cachedDevices.get(map.osds)
   if (kept !== undefined) return kept
   const weights = map.osds.map(({ weight }) => weight)
   const exist = map.osds.map((_, osd) => osdExists(map, osd))
@@ -136,7 +136,7 @@ const devicesOf = (map: OsdMap): Devices => {
   const devices = same ?? { weights, exist, isAnyIn: weights.some((weight) => weight !== OSD_WEIGHT_OUT) }
   if (same === undefined) recentDevices.unshift(devices)
   recentDevices.length = Math.min(recentDevices.length, RECENT_MAX)
-  keptDevices.set(map.osds, devices)
+  cachedDevices.set(map.osds, devices)
   return devices
 }
 
@@ -145,11 +145,11 @@ type Chosen = Map<number, readonly number[]>
 
 // At most one entry for each placement group that was asked for, by pool and rule.
 type ChosenByPool = Map<bigint, Map<string, Chosen>>
-const keptChosen = new Memo<CrushMap, WeakMap<Devices, ChosenByPool>>()
+const cachedChosen = new Memo<CrushMap, WeakMap<Devices, ChosenByPool>>()
 
 const chosenIn = ({ crush, pools }: OsdMap, devices: Devices, poolId: bigint, what: string): Chosen => {
-  const byDevices = keptChosen.get(crush) ?? new WeakMap<Devices, ChosenByPool>()
-  keptChosen.set(crush, byDevices)
+  const byDevices = cachedChosen.get(crush) ?? new WeakMap<Devices, ChosenByPool>()
+  cachedChosen.set(crush, byDevices)
   const byPool = byDevices.get(devices) ?? new Map<bigint, Map<string, Chosen>>()
   byDevices.set(devices, byPool)
   // Removed pools are dropped together, when they are the majority.

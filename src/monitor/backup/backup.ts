@@ -1,8 +1,8 @@
 /**
- * Makes backups of this monitor's data folder and removes old ones, by schedule and on command, one at a time. The shell does the
+ * Makes backups of this monitor's data directory and removes old ones, by schedule and on command, one at a time. The shell does the
  * work (src/backup/make/).
  *
- * Differs (output): The commands `backup` and `backup_cleanup` are answered when the work is done, with the backup's folder or the
+ * Differs (output): The commands `backup` and `backup_cleanup` are answered when the work is done, with the backup's directory or the
  * reason for a failure. Ceph 21 answers at once.
  * Differs (safe): Unless mon_backup_cleanup_interval is set, old backups are removed after each scheduled one. Ceph 21 keeps them
  * until the disk is full.
@@ -16,7 +16,7 @@ import { optionsOf } from '../context.ts'
 import { runServiceEffects } from '../request/service-effect.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
-import type { Asker, BackupJob, BackupOrder, BackupOutcome, BackupState, BackupWork } from './state.ts'
+import type { Requester, BackupJob, BackupRequest, BackupOutcome, BackupState, BackupWork } from './state.ts'
 
 /** Commands that wait for their turn. */
 const JOBS_MAX = 32
@@ -29,7 +29,7 @@ const intervalsOf = (state: MonitorState): { readonly backupMs: number; readonly
 }
 
 /** Answers `asker` when it is done. */
-export const requestBackup = (turn: Turn<'backup' | 'request'>, work: BackupWork, asker: Asker): void => {
+export const requestBackup = (turn: Turn<'backup' | 'request'>, work: BackupWork, asker: Requester): void => {
   if (turn.state.backup.jobs.length >= JOBS_MAX)
     answer(turn, asker, failed(ERRNO.EBUSY, `${JOBS_MAX} backups are waiting already`))
   else add(turn, { work, asker })
@@ -74,10 +74,10 @@ const begin = (turn: Turn<'backup'>, { work }: BackupJob): void => {
   const { backup } = turn.state
   if (work !== 'cleanup')
     turn.update({ backup: { ...backup, triedMs: turn.now, ranks: ranksOf(turn.state) } })
-  turn.emit({ _tag: 'Maintain', chore: orderOf(turn, work) })
+  turn.emit({ _tag: 'Maintain', task: orderOf(turn, work) })
 }
 
-const orderOf = ({ state, now }: Turn, work: BackupWork): BackupOrder => {
+const orderOf = ({ state, now }: Turn, work: BackupWork): BackupRequest => {
   const options = optionsOf(state)
   const { backupMs, cleanupMs } = intervalsOf(state)
   const keep = {
@@ -135,7 +135,7 @@ const replyOf = (work: BackupWork, { made, kept, removed, failure }: BackupOutco
   return output(formatJson(work === 'cleanup' ? { kept, removed } : { ...made }, true))
 }
 
-const answer = (turn: Turn<'request'>, asker: Asker, reply: CommandReply): void => {
+const answer = (turn: Turn<'request'>, asker: Requester, reply: CommandReply): void => {
   if (asker._tag === 'AdminSocket') turn.emit({ _tag: 'AdminReply', id: asker.id, ...reply })
   else runServiceEffects(turn, [{ _tag: 'CommandAnswer', request: asker.request, reply }])
 }

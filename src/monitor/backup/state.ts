@@ -1,9 +1,9 @@
-/** Backups of this monitor's data folder: what is to be done, and what the last ones were. */
+/** Backups of this monitor's data directory: what is to be done, and what the last ones were. */
 import type { Request } from '../../service/contract.ts'
 import type { BackupHealth } from '../../service/health/backup.ts'
 
 /** Who gets the answer to a command that takes a while. */
-export type Asker =
+export type Requester =
   | { readonly _tag: 'AdminSocket'; readonly id: number }
   | { readonly _tag: 'Client'; readonly request: Request }
 
@@ -12,7 +12,7 @@ export type BackupWork = 'backup' | 'cleanup' | 'scheduled'
 
 export interface BackupJob {
   readonly work: BackupWork
-  readonly asker: Asker | undefined
+  readonly asker: Requester | undefined
 }
 
 export interface BackupState extends BackupHealth {
@@ -41,7 +41,7 @@ export interface KeepRules {
   readonly daily: number
 }
 
-export interface BackupOrder {
+export interface BackupRequest {
   /** Where this monitor's backups are. */
   readonly folder: string
   /** Makes a backup, unless there is one from after this time; in ms since 1970. */
@@ -55,7 +55,7 @@ export interface BackupOrder {
 }
 
 export interface BackupOutcome {
-  /** The folder and size of the backup that was made. */
+  /** The directory and size of the backup that was made. */
   readonly made: { readonly path: string; readonly bytes: number } | undefined
   /** When the newest backup was made, in ms since 1970. */
   readonly newestMs: number | undefined

@@ -21,7 +21,7 @@ import type { Turn } from '../turn.ts'
 const EPOCH_MS_PER_OSD = 0.5
 
 /** Whether the sender of a request should not have to wait until other changes have been gathered. */
-export const isImpatient = ({ session, message }: Request): boolean =>
+export const needsPromptCommit = ({ session, message }: Request): boolean =>
   session.peerType !== ENTITY_TYPE.osd && message._tag !== 'MLog'
 
 /** Boots and failures also leave lines in the cluster log. */

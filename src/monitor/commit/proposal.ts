@@ -11,7 +11,7 @@ import { known } from '../../base/assert.ts'
 import { EMPTY_FIFO, itemsOf, pushed } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
 import { attempt } from '../../base/work.ts'
-import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
+import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import { isProposable, isWriteable as paxosWriteable } from '../../paxos/readable.ts'
 import { trimOps as paxosTrimOps } from '../../paxos/trim.ts'
 import {
@@ -30,9 +30,9 @@ import { passMiss } from '../../store/unread.ts'
 import type { JobOutcome } from '../event.ts'
 import { writeClockMs } from '../lease/lease.ts'
 import { paxosOptions } from './paxos-options.ts'
-import { isImpatient, proposeDelayMs } from './pace.ts'
+import { needsPromptCommit, proposeDelayMs } from './pace.ts'
 import { NO_LOCKS } from './conflict.ts'
-import { answerOps } from './answer-memory.ts'
+import { answerOps } from './reply-memory.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
@@ -48,7 +48,7 @@ export const markDirty = (
   turn: Turn<'commit'>,
   pendings: Partial<ServicePendings>,
   afterCommit: readonly ServiceEffect[],
-  answers: readonly KeptAnswer[] = [],
+  answers: readonly RememberedReply[] = [],
 ): void => {
   const { state } = turn
   const changed = SERVICE_ORDER.filter((service) => pendings[service] !== undefined)
@@ -64,7 +64,7 @@ export const markDirty = (
 
 /** The sender of `request` waits for the next proposal. */
 export const awaitProposal = (turn: Turn<'commit'>, request: Request): void => {
-  if (!turn.state.isAwaited && isImpatient(request)) turn.update({ isAwaited: true })
+  if (!turn.state.isAwaited && needsPromptCommit(request)) turn.update({ isAwaited: true })
 }
 
 const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.lateTick !== 'next'

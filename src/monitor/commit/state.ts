@@ -1,13 +1,13 @@
 /** What is committed, what is being proposed, and what the next proposal will contain. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
-import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
+import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import type { PaxosState } from '../../paxos/state.ts'
 import type { ServiceEffect, ServiceName, ServicePendings, ServiceStates } from '../../service/contract.ts'
 import type { FormerNotes } from '../../service/osdmap/leader-notes.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
-import type { AnswerMemory } from './answer-memory.ts'
+import type { ReplyMemory } from './reply-memory.ts'
 import type { Locks } from './conflict.ts'
 
 interface Proposal {
@@ -31,9 +31,9 @@ export interface CommitState {
   readonly afterCommit: Fifo<ServiceEffect>
   readonly locks: Locks
   /** Answers to clients' writes that are prepared or being proposed, by the identity of the request; see request/once.ts. */
-  readonly prepared: Table<bigint, KeptAnswer>
+  readonly prepared: Table<bigint, RememberedReply>
   /** Those of committed writes. */
-  readonly answers: AnswerMemory
+  readonly answers: ReplyMemory
   /** Operations beside the services' own that go into the next proposal (metadata, trims). */
   readonly extraOps: readonly Op[]
   /** Whether the extra operations are reason enough to propose. */

@@ -51,9 +51,9 @@ export const takeDiskStatus = (turn: Turn<'disk' | 'lease'>, from: number, statu
   if (status === 'withdrawn') peerLeft(turn, from, describeDisk(status))
   else peerHeard(turn, from)
   if (status === 'well') return
-  const { askers, fastPeers } = turn.state.diskLatency
+  const { requesters, fastPeers } = turn.state.diskLatency
   updateDisk(turn, {
-    askers: new Set(askers).add(name),
+    requesters: new Set(requesters).add(name),
     fastPeers: status === 'suspect' ? fastPeers : withoutEntry(fastPeers, name),
   })
   if (turn.state.diskLatency.status === 'well') testDisk(turn)
@@ -62,12 +62,12 @@ export const takeDiskStatus = (turn: Turn<'disk' | 'lease'>, from: number, statu
 /** A durable write has ended after `tookMs`. */
 export const syncDone = (turn: Turn<'disk'>, tookMs: number): void => {
   const { diskLatency, monmap, quorum } = turn.state
-  const { askers, status } = diskLatency
-  if (askers.size === 0 && status === 'well') return
-  updateDisk(turn, { askers: new Set(), lastSyncMs: tookMs })
+  const { requesters, status } = diskLatency
+  if (requesters.size === 0 && status === 'well') return
+  updateDisk(turn, { requesters: new Set(), lastSyncMs: tookMs })
   if (tookMs >= FAST_MS || status === 'slow' || status === 'withdrawn') return
   for (const [rank, name] of monmap.ranks.entries())
-    if (askers.has(name)) sendNote(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
+    if (requesters.has(name)) sendNote(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
 }
 
 export const takeDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: boolean): void => {

@@ -27,7 +27,7 @@ export interface DiskLatency {
   /** Name → when that peer last said that its disk is fast. */
   readonly fastPeers: ReadonlyMap<string, number>
   /** Names of the peers that wait for the duration of this monitor's next sync. */
-  readonly askers: ReadonlySet<string>
+  readonly requesters: ReadonlySet<string>
   /** The monitors whose disks are slow, this one included. */
   readonly slow: SlowDisks
 }
@@ -46,7 +46,7 @@ export const FAST_DISK: DiskLatency = {
   quorumSeenMs: -Infinity,
   neededUntilMs: -Infinity,
   fastPeers: new Map(),
-  askers: new Set(),
+  requesters: new Set(),
   slow: new Map(),
 }
 

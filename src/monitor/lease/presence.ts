@@ -11,7 +11,7 @@
  *   came too late is only slow, and gets Ceph's time in the next election.
  *
  * A monitor that was given up and is back at once has only stumbled, for example over a long garbage collection or a slow
- * disk. When that happens repeatedly, every monitor is given more time, up to Ceph's timeout; see patienceMs.
+ * disk. When that happens repeatedly, every monitor is given more time, up to Ceph's timeout; see timeoutMs.
  * In overload (overload.ts) they have that time from the beginning.
  */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
@@ -129,20 +129,20 @@ const recentStumbles = ({ state, awakeMs }: Turn): readonly number[] =>
 
 /** This many stumbles are tolerated. Each further one multiplies the time that a monitor may be silent. */
 const STUMBLES_MAX = 1
-const PATIENCE_FACTOR = 4
+const BACKOFF_FACTOR = 4
 /** More would not raise that time any further. */
 const STUMBLES_KEPT = 4
 /** A far monitor may be silent for this many round trips: TCP needs several for a large value. */
 const ROUND_TRIPS = 5
 
 /** How long the monitor of `rank` may be silent before it is given up. Units: milliseconds. */
-const patienceMs = (turn: Turn, rank: number): number => {
+const timeoutMs = (turn: Turn, rank: number): number => {
   const { options } = turn.state.config
   const again = Math.max(0, recentStumbles(turn).length - STUMBLES_MAX)
   const cephsMs = options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor')
   const farMs = ROUND_TRIPS * (turn.state.pings.roundTripMs.get(rank) ?? 0)
   return isHasty(turn) && !isOverloaded(turn)
-    ? Math.min(Math.max(options.ms('monclave_silence') * PATIENCE_FACTOR ** again, farMs), cephsMs)
+    ? Math.min(Math.max(options.ms('monclave_silence') * BACKOFF_FACTOR ** again, farMs), cephsMs)
     : cephsMs
 }
 
@@ -151,7 +151,7 @@ export const awaitLeader = (turn: Turn, nextMs: number): void =>
   turn.emit({
     _tag: 'StartTimer',
     timer: 'strictLease',
-    ms: nextMs + patienceMs(turn, turn.state.quorum.leader) / 2,
+    ms: nextMs + timeoutMs(turn, turn.state.quorum.leader) / 2,
   })
 
 /**
@@ -170,7 +170,7 @@ export const countSilence = (turn: Turn<'lease'>): void => {
   // In the first round that is counted, the member may still have answered at the beginning. Idle peons answer only as
   // often as rounds come, but by another timer, so two rounds can fall between two answers.
   const most = (member: number): number =>
-    isLeader ? Math.max(areIdle ? 2 : 1, patienceMs(turn, member) / round) : 1
+    isLeader ? Math.max(areIdle ? 2 : 1, timeoutMs(turn, member) / round) : 1
   const silent = needed.filter((member) => (silentRounds.get(member) ?? 0) > most(member))
   if (silent.length === 0) {
     if (!isLeader) awaitLeader(turn, 0)

@@ -19,7 +19,7 @@ import { contained } from '../request/contain.ts'
 import { bytesOf } from '../request/request-table.ts'
 import { reply } from '../request/service-effect.ts'
 import type { Turn } from '../turn.ts'
-import { judgedJson } from './judged-json.ts'
+import { authorizedJson } from './authorized-json.ts'
 import type { MgrCommand } from './state.ts'
 
 export const COMMANDS_MAX = 1024
@@ -43,7 +43,7 @@ export const askMgr = (
   }
   const { mgrClient } = turn.state
   const tid = mgrClient.nextTid
-  const kept = { request, message, json: judgedJson(command), sinceMs: turn.steadyMs, sendCount: 0 }
+  const kept = { request, message, json: authorizedJson(command), sinceMs: turn.steadyMs, sendCount: 0 }
   turn.update({
     mgrClient: { ...mgrClient, nextTid: tid + 1n, commands: mgrClient.commands.with(tid, kept) },
   })

@@ -4,7 +4,7 @@
  * (service/monmap/moved.ts). Names and ranks stay, so a majority is what it was, and election and Paxos notice nothing.
  *
  * A claim is believed because its sender has the monitors' key, this cluster's fsid and a store that has been in a quorum. When
- * two monitors claim one name, as a copied folder would, neither is believed until DISPUTE_MS have passed without a conflict.
+ * two monitors claim one name, as a copied directory would, neither is believed until DISPUTE_MS have passed without a conflict.
  *
  * Differs (safe): Monitors whose machines have all got other addresses find each other through `mon_host`, and change the
  *          monmap themselves. Ceph's do not start.
@@ -73,7 +73,7 @@ export const noteMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrve
   turn.update({ moves: withEntry(moves, m.name, { from, to, disputedMs }) })
   if (rival !== undefined && !isStillDisputed) {
     const text = `two monitors are called mon.${m.name}, at ${printAddrvec(rival)} and ${printAddrvec(addrs)}`
-    turn.log(0, `${text}: its address is not changed; stop the one with the copied folder`)
+    turn.log(0, `${text}: its address is not changed; stop the one with the copied directory`)
   } else if (disputedMs === undefined && (known === undefined || known.disputedMs !== undefined))
     turn.log(0, `mon.${m.name} has moved from ${printAddrvec(from)} to ${printAddrvec(addrs)}`)
 }

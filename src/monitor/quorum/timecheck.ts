@@ -15,7 +15,7 @@ import { allowedSkew } from './skew.ts'
 import { NO_TIMECHECK } from './timecheck-state.ts'
 import type { Turn } from '../turn.ts'
 
-const ROUNDS_PATIENCE = 3
+const TIMEOUT_ROUNDS = 3
 const LATENCY_WEIGHT_OLD = 0.8
 const STEP_MS_MIN = 1000
 
@@ -36,8 +36,8 @@ export const timecheckRound = (turn: Turn<'quorum'>): void => {
   const { options } = state.config
   if (state.phase !== 'leader') return
   const { round } = state.timecheck
-  const patienceMs = options.ms('mon_timecheck_interval') * ROUNDS_PATIENCE
-  if (round === undefined || turn.steadyMs - round.startedMs >= patienceMs) askEverybody(turn)
+  const timeoutMs = options.ms('mon_timecheck_interval') * TIMEOUT_ROUNDS
+  if (round === undefined || turn.steadyMs - round.startedMs >= timeoutMs) askEverybody(turn)
   scheduleRound(turn)
 }
 

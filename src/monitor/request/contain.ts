@@ -9,7 +9,7 @@ import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { answer, failed } from '../../service/reply.ts'
-import { passMiss, UnreadError } from '../../store/unread.ts'
+import { passMiss, ReadError } from '../../store/unread.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
 
@@ -40,7 +40,7 @@ export const excuse = (request: Request): ServiceEffect =>
 
 /** Logs that the operation `what` has failed, with the details of the internal error or of the unreadable store. */
 export const logInternalError = (turn: Turn, what: string, error: unknown): void => {
-  if (error instanceof UnreadError) {
+  if (error instanceof ReadError) {
     turn.log(-1, `${what} has failed: ${error.message}`)
     return
   }

@@ -29,7 +29,7 @@ import { noteRequest } from '../lease/overload.ts'
 import { describeRequest } from '../log/audit.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import { ping } from '../quorum/ping.ts'
-import { enqueueReplies } from './answers-due.ts'
+import { enqueueReplies } from './reply-queue.ts'
 import { noteEnd } from './op-history.ts'
 import { bytesOf, RequestTable } from './request-table.ts'
 import { NO_FORWARDING } from './state.ts'
@@ -51,7 +51,7 @@ export const forwardToLeader = (turn: Turn<'request'>, request: Request): void =
   sendUnsent(turn, state.forwarding.firstUnsent ?? tid)
 }
 
-/** Sends the requests from number `first` on, as many as there is room for. When half of it is used, asks the leader for more. */
+/** Sends the requests from number `first` on, as many as the window allows. When half of it is used, asks the leader for more. */
 const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
   const { routed, forwarding, quorum } = turn.state
   let { unread, asked } = forwarding

@@ -18,7 +18,7 @@ const keyOf = (target: number, reporter: number): number => target * OSDS_MAX + 
 
 /**
  * Keeps the report that `target` has failed. Returns a request that no longer needs to stay unanswered: an earlier report of the
- * same OSD, or this one when there is no room.
+ * same OSD, or this one at the limit.
  */
 export const holdReport = (turn: Turn<'request'>, request: Request, target: number): Request | undefined => {
   const key = keyOf(target, osdOfRequest(request))

@@ -15,10 +15,10 @@ import { tapped } from '../../auth/entropy.ts'
 import { fingerprint } from '../../auth/fingerprint.ts'
 import { Memo } from '../../base/memo.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
-import type { KeptAnswer } from '../../codec/type/kept-answer.ts'
+import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { answersAfterTick } from '../commit/answer-memory.ts'
+import { answersAfterTick } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
 
 // A write is looked up when it arrives, and named when it is prepared.
@@ -76,7 +76,7 @@ export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'P
   return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
 }
 
-const effectOf = (turn: Turn, request: Request, { code, text, data }: KeptAnswer): ServiceEffect => {
+const effectOf = (turn: Turn, request: Request, { code, text, data }: RememberedReply): ServiceEffect => {
   if (request.message._tag !== 'MPoolOp')
     return { _tag: 'CommandAnswer', request, reply: { code, text, data } }
   const { config, services } = turn.state
@@ -98,7 +98,7 @@ export const expireAnswers = (turn: Turn<'commit'>): void => {
 const NOTHING = Buffer.alloc(0)
 
 /** The requests that `effects` answer once their value is committed, with these answers. */
-export const answersIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly KeptAnswer[] =>
+export const answersIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
   effects.flatMap((effect) => {
     const outcome = outcomeOf(effect)
     const id = outcome === undefined ? undefined : identityOf(turn, outcome.request)
@@ -107,7 +107,7 @@ export const answersIn = (turn: Turn, effects: readonly ServiceEffect[]): readon
 
 interface Outcome {
   readonly request: Request
-  readonly answer: Omit<KeptAnswer, 'id'>
+  readonly answer: Omit<RememberedReply, 'id'>
 }
 
 const outcomeOf = (effect: ServiceEffect): Outcome | undefined => {

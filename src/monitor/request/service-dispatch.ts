@@ -54,7 +54,7 @@ const updateOf = (
   return update ?? answered(request, failed(ERRNO.EINVAL, 'unrecognized command'))
 }
 
-/** A starting OSD repeats its location and class, as a report. And who may not write must not cause a commit. */
+/** A starting OSD repeats its location and class, as a report. A client without the right to write must not cause a commit. */
 const needsCommit = (request: Request, effects: readonly ServiceEffect[]): boolean =>
   request.session.peerType !== ENTITY_TYPE.osd && isRemembered(request) && !isDenial(effects)
 

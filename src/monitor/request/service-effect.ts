@@ -25,7 +25,7 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
       answerCommand(turn, effect)
       return
     case 'LongReply':
-      answerLong(turn, effect)
+      replyLong(turn, effect)
       return
     case 'Reply':
       reply(turn, effect.request, effect.message)
@@ -65,7 +65,7 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
   }
 }
 
-const answerLong = (
+const replyLong = (
   turn: Turn<'request'>,
   { request, reply: long }: Extract<ServiceEffect, { _tag: 'LongReply' }>,
 ): void => {

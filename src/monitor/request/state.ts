@@ -75,7 +75,7 @@ export interface RequestState {
   readonly waiters: WaiterTable
   /** Set while there are waiters whose condition holds: how many have been handled for the next proposal, and since when. */
   readonly backlog: { readonly count: number; readonly sinceMs: number } | undefined
-  /** What is still to be done for requests whose values are committed; see answers-due.ts. */
+  /** What is still to be done for requests whose values are committed; see reply-queue.ts. */
   readonly answersDue: Fifo<ServiceEffect>
   /** By their numbers, oldest first; see job.ts. */
   readonly jobs: ReadonlyMap<number, RequestJob>

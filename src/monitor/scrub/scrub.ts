@@ -1,15 +1,15 @@
 /**
  * Compares the stores of the quorum, once a day and on command: all monitors must have the same bytes. The leader goes
- * through its store in stretches of keys. For each stretch it asks the peons for their checksums at the same Paxos version,
+ * through its store in chunks of keys. For each chunk it asks the peons for their checksums at the same Paxos version,
  * and writes the result to the cluster log. A peon that has another version by then does not answer, and the leader starts
  * again after mon_scrub_timeout.
  *
- * Most of a store is not in memory. While a stretch is loaded, the queue `scrub` waits for it, not the connection between
+ * Most of a store is not in memory. While a chunk is loaded, the queue `scrub` waits for it, not the connection between
  * leader and peon, which carries their commits and leases.
  *
- * Differs (timing): Among Monclave's monitors, commits go on while a peon reads a stretch of a scrub from its disk. If one has
- *          overtaken it, the leader asks for that stretch again within a second, instead of beginning again.
- * Limits: mon_scrub_max_keys keys in a stretch, which also ends once it has STRETCH_BYTES_MAX bytes.
+ * Differs (timing): Among Monclave's monitors, commits go on while a peon reads a chunk of a scrub from its disk. If one has
+ *          overtaken it, the leader asks for that chunk again within a second, instead of beginning again.
+ * Limits: mon_scrub_max_keys keys in a chunk, which also ends once it has CHUNK_BYTES_MAX bytes.
  * Source: ceph src/mon/Monitor.cc scrub_start, scrub, handle_scrub, scrub_check_results, scrub_event_start.
  */
 import { known } from '../../base/assert.ts'
@@ -18,10 +18,10 @@ import { EMPTY_SCRUB_RESULT, type MMonScrub, SCRUB_OP } from '../../message/mon-
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import type { Comparison, ScrubPlace, ScrubState } from './state.ts'
-import { printResult, sameResult, stretchAfter } from './stretch.ts'
+import { printResult, sameResult, chunkAfter } from './chunk.ts'
 
-/** A stretch is read in one step, and ends once it has this many bytes. */
-const STRETCH_BYTES_MAX = 4 << 20
+/** A chunk is read in one step, and ends once it has this many bytes. */
+const CHUNK_BYTES_MAX = 4 << 20
 
 const ASK_AGAIN_MS = 1000
 
@@ -103,16 +103,16 @@ const compareAfter = (turn: Turn<'scrub'>, place: ScrubPlace): void => {
     return
   }
   const keysMax = config.options.int('mon_scrub_max_keys')
-  const { result, keyCount, lastKey, isLast } = stretchAfter(turn, place, keysMax, STRETCH_BYTES_MAX)
+  const { result, keyCount, lastKey, isLast } = chunkAfter(turn, place, keysMax, CHUNK_BYTES_MAX)
   const version = paxos.stored.lastCommitted
   const results = new Map([[rank, result]])
   turn.update({ scrub: { _tag: 'Comparing', place, version, lastKey, isLast, results } })
-  // In the last stretch, ask for more keys than this store has: a peon must report any extra ones.
+  // In the last chunk, ask for more keys than this store has: a peon must report any extra ones.
   const asked = scrubMessage(SCRUB_OP.SCRUB, version, isLast ? keysMax : keyCount, place)
   for (const peon of peons) sendToRank(turn, peon, asked)
   const [prefix, key] = lastKey
-  // Read the next stretch from the disk while the peons check this one.
-  if (!isLast) turn.emit({ _tag: 'ReadAhead', prefix, key, bytes: STRETCH_BYTES_MAX })
+  // Read the next chunk from the disk while the peons check this one.
+  if (!isLast) turn.emit({ _tag: 'ReadAhead', prefix, key, bytes: CHUNK_BYTES_MAX })
   startTimeout(turn)
 }
 
@@ -132,17 +132,17 @@ export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScru
     return
   }
   if (phase !== 'peon' || from !== quorum.leader || m.version !== paxos.stored.lastCommitted) return
-  // Ceph's leader would begin again after minutes if a commit overtook the stretch, and it waits ten seconds for a peon.
+  // Ceph's leader would begin again after minutes if a commit overtook the chunk, and it waits ten seconds for a peon.
   if (!isAmongOurs(turn)) answer(turn, connection, m)
   else enqueue(turn, { _tag: 'Asked', connection, asked: m })
 }
 
-/** Reads the stretch even if a commit has overtaken the request: the next request will find it in memory. */
+/** Reads the chunk even if a commit has overtaken the request: the next request will find it in memory. */
 const answer = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
   const { paxos } = turn.state
   // A leader of Ceph has then checked the first keys again: see `placeAfter`.
   const place = m.lastKey[1] === '' && !isAmongOurs(turn) ? BEGINNING : m.lastKey
-  const { result, keyCount, lastKey } = stretchAfter(turn, place, m.keyCount)
+  const { result, keyCount, lastKey } = chunkAfter(turn, place, m.keyCount)
   if (turn.state.scrub !== undefined) forgetScrub(turn)
   if (m.version === paxos.stored.lastCommitted)
     turn.send(connection, scrubMessage(SCRUB_OP.RESULT, m.version, keyCount, lastKey, result))

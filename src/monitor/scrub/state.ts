@@ -1,4 +1,4 @@
-/** The state of a scrub: the stretch of the store that is being compared, or read from the disk. */
+/** The state of a scrub: the chunk of the store that is being compared, or read from the disk. */
 import type { MMonScrub, ScrubResult } from '../../message/mon-scrub.ts'
 
 /** A position in the store: the last key that was compared; both empty for the beginning. */
@@ -6,18 +6,18 @@ export type ScrubPlace = readonly [prefix: string, key: string]
 
 export type ScrubState =
   | Comparison
-  /** The leader is loading the stretch after `place`. */
+  /** The leader is loading the chunk after `place`. */
   | { readonly _tag: 'Loading'; readonly place: ScrubPlace }
-  /** A peon is loading the stretch that its leader has asked for. */
+  /** A peon is loading the chunk that its leader has asked for. */
   | { readonly _tag: 'Asked'; readonly connection: number; readonly asked: MMonScrub }
 
-/** The leader waits for the peons' checksums of the stretch after `place`. */
+/** The leader waits for the peons' checksums of the chunk after `place`. */
 export interface Comparison {
   readonly _tag: 'Comparing'
   readonly place: ScrubPlace
   /** The Paxos version at which all monitors compare. */
   readonly version: bigint
-  /** The last key of the stretch. */
+  /** The last key of the chunk. */
   readonly lastKey: ScrubPlace
   /** No key follows. */
   readonly isLast: boolean

@@ -20,12 +20,12 @@ import { isAtOtherSite, OTHER_SITE } from './site.ts'
 import type { SessionState } from './state.ts'
 
 // Twice the lease: by then an existing quorum has had time to readmit this monitor.
-const PATIENCE_LEASES = 2
+const TIMEOUT_LEASES = 2
 
 export const expireSessions = (turn: Turn<'session'>): void => {
   const { exitedQuorumMs, config, sessions } = turn.state
   const isLeftOut =
-    exitedQuorumMs !== 0 && turn.steadyMs > exitedQuorumMs + PATIENCE_LEASES * config.options.ms('mon_lease')
+    exitedQuorumMs !== 0 && turn.steadyMs > exitedQuorumMs + TIMEOUT_LEASES * config.options.ms('mon_lease')
   let count = 0
   for (const [connection, session] of sessions) {
     if (session.peerType === ENTITY_TYPE.mon) continue

@@ -36,7 +36,7 @@ export interface Unsent {
   /** The sessions that a commit concerns and that have not been checked yet, and the one from which this goes on. */
   readonly to: Subscribers
   readonly next: number
-  /** By session, the subscriptions that lack more than a step had room for, and the session whose turn is next. */
+  /** By session, the subscriptions that lack more than one chunk, and the next session to get one. */
   readonly behind: Table<number, ReadonlySet<string>>
   readonly nextBehind: number
 }

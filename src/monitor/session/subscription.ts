@@ -1,7 +1,7 @@
 /**
  * Subscriptions: a session names the first version of a map that it wants, gets it once it exists, and gets later versions
  * as they are committed. One-time subscriptions end with their first answer. A subscription that lacks many versions gets them
- * in portions, and those that are up to date go first.
+ * in chunks, and those that are up to date go first.
  *
  * Limits: SUBSCRIPTIONS_MAX subscriptions of a session, NAME_CHARS_MAX characters of a name.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_subscribe; check_sub of each service.
@@ -104,7 +104,7 @@ export const pushBehind = (turn: Turn<'session'>): void => {
   if (behind.size > 0) turn.schedule('catchUp')
 }
 
-/** Sends the versions that a subscription has not received yet, if there are any, or the first portion of them. */
+/** Sends the versions that a subscription has not received yet, if there are any, or the first chunk of them. */
 const checkSubscription = (turn: Turn<'session'>, connection: number, what: string): number => {
   const session = turn.state.sessions.get(connection)
   const subscription = session?.subscriptions.get(what)

@@ -16,7 +16,7 @@ import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { put, transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
-import { REQUEST_PREFIX } from '../commit/answer-memory.ts'
+import { REQUEST_PREFIX } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
 import { reportChunkAsked } from './back-pressure.ts'
 import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
@@ -29,7 +29,7 @@ const NEWS_BYTES_MAX = 16 << 20
 const AHEAD_CHUNKS = 3
 const COOKIE_EPOCH_SHIFT = 24n
 // A provider gives its peer twice the time that the peer gives the provider.
-const PATIENCE = 2
+const TIMEOUT_FACTOR = 2
 
 const NOTHING = Buffer.alloc(0)
 
@@ -44,7 +44,7 @@ const answer = (turn: Turn, connection: number, fields: Pick<MMonSync, 'op'> & P
   })
 
 const deadlineMs = (turn: Turn): number =>
-  turn.steadyMs + PATIENCE * turn.state.config.options.ms('mon_sync_timeout')
+  turn.steadyMs + TIMEOUT_FACTOR * turn.state.config.options.ms('mon_sync_timeout')
 
 /**
  * The versions in the store. On a leader the store is ahead of Paxos while a commit is being written. A copy made with the

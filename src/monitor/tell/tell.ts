@@ -60,7 +60,7 @@ export const handleTell = (turn: Turn<ToldOwner | 'backup' | 'request'>, request
     message.fsid === turn.state.config.fsid
       ? parseCommand(message.cmd, message.data)
       : E.left(failed(ERRNO.EPERM, 'wrong fsid'))
-  const outcome = E.isLeft(parsed) ? parsed.left : judged(turn, session, parsed.right)
+  const outcome = E.isLeft(parsed) ? parsed.left : authorized(turn, session, parsed.right)
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'Client', request })
   else runServiceEffects(turn, [answer(request, outcome)])
 }
@@ -72,7 +72,7 @@ export const handleTell = (turn: Turn<ToldOwner | 'backup' | 'request'>, request
 const NO_OUTPUT_FILE =
   '--daemon-output-file works only with `ceph daemon`; `-o FILE` saves the output on the client'
 
-const judged = (turn: TellTurn, session: Session, parsed: ParsedCommand): Told => {
+const authorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): Told => {
   const command = withSignedFields(parsed, TELL_COMMANDS)
   const need = { service: 'mon', perms: 'rwx', command: command.prefix }
   if (!mayDo(session, need, capabilityArgs(command))) return failed(ERRNO.EACCES, 'insufficient caps')

@@ -7,14 +7,14 @@ import { sameEntries } from '../../base/ordered.ts'
 import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import { itemIdOfName } from '../../map/crush/location.ts'
 import type { MGetConfig } from '../../message/config.ts'
-import type { QueryResult, Request, Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
+import type { QueryResult, Request, Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { configFor, type EntityPlace, placeOf } from './entity-config.ts'
 
 export const subscribeConfig = (
   context: Context,
   session: Session,
   { start }: Subscription,
-): SubscriptionAnswer | undefined => {
+): SubscriptionReply | undefined => {
   const { lastCommitted, previousMap, previousVersion } = context.committed.config
   if (start > lastCommitted) return undefined
   const { entityName } = session.identity

@@ -7,7 +7,7 @@ import { printBytes } from '../../base/si-units.ts'
 import { HEALTH, type HealthCheck, type HealthSeverity } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 
-/** Sizes of the file system that holds the data folder, and of the store in it. */
+/** Sizes of the file system that holds the data directory, and of the store in it. */
 export interface DiskUsage {
   readonly totalBytes: number
   /** Free space for users other than root. */

@@ -7,7 +7,7 @@
  *         as it comes.
  */
 import { itemsInBytes, STEP_ITEMS_MAX } from '../../base/work.ts'
-import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
+import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { changedBetween } from './changed.ts'
 import { ANSWER_BYTES_MAX, answerFrom } from './keys.ts'
 
@@ -18,7 +18,7 @@ export const subscribeKv = (
   context: Context,
   _session: Session,
   { what, start }: Subscription,
-): SubscriptionAnswer | undefined => {
+): SubscriptionReply | undefined => {
   const { firstCommitted, lastCommitted } = context.committed.kv
   if (start > lastCommitted) return undefined
   const prefix = what.slice(KV_SUBSCRIPTION.length)

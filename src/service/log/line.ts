@@ -15,7 +15,7 @@ const DIGITS = 8
 export const lineKey = (channel: string, number: bigint): string =>
   `${channel}/${number.toString(16).padStart(DIGITS, '0')}`
 
-/** The last `count` lines of a channel, oldest first. Lines that are trimmed before their portion is read are missing. */
+/** The last `count` lines of a channel, oldest first. Lines that are trimmed before their chunk is read are missing. */
 export function* lastLines(
   channel: string,
   { first, end }: LogBounds,

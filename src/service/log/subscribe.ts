@@ -11,7 +11,7 @@ import { utimeOfMs } from '../../codec/type/utime.ts'
 import { CLOG, type LogEntry } from '../../codec/type/log-entry.ts'
 import type { MLog } from '../../message/log.ts'
 import { READ_MON } from '../access.ts'
-import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
+import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { levelOfName } from './level.ts'
 import type { LogState } from './state.ts'
 import { logValueOf } from './value.ts'
@@ -26,13 +26,13 @@ export const subscribeLog = (
   context: Context,
   _session: Session,
   { what, start }: Subscription,
-): SubscriptionAnswer | undefined => {
+): SubscriptionReply | undefined => {
   const { firstCommitted, lastCommitted } = context.committed.logm
   const level = levelOfName(what.slice(PREFIX.length))
   if (level === undefined || start > lastCommitted) return undefined
   const wanted = start === 0n ? lastCommitted : start
   const from = wanted < firstCommitted ? firstCommitted : wanted
-  const { message, items } = sharedPortion(context, level, from)
+  const { message, items } = sharedChunk(context, level, from)
   const sent =
     wanted < from
       ? { ...message, entries: [skippedEntry(context, wanted, from), ...message.entries] }
@@ -45,7 +45,7 @@ export const subscribeLog = (
   }
 }
 
-interface Portion {
+interface Chunk {
   readonly from: bigint
   /** Its version is the last one that was read. */
   readonly message: MLog
@@ -53,18 +53,18 @@ interface Portion {
 }
 
 /** By level, what was read last: after a commit, all followers get the same message. */
-const lastRead = memoize((_: LogState) => new Map<number, Portion>(), 'inputs')
+const lastRead = memoize((_: LogState) => new Map<number, Chunk>(), 'inputs')
 
-const sharedPortion = (context: Context, level: number, from: bigint): Portion => {
+const sharedChunk = (context: Context, level: number, from: bigint): Chunk => {
   const byLevel = lastRead(context.committed.logm)
   const before = byLevel.get(level)
-  const portion = before?.from === from ? before : portionFrom(context, level, from)
-  byLevel.set(level, portion)
-  return portion
+  const chunk = before?.from === from ? before : chunkFrom(context, level, from)
+  byLevel.set(level, chunk)
+  return chunk
 }
 
 /** Ends with the version that reaches STEP_ITEMS_MAX. */
-const portionFrom = ({ committed, store, fsid }: Context, level: number, from: bigint): Portion => {
+const chunkFrom = ({ committed, store, fsid }: Context, level: number, from: bigint): Chunk => {
   const entries: LogEntry[] = []
   let items = 0
   let version = from === 0n ? 1n : from

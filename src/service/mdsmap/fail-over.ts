@@ -12,7 +12,7 @@ import { daemonOf, filesystemOfDaemon, replacementFor } from '../../map/fs-map/f
 import { MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-info.ts'
 import { isFrozen, isJoinable, isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { Context } from '../contract.ts'
-import { extraForOthersMs } from '../patience.ts'
+import { extraForOthersMs } from '../grace.ts'
 import { withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
 import { mapOf, overFilesystems, said, type Progress, type Step } from './progress.ts'
@@ -21,7 +21,7 @@ import { mapOf, overFilesystems, said, type Progress, type Step } from './progre
  * How long a daemon may be silent. Its beacons may go to a monitor outside the quorum, so it gets more time while a
  * monitor is missing or the quorum is new.
  */
-const patienceMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => {
+const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => {
   const graceMs = 1000 * options.float('mds_beacon_grace')
   const longerMs = options.ms('mds_beacon_mon_down_grace')
   const isMonMissing = quorum.ranks.length < monmap.ranks.length
@@ -32,10 +32,10 @@ const patienceMsOf = ({ steadyMs, options, quorum, monmap }: Context): number =>
 export const replaceSilent: Step = (context, progress) => {
   const { now, steadyMs, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')
-  const patienceMs = patienceMsOf(context) + extraForOthersMs(context.load)
+  const timeoutMs = timeoutMsOf(context) + extraForOthersMs(context.load)
   const { beacons } = progress.pendings.mdsmap.notes
   const silent = [...beacons]
-    .filter(([, atMs]) => steadyMs - atMs >= patienceMs)
+    .filter(([, atMs]) => steadyMs - atMs >= timeoutMs)
     .map(([gid]) => gid)
     .sort(byBigint)
   const latestMs = Math.max(0, ...beacons.values())

@@ -13,14 +13,14 @@ import { type FsMap, fsMapBytes } from '../../map/fs-map/fs-map.ts'
 import { allDaemons, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
 import { EMPTY_MDS_MAP, type MdsMap, mdsMapBytesFor } from '../../map/fs-map/mds-map.ts'
 import type { Message } from '../../message/message.ts'
-import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
+import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { visibleFsMap } from './fs-access.ts'
 
 export const subscribeFsMap = (
   context: Context,
   session: Session,
   { what, start }: Subscription,
-): SubscriptionAnswer | undefined => {
+): SubscriptionReply | undefined => {
   const map = visibleFsMap(context.committed.mdsmap.map, session)
   const message = messageOf(context, session, what, map)
   if (message === undefined || message.epoch === 0 || BigInt(message.epoch) < start) return undefined

@@ -12,7 +12,7 @@ import { lackingMapFeatures } from '../../map/osd-map/map-form.ts'
 import { oldOsdMapBytes } from '../../map/osd-map/old-codec.ts'
 import { type OsdMap, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
-import type { Session, Subscription, SubscriptionAnswer, Context } from '../contract.ts'
+import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { osdOfRequest } from './message/sender.ts'
 import { fullWithout, incrementalWithout } from './reduced-map.ts'
 import { getsNoMaps } from './restored.ts'
@@ -24,7 +24,7 @@ export const subscribeOsdmap = (
   context: Context,
   session: Session,
   { start, onetime }: Subscription,
-): SubscriptionAnswer | undefined => {
+): SubscriptionReply | undefined => {
   const { features } = session
   const { lastCommitted, map } = context.committed.osdmap
   if (lastCommitted === 0n || start > lastCommitted) return undefined
@@ -37,7 +37,7 @@ export const subscribeOsdmap = (
   const lacking = lackingMapFeatures(map.requireOsdRelease, features)
   const asked = { start: Number(start), pause: pauseFor(map, session, start) }
   const { messages, last, bytes } = sharedMaps({ context, lacking }, asked)
-  // Who subscribes once asks again for what follows. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
+  // A one-time subscriber asks again for what follows. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
   return {
     messages,
     next: BigInt(last) + 1n,
@@ -187,8 +187,8 @@ export const mapsOfRanges = (
 ): MOSDMap => {
   const { firstCommitted, lastCommitted, map } = context.committed.osdmap
   const reading = { context, lacking: lackingMapFeatures(map.requireOsdRelease, features) }
-  let room = context.options.int('osd_map_message_max')
-  let bytesRoom = context.options.int('osd_map_message_max_bytes')
+  let mapsLeft = context.options.int('osd_map_message_max')
+  let bytesLeft = context.options.int('osd_map_message_max_bytes')
   const collect = (
     [first, last]: readonly [number, number],
     read: (epoch: number) => Buffer | undefined,
@@ -198,15 +198,15 @@ export const mapsOfRanges = (
     const end = Math.min(Number(lastCommitted), last)
     for (
       let epoch = Math.max(Number(firstCommitted), first);
-      epoch <= end && room > 0 && bytesRoom > 0;
+      epoch <= end && mapsLeft > 0 && bytesLeft > 0;
       epoch++
     ) {
       const bytes = read(epoch)
       // A restored store may have only the full map of an epoch.
       if (bytes === undefined) continue
       maps.set(epoch, bytes)
-      room -= 1
-      bytesRoom -= bytes.length * weightOf(epoch)
+      mapsLeft -= 1
+      bytesLeft -= bytes.length * weightOf(epoch)
     }
     return maps
   }

@@ -21,7 +21,7 @@ import {
 } from '../../map/osd-map/osd-map.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
-import { extraForOsdsMs } from '../patience.ts'
+import { extraForOsdsMs } from '../grace.ts'
 import { checkFailure } from './osd/failure.ts'
 import { purgeReported } from './pool/purge-reported.ts'
 import { emptyTrash } from './pool/remove-pool.ts'

@@ -33,7 +33,7 @@ describe('a leader that always has a proposal under way', () => {
     const leader = quorum.mon(0)
     const { epoch } = leader.state.quorum
     const missed: string[] = []
-    quorum.onMiss = (_mon, happening) => missed.push(happening._tag)
+    quorum.onMiss = (_mon, unstamped) => missed.push(unstamped._tag)
     // The health checks read this range. It never stays in memory, so the event reads from the disk in the end.
     leader.disk.evicted = (key) => key.startsWith(combinedKey('mon_config_key', 'monclave/vault'))
     writeFor(quorum, 15_000)

@@ -44,7 +44,7 @@ const outputOf = (quorum: SimulatedQuorum, command: Readonly<Record<string, unkn
   return JSON.parse(client.answers(tid)[0]?.data.toString() ?? '')
 }
 
-const inPortions = <A>(quorum: SimulatedQuorum, name: string, run: () => A): A => {
+const inChunks = <A>(quorum: SimulatedQuorum, name: string, run: () => A): A => {
   const reads = [0]
   quorum.mon(0).disk.evicted = (key) => {
     if (key.startsWith('osd_metadata')) reads.push((reads.pop() ?? 0) + 1)
@@ -58,7 +58,7 @@ const inPortions = <A>(quorum: SimulatedQuorum, name: string, run: () => A): A =
 }
 
 describe('the metadata of thousands of OSDs', () => {
-  it('is read in portions by every command that shows it', () => {
+  it('is read in chunks by every command that shows it', () => {
     const quorum = clusterOf()
     for (const prefix of [
       'versions',
@@ -69,11 +69,11 @@ describe('the metadata of thousands of OSDs', () => {
       'node ls',
       'report',
     ]) {
-      inPortions(quorum, prefix, () => outputOf(quorum, { prefix, property: 'hostname', format: 'json' }))
+      inChunks(quorum, prefix, () => outputOf(quorum, { prefix, property: 'hostname', format: 'json' }))
     }
   })
 
-  it('is read in portions before a release is required, and again for an OSD that has booted since', () => {
+  it('is read in chunks before a release is required, and again for an OSD that has booted since', () => {
     const quorum = clusterOf()
     const sure = { release: 'quincy', yes_i_really_mean_it: true }
     assert.equal(quorum.ask(0, { prefix: 'mon set-min-release', ...sure }).code, 0)
@@ -81,7 +81,7 @@ describe('the metadata of thousands of OSDs', () => {
     const prefix = 'osd require-osd-release'
     const require = () => quorum.ask(0, { prefix, ...sure })
     assert.match(
-      inPortions(quorum, prefix, require).text,
+      inChunks(quorum, prefix, require).text,
       /: osd\.0 \(pacific\), osd\.1999 \(pacific\), osd\.3998 \(pacific\)$/,
     )
     quorum.ask(0, { prefix: 'osd down', ids: ['0', '1999', '3998'] })
@@ -99,7 +99,7 @@ describe('the metadata of thousands of OSDs', () => {
     assert.deepEqual(outputOf(quorum, VERSIONS), COUNTED)
   })
 
-  it('fails only its command when a later portion cannot be read', () => {
+  it('fails only its command when a later chunk cannot be read', () => {
     const quorum = clusterOf()
     const { damaged } = quorum.mon(0).disk
     damaged.add(combinedKey('osd_metadata', '990'))

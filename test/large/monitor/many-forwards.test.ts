@@ -20,9 +20,9 @@ const watched = () => {
       if (index === PEON && _tag === 'MForward') forwards.most = Math.max(forwards.most, ++forwards.onTheWay)
     },
   })
-  quorum.onStep = (_mon, _before, happening) => {
-    if (happening._tag !== 'MessageReceived' || happening.message._tag !== 'MForward') return
-    const { tid } = happening.message
+  quorum.onStep = (_mon, _before, event) => {
+    if (event._tag !== 'MessageReceived' || event.message._tag !== 'MForward') return
+    const { tid } = event.message
     assert.ok(tid > forwards.lastTid, `request ${tid} came after ${forwards.lastTid}`)
     forwards.lastTid = tid
     forwards.onTheWay--

@@ -65,10 +65,10 @@ const stepsOfReading = (quorum: SimulatedQuorum, run: () => void): number => {
 describe('thousands of keys', () => {
   it('have their capabilities checked in several steps, and the last one is still found to be bad', () => {
     const quorum = started()
-    let portions = 0
-    quorum.onSlice = ({ state }, run) => ((portions += Number(state.encodingJob !== undefined)), run())
+    let chunks = 0
+    quorum.onSlice = ({ state }, run) => ((chunks += Number(state.encodingJob !== undefined)), run())
     give(quorum, IMPORT, KEYRING + entryOf(KEYS, 'nonsense'))
-    assert.ok(portions >= 3, `${portions} portions`)
+    assert.ok(chunks >= 3, `${chunks} chunks`)
     assert.match(
       quorum.ask(0, { prefix: 'health', detail: 'detail' }).data,
       new RegExp(`1 auth entities .*\n +client.n${KEYS} `),
@@ -188,13 +188,13 @@ describe('a long input', () => {
     const keyring = Buffer.from(`${entryOf(0)}${'# a remark\n'.repeat(100_000)}${entryOf(1)}`)
     const store = firstStore(['a', 'b', 'c']).apply(transactionOf([put('mkfs', 'keyring', keyring)]))
     for (const { index } of quorum.mons) quorum.start(index, store)
-    let portions = 0
-    quorum.onSlice = (_, run) => (portions++, run())
-    quorum.until(() => portions === 5)
+    let chunks = 0
+    quorum.onSlice = (_, run) => (chunks++, run())
+    quorum.until(() => chunks === 5)
     assert.equal(secretsOf(quorum).size, 0)
     quorum.crash(0)
     quorum.until(() => secretsOf(quorum, 2).size > 0)
-    assert.ok(portions > 15, `${portions} portions`)
+    assert.ok(chunks > 15, `${chunks} chunks`)
     for (const entity of ['client.n0', 'client.n1', 'client.admin'])
       assert.equal(quorum.ask(1, { prefix: 'auth get-key', entity }).code, 0)
   })

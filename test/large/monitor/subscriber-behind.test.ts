@@ -58,7 +58,7 @@ const sentInSteps = (quorum: SimulatedQuorum): readonly (readonly Message[])[] =
 
 describe('a subscriber that lacks many versions', () => {
   for (const onetime of [false, true])
-    it(`gets the whole cluster log in portions${onetime ? ', though it has subscribed once' : ''}`, () => {
+    it(`gets the whole cluster log in chunks${onetime ? ', though it has subscribed once' : ''}`, () => {
       const quorum = formed()
       for (let i = 0; i < 10; i++) writeLines(quorum, i * LINES)
       const client = quorum.client(0)
@@ -92,7 +92,7 @@ describe('a subscriber that lacks many versions', () => {
     assert.deepEqual(epochs, numbers(2, epoch - 1))
   })
 
-  it('gets the changes of config-key in portions, and one large prefix a step', () => {
+  it('gets the changes of config-key in chunks, and one large prefix a step', () => {
     const quorum = formed()
     quorum.ask(0, { prefix: 'config-key set', key: 'first', val: '' })
     const start = quorum.mon(0).state.services.kv.lastCommitted + 1n

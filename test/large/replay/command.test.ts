@@ -64,7 +64,7 @@ describe('a recording', () => {
     for (const file of readdirSync(at('live'))) {
       const live = await readTrace(at('live', file))
       assert.ok(E.isRight(live) && live.right.length > 10)
-      // A value that has a key has another checksum with its stand-in.
+      // A value that has a key has another checksum with its redacted value.
       const lines = (path: string): string => readFileSync(path, 'utf8').replace(/"(\d+):\d+"/g, '"$1"')
       assert.equal(lines(at('replayed', file)), lines(at('live', file)))
     }
@@ -133,7 +133,7 @@ describe('a recording', () => {
     assert.ok(assertFolderReplays(at('full'), [], RECORDER_BYTES).snapshotCount > 0)
   })
 
-  it('replays a long dump of config-key, which is shorter with stand-ins', async () => {
+  it('replays a long dump of config-key, which is shorter with redacted values', async () => {
     const cluster = await startCluster({ monitors: 1, options: { monclave_recorder: at('dump') } })
     try {
       for (let i = 0; i < 20; i++)

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
-import type { BackupOrder, BackupOutcome } from '../../../src/monitor/backup/state.ts'
+import type { BackupRequest, BackupOutcome } from '../../../src/monitor/backup/state.ts'
 import { backUp } from '../../../src/backup/make/back-up.ts'
 import { backupName, backupsOf, keptOf } from '../../../src/backup/make/keep.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
@@ -65,7 +65,7 @@ describe('a backup', () => {
   let kv: Kv
   const target = (): string => join(folder, 'backups')
 
-  const run = (changes: Partial<BackupOrder> = {}, now = NOON): Promise<BackupOutcome> => {
+  const run = (changes: Partial<BackupRequest> = {}, now = NOON): Promise<BackupOutcome> => {
     const options = testOptions({ mon_data: join(folder, 'data') })
     const order = {
       folder: target(),

@@ -17,7 +17,7 @@ import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quor
 import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
 
 type Unstamped<A> = A extends Stamp ? Omit<A, keyof Stamp> : never
-export type Happening = Unstamped<MonitorEvent>
+export type UnstampedEvent = Unstamped<MonitorEvent>
 
 /** Timers that fire at once. The others repeat, and never fire. */
 const IMMEDIATE: ReadonlySet<TimerName> = new Set(['propose', 'log'])
@@ -68,7 +68,7 @@ export class LoneMonitor {
     return true
   }
 
-  handle(first: Happening): void {
+  handle(first: UnstampedEvent): void {
     const queue = [first]
     for (let count = 0, next = queue.shift(); next !== undefined; next = queue.shift(), count++) {
       assert.ok(count < STEPS_MAX, `more than ${STEPS_MAX} steps follow ${first._tag}`)
@@ -113,7 +113,7 @@ export class LoneMonitor {
             assert.fail(`the monitor wants to end: ${effect.reason}`)
             break
           case 'Maintain':
-            if (typeof effect.chore === 'object') queue.push({ _tag: 'BackupEnded', outcome: NO_BACKUP })
+            if (typeof effect.task === 'object') queue.push({ _tag: 'BackupEnded', outcome: NO_BACKUP })
             break
           case 'Yield':
           case 'StartJob':

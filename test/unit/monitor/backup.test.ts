@@ -43,8 +43,8 @@ const turnAt = (
 
 const orders = ({ effects }: BackupTurn): readonly string[] =>
   effects.flatMap((effect) => {
-    if (effect._tag !== 'Maintain' || typeof effect.chore === 'string') return []
-    const { make, keep } = effect.chore
+    if (effect._tag !== 'Maintain' || typeof effect.task === 'string') return []
+    const { make, keep } = effect.task
     return [`${make === undefined ? 'no' : 'one'}, ${keep === undefined ? 'keep' : 'clean'}`]
   })
 

@@ -1,16 +1,16 @@
 /** Simulated monitors with data that is not in memory. */
-import type { Happening } from '../../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import type { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 /** Disks that take up to 60 ms, and whose reads miss only where a test says so. */
 export const COLD_SETTINGS = { size: 3, seed: 1, writeMsMax: [60, 60, 60], missChance: Number.MIN_VALUE }
 
-const nameOf = (happening: Happening): string =>
-  happening._tag === 'Resume'
-    ? `queue ${happening.runnable}`
-    : happening._tag === 'MessageReceived'
-      ? happening.message._tag
-      : happening._tag
+const nameOf = (event: UnstampedEvent): string =>
+  event._tag === 'Resume'
+    ? `queue ${event.runnable}`
+    : event._tag === 'MessageReceived'
+      ? event.message._tag
+      : event._tag
 
 /** From now on each of these keys has to be loaded once. Returns the names of the events that have waited for that. */
 export const evict = (
@@ -22,9 +22,9 @@ export const evict = (
   const missed = new Set<string>()
   let last = ''
   quorum.mon(index).disk.evicted = (key) => cold.has((last = key))
-  quorum.onMiss = (_mon, happening) => {
+  quorum.onMiss = (_mon, event) => {
     cold.delete(last)
-    missed.add(nameOf(happening))
+    missed.add(nameOf(event))
   }
   return missed
 }

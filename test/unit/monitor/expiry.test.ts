@@ -13,7 +13,7 @@ describe('a thousand sessions that end at once', () => {
     },
   }
   for (const [reason, play] of Object.entries(cases))
-    it(`are closed in portions, without waiting for the next tick: ${reason}`, () => {
+    it(`are closed in chunks, without waiting for the next tick: ${reason}`, () => {
       const quorum = new SimulatedQuorum({ size: 3, seed: 3, options: { mon_session_timeout: '60' } })
       quorum.startAll()
       quorum.until(() => quorum.isQuorum(0, 1, 2))

@@ -6,7 +6,7 @@ import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quor
 
 const LINES = 6000
 
-it('log last reads thousands of stored lines in portions, and shows each once', () => {
+it('log last reads thousands of stored lines in chunks, and shows each once', () => {
   const options = { monclave_release: 'reef' }
   const quorum = new SimulatedQuorum({ size: 1, seed: 1, missChance: Number.MIN_VALUE, options })
   quorum.startAll()

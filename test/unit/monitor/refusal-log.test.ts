@@ -9,7 +9,7 @@ import { encodeMessage } from '../../../src/message/message.ts'
 import { printLogText } from '../../../src/monitor/effect.ts'
 import { REFUSAL_LINES_MAX, REFUSAL_WINDOW_MS } from '../../../src/monitor/log/refusal-log.ts'
 import { step } from '../../../src/monitor/step.ts'
-import { type Happening, LoneMonitor } from '../fuzz/lone-monitor.ts'
+import { type UnstampedEvent, LoneMonitor } from '../fuzz/lone-monitor.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
 
@@ -31,8 +31,8 @@ describe('refusals in the log', () => {
   })
 
   /** The lines of debug_auth that the event causes, and the challenge that the peer receives. */
-  const happen = (happening: Happening): { lines: readonly Line[]; challenge: Buffer | undefined } => {
-    const [state, effects] = step(monitor.state, { ...happening, ...stampAt(monitor.now), entropy: ENTROPY })
+  const happen = (event: UnstampedEvent): { lines: readonly Line[]; challenge: Buffer | undefined } => {
+    const [state, effects] = step(monitor.state, { ...event, ...stampAt(monitor.now), entropy: ENTROPY })
     monitor.state = state
     const lines = effects.flatMap((e) =>
       e._tag === 'Log' && e.subsystem === 'auth' ? [{ level: e.level, text: printLogText(e.text) }] : [],

@@ -52,12 +52,12 @@ describe('mon scrub', () => {
     const quorum = formed(3, { mon_scrub_max_keys: '1', monclave_strict_lease: 'false' })
     const [asked, answers]: [MMonScrub[], MMonScrub[]] = [[], []]
     let repeat = (_message: MMonScrub): void => assert.fail('the peon was not asked')
-    quorum.onStep = (mon, _before, happening) => {
-      if (happening._tag !== 'MessageReceived' || happening.message._tag !== 'MMonScrub') return
-      if (mon.index === 0) answers.push(happening.message)
+    quorum.onStep = (mon, _before, event) => {
+      if (event._tag !== 'MessageReceived' || event.message._tag !== 'MMonScrub') return
+      if (mon.index === 0) answers.push(event.message)
       if (mon.index !== 1) return
-      asked.push(happening.message)
-      repeat = (message) => quorum.happen(mon, { ...happening, message })
+      asked.push(event.message)
+      repeat = (message) => quorum.happen(mon, { ...event, message })
     }
     quorum.ask(0, { prefix: 'mon scrub' })
     quorum.until(() => asked.some(({ lastKey: [prefix] }) => prefix === 'mgrstat'))

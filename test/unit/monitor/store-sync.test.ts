@@ -146,9 +146,8 @@ describe('a monitor that is behind', () => {
     quorum.start(2)
     quorum.until(() => quorum.mon(2).state.phase === 'synchronizing')
     let chunks = 0
-    quorum.onStep = (mon, _before, happening) => {
-      if (mon.index !== 2 || happening._tag !== 'MessageReceived' || happening.message._tag !== 'MMonSync')
-        return
+    quorum.onStep = (mon, _before, event) => {
+      if (mon.index !== 2 || event._tag !== 'MessageReceived' || event.message._tag !== 'MMonSync') return
       chunks++
       if (mon.state.phase === 'synchronizing') quorum.stop(2)
     }

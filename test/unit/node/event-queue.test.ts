@@ -6,7 +6,7 @@ import {
   MISSES_MAX,
   RANGE_BYTES_MAX,
   VALUES_MAX,
-  type Happening,
+  type UnstampedEvent,
   SLICE_MS,
 } from '../../../src/node/event-queue.ts'
 import { mustRead, type StoreMiss } from '../../../src/store/unread.ts'
@@ -43,8 +43,8 @@ const setUp = (isStarted = true, nextMiss = () => RANGE) => {
   return { queue, missing, handled, mistakes, loads, loaded }
 }
 
-const keepalive = (connection: number): Happening => ({ _tag: 'KeepaliveReceived', connection })
-const closed = (connection: number): Happening => ({ _tag: 'ConnectionClosed', connection, reason: '' })
+const keepalive = (connection: number): UnstampedEvent => ({ _tag: 'KeepaliveReceived', connection })
+const closed = (connection: number): UnstampedEvent => ({ _tag: 'ConnectionClosed', connection, reason: '' })
 
 describe('a queue that is scheduled', () => {
   it('runs once however often it was scheduled, and lets other events in after each time slice', () => {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { encodeMessage } from '../../../src/message/message.ts'
-import type { Happening } from '../../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { awakeMs } from '../../../src/node/os/clock.ts'
 import { Recorder } from '../../../src/node/recorder.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
@@ -19,7 +19,10 @@ import { memoryKv } from '../../../tools/harness/store/memory-kv.ts'
 const SIZE = 4 << 20
 const [CLIENT, STRANGER] = [1, 2]
 
-const commandOf = (connection: number, bytes: number): Extract<Happening, { _tag: 'MessageReceived' }> => {
+const commandOf = (
+  connection: number,
+  bytes: number,
+): Extract<UnstampedEvent, { _tag: 'MessageReceived' }> => {
   const cmd = ['{"prefix":"osd setcrushmap"}']
   const message = { _tag: 'MMonCommand', version: 0n, fsid: FSID, cmd, data: randomBytes(bytes) } as const
   return { _tag: 'MessageReceived', connection, message, raw: encodeMessage(message, { tid: 1n }) }
@@ -33,10 +36,10 @@ const overfilled = async (folder: string) => {
   const recorder = new Recorder(first.config, memoryKv(disk.synced).disk, (line) => log.push(line))
   let state = recorder.start(first.monmap)
   let stepCount = 1
-  const happen = (happening: Happening, aheadMs = 0): void => {
+  const happen = (event: UnstampedEvent, aheadMs = 0): void => {
     const stamp = { now: Date.now(), bootMs: 0, awakeMs: awakeMs() + aheadMs, entropy: Buffer.alloc(32) }
-    if (happening._tag === 'MessageReceived') recorder.expect(happening.raw)
-    ;[state] = recorder.step(state, { ...stamp, ...happening })
+    if (event._tag === 'MessageReceived') recorder.expect(event.raw)
+    ;[state] = recorder.step(state, { ...stamp, ...event })
     stepCount++
   }
   const fill = async (count: number, aheadMs = 0): Promise<void> => {

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { encodeMessage, type Message } from '../../../src/message/message.ts'
 import { SYNC_OP } from '../../../src/message/mon-sync.ts'
-import type { Happening } from '../../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { SLOW_MS, storeLoader } from '../../../src/node/store-loader.ts'
 import { combinedKey } from '../../../src/store/key.ts'
 
 const [PEER, CLIENT] = [1, 2]
 
-const from = (connection: number, message: Message = { _tag: 'MMonGetMap' }): Happening => ({
+const from = (connection: number, message: Message = { _tag: 'MMonGetMap' }): UnstampedEvent => ({
   _tag: 'MessageReceived',
   connection,
   message,
@@ -24,7 +24,7 @@ const GET_CHUNK: Message = {
   chunk: Buffer.alloc(0),
 }
 
-const loaded = async (happening: Happening, takesMs = 0) => {
+const loaded = async (event: UnstampedEvent, takesMs = 0) => {
   const seen = { isUrgent: false, lines: [] as string[] }
   let nowMs = 0
   const load = storeLoader({
@@ -41,12 +41,12 @@ const loaded = async (happening: Happening, takesMs = 0) => {
     log: (line) => seen.lines.push(line),
   })
   const miss = { _tag: 'StoreMiss', key: combinedKey('osdmap', '7'), of: 'value' } as const
-  assert.ok(await new Promise((done) => load(miss, 0, done, happening)))
+  assert.ok(await new Promise((done) => load(miss, 0, done, event)))
   return seen
 }
 
 describe('a load of missed data', () => {
-  const CASES: readonly (readonly [string, Happening, boolean])[] = [
+  const CASES: readonly (readonly [string, UnstampedEvent, boolean])[] = [
     ["a peer's message", from(PEER), true],
     ['a finished write', { _tag: 'WriteDone', write: 1 }, true],
     ['a proposal', { _tag: 'TimerFired', timer: 'propose' }, true],
@@ -56,9 +56,9 @@ describe('a load of missed data', () => {
     ['a large proposal', { _tag: 'Resume', runnable: 7 }, true],
     ['a scrub', { _tag: 'TimerFired', timer: 'scrub' }, false],
   ]
-  for (const [what, happening, isUrgent] of CASES)
+  for (const [what, event, isUrgent] of CASES)
     it(`is ${isUrgent ? '' : 'not '}urgent for ${what}`, async () => {
-      assert.equal((await loaded(happening)).isUrgent, isUrgent)
+      assert.equal((await loaded(event)).isUrgent, isUrgent)
     })
 
   it('is in the log when it was urgent and slow', async () => {

@@ -5,7 +5,7 @@ import {
   answersAfterTick,
   storedAnswers,
   withAnswersIn,
-} from '../../../src/monitor/commit/answer-memory.ts'
+} from '../../../src/monitor/commit/reply-memory.ts'
 import { packAnswers, packLog, unpackAnswers, unpackLog } from '../../../src/replay/packed.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -17,7 +17,7 @@ const packedWithPauses = <A>(packing: Generator<Buffer, A>): readonly [A, pauses
 }
 
 describe('the large parts of a snapshot', () => {
-  it('remembered answers are packed in portions, and are the same afterwards', () => {
+  it('remembered answers are packed in chunks, and are the same afterwards', () => {
     let memory = storedAnswers(StoreView.empty)
     for (let version = 7n; version < 2007n; version++) {
       const answers = [1n, 2n, 3n].map((n) => ({

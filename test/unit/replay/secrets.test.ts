@@ -10,7 +10,7 @@ import { type AuthReply, CON_MODE } from '../../../src/auth/contract.ts'
 import { type CryptoKey, generateKey, printCryptoKey } from '../../../src/auth/crypto-key.ts'
 import { known } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import type { Happening } from '../../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { assertReplays, livesOf, Recording } from '../../../tools/replay/recording.ts'
@@ -66,9 +66,9 @@ const useSecrets = (quorum: SimulatedQuorum): void => {
 
 /** Logs in as `client.given`; gives the secrets of the session. */
 const logIn = (recording: Recording, quorum: SimulatedQuorum): readonly Buffer[] => {
-  const replyTo = (happening: Happening): AuthReply => {
+  const replyTo = (unstamped: UnstampedEvent): AuthReply => {
     const effects = recording.step({
-      ...happening,
+      ...unstamped,
       ...quorum.stampOf(quorum.mon(0)),
       entropy: randomBytes(32),
     })

@@ -24,7 +24,7 @@ import type {
   ServiceStates,
   Session,
   Subscription,
-  SubscriptionAnswer,
+  SubscriptionReply,
   UpdateResult,
 } from '../../../src/service/contract.ts'
 import { kvService } from '../../../src/service/kv/service.ts'
@@ -178,7 +178,7 @@ export class SmallMonitor {
     return this.finish(SERVICES[name].prepareUpdate(this.context, pendings, request), pendings)
   }
 
-  subscribe(name: Small, subscription: Subscription, session = SESSION): SubscriptionAnswer | undefined {
+  subscribe(name: Small, subscription: Subscription, session = SESSION): SubscriptionReply | undefined {
     return SERVICES[name].subscribe?.(this.context, session, subscription)
   }
 }

@@ -11,7 +11,7 @@ import { ANSWER_BYTES_MAX } from '../../../src/service/kv/keys.ts'
 import { describeStoreError, type Kv } from '../../../src/store/kv.ts'
 import { combinedKey } from '../../../src/store/key.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { missOf, UnreadError } from '../../../src/store/unread.ts'
+import { missOf, ReadError } from '../../../src/store/unread.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 
@@ -136,8 +136,8 @@ describe('a store on disk', () => {
     assert.ok(E.isLeft(loaded))
     assert.match(describeStoreError(loaded.left), /^the store at '.*' failed: Corruption/)
     kv.readsWait(true)
-    assert.throws(() => view.get('p', keyOf(8)), UnreadError)
-    assert.throws(() => [...view.range('p')], UnreadError)
+    assert.throws(() => view.get('p', keyOf(8)), ReadError)
+    assert.throws(() => [...view.range('p')], ReadError)
     assert.deepEqual(view.get('p', keyOf(20)), Buffer.alloc(VALUE_BYTES, 20))
     await right(kv.commit(transactionOf([put('q', 'k', Buffer.from('v'))]), { sync: true }))
     assert.equal(view.get('q', 'k')?.toString(), 'v')

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { combinedKey } from '../../../src/store/key.ts'
 import type { Kv } from '../../../src/store/kv.ts'
 import { erase, eraseRange, put, transactionOf, type Op } from '../../../src/store/transaction.ts'
-import { UnreadError } from '../../../src/store/unread.ts'
+import { ReadError } from '../../../src/store/unread.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { entriesOf } from '../../../tools/harness/store/entries.ts'
 import { right } from '../../../tools/harness/store/right.ts'
@@ -98,7 +98,7 @@ export const kvContract = (open: () => Promise<Kv>): void => {
   it('refuses everything after close', async () => {
     await right(kv.close)
     for (const read of [() => kv.disk.get('k'), () => kv.disk.has('k'), () => entriesOf(kv)])
-      assert.throws(read, (error) => error instanceof UnreadError && error.why._tag === 'StoreClosed')
+      assert.throws(read, (error) => error instanceof ReadError && error.why._tag === 'StoreClosed')
     for (const task of [kv.compact, kv.close, kv.commit(transactionOf([]), { sync: true })]) {
       const result = await task()
       assert.ok(E.isLeft(result) && result.left._tag === 'StoreClosed')

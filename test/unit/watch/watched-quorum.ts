@@ -23,8 +23,8 @@ export class WatchedQuorum extends SimulatedQuorum {
     super({ size, seed: 1, options })
     this.proposals = this.mons.map(() => [])
     this.lookouts = this.mons.map(({ index }) => this.lookoutOf(index))
-    this.onStep = ({ index, state }, before, happening) => {
-      const event = { ...happening, ...stampAt(this.now) }
+    this.onStep = ({ index, state }, before, unstamped) => {
+      const event = { ...unstamped, ...stampAt(this.now) }
       const done = { before, after: state, event, endedAwakeMs: this.now + STEP_MS }
       const proposal = this.poller(index).follow(done)
       if (proposal !== undefined) this.proposals[index]?.push(proposal)

@@ -4,7 +4,7 @@ import { encodeMessage } from '../../../src/message/message.ts'
 import type { Stamp } from '../../../src/monitor/event.ts'
 import { Jobs } from '../../../src/monitor/jobs.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import type { Happening } from '../../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { SimulatedQuorum } from '../simulated/simulated-quorum.ts'
 import { messageOf, outcomeIn } from './message.ts'
 import { type Fields, OPTIONS } from './workload.ts'
@@ -34,7 +34,7 @@ export const execute = (
   const { stamp, connection } = monitor
   let { state } = monitor
   const outcomes: (string | undefined)[] = []
-  const events = commands.map(messageOf).map((message, i): Happening => ({
+  const events = commands.map(messageOf).map((message, i): UnstampedEvent => ({
     _tag: 'MessageReceived',
     connection,
     message,

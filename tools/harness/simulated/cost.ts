@@ -48,15 +48,15 @@ export const costOf = (kind: keyof typeof COMMANDS, options: Readonly<Record<str
     ;[before, after] = [after, { decodes: calls(decodes), reads: calls(reads) }]
     return 0
   }
-  quorum.onStep = ({ index }, _state, happening) => {
+  quorum.onStep = ({ index }, _state, event) => {
     if (index !== 0) return
     cost.events++
     cost.decodes += after.decodes - before.decodes
     cost['store reads'] += after.reads - before.reads
-    if (happening._tag !== 'MessageReceived') return
+    if (event._tag !== 'MessageReceived') return
     cost['frames in']++
     cost.decodes++
-    cost.ciphers += ciphersOf(happening.raw)
+    cost.ciphers += ciphersOf(event.raw)
   }
   quorum.onEffect = ({ index }, effect) => {
     if (index === 0 && effect._tag === 'Write' && effect.durable) cost['synced writes']++

@@ -14,7 +14,7 @@ import type { MonitorState } from '../../../src/monitor/state.ts'
 import {
   EventQueue,
   type EventQueueOptions,
-  type Happening,
+  type UnstampedEvent,
   SLICE_MS,
 } from '../../../src/node/event-queue.ts'
 import { MonSender } from '../../../src/node/mon-sender.ts'
@@ -176,7 +176,7 @@ export const monitorOf = (
 export const eventsOf = (
   disk: SimulatedDisk,
   shell: Pick<EventQueueOptions, 'handle' | 'advance' | 'defer'>,
-  later: (happening: Happening, run: () => void) => void,
+  later: (event: UnstampedEvent, run: () => void) => void,
 ): EventQueue => {
   let calls = 0
   return new EventQueue({
@@ -189,7 +189,7 @@ export const eventsOf = (
     readsWait: (wait) => {
       disk.wait = wait
     },
-    load: (_miss, _bytes, done, happening) => later(happening, () => done(true)),
+    load: (_miss, _bytes, done, event) => later(event, () => done(true)),
   })
 }
 

@@ -8,7 +8,7 @@ import { known } from '../../../src/base/assert.ts'
 import { type EntityAddrvec, sameAddr } from '../../../src/codec/type/entity-addr.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
-import type { Happening } from '../../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { Random } from '../random.ts'
 import { SimulatedClock } from './simulated-clock.ts'
 import type { SimulatedMon } from './simulated-mon.ts'
@@ -45,8 +45,8 @@ export abstract class SimulatedNetwork {
   }
 
   /** Hands an event to a monitor at once, and runs its effects. */
-  happen(mon: SimulatedMon, happening: Happening): void {
-    known(mon.events, 'a monitor that was started').add(happening)
+  happen(mon: SimulatedMon, event: UnstampedEvent): void {
+    known(mon.events, 'a monitor that was started').add(event)
   }
 
   /** Loses the messages in flight between two monitors, which are not told. */

@@ -15,7 +15,7 @@ import { Jobs } from '../../../src/monitor/jobs.ts'
 import { ownRelease } from '../../../src/monitor/release.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { Peer } from '../../../src/net/contract.ts'
-import type { Happening } from '../../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { MonSender } from '../../../src/node/mon-sender.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { Agreement } from './agreement.ts'
@@ -51,11 +51,11 @@ export class SimulatedQuorum extends SimulatedNetwork {
   /** The clock that measures steps, in ms. */
   meterMs: () => number = () => performance.now()
   /** Every step with the real time that it took, and its effects, for tests that look at them. */
-  onStep: (mon: SimulatedMon, before: MonitorState, happening: Happening, tookMs: number) => void = () =>
+  onStep: (mon: SimulatedMon, before: MonitorState, event: UnstampedEvent, tookMs: number) => void = () =>
     undefined
   onEffect: (mon: SimulatedMon, effect: MonitorEffect) => void = () => undefined
   /** An event is put off, because its step has missed something in the store. */
-  onMiss: (mon: SimulatedMon, happening: Happening) => void = () => undefined
+  onMiss: (mon: SimulatedMon, event: UnstampedEvent) => void = () => undefined
   /** Runs a time slice of a job; false if the job needs another. */
   onSlice = (_mon: SimulatedMon, run: () => boolean): boolean => run()
   readonly agreement = new Agreement()
@@ -94,12 +94,12 @@ export class SimulatedQuorum extends SimulatedNetwork {
     mon.events = eventsOf(
       disk,
       {
-        handle: (happening) => this.handle(mon, jobs, happening),
+        handle: (event) => this.handle(mon, jobs, event),
         advance: (job, isOver) => this.onSlice(mon, () => jobs.advance(job, isOver)),
         defer: (run) => this.afterInLife(mon, 0.1, run),
       },
-      (happening, run) => {
-        this.onMiss(mon, happening)
+      (event, run) => {
+        this.onMiss(mon, event)
         this.afterInLife(mon, this.random.next() * mon.writeMsMax, run)
       },
     )
@@ -174,18 +174,18 @@ export class SimulatedQuorum extends SimulatedNetwork {
     return { now: now + machine.aheadMs, bootMs: machine.bootMs(now), awakeMs: machine.awakeMs(now), entropy }
   }
 
-  private handle(mon: SimulatedMon, jobs: Jobs, happening: Happening): void {
+  private handle(mon: SimulatedMon, jobs: Jobs, event: UnstampedEvent): void {
     if (!mon.up) return
     const before = mon.state
     const stamp = this.stampOf(mon, this.random.bytes(32))
     const began = this.meterMs()
-    const [state, effects] = jobs.step(before, { ...happening, ...stamp })
+    const [state, effects] = jobs.step(before, { ...event, ...stamp })
     const tookMs = this.meterMs() - began
     mon.state = state
     mon.disk.wait = true
     this.agreement.check(mon.name, before, state)
     for (const watcher of this.watchers) watcher.stepped?.(mon, before, effects)
-    this.onStep(mon, before, happening, tookMs)
+    this.onStep(mon, before, event, tookMs)
     for (const effect of effects) {
       this.onEffect(mon, effect)
       this.run(mon, effect)

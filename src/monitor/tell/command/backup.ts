@@ -1,4 +1,4 @@
-/** `backup`: copies this monitor's data folder to a new folder in mon_backup_path, and says which. All releases have it here. */
+/** `backup`: copies this monitor's data directory to a new directory in mon_backup_path, and says which. All releases have it here. */
 import { tellCommand } from '../tell-command.ts'
 
 export const backup = tellCommand({

@@ -10,7 +10,7 @@ export const compact = tellCommand({
   help: "cause compaction of monitor's leveldb/rocksdb storage",
   audit: 'info',
   answer: (turn) => {
-    turn.emit({ _tag: 'Maintain', chore: 'CompactStore' })
+    turn.emit({ _tag: 'Maintain', task: 'CompactStore' })
     return output('compacted rocksdb in 0 seconds\n')
   },
 })

@@ -6,7 +6,7 @@ export const logDump = tellCommand({
   signature: 'log dump',
   help: 'dump recent log entries to log file',
   answer: (turn, command) => {
-    turn.emit({ _tag: 'Maintain', chore: 'DumpLog' })
+    turn.emit({ _tag: 'Maintain', task: 'DumpLog' })
     return prettyOutput(command, {})
   },
 })

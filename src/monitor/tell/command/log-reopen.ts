@@ -6,7 +6,7 @@ export const logReopen = tellCommand({
   signature: 'log reopen',
   help: 'reopen log file',
   answer: (turn, command) => {
-    turn.emit({ _tag: 'Maintain', chore: 'ReopenLog' })
+    turn.emit({ _tag: 'Maintain', task: 'ReopenLog' })
     return prettyOutput(command, {})
   },
 })

@@ -24,7 +24,7 @@ type Verdict = 'keep' | 'clear' | 'forget'
 // A mapping that this epoch adds need not be cleared: it is dropped from the incremental.
 const redundant = (isOld: boolean): Verdict => (isOld ? 'clear' : 'forget')
 
-const judgePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): Verdict => {
+const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): Verdict => {
   const pool = next.pools.get(poolOfPgKey(pg))
 
   if (pool === undefined || pgOfKey(pg).seed >= pool.pgNum || !osds.some((osd) => osdIsUp(next, osd)))
@@ -36,7 +36,7 @@ const judgePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number
   return fits && isNeeded ? 'keep' : redundant(old.pgTemp.has(pg))
 }
 
-const judgePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Verdict => {
+const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Verdict => {
   if (!osdIsUp(next, osd)) return 'clear'
   const { up, upPrimary, actingPrimary } = placementOf(next, pg)
   // Unless affinities decide, CRUSH's first OSD counts even while it is down. Source: ceph OSDMap::pg_to_raw_up.
@@ -51,11 +51,11 @@ function* corrected<V>(
   changes: ReadonlyMap<PgKey, V>,
   next: ReadonlyMap<PgKey, V>,
   none: V,
-  judge: (pg: PgKey, value: V) => Verdict,
+  validate: (pg: PgKey, value: V) => Verdict,
 ): Work<ReadonlyMap<PgKey, V>> {
   let result: Map<PgKey, V> | undefined
   for (const [pg, value] of next) {
-    const verdict = judge(pg, value)
+    const verdict = validate(pg, value)
     if (verdict !== 'keep') result ??= new Map(changes)
     if (verdict === 'clear') result?.set(pg, none)
     if (verdict === 'forget') result?.delete(pg)
@@ -72,10 +72,10 @@ export function* withCleanTemps(old: OsdMap, next: OsdMap, inc: Incremental): Wo
   return {
     ...inc,
     newPgTemp: yield* corrected(inc.newPgTemp, next.pgTemp, NOBODY, (pg, osds) =>
-      judgePgTemp(old, next, pg, osds),
+      validatePgTemp(old, next, pg, osds),
     ),
     newPrimaryTemp: yield* corrected(inc.newPrimaryTemp, next.primaryTemp, NO_PRIMARY, (pg, osd) =>
-      judgePrimaryTemp(old, next, pg, osd),
+      validatePrimaryTemp(old, next, pg, osd),
     ),
   }
 }

@@ -11,7 +11,7 @@ import { osdIsUp } from '../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../map/osd-map/placement.ts'
 import type { PgToCreate } from '../../../message/osd-pg-create.ts'
 import { sortedEntries } from '../../../base/ordered.ts'
-import type { Session, Subscription, SubscriptionAnswer, Context } from '../../contract.ts'
+import type { Session, Subscription, SubscriptionReply, Context } from '../../contract.ts'
 import type { OsdmapState } from '../state.ts'
 import type { CreatingPg } from './creating-pgs/creating-pgs.ts'
 import { encodePastIntervals } from './creating-pgs/past-intervals.ts'
@@ -22,7 +22,7 @@ export const subscribePgCreates = (
   context: Context,
   session: Session,
   { start }: Subscription,
-): SubscriptionAnswer | undefined => {
+): SubscriptionReply | undefined => {
   const { osdmap } = context.committed
   const { map } = osdmap
   const osd = Number(session.num)
@@ -49,11 +49,11 @@ interface Group {
   readonly creating: CreatingPg
 }
 
-const keptGroups = new Memo<OsdmapState, ReadonlyMap<number, readonly Group[]>>()
+const cachedGroups = new Memo<OsdmapState, ReadonlyMap<number, readonly Group[]>>()
 
 /** Made once for an epoch, because every OSD subscribes. */
 const groupsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Group[]> => {
-  const kept = keptGroups.get(state)
+  const kept = cachedGroups.get(state)
   if (kept !== undefined) return kept
   const { map, creatingPgs } = state
   const byPrimary = new Map<number, Group[]>()
@@ -68,6 +68,6 @@ const groupsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Group
     groups.push({ pg: { pool: poolId, seed, shard }, creating })
     byPrimary.set(actingPrimary, groups)
   }
-  keptGroups.set(state, byPrimary)
+  cachedGroups.set(state, byPrimary)
   return byPrimary
 }

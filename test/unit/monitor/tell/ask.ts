@@ -24,8 +24,8 @@ export const ask = (turn: TellTurn, prefix: string, args: Readonly<Record<string
   return [code, text, data.toString()]
 }
 
-/** The names of the effects and chores that a command has requested. */
+/** The names of the effects and tasks that a command has requested. */
 export const orderedBy = (turn: TellTurn): readonly string[] =>
   turn.effects.map((effect) =>
-    effect._tag === 'Maintain' && typeof effect.chore === 'string' ? effect.chore : effect._tag,
+    effect._tag === 'Maintain' && typeof effect.task === 'string' ? effect.task : effect._tag,
   )

@@ -8,7 +8,7 @@ import { MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
 import { decodeMdsMap, type MdsMap } from '../../../../src/map/fs-map/mds-map.ts'
 import type { Message } from '../../../../src/message/message.ts'
 import type { ServiceEffect } from '../../../../src/service/contract.ts'
-import type { Load } from '../../../../src/service/patience.ts'
+import type { Load } from '../../../../src/service/grace.ts'
 import { Daemon } from './daemon.ts'
 import { FsCluster } from './fs-cluster.ts'
 

@@ -10,7 +10,7 @@ import type {
   ServiceEffect,
   ServicePendings,
   Session,
-  SubscriptionAnswer,
+  SubscriptionReply,
   UpdateResult,
   Context,
 } from '../../../../src/service/contract.ts'
@@ -140,7 +140,7 @@ export class FsCluster {
     return this.update((pendings) => mdsmapService.tick?.(this.context, pendings))
   }
 
-  subscribe(what: string, session = testSession(), start = 0n): SubscriptionAnswer | undefined {
+  subscribe(what: string, session = testSession(), start = 0n): SubscriptionReply | undefined {
     return mdsmapService.subscribe?.(this.context, session, { what, start, onetime: false })
   }
 

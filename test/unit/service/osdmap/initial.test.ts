@@ -89,7 +89,7 @@ describe('the first osdmap', () => {
     assert.equal(map.requireOsdRelease, RELEASE.pacific)
   })
 
-  it('is made from a large given map in portions, which decode the OSDs only twice', () => {
+  it('is made from a large given map in chunks, which decode the OSDs only twice', () => {
     const osds = 3000
     const store = StoreView.empty.apply(
       transactionOf([put('mkfs', 'osdmap', osdMapBytes(largeMap(osds, 8)))]),

@@ -93,7 +93,7 @@ describe('full osdmaps are pruned', () => {
   })
 })
 
-it('old versions are trimmed in portions that grow with their number', () => {
+it('old versions are trimmed in chunks that grow with their number', () => {
   const counts = [249n, 250n, 499n, 700n, 1000n, 100_000n].map((wanted) => trimCount(testOptions(), wanted))
   assert.deepEqual(counts, [0n, 250n, 499n, 500n, 750n, 10_000n])
 })

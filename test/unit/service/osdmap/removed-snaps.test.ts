@@ -90,7 +90,7 @@ describe('an OSD that missed maps', () => {
 })
 
 describe('purged snapshots', () => {
-  it('leave the map in portions of mon_max_snap_prune_per_epoch, also within a pool', () => {
+  it('leave the map in chunks of mon_max_snap_prune_per_epoch, also within a pool', () => {
     const harness = withPools('p')
     harness.message(removal(1, 2n, 4n, 6n, 8n, 10n))
     const { digest } = INITIAL_MGRSTAT_STATE

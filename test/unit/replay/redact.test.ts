@@ -1,9 +1,9 @@
-/** The stand-ins are written into bytes that are not decoded; the encoders say what must come of it. */
+/** The redacted values are written into bytes that are not decoded; the encoders say what must come of it. */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { encoded } from '../../../src/codec/writer.ts'
-import { hiddenCommand } from '../../../src/replay/stand-in-message.ts'
-import { hideInTransaction, hideKeyTexts } from '../../../src/replay/stand-in.ts'
+import { hiddenCommand } from '../../../src/replay/redact-message.ts'
+import { hideInTransaction, hideKeyTexts } from '../../../src/replay/redact.ts'
 import { deltaBytes } from '../../../src/service/kv/delta.ts'
 import { encodeTransaction, erase, type Op, put, transactionOf } from '../../../src/store/transaction.ts'
 
@@ -30,7 +30,7 @@ const transactionWith = (changes: Changes): Buffer => {
   return bytesOf([...ops, put('paxos', '20', bytesOf(ops))])
 }
 
-describe('stand-ins in a transaction', () => {
+describe('redacted values in a transaction', () => {
   const changes = fc.array(fc.tuple(key, fc.option(value, { nil: undefined })))
 
   it('replace the values of config-key that the monitor does not read, and nothing else', () => {
@@ -67,7 +67,7 @@ describe('stand-ins in a transaction', () => {
   })
 })
 
-describe('stand-ins in a command', () => {
+describe('redacted values in a command', () => {
   it('replace the value with as many bytes, however the text is laid out and divided', () => {
     const val = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('"key":"config/"', '\\', 'a\n"'))
     const order = fc.shuffledSubarray(['prefix', 'key', 'val'], { minLength: 3 })
@@ -101,7 +101,7 @@ describe('a key as text', () => {
     return bytes.toString()
   }
 
-  it('gets its stand-in at any place, whatever resembles a key before it', () => {
+  it('gets its redacted value at any place, whatever resembles a key before it', () => {
     const standIn = hidden(KEY)
     assert.notEqual(standIn.slice(16), KEY.slice(16))
     const filler = fc.string({ unit: fc.constantFrom('A', '-'), maxLength: 40, size: 'max' })

@@ -1,5 +1,5 @@
 /**
- * Stand-ins for secrets, written over them. A stand-in has the length of its secret and depends on nothing that is secret, so all
+ * Redacted values for secrets, written over them. A redacted value has the length of its secret and depends on nothing that is secret, so all
  * monitors choose the same one: for a key of cephx it is the time of its creation, repeated, and for a value of `config-key` it
  * is `xxx…`. Every function here changes the bytes that it is given, which must be a copy.
  */
@@ -22,8 +22,8 @@ export const HIDDEN = 'x'
 export const hideKey = ({ created, secret }: CryptoKey): void =>
   void secret.fill(encoded((w) => encodeUtime(w, created)))
 
-/** `key` with a stand-in for its secret; the key itself is not changed. */
-export const standInKey = (key: CryptoKey): CryptoKey => {
+/** `key` with a redacted value for its secret; the key itself is not changed. */
+export const redactedKey = (key: CryptoKey): CryptoKey => {
   const copy = { ...key, secret: Buffer.alloc(key.secret.length) }
   hideKey(copy)
   return copy
@@ -50,7 +50,7 @@ export const hideKeyTexts = (whole: Buffer): void => {
   for (const found of bytes.toString('latin1').matchAll(KEY_TEXT)) {
     const key = parseCryptoKey(found[0])
     if (key === undefined) continue
-    const text = printCryptoKey(standInKey(key))
+    const text = printCryptoKey(redactedKey(key))
     if (text.length === found[0].length) bytes.write(text, found.index, 'latin1')
   }
 }
@@ -58,7 +58,7 @@ export const hideKeyTexts = (whole: Buffer): void => {
 /** The monitor itself reads the values below these. */
 const READ_BY_MONITOR = [CONFIG_PREFIX, HISTORY_PREFIX, 'monclave/']
 
-/** Whether the value of this key of `config-key` gets a stand-in. */
+/** Whether the value of this key of `config-key` gets a redacted value. */
 const isHiddenKey = (key: string): boolean => !READ_BY_MONITOR.some((start) => key.startsWith(start))
 
 const VERSION = /^\d+$/

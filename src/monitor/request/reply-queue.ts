@@ -43,10 +43,10 @@ export const enqueueReplies = (turn: Turn<'request'>, answers: readonly ServiceE
   turn.update({ answersDue: answers.reduce(pushed, answersDue) })
   // Old osdmaps may have to be read from the disk.
   if (answersDue.length > 0 || answers.some(({ _tag }) => _tag === 'SendOsdmaps')) turn.schedule('replies')
-  else sendAnswersDue(turn)
+  else sendReplies(turn)
 }
 
-export const sendAnswersDue = (turn: Turn<'request'>): void => {
+export const sendReplies = (turn: Turn<'request'>): void => {
   const [answers, rest] = taken(turn.state.answersDue, STEP_ITEMS_MAX)
   turn.update({ answersDue: rest.length === 0 ? EMPTY_FIFO : rest })
   runServiceEffects(turn, answers)

@@ -1,4 +1,4 @@
-/** Stand-ins for the secrets in messages and commands; see stand-in.ts. Keys as text are left to `hideKeyTexts`. */
+/** Redacted values for the secrets in messages and commands; see redact.ts. Keys as text are left to `hideKeyTexts`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readJson } from '../base/loose-json.ts'
 import { textOf, wireBytes, wireLength } from '../base/text.ts'
@@ -6,7 +6,7 @@ import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { encoded } from '../codec/writer.ts'
 import { isAt, stringEnd, stringField } from './json-fields.ts'
-import { HIDDEN, hideInTransaction, hideKey, hideKeyTexts, hideRange, isHiddenKeyAt } from './stand-in.ts'
+import { HIDDEN, hideInTransaction, hideKey, hideKeyTexts, hideRange, isHiddenKeyAt } from './redact.ts'
 
 /** False for most messages, in which `hideInMessage` would find nothing. */
 export const mayHaveSecret = (message: Message): boolean => {
@@ -73,7 +73,7 @@ export const hideInRaw = (raw: RawMessage, copy: Segments): void => {
 
 const DISK_KEY_WORD = /(dmcrypt_key=)(\S*)/g
 
-/** Whether the value of the command with this text, its input and its output get stand-ins. */
+/** Whether the value of the command with this text, its input and its output get redacted values. */
 export const hasHiddenValue = (text: Buffer): boolean => {
   let at = stringField(text, 'prefix')
   while (at >= 0 && !isAt(text, at, 'config-key ')) at = stringField(text, 'prefix', at)
@@ -90,7 +90,7 @@ const hideInCommand = ({ front, data }: Segments, text = front): void => {
   } else if (data.length > 0) asOneBytePerCharacter(data, hideInInput)
 }
 
-/** Copies with stand-ins of the pieces of a command's text, and of its input or output. */
+/** Copies with redacted values of the pieces of a command's text, and of its input or output. */
 export const hiddenCommand = (
   cmd: readonly string[],
   original: Buffer,
@@ -122,7 +122,7 @@ const hideInInput = (input: Buffer): void => {
     input.fill(HIDDEN, index + name.length, index + name.length + value.length)
 }
 
-/** A string with escapes is longer than its value. The stand-in has the length of the value, and blanks follow it. */
+/** A string with escapes is longer than its value. The redacted value has the length of the value, and blanks follow it. */
 const hideFields = (bytes: Buffer, name: string): void => {
   for (let at = stringField(bytes, name); at >= 0;) {
     const string = stringEnd(bytes, at)

@@ -1,6 +1,6 @@
 /**
- * Stand-ins for the secrets in the monitor's state and in events, which are recognized by the fields of their objects; see
- * stand-in.ts. test/unit/replay/secrets.test.ts looks for secrets in the state after every step, so it finds a new place that is missing
+ * Redacted values for the secrets in the monitor's state and in events, which are recognized by the fields of their objects; see
+ * redact.ts. test/unit/replay/secrets.test.ts looks for secrets in the state after every step, so it finds a new place that is missing
  * here.
  */
 import type { CryptoKey } from '../auth/crypto-key.ts'
@@ -9,8 +9,8 @@ import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { ParsedCommand } from '../service/contract.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
-import { HIDDEN, hideStored, standInKey } from './stand-in.ts'
-import { hasHiddenValue, hiddenCommand, hideInRaw } from './stand-in-message.ts'
+import { HIDDEN, hideStored, redactedKey } from './redact.ts'
+import { hasHiddenValue, hiddenCommand, hideInRaw } from './redact-message.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -18,9 +18,9 @@ const isKey = (o: Fields): o is Fields & CryptoKey => Buffer.isBuffer(o['secret'
 const isRaw = (o: Fields): o is Fields & RawMessage => Buffer.isBuffer(o['front']) && 'compat' in o
 const isCommand = (o: Fields): o is Fields & ParsedCommand => Buffer.isBuffer(o['input']) && 'fields' in o
 
-/** A plain object itself, or a copy of it with stand-ins. The objects inside it are left to the caller. */
-export const withStandIns = (o: Fields): Fields => {
-  if (isKey(o)) return { ...standInKey(o) }
+/** A plain object itself, or a copy of it with redacted values. The objects inside it are left to the caller. */
+export const redacted = (o: Fields): Fields => {
+  if (isKey(o)) return { ...redactedKey(o) }
   if (isRaw(o)) {
     const copy = { front: Buffer.from(o.front), data: Buffer.from(o.data) }
     hideInRaw(o, copy)

@@ -1,14 +1,14 @@
 /**
  * The answers to clients' writes that are part of a Paxos value: one entry of the store for each value that has any.
  *
- * Grammar: KeptAnswers = versioned 1/1 { array of KeptAnswer }
- *          KeptAnswer  = u64 high, u64 low, i32 code, string text, blob data
+ * Grammar: KeptAnswers = versioned 1/1 { array of RememberedReply }
+ *          RememberedReply  = u64 high, u64 low, i32 code, string text, blob data
  */
 import { copyOf } from '../../base/unshared.ts'
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
 
-export interface KeptAnswer {
+export interface RememberedReply {
   /** Identifies the request; 128 bits. */
   readonly id: bigint
   /** 0 or a negative errno. */
@@ -19,14 +19,14 @@ export interface KeptAnswer {
 
 const HALF = 64n
 
-export const decodeKeptAnswer = (r: Reader): KeptAnswer => ({
+export const decodeRememberedReply = (r: Reader): RememberedReply => ({
   id: (r.u64() << HALF) | r.u64(),
   code: r.i32(),
   text: r.string(),
   data: copyOf(r.blob()),
 })
 
-export const encodeKeptAnswer = (w: Writer, answer: KeptAnswer): void => {
+export const encodeRememberedReply = (w: Writer, answer: RememberedReply): void => {
   w.u64(answer.id >> HALF)
   w.u64(BigInt.asUintN(Number(HALF), answer.id))
   w.i32(answer.code)
@@ -34,8 +34,8 @@ export const encodeKeptAnswer = (w: Writer, answer: KeptAnswer): void => {
   w.blob(answer.data)
 }
 
-export const decodeKeptAnswers = (r: Reader): readonly KeptAnswer[] =>
-  r.versioned(1, () => r.array(decodeKeptAnswer))
+export const decodeRememberedReplies = (r: Reader): readonly RememberedReply[] =>
+  r.versioned(1, () => r.array(decodeRememberedReply))
 
-export const encodeKeptAnswers = (w: Writer, answers: readonly KeptAnswer[]): void =>
-  w.versioned(1, 1, () => w.array(answers, encodeKeptAnswer))
+export const encodeRememberedReplies = (w: Writer, answers: readonly RememberedReply[]): void =>
+  w.versioned(1, 1, () => w.array(answers, encodeRememberedReply))

@@ -17,7 +17,7 @@ import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 
 const OSDS = 64
 const GROUPS = 512
-const PORTION = 100
+const CHUNK = 100
 
 /** A cluster in which each group has an upmap to the neighbour of its first OSD, and every fourth a temporary mapping. */
 const withExceptions = (): Harness<'osdmap'> => {
@@ -52,7 +52,7 @@ describe('an epoch of a cluster with many upmaps and temporary mappings', () => 
     assert.equal(harness.state.map.pgUpmapItems.size, GROUPS)
   })
 
-  it('is prepared in portions when the weight of an OSD changes', () => {
+  it('is prepared in chunks when the weight of an OSD changes', () => {
     const harness = withExceptions()
     const pending = pendingOf(harness, { newWeight: new Map([[3, OSD_WEIGHT_IN / 2]]) })
     const work = encodePending(harness.context, pending)
@@ -60,10 +60,8 @@ describe('an epoch of a cluster with many upmaps and temporary mappings', () => 
     const ends: unknown[] = []
     while (ends.at(-1) === undefined)
       runs.push(
-        crushRuns(harness.state.map.crush, () =>
-          ends.push(attempt(work, harness.context.store, PORTION - 1)),
-        ),
+        crushRuns(harness.state.map.crush, () => ends.push(attempt(work, harness.context.store, CHUNK - 1))),
       )
-    assert.ok(Math.max(...runs) <= PORTION && runs.reduce((a, b) => a + b) >= GROUPS, runs.join())
+    assert.ok(Math.max(...runs) <= CHUNK && runs.reduce((a, b) => a + b) >= GROUPS, runs.join())
   })
 })

@@ -11,7 +11,11 @@ import * as E from 'fp-ts/lib/Either.js'
 import { EMPTY_FIFO, type Fifo, pushed, taken } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
 import { decodeWhole } from '../../codec/reader.ts'
-import { decodeKeptAnswers, encodeKeptAnswers, type KeptAnswer } from '../../codec/type/kept-answer.ts'
+import {
+  decodeRememberedReplies,
+  encodeRememberedReplies,
+  type RememberedReply,
+} from '../../codec/type/remembered-reply.ts'
 import { encoded } from '../../codec/writer.ts'
 import { eraseRange, put, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
@@ -30,11 +34,11 @@ const REMEMBERED_MS = 15 * 60_000
 const EXPIRED_PER_TICK_MAX = 2000
 
 /** An answer, and the Paxos version that made it true. */
-export interface Remembered extends KeptAnswer {
+export interface Remembered extends RememberedReply {
   readonly version: bigint
 }
 
-export interface AnswerMemory {
+export interface ReplyMemory {
   readonly byId: Table<bigint, Remembered>
   /** By version, the ids of its requests. */
   readonly versions: Table<bigint, readonly bigint[]>
@@ -45,7 +49,7 @@ export interface AnswerMemory {
   readonly ticks: Fifo<bigint>
 }
 
-const NO_ANSWERS: AnswerMemory = {
+const NO_ANSWERS: ReplyMemory = {
   byId: Table.empty(),
   versions: Table.empty(),
   bytes: 0,
@@ -59,15 +63,15 @@ const keyOf = (version: bigint): string => version.toString().padStart(KEY_LENGT
 
 /** The operations with which the value of `version` carries `answers`. */
 export const answerOps = (
-  { storedFrom, versions }: AnswerMemory,
+  { storedFrom, versions }: ReplyMemory,
   version: bigint,
-  answers: readonly KeptAnswer[],
+  answers: readonly RememberedReply[],
 ): readonly Op[] => {
   if (answers.length === 0) return []
   const kept = put(
     REQUEST_PREFIX,
     keyOf(version),
-    encoded((w) => encodeKeptAnswers(w, answers)),
+    encoded((w) => encodeRememberedReplies(w, answers)),
   )
   const until = versions.entries().next().value?.[0] ?? 0n
   return storedFrom > 0n && storedFrom + VERSIONS_ERASED_MIN <= until
@@ -75,10 +79,10 @@ export const answerOps = (
     : [kept]
 }
 
-const bytesOf = ({ text, data }: KeptAnswer): number => text.length + data.length
+const bytesOf = ({ text, data }: RememberedReply): number => text.length + data.length
 
 /** The memory after a write of `ops` to the store. */
-export const withAnswersIn = (memory: AnswerMemory, ops: readonly Op[]): AnswerMemory =>
+export const withAnswersIn = (memory: ReplyMemory, ops: readonly Op[]): ReplyMemory =>
   ops.reduce((all, op) => {
     if (op.prefix !== REQUEST_PREFIX) return all
     if (op.type === 'eraseRange') return { ...all, storedFrom: BigInt(op.endKey) }
@@ -87,14 +91,14 @@ export const withAnswersIn = (memory: AnswerMemory, ops: readonly Op[]): AnswerM
 
 /** The memory with these entries of the store, in ascending order. */
 const withVersions = (
-  memory: AnswerMemory,
+  memory: ReplyMemory,
   entries: Iterable<readonly [key: string, value: Buffer]>,
-): AnswerMemory => {
+): ReplyMemory => {
   const added: (readonly [bigint, Remembered])[] = []
   const versions: (readonly [bigint, readonly bigint[]])[] = []
   let { bytes, storedFrom } = memory
   for (const [key, value] of entries) {
-    const answers = decodeWhole(decodeKeptAnswers, value)
+    const answers = decodeWhole(decodeRememberedReplies, value)
     const version = /^\d+$/.test(key) ? BigInt(key) : 0n
     // Only a later release writes what cannot be read here: its answers are unknown, as those of Ceph's monitors are.
     if (E.isLeft(answers) || version === 0n || memory.versions.has(version)) continue
@@ -112,7 +116,7 @@ const withVersions = (
 }
 
 /** The memory after one more tick in a quorum. Without a quorum no client can get its answer, so that time does not count. */
-export const answersAfterTick = (memory: AnswerMemory, tickMs: number): AnswerMemory => {
+export const answersAfterTick = (memory: ReplyMemory, tickMs: number): ReplyMemory => {
   const newest = memory.versions.lastKey ?? 0n
   const [past, ticks] = taken(pushed(memory.ticks, newest), memory.ticks.length - REMEMBERED_MS / tickMs)
   const [expired, unstored] = [past.at(-1) ?? 0n, newest - VERSIONS_KEPT]
@@ -121,7 +125,7 @@ export const answersAfterTick = (memory: AnswerMemory, tickMs: number): AnswerMe
 }
 
 /** Forgets the oldest versions, up to `last`, while there are too many answers or bytes. */
-const reduced = (memory: AnswerMemory, countMax: number, last: bigint): AnswerMemory => {
+const reduced = (memory: ReplyMemory, countMax: number, last: bigint): ReplyMemory => {
   let { byId, versions, bytes } = memory
   while (byId.size > countMax || bytes > ANSWER_BYTES_MAX) {
     const oldest = versions.entries().next().value
@@ -139,8 +143,8 @@ const reduced = (memory: AnswerMemory, countMax: number, last: bigint): AnswerMe
 }
 
 /** The memory with the answers that the store has after `version`: the values in a store copy do not pass through Paxos. */
-export const withAnswersAfter = (memory: AnswerMemory, store: StoreView, version: bigint): AnswerMemory =>
+export const withAnswersAfter = (memory: ReplyMemory, store: StoreView, version: bigint): ReplyMemory =>
   withVersions(memory, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
 
 /** What a monitor remembers when it starts. */
-export const storedAnswers = (store: StoreView): AnswerMemory => withAnswersAfter(NO_ANSWERS, store, 0n)
+export const storedAnswers = (store: StoreView): ReplyMemory => withAnswersAfter(NO_ANSWERS, store, 0n)

@@ -30,14 +30,14 @@ const ESCAPED_HALF = /(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g
 const REPLACEMENT = '$1\u{fffd}'
 
 /** The JSON text of `command`, with only its prefix, its format and its remaining arguments. */
-export const judgedJson = ({ text, fields }: ParsedCommand): string => {
+export const authorizedJson = ({ text, fields }: ParsedCommand): string => {
   const json = strictJson(text)
   invariant(E.isRight(json), 'a parsed command is not JSON')
   const given = t.UnknownRecord.decode(JSON.parse(markNumbers(json.right)))
   invariant(E.isRight(given), 'a parsed command is not a JSON object')
-  const judged = Object.entries(given.right).filter(([marked]) => {
+  const authorized = Object.entries(given.right).filter(([marked]) => {
     const name = marked.slice(1)
     return name === 'prefix' || name === 'format' || fields.has(name)
   })
-  return unmarkNumbers(JSON.stringify(Object.fromEntries(judged))).replace(ESCAPED_HALF, REPLACEMENT)
+  return unmarkNumbers(JSON.stringify(Object.fromEntries(authorized))).replace(ESCAPED_HALF, REPLACEMENT)
 }

@@ -1,5 +1,5 @@
 /**
- * The checksums of a stretch of the store. The keys of Paxos itself are skipped: monitors may keep different numbers of
+ * The checksums of a chunk of the store. The keys of Paxos itself are skipped: monitors may keep different numbers of
  * them.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::_scrub.
@@ -16,7 +16,7 @@ import type { ScrubPlace } from './state.ts'
 
 const PREFIXES = SYNC_PREFIXES.filter((prefix) => prefix !== PAXOS_PREFIX)
 
-interface Stretch {
+interface Chunk {
   readonly result: ScrubResult
   readonly keyCount: number
   readonly lastKey: ScrubPlace
@@ -25,34 +25,34 @@ interface Stretch {
 }
 
 /** The keys after `place`: at most `keysMax`, or all when that is 0 or less, and no more once there are `bytesMax` bytes. */
-export const stretchAfter = (
+export const chunkAfter = (
   { state: { store }, entropy }: Turn,
   place: ScrubPlace,
   keysMax: number,
   bytesMax = Infinity,
-): Stretch => tapped(entropy, 'scrub', () => checksums(store, place, keysMax, bytesMax))
+): Chunk => tapped(entropy, 'scrub', () => checksums(store, place, keysMax, bytesMax))
 
-const checksums = (store: StoreView, place: ScrubPlace, keysMax: number, bytesMax: number): Stretch => {
+const checksums = (store: StoreView, place: ScrubPlace, keysMax: number, bytesMax: number): Chunk => {
   const prefixCrc = new Map<string, number>()
   const prefixKeys = new Map<string, bigint>()
   let keyCount = 0
   let bytes = 0
   let lastKey: ScrubPlace = ['', '']
-  const stretch = (isLast: boolean): Stretch => ({
+  const chunk = (isLast: boolean): Chunk => ({
     result: { prefixCrc, prefixKeys },
     keyCount,
     lastKey,
     isLast,
   })
   for (const [prefix, key, value] of entriesAfter(store, place)) {
-    if ((keysMax > 0 && keyCount >= keysMax) || bytes >= bytesMax) return stretch(false)
+    if ((keysMax > 0 && keyCount >= keysMax) || bytes >= bytesMax) return chunk(false)
     prefixCrc.set(prefix, crc32c(prefixCrc.get(prefix) ?? 0, value))
     prefixKeys.set(prefix, (prefixKeys.get(prefix) ?? 0n) + 1n)
     keyCount++
     bytes += value.length
     lastKey = [prefix, key]
   }
-  return stretch(true)
+  return chunk(true)
 }
 
 function* entriesAfter(

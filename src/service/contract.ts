@@ -348,7 +348,7 @@ export interface Subscription {
   readonly onetime: boolean
 }
 
-export type Encoding = readonly Op[] | StoreWork<readonly Op[]>
+type Encoding = readonly Op[] | StoreWork<readonly Op[]>
 
 export interface PaxosService<N extends ServiceName> {
   readonly name: N

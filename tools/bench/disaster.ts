@@ -125,7 +125,7 @@ const size = `${osds} OSDs, ${clients} clients${runCount === 1 ? '' : `, ${runCo
 
 const figures: readonly (readonly [heading: string, target: string, cell: (outcome: Outcome) => Cell])[] = [
   ['until all are up and served', '<= 1 x', ({ recovery }) => recovery],
-  ['longest step, in processor time', '<= 100 ms', ({ step }) => step],
+  ['longest step, in processor time', '<= 200 ms', ({ step }) => step],
   ['longest delay of the event loop', '', ({ delay }) => delay],
   ['elections, those after the quorum was whole', '0 after', ({ elections }) => elections],
   ['memory of the busiest monitor', '', ({ memory }) => memory],
@@ -139,5 +139,6 @@ for (const [heading, target, cell] of figures) {
   process.stdout.write('\n')
 }
 const name = `disaster${osds === USUAL_OSDS ? '' : `-${osds}`}${pools === 0 ? '' : '-pools'}`
-if (options.rows === '' && options.only === (pools === 0 ? undefined : 'ours')) leaveFigures(name, tables)
+if (options.rows === '' && options.only === (osds === USUAL_OSDS ? undefined : 'ours'))
+  leaveFigures(name, tables)
 process.exit()

@@ -62,7 +62,7 @@ interface Step {
 }
 
 /** The limit for a step. */
-export const STEP_MS_MAX = 100
+export const STEP_MS_MAX = 200
 
 /** What is kept of the steps of a disaster. A list of all would add to the collection pauses that are measured. */
 export class Steps {

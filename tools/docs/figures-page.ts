@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { known } from '../../src/base/assert.ts'
 import { Figures, type Table } from '../bench/figures.ts'
 import { table, wrapped } from './markdown.ts'
+import { ratioChart } from './ratio-chart.ts'
 
 export const FIGURES_FILE = 'docs/figures.json'
 
@@ -14,6 +15,8 @@ interface Benchmark {
   readonly about: string
   /** A file in docs/. */
   readonly plot?: string
+  /** The headings of tables with the same rows, which are shown as one. */
+  readonly shown?: RegExp
 }
 
 export const BENCHMARKS: readonly Benchmark[] = [
@@ -26,6 +29,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'machine and its disk. If `etcd` is in `PATH`, three members run likewise, with synced writes and default timeouts. They get as ' +
       'many clients, by gRPC from Node.js, which retry after 0.1 s during faults. etcd commits with a majority, monitors with their ' +
       "whole quorum; only the monitors' clients authenticate, and only their gaps include the member's return.",
+    plot: 'figures.svg',
   },
   {
     name: 'soak',
@@ -40,59 +44,20 @@ export const BENCHMARKS: readonly Benchmark[] = [
     plot: 'soak.png',
   },
   {
-    name: 'map',
-    title: 'Large clusters',
-    command: 'make bench-map',
-    about:
-      'The cost of an osdmap epoch in clusters of up to 10,000 OSDs. They are up and in according to the map, but do not run.',
-  },
-  {
     name: 'disaster',
     title: 'Disasters',
-    command: 'make bench-disaster ARGS="--runs 5"',
+    command: 'make bench-disaster',
     about:
-      'Light OSDs and clients and a light manager, which talk to monitors as real ones do, share the machine with the three monitors. ' +
-      'The two kinds of monitors take turns. Times and memory are medians; steps, delays and elections are the worst of all runs. ' +
-      'A step includes its effects and the garbage collections in it. The delay of the event loop is sampled five times a second ' +
-      'by the clock, so it includes the time in which other programs had the processors.',
+      'Simulated OSDs, clients and a manager, which talk to monitors as real ones do, share the machine with the three monitors.',
+    shown: /until all|memory|processor time of/,
   },
   {
     name: 'disaster-10000',
     title: 'Disasters of 10,000 OSDs',
-    command: 'make bench-disaster OSDS=10000',
+    command: 'make bench-disaster OSDS=10000 ARGS="--only ours"',
     about:
-      'One run with ten times as many. The two processors are the limit here, for the monitors and the light daemons together. ' +
-      'The cluster has no pools.',
-  },
-  {
-    name: 'disaster-10000-pools',
-    title: 'Disasters of 10,000 OSDs with pools',
-    command: 'make bench-disaster OSDS=10000 ARGS="--only ours --pools 32"',
-    about:
-      'The same with 32 pools of 8,192 placement groups each. In the steps `Started` and `Continued`, a monitor loads its maps ' +
-      'and keys. The longest steps come while tens of thousands of reports wait; see ' +
-      '[architecture.md](architecture.md#long-work).',
-  },
-  {
-    name: 'steps',
-    title: 'The longest steps',
-    command: 'make bench-steps',
-    about:
-      'A monitor answers nobody during a step, so none should take more than 100 ms. Three simulated monitors in one process have ' +
-      '10,000 OSDs, 262,144 placement groups, 20,000 upmaps, 200 small pools and 5,000 clients. All OSDs and clients have keys and ' +
-      'subscriptions, and the cluster was upgraded from release 16 to 20. A step is measured by the processor time of its ' +
-      'thread, with the garbage collections that fall into it; a full collection here works on the memory of all three. ' +
-      'The column "without collections" counts the steps that are over the limit even without the pauses that Node.js reports. These ' +
-      "are not all of the collector's work; `ARGS=--profile` shows its whole share of a step. " +
-      'Node.js has the options that `bin/ceph-mon` gives it. The stores are in memory, and no messenger runs. Operation 4 of ' +
-      'MMonPaxos is the ACCEPT with which the leader commits, and 5 the COMMIT that a peon applies.',
-  },
-  {
-    name: 'store',
-    title: 'A large store',
-    command: 'make bench-store',
-    about:
-      'A monitor whose store has 1 GB of `config-key` values, and a second monitor that joins with an empty store.',
+      'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools.',
+    shown: /until all|longest step|elections|memory/,
   },
 ]
 
@@ -115,16 +80,39 @@ const markdownOf = ([head = [], ...rows]: Table): string => {
   )
 }
 
-const section = ({ name, title, command, about, plot }: Benchmark): string => {
+/** A column for each table, with the values of both kinds of monitors in one cell. */
+const joined = (tables: readonly Table[]): Table => {
+  const [head = [], ...rows] = tables[0] ?? []
+  const end = head.indexOf('ratio')
+  return [
+    [
+      `${head[0]?.split(': ')[0]}: ${head.slice(1, end).join(' / ')}`,
+      ...tables.map((one) => one[0]?.[0]?.split(': ')[1] ?? ''),
+    ],
+    ...rows.map(([title = ''], i) => [
+      title,
+      ...tables.map((one) => one[i + 1]?.slice(1, end).join(' / ') ?? ''),
+    ]),
+  ]
+}
+
+export const figuresChart = (): string => ratioChart(figuresOf('quorum').tables)
+
+const section = ({ name, title, command, about, plot, shown }: Benchmark): string => {
   const picture = plot === undefined ? '' : `\n\n![${title}](${plot})`
   const figures = figuresOf(name)
-  return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${figures.tables.map(markdownOf).join('\n\n')}`
+  const tables =
+    shown === undefined
+      ? figures.tables
+      : [joined(figures.tables.filter(([head]) => shown.test(head?.[0] ?? '')))]
+  return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${tables.map(markdownOf).join('\n\n')}`
 }
 
 export const figuresPage = (): string => `# Benchmarks
 
 Monclave's and Ceph's monitors, measured one after the other in one run on one machine, with the same options and the same clients. The
 ratio is Monclave's value divided by Ceph's. \`make pages\` updates this page from the results of the last complete runs.
+\`make bench-map\`, \`bench-store\` and \`bench-steps\` measure osdmap epochs, a store of 1 GB and the longest steps.
 
 ${BENCHMARKS.map(section).join('\n\n')}
 `
@@ -134,6 +122,7 @@ const SHOWN: readonly (readonly [heading: string, title: string, words: string])
   ['no write is acknowledged for', 'leader killed', 'leader killed: no write for'],
   ['a quorum of 3', 'writes, 128 clients', 'writes, 128 clients'],
   ['one monitor', 'reads (mon stat), 1 client', 'reads, 1 client'],
+  ['one monitor', 'start until one leads all', 'start of one monitor'],
   ['the leader and two peons', 'private memory (MiB), minutes 45 to 60', 'private MiB after an hour'],
 ]
 

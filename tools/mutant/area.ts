@@ -40,7 +40,7 @@ export const AREAS: readonly Area[] = [
         ALL,
         ['test/unit/monitor/{*once,late-*,forward,request-*,contain,access,quorum,tell/commands}.test.ts'],
       ],
-      [/waiter|answers-due/, ['test/{unit,large}/monitor/*-waiters.test.ts']],
+      [/waiter|wake|reply-queue/, ['test/{unit,large}/monitor/*-waiters.test.ts']],
       [/forward/, ['test/large/monitor/many-forwards.test.ts']],
       [/dispatch/, ['test/unit/monitor/osds-ahead.test.ts']],
       [/work\.ts/, ['test/large/monitor/long-reply.test.ts']],

@@ -159,10 +159,10 @@ export const CACHES: MutantKind = {
       '    tickServices(turn)\n',
       'liveness',
     ),
-    inFile('monitor/request/waiter.ts')(
+    inFile('monitor/request/wake.ts')(
       'PaxosWaitsForReaders',
-      'turn.serve(work)',
-      'turn.spend(work)',
+      '!== undefined) scheduleWaiters(turn)',
+      '!== undefined) wakeWaiter(turn)',
       'liveness',
     ),
   ],

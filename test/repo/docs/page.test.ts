@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { format, resolveConfig } from 'prettier'
 import { accessPage } from '../../../tools/docs/access-page.ts'
 import { divergencePage, EFFECTS, NOTES } from '../../../tools/docs/divergence-page.ts'
-import { figureLines, figuresPage } from '../../../tools/docs/figures-page.ts'
+import { figureLines, figuresChart, figuresPage } from '../../../tools/docs/figures-page.ts'
 import { findingsPage } from '../../../tools/docs/findings-page.ts'
 import { withParts } from '../../../tools/docs/markdown.ts'
 import { modelList, models } from '../../../tools/docs/models.ts'
@@ -33,6 +33,7 @@ const PAGES: Readonly<Record<string, () => string>> = {
   'docs/access.md': accessPage,
   'docs/divergence.md': divergencePage,
   'docs/figures.md': figuresPage,
+  'docs/figures.svg': figuresChart,
   'docs/findings.md': findingsPage,
   ...Object.fromEntries(
     Object.entries(PARTS).map(([path, parts]) => [path, () => withFreshParts(path, parts)]),
@@ -42,7 +43,9 @@ const PAGES: Readonly<Record<string, () => string>> = {
 for (const [path, page] of Object.entries(PAGES))
   describe(path, () => {
     it('is up to date with the source; `make pages` updates it', async () => {
-      const text = await format(page(), { ...(await resolveConfig(path)), filepath: path })
+      const text = path.endsWith('.svg')
+        ? page()
+        : await format(page(), { ...(await resolveConfig(path)), filepath: path })
       if (process.env['REWRITE'] === '1') writeFileSync(path, text)
       assert.equal(readFileSync(path, 'utf8'), text)
     })

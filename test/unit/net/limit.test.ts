@@ -24,16 +24,14 @@ describe('limits of the messenger', () => {
   })
 
   it('disconnect the peer with the most buffered bytes when all together stall with too many', async () => {
-    const mon = await listen({ heldBytesMax: 2_500_000, stallTimeoutMs: 100 })
+    const mon = await listen({ heldBytesMax: 1_000_000, stallTimeoutMs: 100 })
     const whole = messageBytesOf({ ...testMessage('x'), seq: 1n, data: Buffer.alloc(2_000_000) })
+    const small = messageBytesOf({ ...testMessage('x'), seq: 1n, data: Buffer.alloc(500_000) })
     const sockets: Socket[] = []
     for (let i = 0; i < 3; i++) sockets.push(await openRawSession(portOfPeer(mon), testAuthClient('crc')))
-    for (const [i, socket] of sockets.entries()) {
-      socket.write(whole.subarray(0, 1_400_000 - i * 200_000))
-      await new Promise((resolve) => setTimeout(resolve, 50))
-    }
-    // The limit is checked only after a certain number of bytes has moved.
-    sockets[2]?.write(whole.subarray(1_000_000, 1_100_000))
+    // In whatever order these are read, the first holds the most when the limit is reached.
+    for (const [i, socket] of sockets.entries())
+      socket.write(i === 0 ? whole.subarray(0, 1_150_000) : small.subarray(0, 400_000))
     await until(() => mon.of('ConnectionClosed').length > 0, 'an end')
     const ends = mon.of('ConnectionClosed')
     assert.deepEqual(
@@ -41,7 +39,7 @@ describe('limits of the messenger', () => {
       [mon.of('ConnectionReady').at(0)?.connection],
     )
     assert.match(ends[0]?.reason ?? '', /all sockets together buffer more than \d+ bytes, this one \d+ bytes/)
-    sockets[2]?.write(whole.subarray(1_100_000))
+    sockets[2]?.write(small.subarray(400_000))
     await until(() => mon.messages().length === 1, 'the message of one that stayed')
     for (const socket of sockets) socket.destroy()
   })

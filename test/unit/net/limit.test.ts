@@ -66,6 +66,7 @@ describe('limits of the messenger', () => {
     const socket = await openRawSession(portOfPeer(mon), testAuthClient('crc'))
     socket.write(messageBytesOf(testMessage(Buffer.alloc(FRONT_BYTES_MAX + 1))))
     await closedByPeer(socket)
+    await until(() => mon.of('ConnectionClosed').length === 1, 'the end')
     assert.match(mon.of('ConnectionClosed')[0]?.reason ?? '', /front of 8388609 bytes/)
     assert.equal(mon.messages().length, 0)
   })

@@ -28,6 +28,7 @@ export const REFUSALS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
+  { file: 'service/config/command/get.ts', pattern: /^config get .*, with a class for osd.0.*"who":"osd"/ },
   {
     file: 'service/auth/fs-caps.ts',
     pattern: /^fs authorize : ours "", Ceph .*allow (rw\w*|\*) fsname=(\w+).*allow r tag cephfs data=\2/,
@@ -52,7 +53,10 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   { file: 'service/mdsmap/fs-command.ts', pattern: /no reply from Ceph: FSMap::parse_role.*"client.fs"/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=[ab]/ },
-  { file: 'service/osdmap/health-down.ts', pattern: /checks.OSD_DOWN\..*, with a new OSD/ },
+  {
+    file: 'service/osdmap/health-down.ts',
+    pattern: /(checks.OSD_DOWN\.|mutes...(count|summary: .* osds down)).*, with a new OSD/,
+  },
   {
     file: 'service/osdmap/crush/command/crush-rm-device-class.ts',
     pattern: /^osd crush (rm-device-class|class rm): code 0, Ceph -2: .*not have a name/,

@@ -58,7 +58,7 @@ const explore = async (setting: Setting, release: number): Promise<void> => {
     const kinds = new Set<string>()
     for (const finding of findings) {
       // A difference of derived output shows again after each step.
-      const kind = finding.kind.replace(/^.*?(?=\.checks|\.read_balance)/, '')
+      const kind = finding.kind.replace(/^.*?(?=\.checks|\.mutes|\.read_balance)/, '')
       if (!kinds.has(kind)) await report(setting, finding, `${release}-${seed}-${kinds.add(kind).size}`)
     }
     console.log(

@@ -78,6 +78,7 @@ const circumstances = ({ crush, osdmap, fsmap }: Model, writes: readonly Step[])
   )
     ? ', after a key was replaced'
     : '') +
+  (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
   (hasNewerStandby(fsmap) ? ', with a newer standby' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +

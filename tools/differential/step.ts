@@ -53,6 +53,7 @@ export interface OsdDump {
 }
 
 export interface CrushDump {
+  readonly devices: readonly { readonly class?: string }[]
   readonly buckets: readonly {
     readonly id: number
     readonly name: string

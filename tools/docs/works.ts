@@ -30,7 +30,7 @@ interface Work {
 const works = (): readonly Work[] => [
   {
     part: 'quorum',
-    works: 'elections by all three strategies, fail-over, members that join and leave, copies of a store',
+    works: 'all three election strategies, fail-over, membership changes, store copies',
     shownBy: [
       'test/interop/failover.test.ts',
       'test/interop/membership.test.ts',
@@ -40,7 +40,7 @@ const works = (): readonly Work[] => [
   },
   {
     part: 'beside real `ceph-mon`',
-    works: `one quorum with those of ${testedReleases()}, as peon and as leader; data folders go back and forth`,
+    works: `one quorum with ${testedReleases()}, as peon or leader; interchangeable data directories`,
     shownBy: ['test/interop/mixed-quorum.test.ts', 'test/interop/daemons/newer-quorum.test.ts'],
   },
   {
@@ -61,7 +61,7 @@ const works = (): readonly Work[] => [
     part: 'commands',
     works:
       `all ${commandCount(RELEASE.pacific)} of 16.2.15, all ${commandCount(RELEASE.tentacle)} of 20.2.4, ` +
-      `and the ${tellCommands(RELEASE.pacific).length} that one monitor is told`,
+      `and ${tellCommands(RELEASE.pacific).length} of \`ceph tell\``,
     shownBy: ['test/interop/daemons/lines.test.ts', 'test/unit/service/command-table.test.ts'],
   },
   {
@@ -85,13 +85,12 @@ const works = (): readonly Work[] => [
   },
   {
     part: 'file systems',
-    works: 'several of them, with several ranks, standby-replay and fail-over',
+    works: 'several, with multiple ranks, standby-replay and fail-over',
     shownBy: ['test/interop/daemons/metadata-server.test.ts'],
   },
   {
     part: 'disasters',
-    works:
-      'backups and a vault; the loss of a majority or of all monitors; new addresses for all at once; a trash for pools',
+    works: 'backups, vault, pool trash; losing most or all monitors; changing all addresses',
     shownBy: [
       'test/interop/daemons/backup-page.test.ts',
       'test/interop/daemons/recover.test.ts',
@@ -101,7 +100,7 @@ const works = (): readonly Work[] => [
   },
   {
     part: 'upgrades',
-    works: 'a running cluster of real 16.2.15 monitors becomes one of 20.2.4',
+    works: 'from real 16.2.15 monitors to 20.2.4, while running',
     shownBy: ['test/interop/daemons/upgrade.test.ts'],
   },
 ]
@@ -111,6 +110,6 @@ const nameOf = (path: string): string => `\`${basename(path, '.test.ts')}\``
 
 export const worksTable = (): string =>
   table(
-    ['', 'what works', 'shown by the tests'],
+    ['', 'what works', 'tests'],
     works().map(({ part, works: what, shownBy }) => [part, what, shownBy.map(nameOf).join(', ')]),
   )

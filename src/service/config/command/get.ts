@@ -41,6 +41,7 @@ export const configGet = serviceCommand({
   },
 })
 
+// Differs (output): `config get osd` applies no device class; Ceph applies that of osd.0.
 const valuesOf = (context: Context, entity: EntityName, who: string): ReadonlyMap<string, EntityValue> => {
   const { crush } = context.committed.osdmap.map
   const place =

@@ -8,17 +8,20 @@ const OPTIONS = {
   paxos_min: '20',
   paxos_trim_min: '5',
   paxos_max_join_drift: '10',
-  mon_sync_timeout: String(TIMEOUT_S),
 }
-/** The provider's patience, and its tick, which looks at it. */
+/** The provider's timeout, and its tick, which looks at it. */
 const ALL_TIMERS_MS = 2 * TIMEOUT_S * 1000 + 5000
 
-const alone = (seed: number, keysOfChunk: number): FaultRun => {
+const alone = (seed: number, keysOfChunk: number, timeoutS = TIMEOUT_S): FaultRun => {
   const simulation = {
     size: 5,
     founders: 1,
     seed,
-    options: { ...OPTIONS, mon_sync_max_payload_keys: String(keysOfChunk) },
+    options: {
+      ...OPTIONS,
+      mon_sync_timeout: String(timeoutS),
+      mon_sync_max_payload_keys: String(keysOfChunk),
+    },
     followsMonmap: true,
     writeMsMax: [30, 60, 4, 60, 4],
   }
@@ -58,7 +61,7 @@ describe('a store copy that takes long', () => {
   })
 
   it('begins again when the provider has trimmed values that it has not sent yet', () => {
-    const run = alone(1, 1)
+    const run = alone(1, 1, 10)
     const [provider, mon] = [run.quorum.mon(0), run.quorum.mon(1)]
     const writer = run.quorum.client(0)
     const commitUntil = (holds: () => boolean): void => {

@@ -80,6 +80,7 @@ const ERASURE: readonly Step[] = [
   { prefix: 'pg repeer', pgid: '5.0' },
   ...['5.0', '5.1', '5.40'].map((pgid) => ({ prefix: 'pg map', pgid })),
   poolSet('e0', 'allow_ec_overwrites', 'false'),
+  poolSet('e0', 'read_ratio', 'x'),
   { prefix: 'osd pool get', pool: 'e0', var: 'read_ratio' },
   { prefix: 'osd erasure-code-profile set', name: 'wide', profile: ['plugin=jerasure', 'k=100', 'm=30'] },
 ]

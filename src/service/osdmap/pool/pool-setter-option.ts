@@ -90,15 +90,14 @@ const NUMBER_KINDS: ReadonlyMap<string, string> = new Map([
 
 const checkNumber = (pool: Pool, input: PoolVariableInput): Checked => {
   const { name, text, integer, float } = input
+  if (name === 'read_ratio' && pool.type !== POOL_TYPE.replicated) return refuse(ERRNO.EACCES, '')
   const kind = NUMBER_KINDS.get(name)
   if (kind !== undefined && E.isLeft(integer))
     return invalid(`error parsing ${kind} value '${text}': ${integer.left}`)
   const n = E.isRight(integer) ? Number(integer.right) : 0
   const f = E.isRight(float) ? float.right : 0
-  if (name === 'read_ratio') {
-    if (pool.type !== POOL_TYPE.replicated) return refuse(ERRNO.EACCES, '')
-    if (n < 0 || n > READ_RATIO_MAX) return refuse(ERRNO.ERANGE, 'read_ratio must be between 0 and 100')
-  }
+  if (name === 'read_ratio' && (n < 0 || n > READ_RATIO_MAX))
+    return refuse(ERRNO.ERANGE, 'read_ratio must be between 0 and 100')
   const refused = rangeRefusal(pool, input, n, f)
   if (refused !== undefined) return invalid(refused)
   return name === 'compression_required_ratio' && E.isLeft(float)

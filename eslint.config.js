@@ -27,7 +27,7 @@ const MODULE_STATE = {
     `${TOP}[kind!="const"]`,
     `${TOP} > [init.callee.name=/^Weak/]`,
     // Constants are in upper case.
-    `${TOP} > [id.name=/[a-z]/]:matches([init.callee.name=/^(Map|Set)$/], [init.elements.length=0], [init.type="ObjectExpression"]:not([id.typeAnnotation], [init.properties.0.type="SpreadElement"]))`,
+    `${TOP} > [id.name=/[a-z]/]:matches([init.elements.length=0], [init.type="ObjectExpression"]:not([id.typeAnnotation], [init.properties.0.type="SpreadElement"]))`,
     `${TOP} > [init.callee.name=/^(Map|Set)$/][init.arguments.length=0]:matches(:not([id.typeAnnotation]), ${MUTABLE_TYPE})`,
   ].join(', '),
   message: 'The core has no mutable module state. Put it into the state, or cache it with src/base/memo.ts.',

@@ -98,7 +98,11 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'service/osdmap/health-down.ts',
-    pattern: /checks.OSD_\w+_DOWN.*inverted hierarchy/,
+    pattern: /checks.OSD_\w+_DOWN.*(inverted hierarchy|Ceph nothing.*an OSD in several buckets)/,
+  },
+  {
+    file: 'map/crush/weight-set.ts',
+    pattern: /^osd crush weight-set reweight(-compat)?: code -2, Ceph 0: ours "item -?\d+ not found/,
   },
   { file: 'service/osdmap/health-down.ts', pattern: /no reply from Ceph: .*num_down_in_osds/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.(osd|mon|mgr): / },

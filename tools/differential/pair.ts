@@ -61,6 +61,12 @@ const isInverted = ({ buckets }: CrushDump): boolean =>
     buckets.some((child) => child.type_id >= type && items.some(({ id }) => id === child.id)),
   )
 
+const hasLinkedOsd = ({ buckets }: CrushDump): boolean => {
+  const items = buckets.flatMap((bucket) => (bucket.name.includes('~') ? [] : bucket.items))
+  const osds = items.map(({ id }) => id).filter((id) => id >= 0)
+  return new Set(osds).size < osds.length
+}
+
 /** Whether a standby has a format that a file system without daemons lacks. */
 const hasNewerStandby = ({ filesystems, standbys }: FsDump): boolean =>
   filesystems.some(
@@ -81,6 +87,7 @@ const circumstances = ({ crush, osdmap, fsmap }: Model, writes: readonly Step[])
   (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
   (hasNewerStandby(fsmap) ? ', with a newer standby' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +
+  (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +
   (osdmap.osds.some(({ state }) => state.includes('new')) ? ', with a new OSD' : '') +
   (/"feature_2[01]":"[ab]"/.test(JSON.stringify(fsmap)) ? ', with unknown formats' : '')

@@ -3,7 +3,8 @@
  * bucket's weight in a set is the sum of its items' weights, position by position.
  *
  * Differs (output): after each change of a weight or of the hierarchy, every bucket has weights in each weight set, and their sums
- *          are recomputed. Ceph updates only some, so that a bucket that was unlinked still counts in its ancestors.
+ *          are recomputed. Ceph updates only some, so that a bucket that was unlinked still counts in its ancestors, and
+ *          reweighting an item that is in no bucket may succeed.
  * Source: ceph src/crush/CrushWrapper.h create_choose_args, CrushWrapper.cc choose_args_adjust_item_weight,
  *         adjust_item_weight_in_bucket.
  */

@@ -11,12 +11,12 @@ import { count, duration, gauge, latency, size, type CounterType } from './count
 
 const { interesting } = COUNTER_PRIORITY
 const { pacific, quincy, reef } = RELEASE
-const bytes = { unit: COUNTER_UNIT.bytes }
+const bytes = { unit: COUNTER_UNIT.bytes } as const
 /** Neither the manager nor ceph-exporter reads these unless told to. */
-const local = { priority: 0 }
-const worker = { labels: { id: '0' }, since: reef }
-const untilPacific = { until: pacific }
-const sinceQuincy = { since: quincy }
+const local = { priority: 0 } as const
+const worker = { labels: { id: '0' }, since: reef } as const
+const untilPacific = { until: pacific } as const
+const sinceQuincy = { since: quincy } as const
 
 export const COUNTER_TABLE = {
   'AsyncMessenger::Worker.msgr_connection_ready_timeouts': count(

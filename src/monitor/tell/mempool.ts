@@ -7,8 +7,8 @@ import { RELEASE } from '../../codec/type/release.ts'
 import { isOffered, type Offered } from '../../service/offered.ts'
 
 const { quincy, reef, tentacle } = RELEASE
-const old = { until: quincy }
-const renamed = { since: reef }
+const old = { until: quincy } as const
+const renamed = { since: reef } as const
 
 export const MEMPOOLS = new Map<string, Offered>([
   ['bloom_filter', {}],

@@ -12,7 +12,7 @@ import { duration, gauge } from './counter-type.ts'
 import { MEMPOOLS } from './mempool.ts'
 import type { PerfCounter } from './perf-counter.ts'
 
-const local = { priority: 0 }
+const local = { priority: 0 } as const
 
 /** The memory of unanswered requests. */
 const throttle = (option: LimitOption): readonly PerfCounter[] => [

@@ -1,8 +1,9 @@
 /**
  * Health checks for OSDs that are in but down, and for CRUSH buckets whose OSDs are all down.
  *
- * Differs (output): where a bucket is inside one of the same or a lower type, Ceph's checks for buckets that are down miss some
- *          buckets and OSDs. OSD_DOWN never counts an OSD that has not booted yet; before 20.2.3, Ceph's does beside another OSD
+ * Differs (output): where a bucket is inside one of the same or a lower type, or an OSD is in several, Ceph's checks for
+ *          buckets that are down miss some buckets and OSDs.
+ *          OSD_DOWN never counts an OSD that has not booted yet; before 20.2.3, Ceph's does beside another OSD
  *          that is down, and can abort then.
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health, subtree_type_is_down.
  */

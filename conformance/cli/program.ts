@@ -28,7 +28,7 @@ export const wholeProgram = (finish: (code: number) => void): Command => {
     .option('--until <time>', 'skip later lines')
     .action(async (logs: readonly string[], options: CheckOptions) => {
       // Loaded only here: other commands do not need the checker.
-      const { checkLogs } = await import('../../conformance/cli/check-logs.ts')
+      const { checkLogs } = await import('./check-logs.ts')
       finish(checked(await checkLogs(logs, options, write)))
     })
   program
@@ -36,7 +36,7 @@ export const wholeProgram = (finish: (code: number) => void): Command => {
     .description('check traces of any length against the specification; exit codes as those of check-logs')
     .argument('<directory>', 'with one trace of each monitor, from its first start on')
     .action(async (directory: string) => {
-      const { checkTraces } = await import('../../conformance/cli/check-traces.ts')
+      const { checkTraces } = await import('./check-traces.ts')
       finish(checked(await checkTraces(directory, write)))
     })
   return program

@@ -1,6 +1,6 @@
 /**
  * Redacted values for the secrets in the monitor's state and in events, which are recognized by the fields of their objects; see
- * redact.ts. test/unit/replay/secrets.test.ts looks for secrets in the state after every step, so it finds a new place that is missing
+ * redact.ts. test/large/replay/secrets.test.ts looks for secrets in the state after every step, so it finds a new place that is missing
  * here.
  */
 import type { CryptoKey } from '../auth/crypto-key.ts'

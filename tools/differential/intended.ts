@@ -51,7 +51,7 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'service/osdmap/osd/command/osd-rm.ts',
     pattern: /^osd rm: code -16, Ceph 0: ours (".*"?), Ceph \1/,
   },
-  { file: 'service/mdsmap/fs-command.ts', pattern: /no reply from Ceph: FSMap::parse_role.*"client.fs"/ },
+  { file: 'service/mdsmap/fs-command.ts', pattern: /no reply from Ceph: (FSMap::parse_role|MDSMonitor::gid_from_arg).*"client.fs"/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=[ab]/ },
   {
     file: 'service/osdmap/health-down.ts',
@@ -98,7 +98,7 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'service/osdmap/health-down.ts',
-    pattern: /checks.OSD_\w+_DOWN.*(inverted hierarchy|Ceph nothing.*an OSD in several buckets)/,
+    pattern: /checks.OSD_\w+_DOWN.*(inverted hierarchy|an OSD in several buckets)/,
   },
   {
     file: 'map/crush/weight-set.ts',

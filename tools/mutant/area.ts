@@ -24,7 +24,7 @@ export const AREAS: readonly Area[] = [
     title: 'consensus',
     files: /^(?:paxos|election|monitor\/lease)\//,
     checks: [
-      [/^paxos/, ['test/unit/paxos/*.test.ts']],
+      [/^paxos/, ['test/{unit,large}/paxos/*.test.ts']],
       [/^election/, ['test/unit/election/*.test.ts']],
       [/^(?:paxos|election)/, ['test/{unit,large}/conformance/*.test.ts']],
       [/^monitor/, ['test/{unit,large}/monitor/{lease,slow}/*.test.ts']],

@@ -62,7 +62,7 @@ const handler = inFile('election/handler.ts')
 export const CONSENSUS: MutantKind = {
   title: 'election and Paxos',
   checks: [
-    ['test/unit/paxos/*.test.ts', 'test/unit/election/step.test.ts'],
+    ['test/{unit,large}/paxos/*.test.ts', 'test/unit/election/step.test.ts'],
     world('plain'),
     ['test/long/paxos/projection.test.ts'],
     ['test/long/election/projection.test.ts'],

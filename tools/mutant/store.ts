@@ -115,7 +115,7 @@ const view = inFile('store/view.ts')
 export const CACHES: MutantKind = {
   title: 'caches',
   checks: [
-    ['test/unit/store/caches.test.ts'],
+    ['test/large/store/caches.test.ts'],
     ['test/unit/store/memory-kv.test.ts'],
     ['test/large/monitor/busy-tick.test.ts'],
   ],

@@ -39,7 +39,7 @@ describe('the status that a daemon sends to its start script', () => {
 
   it('is sent only once, although two scripts load the module and the descriptor is reused', async () => {
     // As in the built program: one copy is in the script that is started, another in the monitor's script.
-    const again = '../../src/node/os/daemonize.ts?again'
+    const again = '../../../src/node/os/daemonize.ts?again'
     const inMain = (await import(again)) as typeof inMonitor
     assert.notEqual(inMain.reportEnd, inMonitor.reportEnd)
     const word = openSync(join(folder, 'word'), 'w')

@@ -23,7 +23,7 @@ import {
 import { missOf } from '../../../src/store/unread.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { Random } from '../../../tools/harness/random.ts'
-import { withAsync } from './with-async.ts'
+import { withAsync } from '../../unit/store/with-async.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 
 const SEEDS = 12

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { paxosLog } from '../../../src/paxos/state.ts'
 import { version, type Rank } from '../../../src/base/brand.ts'
-import { Cluster, type Node } from './cluster.ts'
+import { Cluster, type Node } from '../../unit/paxos/cluster.ts'
 import { Random } from '../../../tools/harness/random.ts'
 
 const SEEDS = Number(process.env['PAXOS_SEEDS'] ?? 300)

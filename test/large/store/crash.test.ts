@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openKv } from '../../../src/node/open-kv.ts'
-import { entriesAfter } from './crash-key.ts'
+import { entriesAfter } from '../../unit/store/crash-key.ts'
 import { entriesOf } from '../../../tools/harness/store/entries.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 

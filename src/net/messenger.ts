@@ -41,6 +41,7 @@ import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } f
 import { NetCounts } from './net-counts.ts'
 import { legacyAddrFor, Ports } from './ports.ts'
 import { Pump } from './pump.ts'
+import { NO_MEMBERSHIP, StaggeredAccept } from './staggered-accept.ts'
 import { socketPool } from './socket-link.ts'
 
 /** How many times per idle timeout the messenger looks for idle connections. */
@@ -74,6 +75,7 @@ export class Messenger {
   private globalSeq: bigint
   private nextId: ConnectionId = 1
   private readonly pump: Pump
+  private readonly staggered: StaggeredAccept
   /** Connections that the node has closed, until it receives their ConnectionClosed. */
   private readonly muted = new Set<ConnectionId>()
   private stopped = false
@@ -90,6 +92,7 @@ export class Messenger {
     const limits = { ...NET_LIMITS, ...options.limits }
     this.net = this.context(limits)
     this.handshakes = new Handshakes(this.net, this.pump)
+    this.staggered = new StaggeredAccept(options.clock, options.membership ?? (() => NO_MEMBERSHIP))
     const host: AcceptorHost = {
       ownType: options.entityType,
       isLossless: (peerType) => this.isLossless(peerType),
@@ -234,6 +237,7 @@ export class Messenger {
     return async () => {
       this.stopped = true
       for (const sweep of this.sweeps) clearInterval(sweep)
+      this.staggered.close()
       this.handshakes.dropAll()
       this.drop([...this.connections.values()], 'shutdown')
       await this.ports.close()
@@ -252,7 +256,7 @@ export class Messenger {
       addr.type === ADDR_TYPE.legacy
         ? this.legacyAcceptor.accept(socket, known)
         : this.acceptor.accept(socket)
-    this.handshakes.accept(socket, begin)
+    this.staggered.arrive(socket, () => this.handshakes.accept(socket, begin))
   }
 
   private context(limits: NetContext['limits']): NetContext {

@@ -21,6 +21,7 @@ import type { Opening } from './msgr2/session-opening.ts'
 import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
 import type { SocketPool } from './socket-link.ts'
+import type { Membership } from './staggered-accept.ts'
 import type { Throttle } from './throttle.ts'
 
 export interface NetLimits {
@@ -63,6 +64,8 @@ export interface MessengerOptions {
   readonly log: Logger
   readonly authClientFor: AuthClientFor
   readonly onEvent: (event: NetEvent) => void
+  /** Of a monitor; see staggered-accept.ts. */
+  readonly membership?: () => Membership
   readonly limits?: Partial<NetLimits>
   /** Back pressure: whether the node takes no message of this client or daemon now. */
   readonly mustWait?: (connection: ConnectionId) => boolean

@@ -9,6 +9,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { NetEvent } from '../net/contract.ts'
 import { IDLE_TIMEOUT_MS, READY_TIMEOUT_MS } from '../net/limit.ts'
 import { Messenger } from '../net/messenger.ts'
+import type { Membership } from '../net/staggered-accept.ts'
 import { clientThrottle } from '../net/throttle.ts'
 import { isAnyLowOnMemory } from '../service/health/memory.ts'
 import type { EntropyPool } from './entropy-pool.ts'
@@ -19,6 +20,12 @@ import type { MonitorSetup } from './setup.ts'
 
 const isLowOnMemory = ({ memoryShortage, services, quorum }: MonitorState): boolean =>
   memoryShortage !== undefined || isAnyLowOnMemory(services.health, quorum.ranks)
+
+const membershipOf = ({ quorum: { ranks }, rank, monmap }: MonitorState): Membership => ({
+  index: ranks.findIndex((member) => member === rank),
+  members: ranks.length,
+  absent: monmap.ranks.length - ranks.length,
+})
 
 export const monMessenger = (
   { addrs, logger }: MonitorSetup,
@@ -43,6 +50,7 @@ export const monMessenger = (
     log: { debug: log(10), info: log(1), warn: log(0) },
     authClientFor: ({ type }) => ownAuthorizer(state(), type, { now: now(), entropy: entropy.next() }),
     onEvent,
+    membership: () => membershipOf(state()),
     gcm: fastestGcm(),
     throttle: clientThrottle(() => isLowOnMemory(state()), awakeMs),
     mustWait: (connection) => mustWait(state(), connection),

@@ -6,10 +6,10 @@ describe('a number with which nothing would be tested', () => {
     ['sim', 'minutes', 'ten'],
     ['mutant', 'jobs', '0'],
   ] as const)
-    it(`is refused by test/${program}/main.ts`, () => {
+    it(`is refused by tools/${program}/main.ts`, () => {
       const { status, stderr } = spawnSync(process.execPath, [
         '--import=tsx',
-        `test/${program}/main.ts`,
+        `tools/${program}/main.ts`,
         `--${option}`,
         value,
       ])

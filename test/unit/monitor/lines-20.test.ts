@@ -35,6 +35,7 @@ const DIFFERENT: Readonly<Record<string, readonly string[]>> = {
   'no manager reports, none has modules, and none stores anything': [
     'config-key dump --format json',
     'mgr fail',
+    'mgr module enable balancer',
     'mgr module enable iostat',
     'osd pool get-quota rep',
   ],

@@ -139,7 +139,7 @@ export const openingOf = (net: NetContext, peerType: number, target: EntityAddr)
 })
 
 /** Pure code gets the time as a field of the event. */
-interface Clock {
+export interface Clock {
   /** Milliseconds since 1970. */
   readonly now: () => number
   /** Monotonic, for all durations. */

@@ -6,7 +6,7 @@
  */
 import { BLOCKED_MAX, BLOCKED_MS } from './limit.ts'
 import { BULK_BYTES_MIN } from './outgoing.ts'
-import { type Pump, takeFirst } from './pump.ts'
+import { type Pump, TaskQueue } from './pump.ts'
 
 export const CHUNK_BYTES = 128 * 1024
 /** Buffers for chunks are reused: a new one costs more than encrypting its content. */
@@ -17,8 +17,8 @@ type Sender = () => void
 
 export class BulkQueue {
   private readonly pump: Pump
-  private readonly continuing = new Set<Sender>()
-  private readonly beginning = new Set<Sender>()
+  private readonly continuing = new TaskQueue()
+  private readonly beginning = new TaskQueue()
   /** Since when each full socket has been full; oldest first. */
   private readonly blocked = new Map<Sender, number>()
   /** How many sockets are sending each large buffer. */
@@ -68,7 +68,7 @@ export class BulkQueue {
   }
 
   private readonly sendNext = (): void => {
-    const send = takeFirst(this.continuing) ?? (this.mayBegin() ? takeFirst(this.beginning) : undefined)
+    const send = this.continuing.take() ?? (this.mayBegin() ? this.beginning.take() : undefined)
     send?.()
     if (send !== undefined) this.pump.add('bulk', this.sendNext)
     else if (this.beginning.size > 0) this.pump.retry('bulk', this.sendNext)

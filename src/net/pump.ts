@@ -14,14 +14,26 @@ export type Queue = 'peerEvent' | 'event' | 'read' | 'handshake' | 'bulk'
 const AFTER = { read: 'handshake', handshake: 'bulk', bulk: 'read' } as const
 const RETRY_MS = 20
 
+/** First in, first out, without duplicates. */
+export class TaskQueue extends Set<Task> {
+  /** It never reaches the end. A new iterator would have to pass all deleted entries. */
+  private readonly cursor = this.values()
+
+  take(): Task | undefined {
+    const first = this.size === 0 ? undefined : this.cursor.next().value
+    if (first !== undefined) this.delete(first)
+    return first
+  }
+}
+
 export class Pump {
   readonly awakeMs: () => number
-  private readonly queues: Record<Queue, Set<Task>> = {
-    peerEvent: new Set(),
-    event: new Set(),
-    read: new Set(),
-    handshake: new Set(),
-    bulk: new Set(),
+  private readonly queues: Record<Queue, TaskQueue> = {
+    peerEvent: new TaskQueue(),
+    event: new TaskQueue(),
+    read: new TaskQueue(),
+    handshake: new TaskQueue(),
+    bulk: new TaskQueue(),
   }
   private readonly blocked = new Map<Task, Queue>()
   private served: keyof typeof AFTER = 'bulk'
@@ -65,12 +77,12 @@ export class Pump {
 
   private next(): Task | undefined {
     const { peerEvent, event, read, handshake, bulk } = this.queues
-    if (peerEvent.size > 0) return takeFirst(peerEvent)
+    if (peerEvent.size > 0) return peerEvent.take()
     if (event.size + read.size + handshake.size + bulk.size === 0 || !this.hasTime()) return undefined
-    if (event.size > 0) return takeFirst(event)
+    if (event.size > 0) return event.take()
     do this.served = AFTER[this.served]
     while (this.queues[this.served].size === 0)
-    return takeFirst(this.queues[this.served])
+    return this.queues[this.served].take()
   }
 
   private hasTime(): boolean {
@@ -82,10 +94,4 @@ export class Pump {
     })
     return true
   }
-}
-
-export const takeFirst = <A>(items: Set<A>): A | undefined => {
-  const [first] = items
-  if (first !== undefined) items.delete(first)
-  return first
 }

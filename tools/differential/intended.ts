@@ -51,7 +51,10 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'service/osdmap/osd/command/osd-rm.ts',
     pattern: /^osd rm: code -16, Ceph 0: ours (".*"?), Ceph \1/,
   },
-  { file: 'service/mdsmap/fs-command.ts', pattern: /no reply from Ceph: (FSMap::parse_role|MDSMonitor::gid_from_arg).*"client.fs"/ },
+  {
+    file: 'service/mdsmap/fs-command.ts',
+    pattern: /no reply from Ceph: (FSMap::parse_role|MDSMonitor::gid_from_arg).*"client.fs"/,
+  },
   { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=[ab]/ },
   {
     file: 'service/osdmap/health-down.ts',
@@ -107,6 +110,7 @@ export const DIFFERENCES: readonly Intended[] = [
   { file: 'service/osdmap/health-down.ts', pattern: /no reply from Ceph: .*num_down_in_osds/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.(osd|mon|mgr): / },
 
+  { file: 'service/auth/fs-caps.ts', pattern: /^fs authorize : ours "", Ceph .*root_squash/ },
   { file: 'map/crush/swap.ts', pattern: /^after osd crush swap-bucket: osd crush dump .choose_args/ },
   {
     file: 'map/crush/remove.ts',

@@ -3,7 +3,8 @@
  * same path replaces the older one.
  *
  * Differs (safe): `fs authorize` keeps other grants, and allows object writes if any path is writable. Ceph fails on or loses
- * unknown parts, such as pools, drops leading slashes, widens grants for one uid, and considers only the last path.
+ * unknown parts, such as pools, drops leading slashes, widens grants for one uid, and considers only the last path. It also reports an
+ * update where a grant merely keeps `root_squash`.
  * Source: outputs of ceph-mon 20.2.4.
  */
 

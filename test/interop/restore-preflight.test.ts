@@ -156,7 +156,7 @@ describe('monclave restore', () => {
     [
       'a keyring without its last line end',
       'keyring',
-      '[mon.]\nkey = AQBmRzpnAAAAABAAiQ0VmBNP0mrnfcPDJpOQyA==',
+      '[mon.]\nkey = AQBmRzpnAAAAABAAiQ0VmBNP0mrnfcPDJpOQyA=='.padStart(77, '\n'),
       /the last line has no line end/,
     ],
     ['a keyring of zeros', 'keyring', '\0'.repeat(77), /keyring is missing or damaged/],

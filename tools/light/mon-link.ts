@@ -259,7 +259,7 @@ export class MonLink {
     this.scheduleTick()
     this.wasConnected = true
     this.huntMultiple = Math.max(1, this.huntMultiple / HUNT_BACKOFF)
-    this.lastPingMs = Date.now()
+    this.lastPingMs = performance.now()
     const { waiting } = this
     this.waiting = []
     for (const message of waiting) this.send(message)
@@ -330,7 +330,7 @@ export class MonLink {
       return
     }
     this.askForRotatingKeys()
-    const now = Date.now()
+    const now = performance.now()
     if (now - this.lastPingMs < PING_MS) return
     this.lastPingMs = now
     this.messenger.keepalive(active)

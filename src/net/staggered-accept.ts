@@ -1,6 +1,5 @@
 /**
- * In a connection storm, the monitors of a quorum accept clients in alternating time slots. Without this, the row "all clients
- * return at once" of `make bench-disaster` takes three times as long.
+ * In a connection storm, the monitors of a quorum accept clients in alternating time slots.
  *
  * A client logs in at three monitors at once, keeps the first that lets it in, and closes the others. So two of three handshakes
  * are in vain. While clients arrive faster than one in ARRIVAL_MS, up to two monitors leave a new socket alone for WAIT_MS; by

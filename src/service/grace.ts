@@ -3,7 +3,7 @@
  * them down, their boots would delay further beacons, and so on without end. So daemons get more time while it is under load.
  *
  * Differs (timing): While more than a thousand requests wait at the leader, managers and metadata servers may be silent for five
- *          minutes longer; OSDs also while thousands of them log in or boot. Reports of failed OSDs count as always.
+ *          minutes longer; OSDs also during sustained logins or boots, over twenty a second. Reports of failed OSDs count as always.
  */
 
 /** `overload`: see monitor/lease/overload.ts. `behind`: more than WAITING_MAX requests wait. */

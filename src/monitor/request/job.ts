@@ -6,9 +6,12 @@ import type { Turn } from '../turn.ts'
 import type { RequestJob } from './state.ts'
 import { wait } from './waiter.ts'
 
-/** More than one, so that one does not hold up all others; few, because each has its output in memory. Further requests wait. */
+/** For inputs and for outputs each: more than one, so that one does not hold up all others; few, because they need memory. */
 export const JOBS_MAX = 2
 const REQUESTS_PER_JOB_MAX = 20_000
+
+export const mayStartJob = ({ state }: Turn, of: RequestJob['of']): boolean =>
+  [...state.jobs.values()].filter((job) => job.of === of).length < JOBS_MAX
 
 /** The running job that a request with this key can join. */
 export const jobWithKey = (
@@ -27,8 +30,9 @@ export const awaitJob = (
 ): void => {
   const { jobs } = turn.state
   const same = jobWithKey(turn, key)
-  if (same === undefined && jobs.size >= JOBS_MAX) {
-    wait(turn, { _tag: 'JobFree' }, request)
+  // Waiters need a quorum, and `ceph tell`, which only administrators may use, must work without one.
+  if (same === undefined && request.message._tag !== 'MCommand' && !mayStartJob(turn, of)) {
+    wait(turn, { _tag: 'JobFree', of }, request)
     return
   }
   const requests = pushed(same?.[1].requests ?? EMPTY_FIFO, request)

@@ -22,7 +22,7 @@ export type Condition =
   | { readonly _tag: 'Quorum' }
   | Readable
   /** Another job may start; see job.ts. */
-  | { readonly _tag: 'JobFree' }
+  | { readonly _tag: 'JobFree'; readonly of: RequestJob['of'] }
   | { readonly _tag: 'Writeable' }
   /** The leader can write, and no write to this service conflicts with the open proposal. */
   | { readonly _tag: 'Unblocked'; readonly service: ServiceName }

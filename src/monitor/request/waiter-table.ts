@@ -20,10 +20,10 @@ interface Parts {
 }
 
 const keyOf = (until: Condition): string => {
-  const service = 'service' in until ? until.service : ''
+  const subject = 'service' in until ? until.service : 'of' in until ? until.of : ''
   const version = 'version' in until ? until.version : ''
   const confirmation = 'confirmation' in until ? ` ${until.confirmation}` : ''
-  return `${until._tag} ${service} ${version}${confirmation}`
+  return `${until._tag} ${subject} ${version}${confirmation}`
 }
 
 export class WaiterTable {

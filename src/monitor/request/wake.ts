@@ -3,7 +3,7 @@ import { isLockedByClient } from '../commit/conflict.ts'
 import { isWriteable } from '../commit/proposal.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
 import type { Turn } from '../turn.ts'
-import { JOBS_MAX } from './job.ts'
+import { mayStartJob } from './job.ts'
 import { isReadable } from './may-read.ts'
 import type { Condition } from './state.ts'
 import { scheduleWaiters } from './waiter.ts'
@@ -15,7 +15,7 @@ const BATCH_MS = 300
 const holds = (turn: Turn, until: Condition): boolean => {
   const { paxos, locks, lateTick } = turn.state
   if (until._tag === 'Quorum') return true
-  if (until._tag === 'JobFree') return turn.state.jobs.size < JOBS_MAX
+  if (until._tag === 'JobFree') return mayStartJob(turn, until.of)
   if (until._tag === 'Readable') return isReadable(turn, until)
   if (!isWriteable(turn)) return false
   switch (until._tag) {

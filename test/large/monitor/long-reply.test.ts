@@ -126,14 +126,18 @@ describe('a long output', () => {
     const client = quorum.client(0)
     const { config, paxos } = quorum.mon(0).state
     assert.equal(paxos.stored.lastCommitted, 0n)
-    client.send({
-      _tag: 'MCommand',
-      fsid: config.fsid,
-      cmd: ['{"prefix":"sessions"}'],
-      data: Buffer.alloc(0),
-    })
-    quorum.until(() => quorum.mon(0).state.jobs.size > 0)
-    quorum.until(() => client.all('MCommandReply').length > 0, 500)
+    const resume = pauseJobs(quorum)
+    for (let i = 0; i <= JOBS_MAX; i++)
+      client.send({
+        _tag: 'MCommand',
+        fsid: config.fsid,
+        cmd: ['{"prefix":"sessions"}'],
+        data: Buffer.alloc(0),
+      })
+    quorum.wait(100)
+    assert.equal(client.all('MCommandReply').length, 0)
+    resume()
+    quorum.until(() => client.all('MCommandReply').length > JOBS_MAX, 500)
     assert.equal((JSON.parse(client.all('MCommandReply')[0]!.data.toString()) as unknown[]).length, 501)
   })
 
@@ -172,11 +176,13 @@ describe('a long output', () => {
   it('is made in several steps, once for all who ask', () => {
     const quorum = clusterOf(1000)
     const expected = formatJson(finished(osdMapDump(quorum.mon(0).state.services.osdmap.map)), true)
-    let steps = 0
-    quorum.onSlice = (_, run) => (steps++, run())
+    pauseJobs(quorum)
     const client = quorum.client(0)
     const { nextJob } = quorum.mon(0).state
     const tids = [1, 2, 3].map(() => client.command({ prefix: 'osd dump', format: 'json-pretty' }))
+    quorum.wait(100)
+    let steps = 0
+    quorum.onSlice = (_, run) => (steps++, run())
     quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
     for (const tid of tids) assert.ok(client.answers(tid)[0]?.data.toString() === expected)
     assert.ok(steps > 1, `${steps} steps`)
@@ -193,6 +199,19 @@ describe('a long output', () => {
     assert.deepEqual([quorum.mon(0).state.jobs.size, client.received.length], [JOBS_MAX, 0])
     resume()
     quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
+  })
+
+  it('does not delay a write with a long input', () => {
+    const quorum = clusterOf(1000)
+    const [reader, writer] = [quorum.client(0), quorum.client(0)]
+    for (let i = 0; i < 10; i++) reader.command({ prefix: 'osd info' })
+    pauseJobs(quorum)
+    quorum.wait(100)
+    const sections = Array.from({ length: 1000 }, (_, i) => `[osd.${i}]\nosd_max_backfills = 2\n`)
+    writer.commandText('{"prefix":"config assimilate-conf"}', Buffer.from(sections.join('')))
+    quorum.wait(100)
+    const running = [...quorum.mon(0).state.jobs.values()].map(({ of }) => of)
+    assert.deepEqual(running, ['output', 'output', 'input'])
   })
 
   it('is begun again if the store is replaced meanwhile', () => {

@@ -11,7 +11,7 @@ jobs:
       image: debian:bookworm
       # Tests make mount and network namespaces, and daemons that have ended must be reaped.
       options: --init --privileged
-    timeout-minutes: 60
+    timeout-minutes: 90
     env:
       # The public corpus lacks the streams recorded between Ceph's programs, so their tests are skipped here.
       CI: 'false'

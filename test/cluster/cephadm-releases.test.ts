@@ -29,9 +29,10 @@ for (const suite of ['trixie', 'forky'])
       }
     })
 
+    if (suite !== 'forky') return
     // As its upgrade to release 20 does it. Source: ceph src/pybind/mgr/cephadm/upgrade.py _rotate_mgr_mon_auth_keys.
     it('gives the monitors a new key and deploys them again, while the quorum stays', async function () {
-      if (suite !== 'forky' || !existsSync(program)) this.skip()
+      if (!existsSync(program)) this.skip()
       const machine = await CephadmMachine.start(cephadm)
       const names = ['a', 'b', 'c']
       try {

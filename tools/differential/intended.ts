@@ -28,6 +28,19 @@ export const REFUSALS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
+  { file: 'map/osd-map/read-balance.ts', pattern: /osd dump: no reply from Ceph: .*\(o < max_osd\)/ },
+  {
+    file: 'service/osdmap/full-ratio.ts',
+    pattern: /^after (?!osd set-\w*full)[^:]*: osd dump .\w*full_ratio: ours 0,/,
+  },
+  {
+    file: 'map/crush/remove.ts',
+    pattern: /^after osd purge-\w+: osd crush dump .devices...class: ours nothing/,
+  },
+  {
+    file: 'service/osdmap/pg/clean-temps.ts',
+    pattern: /no reply from Ceph: OSDMap::clean_temps.*allow_ec_optimizations/,
+  },
   { file: 'service/config/command/get.ts', pattern: /^config get .*, with a class for osd.0.*"who":"osd"/ },
   {
     file: 'service/auth/fs-caps.ts',
@@ -66,7 +79,7 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'service/mdsmap/fs-command.ts',
-    pattern: /^mds (stat|last-seen|\w+: code (-1,|-22, Ceph -1:)).*"client.fs"/,
+    pattern: /^mds (stat|last-seen|\w+: code (-1,|-22, Ceph -1:|0, Ceph -22:)).*"client.fs"/,
   },
   {
     file: 'service/mdsmap/command/fs-reset.ts',
@@ -81,14 +94,18 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern:
       /^fs [^:]*: code (-2|0), Ceph -1: ours "(File ?system .*(not found|does not exist)|filesystem .* does not exist).*"client.fs"/,
   },
-  { file: 'map/osd-map/read-balance.ts', pattern: /read_balance: .*, Ceph .*PG OSD legs/ },
+  {
+    file: 'map/osd-map/read-balance.ts',
+    pattern: /read_balance: .*, Ceph .*(PG OSD legs|"primary_affinity_weighted":null)/,
+  },
   {
     file: 'service/osdmap/tier/tier-propagation.ts',
     pattern: /^after (?!fs|osd tier|osd pool (app|create))[^:]*: osd dump .pools...application_metadata/,
   },
   {
     file: 'service/osdmap/tier/tier-propagation.ts',
-    pattern: /^after (?!pool-op|osd (tier|pool))[^:]*: osd dump .pools...snap_seq.*, with a tier/,
+    pattern:
+      /^after (?!pool-op|osd (tier|pool \S*snap))[^:]*: osd dump .pools...(snap_seq|pool_snaps).*, with a tier/,
   },
   {
     file: 'service/auth/fs-caps.ts',

@@ -17,7 +17,11 @@ const isTakenByRule = (draft: CrushDraft, id: number): boolean => {
   )
 }
 
-/** Removes an item from every bucket; with `unlinkOnly`, a bucket itself and a device's class are kept. */
+/**
+ * Removes an item from every bucket; with `unlinkOnly`, a bucket itself and a device's class are kept.
+ *
+ * Differs (safe): `osd purge` also removes the device class of an OSD that was unlinked before. Ceph keeps it for that id.
+ */
 export const removeItem = (draft: CrushDraft, item: number, unlinkOnly: boolean): CrushEdit => {
   if (item < 0 && !unlinkOnly) {
     const bucket = draft.bucket(item)

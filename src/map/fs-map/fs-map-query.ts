@@ -29,10 +29,11 @@ export const allDaemons = ({ standbyDaemons, filesystems }: FsMap): readonly Mds
 export const daemonNamed = (map: FsMap, name: string): MdsInfo | undefined =>
   allDaemons(map).find((info) => info.name === name)
 
-/** Whether a daemon that knows more formats may join: only when no other daemon has to read them. */
+/** Whether a daemon with more formats may join: no other has to read them. Source: ceph src/mds/FSMap.h is_upgradeable. */
 const isUpgradeable = ({ mdsMap }: Filesystem): boolean =>
   // Differs (accepts): in every release, a newer MDS may join a file system whose ranks are all down; Ceph allows that since 17.2.7.
-  mdsMap.up.size === 0 || mdsMap.in.size <= (hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) ? 0 : 1)
+  mdsMap.in.size === 0 ||
+  (!hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) && (mdsMap.in.size === 1 || mdsMap.up.size === 0))
 
 /**
  * A standby daemon that can serve `fs`: one that prefers it, else one without a preference, else any other if `fs` allows

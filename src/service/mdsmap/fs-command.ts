@@ -1,7 +1,7 @@
 /**
  * Commands that change one file system. The session's key must allow it to see and to change this file system.
  *
- * Differs (output): a file system that the client's key may not see is treated as missing. Ceph replies with EPERM, shows it in
+ * Differs (output): a file system that the client's key may not see is treated as missing. Ceph replies with EPERM or EINVAL, shows it in
  *          `mds stat` and `mds last-seen`, and can abort when the client names an MDS. For standbys it is the reverse: missing in
  *          Ceph, EPERM here.
  * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::is_op_allowed.

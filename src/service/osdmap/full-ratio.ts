@@ -1,4 +1,9 @@
-/** The ratios at which OSDs count as full. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
+/**
+ * The ratios at which OSDs count as full.
+ *
+ * Differs (timing): the next osdmap epoch resets a full ratio of 0. Ceph may do so earlier, in an epoch without other changes.
+ * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
+ */
 import { printGeneral } from '../../base/json.ts'
 import type { Request, ServicePendings, UpdateResult } from '../contract.ts'
 import { done, prepared } from '../reply.ts'

@@ -127,7 +127,8 @@ export const fsAuthorize = serviceCommand({
     }
     if (auth !== undefined) {
       const same = differingCap(auth.caps, caps.right) === undefined
-      return answered(request, same ? printEntity(command, { name: name.right, auth }) : differs(name.right))
+      const withoutPendingKey = { name: name.right, auth: { key: auth.key, caps: auth.caps } }
+      return answered(request, same ? printEntity(command, withoutPendingKey) : differs(name.right))
     }
     const key = freshKey(context, name.right, keyType.right)
     const entry = { name: name.right, auth: { key, caps: caps.right } }

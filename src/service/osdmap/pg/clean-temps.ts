@@ -2,6 +2,7 @@
  * What an epoch does to temporary mappings unasked: it removes those that are no longer needed, and takes OSDs that come back
  * out of the others.
  *
+ * Differs (safe): `allow_ec_optimizations` removes a pg_temp with fewer OSDs than the pool has shards. Ceph's monitor crashes.
  * Source: ceph src/osd/OSDMap.cc OSDMap::clean_temps; src/mon/OSDMonitor.cc OSDMonitor::prime_pg_temp.
  */
 import { sameNumbers } from '../../../base/ordered.ts'

@@ -2,7 +2,7 @@
  * Copies snapshots and applications of a pool to its tiers.
  *
  * Differs (timing): a tier gets its base pool's applications and snapshots when that pool changes; in Ceph also after some
- * refused commands.
+ * commands that are refused or change nothing.
  * Source: ceph src/osd/OSDMap.cc OSDMap::Incremental::propagate_base_properties_to_tiers.
  */
 import { known } from '../../../base/assert.ts'

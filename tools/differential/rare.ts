@@ -134,6 +134,9 @@ const OTHERS: readonly Step[] = [
   { prefix: 'osd crush rule create-erasure', name: 'r0' },
   { prefix: 'osd count-metadata', property: 'osd_objectstore' },
   ...['argonaut', 'optimal'].map((profile) => ({ prefix: 'osd crush tunables', profile })),
+  { prefix: 'osd crush move', name: 'h3', args: ['host=h4'] },
+  { prefix: 'osd set-group', flags: 'noup', who: ['h4'] },
+  { prefix: 'boot', id: 3 },
 ]
 
 export const rareSteps = (release: number): readonly Step[] => {

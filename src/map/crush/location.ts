@@ -34,7 +34,7 @@ const indexOf = memoize((map: CrushMap): Index => {
 export const parentOf = (map: CrushMap, id: number): CrushBucket | undefined => indexOf(map).parents.get(id)
 
 /** Type and name of every bucket above `id`, nearest first. */
-export const locationOf = (map: CrushMap, id: number): readonly (readonly [type: string, name: string])[] => {
+const locationOf = (map: CrushMap, id: number): readonly (readonly [type: string, name: string])[] => {
   const path: [string, string][] = []
   for (let at = parentOf(map, id); at !== undefined; at = parentOf(map, at.id))
     path.push([map.typeNames.get(at.type) ?? '', map.itemNames.get(at.id) ?? ''])

@@ -4,7 +4,7 @@
  */
 import { Memo } from '../../../base/memo.ts'
 import type { OptionsView } from '../../../config/view.ts'
-import { locationOf, itemIdOfName } from '../../../map/crush/location.ts'
+import { locationMap, itemIdOfName } from '../../../map/crush/location.ts'
 import { OSD_STATE, OSDMAP_FLAG } from '../../../map/osd-map/constant.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import {
@@ -27,8 +27,9 @@ const isBanned = (map: OsdMap, osd: number, ban: Ban): boolean => {
   if (deviceClass !== undefined && ((map.deviceClassFlags.get(deviceClass) ?? 0) & bit) !== 0) return true
   if (((map.crushNodeFlags.get(osd) ?? 0) & bit) !== 0) return true
   if (map.crushNodeFlags.size === 0) return false
-  return locationOf(map.crush, osd).some(
-    ([, name]) => ((map.crushNodeFlags.get(itemIdOfName(map.crush, name) ?? 0) ?? 0) & bit) !== 0,
+  // Of nested buckets of one type only the nearest counts, as with Ceph 16.2.15 and 18.2.7.
+  return [...locationMap(map.crush, osd).values()].some(
+    (name) => ((map.crushNodeFlags.get(itemIdOfName(map.crush, name) ?? 0) ?? 0) & bit) !== 0,
   )
 }
 

@@ -56,6 +56,7 @@ export const changeState = (
     return { _tag: 'Changed', pendings: withDamage(context, pendings, info), log: [] }
   if (!isTransition(info.state, state)) return REFUSED
   const { fsName, in: ranks } = known(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`).mdsMap
+  // Differs (safe): a rank with a standby-replay daemon can stop. Ceph 16's monitor may crash.
   if (state === MDS_STATE.STOPPED)
     return {
       _tag: 'Left',

@@ -36,6 +36,10 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
   }
 
   /** Undefined in an empty table. */
+  get firstKey(): K | undefined {
+    return this.tree.minKey()
+  }
+
   get lastKey(): K | undefined {
     return this.tree.maxKey()
   }

@@ -6,10 +6,12 @@
  * A request counts whenever a monitor works on it: when it arrives, when it has waited, and when a peon gets its reply. So
  * overload lasts as long as the backlog, also on a monitor whose own OSDs have been served.
  *
- * It is a leaky bucket: each event adds EVENT_MS, time drains it, and overload is a level above OVERLOAD_MS.
+ * It is a leaky bucket: each event adds EVENT_MS, time drains it, and overload is a level above OVERLOAD_MS. A backlog of
+ * more than WAITING_MAX requests of any kind is overload too.
  */
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { Request } from '../../service/contract.ts'
+import { WAITING_MAX } from '../../service/grace.ts'
 import type { MonitorEvent } from '../event.ts'
 import type { Turn } from '../turn.ts'
 
@@ -19,7 +21,8 @@ const OVERLOAD_MS = 10_000
 /** Overload ends ten seconds after its last event. */
 const LEVEL_MS_MAX = 20_000
 
-export const isOverloaded = (turn: Turn): boolean => turn.state.lease.rushPaidMs - turn.awakeMs > OVERLOAD_MS
+export const isOverloaded = ({ state: { lease, waiters, routed }, awakeMs }: Turn): boolean =>
+  lease.rushPaidMs - awakeMs > OVERLOAD_MS || waiters.size + routed.size > WAITING_MAX
 
 const countEvent = (turn: Turn<'lease'>): void => {
   const { awakeMs, state } = turn

@@ -1,6 +1,6 @@
 /**
- * The waiting requests in the order in which they came, grouped by what they wait for: a change of the state tests each
- * condition once, however many requests wait for it.
+ * The waiting requests in the order in which they came, grouped by what they wait for: a change of the state tests only the
+ * oldest of each group. Confirmations end in order, so the requests that need one share a group.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { Table } from '../../base/table.ts'
@@ -8,11 +8,8 @@ import type { Request } from '../../service/contract.ts'
 import { type LimitOption, RequestTable } from './request-table.ts'
 import type { Condition, Waiter } from './state.ts'
 
-interface Group {
-  readonly until: Condition
-  /** Numbers of the requests. */
-  readonly numbers: Table<number, true>
-}
+/** By the numbers of the requests. */
+type Group = Table<number, Condition>
 
 interface Parts {
   readonly requests: RequestTable<number, Waiter>
@@ -22,7 +19,7 @@ interface Parts {
 const keyOf = (until: Condition): string => {
   const subject = 'service' in until ? until.service : 'of' in until ? until.of : ''
   const version = 'version' in until ? until.version : ''
-  const confirmation = 'confirmation' in until ? ` ${until.confirmation}` : ''
+  const confirmation = 'confirmation' in until && until.confirmation > 0 ? ' confirmed' : ''
   return `${until._tag} ${subject} ${version}${confirmation}`
 }
 
@@ -39,26 +36,23 @@ export class WaiterTable {
 
   /** For many at once, in their order. */
   static of(waiters: readonly Waiter[]): WaiterTable {
-    const groups = new Map<
-      string,
-      { readonly until: Condition; readonly keys: (readonly [number, true])[] }
-    >()
+    const groups = new Map<string, (readonly [number, Condition])[]>()
     for (const [i, { until }] of waiters.entries()) {
       const key = keyOf(until)
-      const group = groups.get(key) ?? { until, keys: [] }
+      const group = groups.get(key) ?? []
       groups.set(key, group)
-      group.keys.push([i + 1, true])
+      group.push([i + 1, until])
     }
     return new WaiterTable({
       requests: RequestTable.of(waiters.map((waiter, i) => [i + 1, waiter] as const)),
-      groups: new Map([...groups].map(([key, { until, keys }]) => [key, { until, numbers: Table.of(keys) }])),
+      groups: new Map([...groups].map(([key, group]) => [key, Table.of(group)])),
     })
   }
 
   /** Whether all wait for a quorum, and none has come from a peon. */
   get isRestarted(): boolean {
     const { requests, groups } = this.parts
-    return !requests.hasRouted && [...groups.values()].every(({ until }) => until._tag === 'Quorum')
+    return !requests.hasRouted && [...groups.keys()].every((key) => key === keyOf({ _tag: 'Quorum' }))
   }
 
   values(): Iterable<Waiter> {
@@ -76,10 +70,10 @@ export class WaiterTable {
     const isFree = position !== undefined && requests.get(position) === undefined
     const number = isFree ? position : (requests.lastKey ?? 0) + 1
     const key = keyOf(waiter.until)
-    const { numbers } = groups.get(key) ?? { numbers: Table.empty<number, true>() }
+    const group: Group = groups.get(key) ?? Table.empty()
     return new WaiterTable({
       requests: requests.with(number, waiter),
-      groups: withEntry(groups, key, { until: waiter.until, numbers: numbers.with(number, true) }),
+      groups: withEntry(groups, key, group.with(number, waiter.until)),
     })
   }
 
@@ -91,14 +85,15 @@ export class WaiterTable {
     return this.without(this.parts.requests.keysOfSession(id))
   }
 
-  /** The oldest request whose condition holds. Every condition is tested. */
+  /** The oldest request that is the first of its group, and whose condition holds. */
   first(
     holds: (until: Condition) => boolean,
   ): { readonly position: number; readonly request: Request } | undefined {
     let position = Infinity
-    for (const { until, numbers } of this.parts.groups.values()) {
-      const [oldest = Infinity] = holds(until) ? numbers.keys() : []
-      position = Math.min(position, oldest)
+    for (const group of this.parts.groups.values()) {
+      const { firstKey = Infinity } = group
+      const until = group.get(firstKey)
+      if (until !== undefined && holds(until)) position = Math.min(position, firstKey)
     }
     const waiter = this.parts.requests.get(position)
     return waiter && { position, request: waiter.request }
@@ -111,12 +106,11 @@ export class WaiterTable {
       if (waiter === undefined) continue
       requests = requests.without(number)
       const key = keyOf(waiter.until)
-      const group = groups.get(key)
-      const left = group?.numbers.without(number)
+      const left = groups.get(key)?.without(number)
       groups =
         left === undefined || left.size === 0
           ? withoutEntry(groups, key)
-          : withEntry(groups, key, { until: waiter.until, numbers: left })
+          : withEntry(groups, key, left)
     }
     return numbers.length === 0 ? this : new WaiterTable({ requests, groups })
   }

@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict'
 import { known } from '../../../../src/base/assert.ts'
 import { sameAddrvec } from '../../../../src/codec/type/entity-addr.ts'
+import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
 import { encodeMessage } from '../../../../src/message/message.ts'
 import { PAXOS_OP, type MMonPaxos } from '../../../../src/message/mon-paxos.ts'
+import { WAITING_MAX } from '../../../../src/service/grace.ts'
 import { osdPeer } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -116,6 +118,31 @@ describe('with strict leases', () => {
       writeMs(quorum, 2)
       assert.equal(quorum.mon(2).state.quorum.epoch, epoch, quorum.log.slice(-5).join('\n'))
     }
+  })
+
+  it('a follower with a backlog of beacons waits for a busy leader, and tests few conditions for them', () => {
+    const quorum = strictQuorum(1)
+    for (let i = 0; i < 30; i++) quorum.ask(0, { prefix: i % 2 ? 'osd unset' : 'osd set', key: 'noout' })
+    const osd = quorum.client(2, osdPeer(2))
+    const { epoch } = quorum.mon(2).state.quorum
+    quorum.stop(0)
+    quorum.wait(700)
+    for (let i = 0; i <= WAITING_MAX; i++)
+      osd.send({
+        _tag: 'MOSDBeacon',
+        version: BigInt(i % 30),
+        pgs: [],
+        minLastEpochClean: 0,
+        lastPurgedSnapsScrub: UTIME_ZERO,
+        reportIntervalSeconds: 300,
+      })
+    quorum.stop(1)
+    quorum.wait(3000)
+    const { waiters, phase, quorum: after } = quorum.mon(2).state
+    const tested: string[] = []
+    waiters.first(({ _tag }) => tested.push(_tag) < 0)
+    assert.ok(waiters.size > WAITING_MAX, `${waiters.size} wait`)
+    assert.deepEqual([phase, after.epoch, tested], ['peon', epoch, ['Readable']])
   })
 
   it('requests that waited at a follower are answered within half a second after a quorum forms', () => {

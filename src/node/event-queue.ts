@@ -24,6 +24,11 @@ export const RANGE_BYTES_MAX = 32 << 20
 /** Initial read-ahead in a range; each miss of the same event doubles it. */
 const AHEAD_BYTES_MIN = 32 << 10
 
+export const BACKLOG_SLICE_MS_MAX = 200
+/** Waiting requests get twice the time of all else. With a fixed slice, a busy monitor would read more than it ever answers. */
+const backlogSliceMs = (othersMs: number): number =>
+  Math.min(Math.max(SLICE_MS, 2 * othersMs), BACKLOG_SLICE_MS_MAX)
+
 /** An event without its stamp, which it gets when it is handled. */
 type Unstamped<A> = A extends unknown ? Omit<A, keyof Stamp> : never
 export type UnstampedEvent = Unstamped<MonitorEvent>
@@ -94,8 +99,14 @@ export class EventQueue {
   schedule(runnable: Runnable): void {
     if (this.scheduled.has(runnable)) return
     this.scheduled.add(runnable)
-    const { advance, defer } = this.options
-    const later = (): void => defer(() => this.run(go))
+    const { advance, defer, clockMs } = this.options
+    const later = (): void => {
+      const sinceMs = clockMs()
+      defer(() => {
+        if (runnable === 'requests') this.sliceEndMs = clockMs() + backlogSliceMs(clockMs() - sinceMs)
+        this.run(go)
+      })
+    }
     const go = (): void => {
       if (typeof runnable === 'number' && !advance(runnable, this.isSliceOver)) later()
       else this.handleNext({ _tag: 'Resume', runnable })

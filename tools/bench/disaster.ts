@@ -35,9 +35,9 @@ const FIRST_PORT = 22_600
 const PORTS = 20
 const METRICS_OFFSET = 10
 const MANAGER_OFFSET = 19
-/** The time until silent OSDs are marked down, in place of 15 minutes; beacons come three times as often. */
-const REPORT_TIMEOUT_S = 30
-const BEACON_S = 10
+/** In place of Ceph's 300 s, so that silent OSDs are marked down sooner: after three intervals. */
+const BEACON_S_MIN = 10
+const BEACONS_PER_S_MAX = 250
 
 const { values: options } = parseArgs({
   options: {
@@ -52,6 +52,7 @@ const { values: options } = parseArgs({
 })
 const osds = Number(options.osds)
 const clients = Number(options.clients ?? Math.floor(osds / 2))
+const beaconSeconds = Math.max(BEACON_S_MIN, Math.ceil(osds / BEACONS_PER_S_MAX))
 const pools = Number(options.pools)
 const runCount = Number(options.runs)
 if (!Number.isInteger(runCount) || runCount < 1)
@@ -59,8 +60,8 @@ if (!Number.isInteger(runCount) || runCount < 1)
 const limitMs = Number(options.limit) * 1000
 
 const settingsFor = (port: number): readonly string[] => [
-  `mon osd report timeout = ${REPORT_TIMEOUT_S}`,
-  `osd beacon report interval = ${BEACON_S}`,
+  `mon osd report timeout = ${3 * beaconSeconds}`,
+  `osd beacon report interval = ${beaconSeconds}`,
   // Otherwise OSDs that were down for ten minutes are moved out, which is another subject.
   'mon osd down out interval = 0',
   // Otherwise a manager would have to split the placement groups of a large pool.
@@ -88,7 +89,7 @@ const measure = async (implementation: Implementation): Promise<readonly Outcome
     osds,
     clients,
     managerPort: port + MANAGER_OFFSET,
-    beaconSeconds: BEACON_S,
+    beaconSeconds,
     heartbeatSeconds: 6,
     hasPgs: true,
   }

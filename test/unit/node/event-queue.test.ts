@@ -1,6 +1,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import {
+  BACKLOG_SLICE_MS_MAX,
   EventQueue,
   LANE_EVENTS_MAX,
   MISSES_MAX,
@@ -47,7 +48,7 @@ const keepalive = (connection: number): UnstampedEvent => ({ _tag: 'KeepaliveRec
 const closed = (connection: number): UnstampedEvent => ({ _tag: 'ConnectionClosed', connection, reason: '' })
 
 describe('a queue that is scheduled', () => {
-  it('runs once however often it was scheduled, and lets other events in after each time slice', () => {
+  it('runs once however often it was scheduled, lets other events in after each time slice, and outpaces them', () => {
     const handled: string[] = []
     const deferred: (() => void)[] = []
     const queue: EventQueue = new EventQueue({
@@ -67,7 +68,14 @@ describe('a queue that is scheduled', () => {
     queue.add(keepalive(1))
     assert.deepEqual([handled, deferred.length], [['Started', 'Resume', 'Resume', 'KeepaliveReceived'], 1])
     deferred.pop()?.()
-    assert.deepEqual([handled.slice(4), deferred.length], [['Resume', 'Resume', 'Resume'], 1])
+    assert.deepEqual([handled.slice(4), deferred.length], [['Resume', 'Resume'], 1])
+    const resumesAfter = (arrivals: number): number => {
+      for (let i = 0; i < arrivals; i++) queue.add(keepalive(1))
+      const before = handled.length
+      deferred.pop()?.()
+      return handled.length - before
+    }
+    assert.deepEqual([0, 10, 1000].map(resumesAfter), [2, 20, (2 * BACKLOG_SLICE_MS_MAX) / SLICE_MS])
   })
 })
 

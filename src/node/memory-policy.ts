@@ -12,6 +12,8 @@ const IDLE_LOAD_MAX = 0.03
 const IDLE_CHECKS = 10
 /** Between two releases, unless memory grows near a limit. */
 const PAUSE_CHECKS = 60
+/** A busy monitor empties its block cache this often: it would fill with blocks of tables that compaction has deleted. */
+const CACHE_CHECKS = 300
 /** Growth since the last release that is worth another one. */
 const IDLE_GROWTH = 1.25
 const NEAR_GROWTH = 1.1
@@ -67,8 +69,15 @@ export class MemoryPolicy {
     }
     if (this.checksSinceRelease >= RELEASE.length && this.isReleaseDue(sample, limitBytes))
       this.checksSinceRelease = 0
-    // Freed buffers leave gaps in the C library's heap, which are cheap to return even under load.
-    return RELEASE[this.checksSinceRelease] ?? (++this.checks % PAUSE_CHECKS === 0 ? ['Trim'] : [])
+    return RELEASE[this.checksSinceRelease] ?? this.periodicActions()
+  }
+
+  /** These are cheap even under load. */
+  private periodicActions(): readonly MemoryAction[] {
+    // Freed buffers leave gaps in the C library's heap.
+    const trim = ++this.checks % PAUSE_CHECKS === 0 ? (['Trim'] as const) : []
+    const isCacheOld = this.idleChecks < IDLE_CHECKS && this.checksSinceRelease >= CACHE_CHECKS
+    return isCacheOld && (this.checks + 1) % CACHE_CHECKS === 0 ? ['DropCaches'] : trim
   }
 
   private isReleaseDue({ bytes, optionBytes }: MemorySample, limitBytes: number): boolean {

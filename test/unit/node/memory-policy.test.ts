@@ -12,8 +12,9 @@ describe('the memory policy', () => {
       all.includes(action),
     ).length
 
-  it('only trims while the monitor is busy; releases once when it is idle, and again only after it has grown', () => {
+  it('does not collect while the monitor is busy; releases once when it is idle, and again only after it has grown', () => {
     assert.equal(count('Trim', 600, {}), 10)
+    assert.equal(count('DropCaches', 600, {}), 2)
     assert.equal(count('Collect', 1000, {}), 0)
     assert.equal(count('DropCaches', 1000, { load: 0 }), 1)
     assert.equal(count('DropCaches', 1000, { load: 0, bytes: 120 }), 0)

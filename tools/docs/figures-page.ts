@@ -56,7 +56,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     title: 'Disasters of 10,000 OSDs',
     command: 'make bench-disaster OSDS=10000 ARGS="--only ours"',
     about:
-      'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools.',
+      'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
+      'This run had a beacon of each OSD every 10 s; the command now uses 40 s.',
     shown: /until all|longest step|elections|memory/,
   },
 ]

@@ -108,9 +108,7 @@ export class WaiterTable {
       const key = keyOf(waiter.until)
       const left = groups.get(key)?.without(number)
       groups =
-        left === undefined || left.size === 0
-          ? withoutEntry(groups, key)
-          : withEntry(groups, key, left)
+        left === undefined || left.size === 0 ? withoutEntry(groups, key) : withEntry(groups, key, left)
     }
     return numbers.length === 0 ? this : new WaiterTable({ requests, groups })
   }

@@ -26,7 +26,8 @@ export const wait = (turn: Turn<'request'>, until: Condition, request: Request):
   const conflicts = until._tag === 'Unblocked' || until._tag === 'Unlocked'
   const position = conflicts && turn.woken?.request === request ? turn.woken.position : undefined
   // Senders know of hundreds of different old epochs, which would each be a group of the table.
-  const isPast = until._tag === 'Readable' && until.version <= turn.state.services[until.service].lastCommitted
+  const isPast =
+    until._tag === 'Readable' && until.version <= turn.state.services[until.service].lastCommitted
   const waiter = { until: isPast ? { ...until, version: 0n } : until, request, sinceMs: turn.steadyMs }
   turn.update({ waiters: turn.state.waiters.with(waiter, position) })
 }

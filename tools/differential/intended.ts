@@ -80,7 +80,7 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'service/mdsmap/fs-command.ts',
-    pattern: /^mds (stat|last-seen|\w+: code (-1,|-22, Ceph -1:|0, Ceph -22:)).*"client.fs"/,
+    pattern: /^mds (stat|last-seen|\w+: code (-1,|-22, Ceph -1:|0, Ceph -22: ours "MDS named)).*"client.fs"/,
   },
   {
     file: 'service/mdsmap/command/fs-reset.ts',

@@ -143,6 +143,7 @@ export const rareSteps = (release: number): readonly Step[] => {
   const offered = new Set([
     'pool-op',
     'beacon',
+    'boot',
     'node ls',
     ...commandsOf(release).map(({ prefix }) => prefix),
   ])

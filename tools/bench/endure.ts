@@ -59,8 +59,8 @@ const CLIENTS = { every: 0, clientsToo: true } as const
 const DARK_MS = 2000
 /** Until peers that were thought silent answer again. */
 const SILENT_MS = 8000
-/** As long as no OSD is down, the disaster has not begun. */
-const LOSS_MS = 180_000
+/** As long as no OSD is down, the disaster has not begun. An overloaded leader waits five minutes longer for beacons. */
+const LOSS_MS = 600_000
 const UNNOTICED = `not marked down in ${LOSS_MS / 1000} s`
 const REPORTERS = 10
 const POLL_MS = 100
@@ -294,6 +294,14 @@ const tellElections = ({ cluster, tell }: Scene): void => {
   }
 }
 
+/** How often the kernel has been short of memory for TCP. It then drops segments, also between monitors. Source: tcp(7) tcp_mem. */
+const tcpShortages = (): number => {
+  const [names = [], values = []] = readFileSync('/proc/net/netstat', 'utf8')
+    .split('\n')
+    .map((line) => line.split(' '))
+  return Number(values[names.indexOf('TCPMemoryPressures')])
+}
+
 const RESET_PEAK = '5'
 const resetPeakMemory = ({ cluster }: Scene): void => {
   for (const name of cluster.names) writeFileSync(`/proc/${pidOf(cluster, name)}/clear_refs`, RESET_PEAK)
@@ -358,6 +366,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   await scrape(scene)
   resetPeakMemory(scene)
   const processorBefore = processorMs(scene)
+  const shortagesBefore = tcpShortages()
   const unnoticed = await disaster.strike(scene)
   const began = performance.now()
   let isOver = false
@@ -366,6 +375,8 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   isOver = true
   const { epoch, wholeEpoch = epoch } = await watched
   stopProgress()
+  if (tcpShortages() > shortagesBefore)
+    scene.tell('the kernel was short of memory for TCP, which can cause elections: raise net.ipv4.tcp_mem')
   const ended = endedMonitor(scene)
   if (ended !== undefined) return ended
   const pages = await scrape(scene)

@@ -36,8 +36,11 @@ import { NO_FORWARDING } from './state.ts'
 import { waitInFront } from './waiter.ts'
 import type { Turn } from '../turn.ts'
 
-/** In small requests. A large one counts once more for every WEIGHT_BYTES. */
-export const UNREAD_MAX = 1024
+/**
+ * In small requests; a large one counts once more for every WEIGHT_BYTES. The leader reads the windows of all peons in one
+ * iteration of its event loop, and a commit takes several iterations, which together must be shorter than a lease.
+ */
+export const UNREAD_MAX = 256
 const WEIGHT_BYTES = 16 * 1024
 
 /** Sends a request to the leader; a request that was forwarded to us, or comes from a peer monitor, is not forwarded. */

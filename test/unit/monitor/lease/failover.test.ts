@@ -120,6 +120,22 @@ describe('with strict leases', () => {
     }
   })
 
+  for (const [osds, elects] of [
+    [100, true],
+    [10_000, false],
+  ] as const)
+    it(`a follower that is busy after new maps of ${osds} OSDs causes ${elects ? 'an' : 'no'} election`, () => {
+      const quorum = strictQuorum(1)
+      assert.equal(quorum.ask(0, { prefix: 'osd setmaxosd', newmax: osds }).code, 0)
+      for (let i = 0; i < 4; i++) quorum.ask(0, { prefix: i % 2 ? 'osd unset' : 'osd set', key: 'noout' })
+      const { epoch } = quorum.mon(0).state.quorum
+      quorum.stop(2)
+      quorum.wait(3000)
+      quorum.resume(2)
+      writeMs(quorum, 0)
+      assert.equal(quorum.mon(0).state.quorum.epoch > epoch, elects)
+    })
+
   it('a follower with a backlog of beacons waits for a busy leader, and tests few conditions for them', () => {
     const quorum = strictQuorum(1)
     for (let i = 0; i < 30; i++) quorum.ask(0, { prefix: i % 2 ? 'osd unset' : 'osd set', key: 'noout' })

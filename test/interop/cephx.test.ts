@@ -83,14 +83,15 @@ const CAPS: readonly string[] = [
   ],
 ]
 
-// Removes what differs from run to run: time, thread, addresses, and the blank line that the client's log thread may add.
+// Removes what differs from run to run: times, addresses, and the client's log, which it may exit without writing.
 const settled = ({ code, stderr }: CommandResult): { code: number | null; stderr: string } => ({
   code,
   stderr: stderr
-    .replaceAll(/^\S+T\S+ [0-9a-f]+ +-?\d+ /gm, '')
+    .replaceAll(/\d{4}-\S+T\S+ [0-9a-f]+ +-?\d+ .*/g, '')
     .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+\+0000/g, 'TIME')
     .replaceAll(/127\.0\.0\.1:\d+(\/\d+)?/g, 'ADDR')
-    .replaceAll(/\n+/g, '\n'),
+    .replaceAll(/\n+/g, '\n')
+    .trim(),
 })
 
 describe('authentication and capabilities, compared with the real monitor', () => {
@@ -158,7 +159,7 @@ describe('authentication and capabilities, compared with the real monitor', () =
         settled(at(which).ceph(['-n', name, '--key', WRONG_KEY, 'mon', 'stat'])),
       )
       assert.deepEqual(ours, real)
-      assert.notEqual(ours?.code, 0)
+      assert.match(ours?.stderr ?? '', /errno 13.*permission denied/)
     }
   })
 

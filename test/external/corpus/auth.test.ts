@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { finished } from '../../../src/base/work.ts'
 import { decodeWhole, type Reader } from '../../../src/codec/reader.ts'
@@ -29,6 +27,7 @@ import {
   encodeExpiringCryptoKey,
   encodeRotatingSecrets,
 } from '../../../src/auth/rotating-secrets.ts'
+import { available, blobsOf } from './blobs.ts'
 
 type Reencode = (bytes: Buffer) => E.Either<unknown, Buffer>
 
@@ -65,24 +64,19 @@ const TYPES: Readonly<Record<string, Reencode>> = {
   RotatingSecrets: codec(decodeRotatingSecrets, encodeRotatingSecrets),
 }
 
-const blobsOf = (folder: string): readonly (readonly [name: string, bytes: Buffer])[] =>
-  readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))] as const)
-
 describe('auth types of the object corpus', () => {
-  const corpus = process.env['CEPH_OBJECT_CORPUS']
-
   before(function () {
-    if (corpus === undefined || !existsSync(corpus)) {
-      console.log('      skipped: CEPH_OBJECT_CORPUS is not set')
+    if (!available) {
+      console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with the object corpus')
       this.skip()
     }
   })
 
   for (const [type, reencode] of Object.entries(TYPES))
     it(`${type} is read whole and written to the same bytes`, () => {
-      const blobs = blobsOf(join(corpus ?? '', type))
+      const blobs = blobsOf(type)
       assert(blobs.length > 0, 'no blobs')
-      for (const [name, bytes] of blobs) {
+      for (const { name, bytes } of blobs) {
         const again = reencode(bytes)
         assert(E.isRight(again), `${name}: ${E.isLeft(again) ? JSON.stringify(again.left) : ''}`)
         assert.equal(again.right.toString('hex'), bytes.toString('hex'), name)

@@ -1,19 +1,8 @@
-/**
- * Every blob of Ceph's object corpus decodes, and encodes again to the same bytes. The corpus is not part of the project:
- * CEPH_OBJECT_CORPUS names the folder, in the layout TYPE/HASH.bin or in the public archive's own
- * (archive/VERSION/objects/TYPE/HASH).
- */
+/** Every blob of Ceph's object corpus decodes, and encodes again to the same bytes. */
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync } from 'node:fs'
+import { archive, available, blobsOf, objects } from './blobs.ts'
 import { FOREIGN_TYPES, TYPES } from './type-table.ts'
-
-const ARCHIVE = 'archive/16.2.0-90-g50f1821b4c/objects'
-
-const folder = process.env['CEPH_OBJECT_CORPUS'] ?? ''
-const archive = join(folder, ARCHIVE)
-const objects = folder !== '' && existsSync(archive) ? archive : folder
-const available = existsSync(join(objects, 'OSDMap')) && folder !== ''
 
 // Blobs that are refused, and why. The first is on the corpus's own list of forward incompatible ones; the others
 // are default-constructed values that no program ever writes.
@@ -21,22 +10,6 @@ const REFUSED: ReadonlyMap<string, RegExp> = new Map([
   ['MgrMap__ModuleOption', /unread bytes/],
   ['MonitorDBStore__Op', /transaction op type 0/],
 ])
-
-interface Blob {
-  readonly name: string
-  readonly bytes: Buffer
-}
-
-// The archive spells `::`, the flat layout `__`.
-const folderOf = (type: string): string =>
-  [type, type.replaceAll('__', '::')].map((name) => join(objects, name)).find(existsSync) ?? ''
-
-const blobsOf = (type: string): readonly Blob[] =>
-  folderOf(type) === ''
-    ? []
-    : readdirSync(folderOf(type))
-        .sort()
-        .map((name) => ({ name, bytes: readFileSync(join(folderOf(type), name)) }))
 
 describe('Ceph object corpus', function () {
   const checked = { types: 0, exact: 0, byValue: new Map<string, number>(), refused: [] as string[] }

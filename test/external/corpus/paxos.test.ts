@@ -2,7 +2,7 @@
  * Which fields each operation fills in, compared with streams recorded from Ceph 16.2.15 (`frames.txt` of the corpus).
  */
 import assert from 'node:assert/strict'
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { rank } from '../../../src/base/brand.ts'
 import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
@@ -95,8 +95,8 @@ describe('the fields of MMonPaxos', function () {
   const recorded: Line[] = []
 
   before(function () {
-    if (corpus === undefined) {
-      process.stderr.write('CEPH_OBJECT_CORPUS is not set: no recorded streams\n')
+    if (corpus === undefined || !existsSync(join(corpus, 'wire'))) {
+      console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
       this.skip()
     }
     const wire = join(corpus, 'wire')

@@ -87,6 +87,9 @@ const circumstances = ({ crush, osdmap, fsmap }: Model, writes: readonly Step[])
   (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
   (hasNewerStandby(fsmap) ? ', with a newer standby' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +
+  (osdmap.pools.some((pool) => pool.tier_of >= 0 && pool.pool_name === writes.at(-1)?.['pool'])
+    ? ', on a tier'
+    : '') +
   (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +
   (osdmap.osds.some(({ state }) => state.includes('new')) ? ', with a new OSD' : '') +

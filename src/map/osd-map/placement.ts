@@ -225,5 +225,5 @@ const withAffinity = (
     affinityOf(osd) >= PRIMARY_AFFINITY_DEFAULT || hash2(seed, osd) >>> 16 < affinityOf(osd)
   const primary = up.find((osd) => osd !== CRUSH_ITEM_NONE && accepts(osd)) ?? firstOf(up)
   if (primary === NO_OSD_ID || !canShift(pool)) return [up, primary]
-  return [[primary, ...up.filter((osd) => osd !== primary)], primary]
+  return [[primary, ...up.toSpliced(up.indexOf(primary), 1)], primary]
 }

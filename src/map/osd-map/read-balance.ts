@@ -156,8 +156,6 @@ const totalsOf = (map: OsdMap, pool: Pool, { primaries, actingPrimaries }: Sprea
 const balanceByCount = (map: OsdMap, id: bigint, pool: Pool, spread: Spread): ReadBalance | undefined => {
   const osds = spread.groups.size
   const totals = totalsOf(map, pool, spread)
-  // No rule chooses OSDs without weight.
-  if (!(totals.weight > 0)) return undefined
   if (totals.affinity === 0) return unscored(`pool ${id} has primary_affinity set to zero on all OSDs`)
   if (f32(totals.weightedAffinity / totals.weight) < 1 / pool.size)
     return unscored(
@@ -169,6 +167,8 @@ const balanceByCount = (map: OsdMap, id: bigint, pool: Pool, spread: Spread): Re
       `pool ${id} has some PGs where all OSDs are with primary_affinity 0` +
         ` (at least pg ${printPgKey(spread.unwanted)}), read balance score may not be reliable`,
     )
+  // NaN if none of the rule's OSDs has a weight.
+  if (!(totals.weight > 0)) return undefined
   const average = f32(pool.pgNum / osds)
   const rawStable = rounded(f32(totals.mostPrimaries / average))
   const rawActing = rounded(

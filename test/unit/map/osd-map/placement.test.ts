@@ -29,6 +29,12 @@ describe('placementOf', () => {
     assert.deepEqual(ourLines(map), theirs)
   })
 
+  it('keeps an OSD twice that is mapped twice, when an affinity chooses the primary', () => {
+    const pg = pgKey({ pool: 1n, seed: 3 })
+    const map = { ...placementMap(), pgUpmap: new Map([[pg, [1, 2, 2]]]) }
+    assert.deepEqual(placementOf(map, pg).up, [2, 1, 2])
+  })
+
   it('gives no OSDs while all are out, and searches once for each pool', () => {
     const map = placementMap()
     const out = {

@@ -10,8 +10,11 @@ import { wait } from './waiter.ts'
 export const JOBS_MAX = 2
 const REQUESTS_PER_JOB_MAX = 20_000
 
-export const mayStartJob = ({ state }: Turn, of: RequestJob['of']): boolean =>
-  [...state.jobs.values()].filter((job) => job.of === of).length < JOBS_MAX
+/** `ceph tell` must work without a quorum, so it cannot be a waiter. It is refused while this many outputs are computed. */
+export const TELL_JOBS_MAX = 16
+
+export const mayStartJob = ({ state }: Turn, of: RequestJob['of'], max = JOBS_MAX): boolean =>
+  [...state.jobs.values()].filter((job) => job.of === of).length < max
 
 /** The running job that a request with this key can join. */
 export const jobWithKey = (
@@ -30,7 +33,6 @@ export const awaitJob = (
 ): void => {
   const { jobs } = turn.state
   const same = jobWithKey(turn, key)
-  // Waiters need a quorum, and `ceph tell`, which only administrators may use, must work without one.
   if (same === undefined && request.message._tag !== 'MCommand' && !mayStartJob(turn, of)) {
     wait(turn, { _tag: 'JobFree', of }, request)
     return

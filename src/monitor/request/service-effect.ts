@@ -2,11 +2,13 @@
 import { attempt } from '../../base/work.ts'
 import { encodeMessage, type Message } from '../../message/message.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
+import { ERRNO } from '../../service/errno.ts'
+import { failed } from '../../service/reply.ts'
 import { auditFinished, replyForLog } from '../log/audit.ts'
 import { releaseOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
 import { holdReport } from './held-report.ts'
-import { awaitJob, jobWithKey } from './job.ts'
+import { awaitJob, jobWithKey, mayStartJob, TELL_JOBS_MAX } from './job.ts'
 import { noteEnd } from './op-history.ts'
 
 export const runServiceEffects = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
@@ -70,9 +72,12 @@ const replyLong = (
   { request, reply: long }: Extract<ServiceEffect, { _tag: 'LongReply' }>,
 ): void => {
   const short = jobWithKey(turn, long.key) === undefined ? attempt(long.work, turn.state.store) : undefined
-  if (short === undefined) awaitJob(turn, request, 'output', long)
-  else answerCommand(turn, { _tag: 'CommandAnswer', request, reply: short.value })
+  const isBusy = request.message._tag === 'MCommand' && !mayStartJob(turn, 'output', TELL_JOBS_MAX)
+  if (short === undefined && !isBusy) awaitJob(turn, request, 'output', long)
+  else answerCommand(turn, { _tag: 'CommandAnswer', request, reply: short?.value ?? TOO_MANY_JOBS })
 }
+
+const TOO_MANY_JOBS = failed(ERRNO.EBUSY, `${TELL_JOBS_MAX} long outputs are being computed; try again later`)
 
 /**
  * Answers a command. The answer contains the version of the service that handled it.

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { JOBS_MAX, restartJobs } from '../../../src/monitor/request/job.ts'
+import { JOBS_MAX, restartJobs, TELL_JOBS_MAX } from '../../../src/monitor/request/job.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import { finishedOn } from '../../../src/store/long-range.ts'
 import { StoreView } from '../../../src/store/view.ts'
@@ -119,7 +119,7 @@ describe('a long output', () => {
       ])
     })
 
-  it('of `ceph tell` is also made by a monitor that has no store yet', () => {
+  it('of `ceph tell` is also made by a monitor that has no store yet, up to a limit', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     quorum.start(0)
     for (let i = 0; i < 500; i++) quorum.client(0)
@@ -127,7 +127,7 @@ describe('a long output', () => {
     const { config, paxos } = quorum.mon(0).state
     assert.equal(paxos.stored.lastCommitted, 0n)
     const resume = pauseJobs(quorum)
-    for (let i = 0; i <= JOBS_MAX; i++)
+    for (let i = 0; i <= TELL_JOBS_MAX; i++)
       client.send({
         _tag: 'MCommand',
         fsid: config.fsid,
@@ -135,10 +135,13 @@ describe('a long output', () => {
         data: Buffer.alloc(0),
       })
     quorum.wait(100)
-    assert.equal(client.all('MCommandReply').length, 0)
+    assert.deepEqual(
+      client.all('MCommandReply').map(({ result, text }) => [result, text]),
+      [[-16, '16 long outputs are being computed; try again later']],
+    )
     resume()
-    quorum.until(() => client.all('MCommandReply').length > JOBS_MAX, 500)
-    assert.equal((JSON.parse(client.all('MCommandReply')[0]!.data.toString()) as unknown[]).length, 501)
+    quorum.until(() => client.all('MCommandReply').length > TELL_JOBS_MAX, 500)
+    assert.equal((JSON.parse(client.all('MCommandReply')[1]!.data.toString()) as unknown[]).length, 501)
   })
 
   it('is refused if no connection could carry it', () => {

@@ -26,7 +26,7 @@ export class AdminRequests {
    */
   async listen(
     { options, logger }: Pick<MonitorSetup, 'options' | 'logger'>,
-    happen: (event: UnstampedEvent) => void,
+    post: (event: UnstampedEvent) => void,
     cutOff: (args: ReadonlyMap<string, unknown>) => AdminReply,
   ): Promise<void> {
     const path = options.string('admin_socket')
@@ -41,7 +41,7 @@ export class AdminRequests {
           new Promise((resolve) => {
             const id = this.nextId++
             this.waiting.set(id, resolve)
-            happen({ _tag: 'AdminRequest', id, command: adminCommand(prefix, format, args) })
+            post({ _tag: 'AdminRequest', id, command: adminCommand(prefix, format, args) })
           })
         // After `log flush`, `log dump` or `log reopen` the client expects the file to be complete.
         const ask = prefix.startsWith('log ') ? () => run().finally(logger.flush) : run

@@ -11,18 +11,18 @@ import type { MonitorSetup } from './setup.ts'
 export class BackgroundTasks {
   readonly disk: DiskMeter
   private readonly setup: MonitorSetup
-  private readonly happen: (event: UnstampedEvent) => void
+  private readonly post: (event: UnstampedEvent) => void
 
-  constructor(setup: MonitorSetup, happen: BackgroundTasks['happen']) {
+  constructor(setup: MonitorSetup, post: BackgroundTasks['post']) {
     this.setup = setup
-    this.happen = happen
+    this.post = post
     this.disk = new DiskMeter(setup.options.string('mon_data'))
   }
 
   async run(task: BackgroundTask): Promise<void> {
     const { setup } = this
     if (typeof task === 'object')
-      this.happen({ _tag: 'BackupEnded', outcome: await backUp(setup, task, now()) })
+      this.post({ _tag: 'BackupEnded', outcome: await backUp(setup, task, now()) })
     else if (task === 'CompactStore') await compactStore(setup, this.disk)
     else if (task === 'DumpLog') setup.logger.dump()
     else setup.logger.reopen()
@@ -30,7 +30,7 @@ export class BackgroundTasks {
 
   async measureDisk(): Promise<void> {
     const disk = await this.disk.measure()
-    if (E.isRight(disk)) this.happen({ _tag: 'DiskMeasured', disk: disk.right })
+    if (E.isRight(disk)) this.post({ _tag: 'DiskMeasured', disk: disk.right })
     else this.setup.logger.log('mon', 0, `cannot read the disk usage of the data directory: ${disk.left}`)
   }
 }

@@ -90,7 +90,7 @@ class Runtime {
       this.end = resolve
     })
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
-    this.tasks = new BackgroundTasks(setup, (unstamped) => this.happen(unstamped))
+    this.tasks = new BackgroundTasks(setup, (unstamped) => this.post(unstamped))
     this.clusterLog = new ClusterLog(() => optionsOf(this.state), setup.logger)
     const config = {
       name: options.identity.id,
@@ -124,7 +124,7 @@ class Runtime {
       readsWait: kv.readsWait,
       load: storeLoader({ load: kv.load, state: () => this.state, clockMs: awakeMs, log }),
     })
-    this.timers = timers((timer) => this.happen({ _tag: 'TimerFired', timer }))
+    this.timers = timers((timer) => this.post({ _tag: 'TimerFired', timer }))
     this.messenger = monMessenger(
       setup,
       () => this.state,
@@ -144,21 +144,21 @@ class Runtime {
       }
       await this.admin.listen(
         this.setup,
-        (unstamped) => this.happen(unstamped),
+        (unstamped) => this.post(unstamped),
         (args) =>
           cutOff(this.setup.options, this.state.monmap, args, (peers) => this.messenger.cutOff(peers)),
       )
       this.watch = await openWatch(this.setup, () => this.state, this.poller)
-      this.happen({ _tag: 'Started' })
+      this.post({ _tag: 'Started' })
       const exit = (reason: string): void => void this.stop(1, reason)
-      void this.ended.then(watchMemory(this.setup, (unstamped) => this.happen(unstamped), exit))
+      void this.ended.then(watchMemory(this.setup, (unstamped) => this.post(unstamped), exit))
       this.manager = tellReady(process.env, this.state, (why) =>
         this.setup.logger.log('mon', 0, `cannot notify the service manager: ${why}`),
       )
       return E.right({
         shutdown: () => {
           this.manager?.stopping()
-          this.happen({ _tag: 'ShutdownRequested' })
+          this.post({ _tag: 'ShutdownRequested' })
         },
         crash: (error) => this.crash(error),
         ended: this.ended,
@@ -168,7 +168,7 @@ class Runtime {
 
   private onNetEvent(event: NetEvent): void {
     if (event._tag !== 'MessageReceived' && event._tag !== 'LoginMessageReceived') {
-      this.happen(event)
+      this.post(event)
       return
     }
     const { message: raw } = event
@@ -180,8 +180,8 @@ class Runtime {
       this.recorder?.expect(raw)
       if (event._tag === 'MessageReceived') {
         if (!this.poller.takes(connection, message.right, raw.tid))
-          this.happen({ _tag: 'MessageReceived', connection, raw, message: message.right })
-      } else this.happen({ ...event, message: message.right, tid: raw.tid })
+          this.post({ _tag: 'MessageReceived', connection, raw, message: message.right })
+      } else this.post({ ...event, message: message.right, tid: raw.tid })
       return
     }
     const why = `message of type ${raw.type} cannot be decoded: ${describeDecodeError(message.left)}`
@@ -190,7 +190,7 @@ class Runtime {
   }
 
   /** Queues what happened; events that effects cause are handled after the effects. */
-  private happen(unstamped: UnstampedEvent): void {
+  private post(unstamped: UnstampedEvent): void {
     if (showsCounters(unstamped)) this.events.add({ _tag: 'Measured', measured: this.measurements.tally() })
     this.events.add(unstamped)
   }
@@ -305,7 +305,7 @@ class Runtime {
 
   private connectToMgr(addrs: EntityAddrvec): void {
     const connection = this.messenger.connectTo({ type: ENTITY_TYPE.mgr, addrs })
-    this.happen({ _tag: 'MgrConnecting', connection, addrs })
+    this.post({ _tag: 'MgrConnecting', connection, addrs })
   }
 
   private log({ subsystem, level, text }: Extract<MonitorEffect, { _tag: 'Log' }>): void {
@@ -356,7 +356,7 @@ class Runtime {
         return
       }
       this.sender.writeDone(write)
-      this.happen({ _tag: 'WriteDone', write })
+      this.post({ _tag: 'WriteDone', write })
     })
   }
 

@@ -19,7 +19,7 @@ const processorMs = (): number => {
 /** Returns a function that stops the measurements. */
 export const watchMemory = (
   { options, kv, logger }: MonitorSetup,
-  happen: (event: UnstampedEvent) => void,
+  post: (event: UnstampedEvent) => void,
   exit: (reason: string) => void,
 ): (() => void) => {
   const policy = new MemoryPolicy()
@@ -46,7 +46,7 @@ export const watchMemory = (
           .catch(failed)
           .finally(() => running.delete(action))
       }
-    if (policy.shortage !== shortage) happen({ _tag: 'MemoryMeasured', shortage: policy.shortage })
+    if (policy.shortage !== shortage) post({ _tag: 'MemoryMeasured', shortage: policy.shortage })
   }, CHECK_MS)
   return () => clearInterval(timer)
 }

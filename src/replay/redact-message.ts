@@ -129,8 +129,8 @@ const hideFields = (bytes: Buffer, name: string): void => {
     if (string === undefined) return
     const { end } = string
     if (string.hasEscapes) {
-      const standIn = HIDDEN.repeat(valueLength(bytes.subarray(at - 1, end + 1)))
-      bytes.write(`${standIn}"`.padEnd(end + 1 - at), at, 'latin1')
+      const redacted = HIDDEN.repeat(valueLength(bytes.subarray(at - 1, end + 1)))
+      bytes.write(`${redacted}"`.padEnd(end + 1 - at), at, 'latin1')
     } else hideRange(bytes, at, end)
     at = stringField(bytes, name, end + 1)
   }

@@ -34,8 +34,8 @@ export class KeyNames {
 
   /** Lists the keys of a prefix; concurrent calls share one listing. */
   load(prefix: string, list: ListKeys): Promise<E.Either<Error, void>> {
-    const standing = this.listings.get(prefix)
-    if (standing !== undefined) return standing.done
+    const running = this.listings.get(prefix)
+    if (running !== undefined) return running.done
     const written: Op[] = []
     const done = this.list(prefix, list, written)
     this.listings.set(prefix, { written, done })

@@ -5,8 +5,8 @@ export class SharedLoads<A> {
   /** The result of the load of `what` that is in progress, else that of `load`. An urgent one shares only with urgent ones. */
   get(what: string, isUrgent: boolean, load: () => Promise<A>): Promise<A> {
     const name = `${isUrgent ? '!' : ' '}${what}`
-    const standing = this.loads.get(name)
-    if (standing !== undefined) return standing
+    const running = this.loads.get(name)
+    if (running !== undefined) return running
     const loading = load().finally(() => this.loads.delete(name))
     this.loads.set(name, loading)
     return loading

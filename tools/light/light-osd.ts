@@ -16,7 +16,7 @@ import { MonLink } from './mon-link.ts'
 import { addrsOf, hostOf } from './osd-boot.ts'
 import type { OsdDisk, OsdEffect, OsdEvent, OsdPhase, OsdState } from './osd-state.ts'
 import { startOsd, stepOsd } from './osd-step.ts'
-import { afterIdle } from './patience.ts'
+import { afterIdle } from './idle-timer.ts'
 import type { SharedMaps } from './shared-maps.ts'
 
 export interface LightOsdOptions {

@@ -22,7 +22,7 @@ import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
 import { fastestGcm } from '../../src/node/os/openssl-gcm.ts'
 import { Messenger } from '../../src/net/messenger.ts'
 import { takeTurn } from './login-turns.ts'
-import { afterIdle } from './patience.ts'
+import { afterIdle } from './idle-timer.ts'
 import { Subscriptions } from './subscriptions.ts'
 
 export interface Credentials {

@@ -61,15 +61,34 @@ describe('with strict leases', () => {
     })
 
   describe('while hundreds of OSDs talk to each monitor', () => {
-    const inRush = (seed: number): SimulatedQuorum => {
-      const quorum = strictQuorum(seed)
-      for (const { index } of quorum.mons) {
+    const flood = (quorum: SimulatedQuorum, indexes: readonly number[]): void => {
+      for (const index of indexes) {
         const osd = quorum.client(index, osdPeer(index))
         for (let i = 0; i < 400; i++) osd.send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })
       }
+    }
+    const overloaded = (seed: number): SimulatedQuorum => {
+      const quorum = strictQuorum(seed)
+      flood(quorum, [0, 1, 2])
       quorum.wait(200)
       return quorum
     }
+
+    it('a commit that begins late in a lease may take eight seconds', () => {
+      const quorum = overloaded(1)
+      const { epoch } = quorum.mon(1).state.quorum
+      const { leaseExpireMs } = quorum.mon(1).state.paxos
+      quorum.until(() => quorum.mon(1).state.paxos.leaseExpireMs > leaseExpireMs)
+      quorum.wait(2500)
+      quorum.stop(2)
+      quorum.client(0).setKey('late', 'v')
+      flood(quorum, [0, 1])
+      quorum.wait(8000)
+      assert.deepEqual(
+        [quorum.mon(1).state.paxos.mode, quorum.mon(1).state.quorum.epoch],
+        ['peon.updating', epoch],
+      )
+    })
 
     for (const [what, slow] of [
       ['leader', 0],
@@ -77,7 +96,7 @@ describe('with strict leases', () => {
     ] as const)
       it(`a ${what} that is busy for three seconds causes no election`, () => {
         for (const seed of SEEDS) {
-          const quorum = inRush(seed)
+          const quorum = overloaded(seed)
           const { epoch } = quorum.mon(1).state.quorum
           quorum.stop(slow)
           quorum.wait(3000)
@@ -88,16 +107,16 @@ describe('with strict leases', () => {
       })
 
     it('a leader that dies is replaced within a second', () => {
-      const quorum = inRush(1)
+      const quorum = overloaded(1)
       quorum.crash(0)
       assert.ok(writeMs(quorum, 1) <= 1000)
     })
 
     it('a leader that hangs is replaced, and ten seconds after the overload as quickly as before it', () => {
-      const during = inRush(1)
+      const during = overloaded(1)
       during.partition(0)
       assert.ok(writeMs(during, 1) <= 15_000)
-      const after = inRush(1)
+      const after = overloaded(1)
       after.wait(10_000)
       after.partition(0)
       assert.ok(writeMs(after, 1) <= 2000)

@@ -26,7 +26,7 @@ import { tickPeon } from './quorum/peon-tick.ts'
 import { noteStoreFeatures } from './quorum/store-features.ts'
 import { checkOwnClock, startTimecheck } from './quorum/timecheck.ts'
 import { enqueueReplies } from './request/reply-queue.ts'
-import { resendRouted } from './request/forward.ts'
+import { repeatBarrier, resendRouted } from './request/forward.ts'
 import { endedReports } from './request/held-report.ts'
 import { expireAnswers } from './request/once.ts'
 import { dropRequests, restartWaiters } from './request/waiter.ts'
@@ -96,6 +96,7 @@ const TICK: readonly Reaction[] = [
       endedReports(turn).map((request) => ({ _tag: 'NoReply', request })),
     ),
   tickPeon,
+  repeatBarrier,
   probeLost,
   answerAtFormerAddrs,
   sendOwedAck,

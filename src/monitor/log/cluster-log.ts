@@ -12,7 +12,7 @@ import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { BLANK_ADDR } from '../../codec/type/entity-addr.ts'
 import { ALLOW_ALL } from '../../auth/cap/mon-cap.ts'
-import type { Session } from '../../service/contract.ts'
+import type { Request, Session } from '../../service/contract.ts'
 import type { MonitorState } from '../state.ts'
 import type { ClusterLogTask } from '../task.ts'
 import type { Turn } from '../turn.ts'
@@ -66,16 +66,15 @@ export const flushClusterLog = (turn: Turn<'log'>): void => {
   turn.update({ logQueue })
   if (logQueue.length > 0)
     turn.emit({ _tag: 'StartTimer', timer: 'log', ms: options.ms('mon_client_log_interval') })
-  turn.defer({
-    _tag: 'Dispatch',
-    request: {
-      session: selfSession(state),
-      tid: 0n,
-      command: undefined,
-      message: { _tag: 'MLog', version: 0n, fsid: state.config.fsid, entries },
-    },
-  })
+  turn.defer({ _tag: 'Dispatch', request: logRequest(state, entries) })
 }
+
+export const logRequest = (state: MonitorState, entries: readonly LogEntry[]): Request => ({
+  session: selfSession(state),
+  tid: 0n,
+  command: undefined,
+  message: { _tag: 'MLog', version: 0n, fsid: state.config.fsid, entries },
+})
 
 /** The monitor as a client of itself. */
 const selfSession = ({ config, rank, election }: MonitorState): Session => ({

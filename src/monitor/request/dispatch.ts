@@ -16,7 +16,7 @@ import { epochsShownTo } from '../../service/osdmap/restored.ts'
 import { handleProbe } from '../quorum/bootstrap.ts'
 import { handleCommand, resumeCommand } from '../command/command.ts'
 import { handleElection } from '../quorum/election-message.ts'
-import { handleForward, handleRoute, noteForwardsRead } from './forward.ts'
+import { handleForward, handleRoute } from './forward.ts'
 import { handlePaxos } from '../commit/paxos.ts'
 import { noteRequest } from '../lease/overload.ts'
 import { noteAnswer } from '../quorum/lost-majority.ts'
@@ -184,7 +184,6 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
     case 'MMonPing':
       handleMonPing(turn, session.id, message)
       noteAnswer(turn, session.id, message)
-      noteForwardsRead(turn, session.id, message)
       return
     case 'MTimeCheck2':
       handleTimecheck(turn, session.id, message)

@@ -6,29 +6,28 @@
  * even if a monitor crashes, and never after its client has moved to another monitor and written something else. What was
  * committed before is only answered: see once.ts.
  *
- * The peon's votes and signs of life share the connection with these requests, and must not wait behind thousands of them. So it
- * sends only UNREAD_MAX more than the leader has read, and keeps the others back. Answers do not show what the leader has read,
- * because it leaves reports of failures unanswered for minutes. The reply to a ping does, also from Ceph's monitors.
+ * Flow control: the peon sends only WINDOW more than the leader has handled, and keeps the others back. So its votes, which share
+ * the connection, do not wait behind thousands of requests, and the leader's queue stays short. Replies do not show what was
+ * handled, because reports of failures stay unanswered for minutes. So the peon forwards a barrier: an empty MLog, which every
+ * leader ends with an MRoute, ours after the requests before it.
  *
- * Source: ceph src/mon/Monitor.cc forward_request_leader, handle_forward, handle_route, resend_routed_requests;
- *         src/mon/Elector.cc Elector::handle_ping.
+ * Source: ceph src/mon/Monitor.cc forward_request_leader, handle_forward, handle_route, resend_routed_requests, no_reply;
+ *         src/mon/LogMonitor.cc LogMonitor::preprocess_log.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseMonCap } from '../../auth/cap/mon-cap-grammar.ts'
 import { describeDecodeError } from '../../codec/error.ts'
 import { ENTITY_TYPE, type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../codec/type/feature.ts'
-import { compareUtime, utimeOfMs } from '../../codec/type/utime.ts'
 import type { MForward } from '../../message/forward.ts'
 import { decodeMessage, encodeMessage } from '../../message/message.ts'
-import { type MMonPing, MON_PING_OP } from '../../message/mon-ping.ts'
 import type { MRoute } from '../../message/route.ts'
 import type { Request, Session } from '../../service/contract.ts'
 import { nextConfirmation } from '../lease/confirm.ts'
 import { noteRequest } from '../lease/overload.ts'
 import { describeRequest } from '../log/audit.ts'
+import { logRequest } from '../log/cluster-log.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
-import { ping } from '../quorum/ping.ts'
 import { enqueueReplies } from './reply-queue.ts'
 import { noteEnd } from './op-history.ts'
 import { bytesOf, RequestTable } from './request-table.ts'
@@ -36,12 +35,9 @@ import { NO_FORWARDING } from './state.ts'
 import { waitInFront } from './waiter.ts'
 import type { Turn } from '../turn.ts'
 
-/**
- * In small requests; a large one counts once more for every WEIGHT_BYTES. The leader reads the windows of all peons in one
- * iteration of its event loop, and a commit takes several iterations, which together must be shorter than a lease.
- */
-export const UNREAD_MAX = 256
-const WEIGHT_BYTES = 16 * 1024
+/** In small requests; a large one counts once more for every WEIGHT_BYTES. The windows of two peons fill a proposal. */
+export const WINDOW = 1024
+const WEIGHT_BYTES = 4096
 
 /** Sends a request to the leader; a request that was forwarded to us, or comes from a peer monitor, is not forwarded. */
 export const forwardToLeader = (turn: Turn<'request'>, request: Request): void => {
@@ -54,34 +50,31 @@ export const forwardToLeader = (turn: Turn<'request'>, request: Request): void =
   sendUnsent(turn, state.forwarding.firstUnsent ?? tid)
 }
 
-/** Sends the requests from number `first` on, as many as the window allows. When half of it is used, asks the leader for more. */
+/** Sends the requests from number `first` on, as many as the window allows, and a barrier when half of it is used. */
 const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
-  const { routed, forwarding, quorum } = turn.state
-  let { unread, asked } = forwarding
+  let { unread, barrier } = turn.state.forwarding
   let firstUnsent: bigint | undefined
-  for (const { tid, request } of routed.values(first)) {
-    if (unread >= UNREAD_MAX) {
+  for (const { tid, request } of turn.state.routed.values(first)) {
+    if (barrier === undefined && 2 * unread >= WINDOW) {
+      barrier = { tid: turn.state.nextRoutedTid, weight: unread }
+      turn.update({ nextRoutedTid: barrier.tid + 1n })
+      sendForward(turn, barrier.tid, logRequest(turn.state, []))
+    }
+    if (unread >= WINDOW) {
       firstUnsent = tid
       break
     }
     sendForward(turn, tid, request)
     unread += 1 + Math.floor(bytesOf(request) / WEIGHT_BYTES)
   }
-  if (asked === undefined && 2 * unread >= UNREAD_MAX) {
-    ping(turn, quorum.leader)
-    asked = { stamp: utimeOfMs(turn.steadyMs), weight: unread }
-  }
-  turn.update({ forwarding: { firstUnsent, unread, asked } })
+  turn.update({ forwarding: { firstUnsent, unread, barrier } })
 }
 
-/** The reply to a later ping is as good as the one that was asked for, so a lost one delays requests only until the next ping. */
-export const noteForwardsRead = (turn: Turn<'request'>, connection: number, m: MMonPing): void => {
-  const { phase, quorum, forwarding, nextRoutedTid } = turn.state
-  const { firstUnsent, unread, asked } = forwarding
-  if (phase !== 'peon' || asked === undefined || m.op !== MON_PING_OP.PING_REPLY) return
-  if (rankOfConnection(turn, connection) !== quorum.leader || compareUtime(m.stamp, asked.stamp) < 0) return
-  turn.update({ forwarding: { firstUnsent, unread: unread - asked.weight, asked: undefined } })
-  sendUnsent(turn, firstUnsent ?? nextRoutedTid)
+/** At each tick. A connection that exceeds its limits loses messages, and a lost barrier would stop all forwarding. */
+export const repeatBarrier = (turn: Turn): void => {
+  const { barrier } = turn.state.forwarding
+  if (turn.state.phase === 'peon' && barrier !== undefined)
+    sendForward(turn, barrier.tid, logRequest(turn.state, []))
 }
 
 /**
@@ -196,8 +189,14 @@ const senderOf = ({ clientType, entityName, embedded }: MForward): EntityName =>
  * one may be answering this monitor's previous process, whose requests had the same numbers.
  */
 export const handleRoute = (turn: Turn<'request' | 'lease'>, connection: number, m: MRoute): void => {
+  const { phase, quorum, forwarding, nextRoutedTid } = turn.state
+  if (rankOfConnection(turn, connection) !== quorum.leader) return
+  if (phase === 'peon' && m.tid === forwarding.barrier?.tid) {
+    turn.update({ forwarding: { ...NO_FORWARDING, unread: forwarding.unread - forwarding.barrier.weight } })
+    sendUnsent(turn, forwarding.firstUnsent ?? nextRoutedTid)
+  }
   const routed = turn.state.routed.get(m.tid)
-  if (routed === undefined || rankOfConnection(turn, connection) !== turn.state.quorum.leader) return
+  if (routed === undefined) return
   turn.log(10, () => `handle_route ${m.tid}`)
   turn.update({ routed: turn.state.routed.without(m.tid) })
   const { session } = routed.request

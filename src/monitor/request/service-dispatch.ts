@@ -99,8 +99,10 @@ export const dispatchToService = (
   // A command that may write needs no lease: its commit confirms the quorum.
   const until = definition?.update === undefined ? readable : { ...readable, confirmation: 0 }
   if (waitsToRead(turn, request, until)) return
-  // The next ACCEPT of a peon comes over the same connection as the requests that it forwards.
+  // Forwarded requests keep their order, for their peon's barrier. They must not wait for the disk in its connection, which also
+  // carries the next ACCEPT.
   if (!request.session.isRouted || turn.woken !== undefined) execute(turn, request, readable)
+  else if (mustQueue(turn) || !isWriteable(turn)) wait(turn, { _tag: 'Writeable' }, request)
   else if (!turn.tryFromMemory(() => execute(turn, request, readable))) {
     wait(turn, { _tag: 'Writeable' }, request)
     scheduleWaiters(turn)

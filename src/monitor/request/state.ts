@@ -1,7 +1,6 @@
 /** Unanswered requests: those that wait here, and those forwarded to another monitor. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
-import type { Utime } from '../../codec/type/utime.ts'
 import type { Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
 import type { OsdsAhead } from '../../service/health/older-osdmap.ts'
 import type { OpHistory } from './op-history.ts'
@@ -50,13 +49,13 @@ interface RoutedRequest {
 interface Forwarding {
   /** The requests from this number on have not been sent in this quorum; undefined when all have. */
   readonly firstUnsent: bigint | undefined
-  /** The weight of sent requests that the leader may not have read. */
+  /** The weight of sent requests that the leader may not have handled. */
   readonly unread: number
-  /** The ping whose reply will show that the leader has read this much of it. */
-  readonly asked: { readonly stamp: Utime; readonly weight: number } | undefined
+  /** The barrier whose reply will show that the leader has handled this much of it. */
+  readonly barrier: { readonly tid: bigint; readonly weight: number } | undefined
 }
 
-export const NO_FORWARDING: Forwarding = { firstUnsent: undefined, unread: 0, asked: undefined }
+export const NO_FORWARDING: Forwarding = { firstUnsent: undefined, unread: 0, barrier: undefined }
 
 /** On the leader: which peon a routed session's answers go to. */
 interface RouteBack {

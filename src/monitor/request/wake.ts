@@ -10,7 +10,7 @@ import { scheduleWaiters } from './waiter.ts'
 
 /** The leader proposes after so many in a row, or after this time, even if more are waiting: a value is applied in one step. */
 const BATCH_MAX = 1500
-const BATCH_MS = 300
+const BATCH_MS = 1000
 
 const holds = (turn: Turn, until: Condition): boolean => {
   const { paxos, locks, lateTick } = turn.state

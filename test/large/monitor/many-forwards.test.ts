@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict'
-import { MON_PING_OP } from '../../../src/message/mon-ping.ts'
-import { ping } from '../../../src/monitor/quorum/ping.ts'
+import type { MForward } from '../../../src/message/forward.ts'
+import type { Message } from '../../../src/message/message.ts'
+import { MMonCommand } from '../../../src/message/mon-command.ts'
+import { handleRoute, WINDOW } from '../../../src/monitor/request/forward.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
-import { noteForwardsRead, UNREAD_MAX } from '../../../src/monitor/request/forward.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const LEADER = 0
 const PEON = 2
-const REQUESTS = 3 * UNREAD_MAX
+const REQUESTS = 3 * WINDOW
+
+const isCommand = (message: Message): message is MForward =>
+  message._tag === 'MForward' && message.embedded.message.type === MMonCommand.type
 
 /** A quorum, and the most forwarded requests that were ever on their way from the peon to its leader. */
 const watched = () => {
@@ -16,12 +20,12 @@ const watched = () => {
   quorum.ask(PEON, { prefix: 'config-key set', key: 'x', val: 'first' })
   const forwards = { onTheWay: 0, most: 0, lastTid: 0n }
   quorum.watchers.push({
-    sent: ({ index }, { _tag }) => {
-      if (index === PEON && _tag === 'MForward') forwards.most = Math.max(forwards.most, ++forwards.onTheWay)
+    sent: ({ index }, message) => {
+      if (index === PEON && isCommand(message)) forwards.most = Math.max(forwards.most, ++forwards.onTheWay)
     },
   })
   quorum.onStep = (_mon, _before, event) => {
-    if (event._tag !== 'MessageReceived' || event.message._tag !== 'MForward') return
+    if (event._tag !== 'MessageReceived' || !isCommand(event.message)) return
     const { tid } = event.message
     assert.ok(tid > forwards.lastTid, `request ${tid} came after ${forwards.lastTid}`)
     forwards.lastTid = tid
@@ -42,7 +46,7 @@ const watched = () => {
 }
 
 describe('a peon with thousands of requests for its leader', () => {
-  it('sends few more than the leader has read, in their order, and all are answered', () => {
+  it('sends one window at a time, in their order, and all are answered', () => {
     const { quorum, forwards, write, expectAll } = watched()
     quorum.stop(LEADER)
     const tids = write(REQUESTS)
@@ -51,8 +55,8 @@ describe('a peon with thousands of requests for its leader', () => {
     const resumed = quorum.now
     quorum.resume(LEADER)
     expectAll(tids)
-    assert.equal(forwards.most, UNREAD_MAX)
-    assert.ok(quorum.now - resumed < 1000, 'it has not waited for the regular pings')
+    assert.equal(forwards.most, WINDOW - 1, 'the first write is still in the window')
+    assert.ok(quorum.now - resumed < 1000, 'it has not waited for a tick')
   })
 
   it('sends them to the next leader in the same way', () => {
@@ -64,33 +68,55 @@ describe('a peon with thousands of requests for its leader', () => {
     Object.assign(forwards, { onTheWay: 0, most: 0 })
     expectAll(tids)
     assert.equal(quorum.leader()?.index, 1)
-    assert.equal(forwards.most, UNREAD_MAX)
+    assert.equal(forwards.most, WINDOW)
   })
 
-  it('does not take the ping reply of another peon for that of its leader', () => {
+  it('keeps the queue of a busy leader within its window', () => {
+    const { quorum, write, expectAll } = watched()
+    let most = 0
+    quorum.onStep = () => (most = Math.max(most, quorum.mon(LEADER).state.waiters.size))
+    // Without the other peon's ACCEPT, the leader reads requests but cannot commit.
+    quorum.stop(1)
+    const tids = write(REQUESTS)
+    quorum.wait(500)
+    assert.ok(quorum.mon(LEADER).state.waiters.size > WINDOW / 2)
+    quorum.resume(1)
+    expectAll(tids)
+    assert.ok(most <= WINDOW + 2, `${most} requests and barriers waited`)
+  })
+
+  it('does not take the reply of another peon for that of its leader', () => {
     const { quorum, write } = watched()
     quorum.stop(LEADER)
-    write(UNREAD_MAX + 1)
+    write(WINDOW + 1)
     quorum.wait(100)
-    const turn = new Turn<'request'>(quorum.mon(PEON).state, quorum.stampOf(quorum.mon(PEON)))
-    ping(turn, 1)
-    const [sent] = turn.effects.filter((effect) => effect._tag === 'SendToMon')
-    assert.ok(sent?.message._tag === 'MMonPing')
-    const reply = { ...sent.message, op: MON_PING_OP.PING_REPLY }
+    const peon = quorum.mon(PEON)
+    const turn = new Turn<'request' | 'lease'>(peon.state, quorum.stampOf(peon))
+    const { tid } = peon.state.forwarding.barrier ?? assert.fail('no barrier')
     const unsentAfter = (rank: number): boolean => {
-      noteForwardsRead(turn, quorum.mon(PEON).peers.get(rank) ?? assert.fail('no connection'), reply)
+      const reply = { _tag: 'MRoute', tid, embedded: undefined, sendOsdmapFirst: 0 } as const
+      handleRoute(turn, peon.peers.get(rank) ?? assert.fail('no connection'), reply)
       return turn.state.forwarding.firstUnsent !== undefined
     }
     assert.deepEqual([unsentAfter(1), unsentAfter(LEADER)], [true, false])
   })
 
+  it('repeats a barrier that was lost', () => {
+    const { quorum, write, expectAll } = watched()
+    const peon = quorum.mon(PEON)
+    const { epoch } = peon.state.quorum
+    peon.state = { ...peon.state, forwarding: { ...peon.state.forwarding, barrier: { tid: 0n, weight: 0 } } }
+    expectAll(write(WINDOW + 1))
+    assert.equal(peon.state.quorum.epoch, epoch)
+  })
+
   it('counts large ones by their size', () => {
     const { quorum, forwards, write, expectAll } = watched()
     quorum.stop(LEADER)
-    const tids = write(UNREAD_MAX / 2, 'v'.repeat(60_000))
+    const tids = write(WINDOW / 8, 'v'.repeat(60_000))
     quorum.wait(100)
     quorum.resume(LEADER)
     expectAll(tids)
-    assert.equal(forwards.most, UNREAD_MAX / 4)
+    assert.equal(forwards.most, Math.ceil(WINDOW / 15))
   })
 })

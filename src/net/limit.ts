@@ -78,8 +78,10 @@ export const ARRIVALS_MAX = 4096
 
 /** How long clients, large frames and handshakes are served before the sockets of peer monitors are polled again. */
 export const SLICE_MS = 20
-/** Bytes of one client or daemon that wait to be parsed. Beyond that, its socket is paused. */
+/** Bytes of one client or daemon that wait to be handled. Beyond that, its socket is paused. */
 export const UNREAD_BYTES_MAX = 64 * 1024
+/** Waiting messages of one client or daemon behind which its keepalives are no longer answered. */
+export const READ_AHEAD_MAX = 64
 
 /**
  * Checksums for which a peer may send 0, as it does with ms_crc_data or ms_crc_header off. `header` concerns msgr v1 only. Other

@@ -132,7 +132,9 @@ export class LossyConnection implements Connection, LinkHandler {
           return void this.breakSocket(`message front of ${frame.message.front.length} bytes is too large`)
         if (frame.message.seq <= this.inSeq) return undefined
         this.inSeq = frame.message.seq
-        return void this.net.emit({ _tag: 'MessageReceived', connection: this.id, message: frame.message })
+        return void this.link?.enqueue(messageBytes(frame.message), () =>
+          this.net.emit({ _tag: 'MessageReceived', connection: this.id, message: frame.message }),
+        )
       case 'KEEPALIVE2':
         this.link?.send({ _tag: 'KEEPALIVE2_ACK', stamp: frame.stamp })
         return void this.net.emit({ _tag: 'KeepaliveReceived', connection: this.id })

@@ -2,14 +2,17 @@
  * One socket, for either protocol: reads bytes, writes buffers, and reports the loss of the socket. What is written in one
  * run of the pump is sent in one write.
  *
- * Back pressure: no frame of a peer is read while the node has too many of its requests, or too many replies are unsent. Its
- * socket is then paused, and TCP slows the sender. Peer monitors are never paused. The limits are in limit.ts.
+ * Back pressure: no request of a peer is delivered while the node has too many of them, or too many replies are unsent. When
+ * UNREAD_BYTES_MAX wait, its socket is paused, and TCP slows the sender. Peer monitors are never paused. The limits are in limit.ts.
+ *
+ * Frames are read ahead of the waiting requests, because a peer leaves after 30 s without a reply to its keepalives.
+ * Source: ceph src/mon/MonClient.cc MonClient::tick; option mon_client_ping_timeout.
  */
 import type { Socket } from 'node:net'
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkQueue, CHUNK_BYTES } from './bulk-queue.ts'
 import { HeldBytes, type Holder } from './held-bytes.ts'
-import { LATE_MS, type OptionalCrcs, UNREAD_BYTES_MAX } from './limit.ts'
+import { LATE_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
 import type { NetLimits } from './net-context.ts'
 import { Outbox } from './outbox.ts'
 import { BULK_BYTES_MIN, type Outgoing } from './outgoing.ts'
@@ -80,6 +83,9 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private readonly pool: SocketPool
   private queue: Queue = 'handshake'
   private pressure: BackPressure | undefined
+  /** Requests that were read ahead, and their size. */
+  private readonly requests: { readonly bytes: number; readonly deliver: () => void }[] = []
+  private requestBytes = 0
   private isThrottled = false
   /** Why the socket has closed. The frames that arrived before are still read. */
   private endCause: string | undefined
@@ -89,7 +95,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private flushScheduled = false
   private lateFlush: NodeJS.Timeout | undefined
   private readonly input: Holder = {
-    bytes: () => Math.max(0, this.pendingBytes - SMALL_FRAME_BYTES - READ_BYTES),
+    bytes: () => Math.max(0, this.undeliveredBytes - SMALL_FRAME_BYTES - READ_BYTES),
     isBlocked: () => this.isThrottled || this.pressure?.mustWait() === true,
     close: (reason) => this.lose(reason),
   }
@@ -126,6 +132,10 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return this.closed
   }
 
+  private get undeliveredBytes(): number {
+    return this.pendingBytes + this.requestBytes
+  }
+
   /** The peer is a monitor: it is read at once, and its session has its own limits. */
   trust(): void {
     this.pool.output.remove(this.output)
@@ -137,6 +147,13 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   serve(pressure: BackPressure): void {
     this.queue = 'read'
     this.pressure = pressure
+  }
+
+  /** For a message that was just read: calls `deliver` in its turn. */
+  enqueue(bytes: number, deliver: () => void): void {
+    if (this.pressure === undefined) return void deliver()
+    this.requests.push({ bytes, deliver })
+    this.requestBytes += bytes
   }
 
   /** Sends what was written, then closes. The handler is not called again. */
@@ -183,7 +200,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.heardMs = this.pool.pump.awakeMs()
     this.push(chunk)
     if (this.pressure?.isClient === true) this.pauseFor(this.pressure.throttle?.(chunk.length) ?? 0)
-    if (!this.isTrusted && this.pendingBytes > UNREAD_BYTES_MAX) {
+    if (!this.isTrusted && this.undeliveredBytes > UNREAD_BYTES_MAX) {
       this.socket.pause()
       this.pool.input.add(this.input, chunk.length)
     }
@@ -202,11 +219,17 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   }
 
   private readonly readNext = (): void => {
+    const { requests } = this
+    let left = this.pressure === undefined ? 1 : READ_AHEAD_MAX - requests.length
+    while (left > 0 && !this.closed && this.readOne()) left--
     if (this.closed) return
-    if (this.isBlocked()) this.retryRead()
-    else if (this.readOne()) {
+    if (requests.length + this.pendingBytes > 0 && this.isBlocked()) return void this.retryRead()
+    const request = requests.shift()
+    this.requestBytes -= request?.bytes ?? 0
+    request?.deliver()
+    if (request !== undefined || left === 0) {
       this.pool.input.remove(this.input)
-      if (this.pendingBytes > 0) this.scheduleRead()
+      if (requests.length + this.pendingBytes > 0) this.scheduleRead()
       else this.awaitBytes()
     } else if (this.mayBufferMore()) this.awaitBytes()
     else this.retryRead()

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import type { Socket } from 'node:net'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import { READ_AHEAD_MAX } from '../../../src/net/limit.ts'
 import {
   listeningPeer,
   testAuthClient,
@@ -67,6 +68,27 @@ describe('back pressure', () => {
     assert.ok(sockets[0]!.writableLength > 0, 'the rest stays with the client')
     countMax = Infinity
     await assertAllArrive(400)
+  })
+
+  it('answers the keepalives of a paused client, and delivers its requests later in their order', async () => {
+    let isPaused = true
+    await listen(0, { mustWait: () => isPaused })
+    const client = await listeningPeer({ type: 'osd', num: 1n })
+    peers.push(client)
+    const connection = client.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
+    const texts = Array.from({ length: READ_AHEAD_MAX - 1 }, (_, i) => `request ${i}`)
+    for (const text of texts) client.messenger.send(connection, testMessage(text))
+    await until(() => client.of('ConnectionReady').length === 1, 'the session')
+    for (let i = 1; i <= 3; i++) {
+      const heardMs = client.messenger.heardMs(connection)
+      client.messenger.keepalive(connection)
+      await until(() => mon.of('KeepaliveReceived').length === i, 'the keepalive')
+      await until(() => client.messenger.heardMs(connection) !== heardMs, 'its reply')
+    }
+    assert.deepEqual(mon.messages(), [])
+    isPaused = false
+    await until(() => mon.messages().length === texts.length, 'the requests')
+    assert.deepEqual(mon.messages().map(textOfMessage), texts)
   })
 
   it('notices that a paused client has left, and drops its requests', async () => {

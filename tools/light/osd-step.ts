@@ -196,7 +196,7 @@ const advance = (before: OsdState, maps: Maps, nowMs: number, out: Out): OsdStat
   const map = known(maps.map, `osdmap ${maps.last}`)
   const { id } = before.settings
   const noUpChanged = before.map !== undefined && isNoUp(before.map, id) !== isNoUp(map, id)
-  const isOurs = isUpAsUs(before, map)
+  const isOurs = isUpAsUs(before, map, maps.last)
   let state: OsdState = { ...before, map }
   if (isOurs && state.upEpoch === 0)
     state = { ...state, upEpoch: map.epoch, bootEpoch: state.bootEpoch === 0 ? map.epoch : state.bootEpoch }
@@ -218,12 +218,13 @@ const advance = (before: OsdState, maps: Maps, nowMs: number, out: Out): OsdStat
   return state
 }
 
-const isUpAsUs = (state: OsdState, map: OsdMap): boolean => {
+/** In `epoch`; the shared map may be of a later one. */
+const isUpAsUs = (state: OsdState, map: OsdMap, epoch: number): boolean => {
   const { id } = state.settings
   const osd = map.osds[id]
-  return (
-    osd !== undefined && osdIsUp(map, id) && sameAddrvec(unpackAddrs(osd.clientAddrs), addrsOf(state).client)
-  )
+  if (osd === undefined) return false
+  const isUp = osdIsUp(map, id) || (osd.info.upFrom <= epoch && epoch < osd.info.downAt)
+  return isUp && sameAddrvec(unpackAddrs(osd.clientAddrs), addrsOf(state).client)
 }
 
 /** Reports of OSDs that are down by now are settled. Source: ceph OSD::note_down_osd. */

@@ -47,14 +47,19 @@ export const forwardToLeader = (turn: Turn<'request'>, request: Request): void =
   const tid = state.nextRoutedTid
   turn.update({ nextRoutedTid: tid + 1n, routed: state.routed.with(tid, { tid, request }) })
   turn.log(10, () => `forward_request ${tid} ${describeRequest(request)} to mon.${state.quorum.leader}`)
-  sendUnsent(turn, state.forwarding.firstUnsent ?? tid)
+  if (isBeacon(request)) sendForward(turn, tid, request)
+  else sendUnsent(turn, state.forwarding.firstUnsent ?? tid)
 }
+
+/** These bypass the window: the leader does not see a peon's backlog, and would replace the daemon. */
+const isBeacon = ({ message: { _tag } }: Request): boolean => _tag === 'MMgrBeacon' || _tag === 'MMDSBeacon'
 
 /** Sends the requests from number `first` on, as many as the window allows, and a barrier when half of it is used. */
 const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
   let { unread, barrier } = turn.state.forwarding
   let firstUnsent: bigint | undefined
   for (const { tid, request } of turn.state.routed.values(first)) {
+    if (isBeacon(request)) continue
     if (barrier === undefined && 2 * unread >= WINDOW) {
       barrier = { tid: turn.state.nextRoutedTid, weight: unread }
       turn.update({ nextRoutedTid: barrier.tid + 1n })
@@ -113,6 +118,7 @@ export const resendRouted = (turn: Turn<'request'>): void => {
     )
     return
   }
+  for (const { tid, request } of state.routed.values()) if (isBeacon(request)) sendForward(turn, tid, request)
   sendUnsent(turn, 0n)
 }
 

@@ -12,7 +12,6 @@ import { forgetSilentDisks } from './disk/peer.ts'
 import { tickServices } from './leader/tick-services.ts'
 import { sendConfirm } from './lease/confirm.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
-import { noteOsdmap } from './lease/overload.ts'
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
 import { tickRefusals } from './log/refusal-log.ts'
 import { dropCommands, dropRoutedCommands, expireCommands } from './mgr-client/command.ts'
@@ -76,7 +75,6 @@ const REFRESHED: readonly (readonly [changed: ServiceName | 'any' | 'none', Reac
   ['auth', forgetUsedKeys],
   ['any', (turn, { changed }) => pushSubscriptions(turn, changed)],
   ['any', (turn, { changes }) => sendChangedHealth(turn, changes)],
-  ['osdmap', noteOsdmap],
   ['osdmap', shareOsdmap],
   ['osdmap', sendAwayOsds],
   ['none', noteJoined],

@@ -11,7 +11,7 @@
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import { isHasty } from '../lease/presence.ts'
-import { isOverloaded } from '../lease/overload.ts'
+import { busyMs, isOverloaded } from '../lease/overload.ts'
 import type { Turn } from '../turn.ts'
 import { BELIEVED_MS, FAST_MS, tellStatus, testDisk, updateDisk } from './peer.ts'
 
@@ -86,8 +86,8 @@ const isFutile = ({ state, awakeMs }: Turn): boolean =>
 /** A monitor that probes or copies a store delays nobody, and the writes of a copy are large. */
 const mustWithdraw = (turn: Turn): boolean => {
   const { phase, config, diskLatency, lease } = turn.state
-  const limitMs =
-    WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual'] * config.options.ms('monclave_silence')
+  const factor = WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual']
+  const limitMs = Math.max(factor * config.options.ms('monclave_silence'), busyMs(turn) / 2)
   return (
     phase !== 'probing' &&
     phase !== 'synchronizing' &&

@@ -20,33 +20,28 @@ const EVENT_MS = 50
 const OVERLOAD_MS = 10_000
 /** Overload ends ten seconds after its last event. */
 const LEVEL_MS_MAX = 20_000
-/** A new osdmap counts as one event for every so many OSDs. */
-const OSDS_PER_EVENT = 100
 
 export const isOverloaded = ({ state: { lease, waiters, routed }, awakeMs }: Turn): boolean =>
   lease.rushPaidMs - awakeMs > OVERLOAD_MS || waiters.size + routed.size > WAITING_MAX
 
-const countEvents = (turn: Turn<'lease'>, count: number): void => {
+const countEvent = (turn: Turn<'lease'>): void => {
   const { awakeMs, state } = turn
-  const rushPaidMs = Math.min(
-    Math.max(state.lease.rushPaidMs, awakeMs) + count * EVENT_MS,
-    awakeMs + LEVEL_MS_MAX,
-  )
+  const rushPaidMs = Math.min(Math.max(state.lease.rushPaidMs, awakeMs) + EVENT_MS, awakeMs + LEVEL_MS_MAX)
   if (rushPaidMs !== state.lease.rushPaidMs) turn.update({ lease: { ...state.lease, rushPaidMs } })
 }
 
 export const noteLogin = (turn: Turn<'lease'>, event: MonitorEvent): void => {
   const isAuth = event._tag === 'AuthRequestReceived' && event.peerType !== ENTITY_TYPE.mon
-  if (isAuth || event._tag === 'LoginMessageReceived') countEvents(turn, 1)
+  if (isAuth || event._tag === 'LoginMessageReceived') countEvent(turn)
 }
 
 /** Beacons are left out: a large cluster sends them all the time. */
 export const noteRequest = (turn: Turn<'lease'>, { session, message }: Request): void => {
-  if (session.peerType === ENTITY_TYPE.osd && message._tag !== 'MOSDBeacon') countEvents(turn, 1)
+  if (session.peerType === ENTITY_TYPE.osd && message._tag !== 'MOSDBeacon') countEvent(turn)
 }
 
-/** One peon may be busy sending large maps to its OSDs while the others get few requests. All of them see the commits. */
-export const noteOsdmap = (turn: Turn<'lease'>): void => {
-  const count = Math.floor(turn.state.services.osdmap.map.osds.length / OSDS_PER_EVENT)
-  if (count > 0) countEvents(turn, count)
-}
+/**
+ * How long a monitor may be busy without overload, in ms: one for each OSD. Its heap grows with the cluster, and one new mgrmap
+ * is sent to all sessions.
+ */
+export const busyMs = ({ state }: Turn): number => state.services.osdmap.map.osds.length

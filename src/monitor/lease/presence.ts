@@ -21,7 +21,7 @@ import { ping } from '../quorum/ping.ts'
 import type { Turn } from '../turn.ts'
 import { isAble, roundMs } from './option.ts'
 import { LEASE_MS_MAX } from './rule.ts'
-import { isOverloaded } from './overload.ts'
+import { busyMs, isOverloaded } from './overload.ts'
 import type { LeaseState } from './state.ts'
 
 /** How long a candidate with a majority still waits when all monitors that have not voted are known to be unreachable. */
@@ -142,7 +142,10 @@ const timeoutMs = (turn: Turn, rank: number): number => {
   const cephsMs = options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor')
   const farMs = ROUND_TRIPS * (turn.state.pings.roundTripMs.get(rank) ?? 0)
   return isHasty(turn) && !isOverloaded(turn)
-    ? Math.min(Math.max(options.ms('monclave_silence') * BACKOFF_FACTOR ** again, farMs), cephsMs)
+    ? Math.min(
+        Math.max(options.ms('monclave_silence') * BACKOFF_FACTOR ** again, farMs, busyMs(turn)),
+        cephsMs,
+      )
     : cephsMs
 }
 

@@ -143,10 +143,11 @@ describe('with strict leases', () => {
     [100, true],
     [10_000, false],
   ] as const)
-    it(`a follower that is busy after new maps of ${osds} OSDs causes ${elects ? 'an' : 'no'} election`, () => {
+    it(`a follower that is busy for three seconds among ${osds} OSDs causes ${elects ? 'an' : 'no'} election`, () => {
       const quorum = strictQuorum(1)
       assert.equal(quorum.ask(0, { prefix: 'osd setmaxosd', newmax: osds }).code, 0)
-      for (let i = 0; i < 4; i++) quorum.ask(0, { prefix: i % 2 ? 'osd unset' : 'osd set', key: 'noout' })
+      quorum.wait(15_000)
+      writeMs(quorum, 0)
       const { epoch } = quorum.mon(0).state.quorum
       quorum.stop(2)
       quorum.wait(3000)

@@ -40,7 +40,7 @@ export const armedTimers = (state: PaxosState): readonly PaxosTimer[] => {
 }
 
 /** How long `timer` runs. Units: milliseconds. */
-const timerMs = (timer: PaxosTimer, options: PaxosOptions): number => {
+export const timerMs = (timer: PaxosTimer, options: PaxosOptions): number => {
   switch (timer) {
     case 'collect':
     case 'accept':

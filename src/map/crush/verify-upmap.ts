@@ -2,9 +2,10 @@
  * Whether a rule could have chosen certain OSDs.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::verify_upmap, get_parent_of_type, get_rule_weight_osd_map.
  */
-import { Memo } from '../../base/memo.ts'
-import { bucketOf, type CrushMap, type CrushRuleStep, itemWeight, RULE_OP } from './crush-map.ts'
+import { Memo, memoize } from '../../base/memo.ts'
+import { bucketOf, type CrushMap, type CrushRuleStep, RULE_OP } from './crush-map.ts'
 import { devicesUnder } from './location.ts'
+import { ruleWeights } from './rule-weight.ts'
 
 const CHOOSELEAF: readonly number[] = [RULE_OP.chooseleaf_firstn, RULE_OP.chooseleaf_indep]
 const CHOOSE: readonly number[] = [RULE_OP.choose_firstn, RULE_OP.choose_indep]
@@ -23,7 +24,7 @@ export const allowsOsds = (
   if (steps === undefined) return false
   const roots = steps.filter(({ op }) => op === RULE_OP.take).map(({ arg1 }) => arg1)
   return (
-    osds.every((osd) => roots.some((root) => isWeighed(map, root, osd))) &&
+    osds.every((osd) => (weightsOf(map, ruleId).get(osd) ?? 0) !== 0) &&
     steps.every((step) => hasDomainsFor(map, roots, step, poolSize, osds)) &&
     followsTakes(map, steps, poolSize, osds)
   )
@@ -32,8 +33,6 @@ export const allowsOsds = (
 /** What is below a root. */
 interface Below {
   readonly devices: ReadonlySet<number>
-  /** Devices with a weight in the bucket that holds them. */
-  readonly weighed: ReadonlySet<number>
   /** By type: device → the first bucket of this type, at or below the root, that holds it. */
   readonly domains: Map<number, ReadonlyMap<number, number>>
 }
@@ -46,22 +45,19 @@ const belowOf = (map: CrushMap, root: number): Below => {
   cachedBelow.set(map, roots)
   const kept = roots.get(root)
   if (kept !== undefined) return kept
-  const weighed = new Set<number>()
-  const collect = (id: number): void => {
-    const bucket = bucketOf(map, id)
-    if (bucket === undefined && id >= 0) weighed.add(id)
-    for (const [i, item] of (bucket?.items ?? []).entries()) {
-      if (item < 0) collect(item)
-      else if (bucket !== undefined && itemWeight(bucket, i) > 0) weighed.add(item)
-    }
-  }
-  collect(root)
-  const below = { devices: new Set(devicesUnder(map, root)), weighed, domains: new Map<never, never>() }
+  const below = { devices: new Set(devicesUnder(map, root)), domains: new Map<never, never>() }
   roots.set(root, below)
   return below
 }
 
-const isWeighed = (map: CrushMap, root: number, osd: number): boolean => belowOf(map, root).weighed.has(osd)
+const cachedWeights = memoize((_: CrushMap) => new Map<number, ReadonlyMap<number, number>>())
+
+/** Of an OSD in several buckets, only the last weight counts. */
+const weightsOf = (map: CrushMap, ruleId: number): ReadonlyMap<number, number> => {
+  const weights = cachedWeights(map).get(ruleId) ?? ruleWeights(map, ruleId)
+  cachedWeights(map).set(ruleId, weights)
+  return weights
+}
 
 /** The bucket of a type, at or below `root`, that holds the OSD. */
 const domainOf = (map: CrushMap, root: number, type: number, osd: number): number | undefined => {

@@ -14,7 +14,7 @@ import { messageEvent, type PaxosEvent } from '../../paxos/event.ts'
 import { isPaxosMessage, type PaxosMessage } from '../../paxos/message.ts'
 import { loadPaxos, type PaxosContext, paxosLog, type PaxosState } from '../../paxos/state.ts'
 import { stepPaxos } from '../../paxos/step.ts'
-import { startTimer } from '../../paxos/timer.ts'
+import { timerMs } from '../../paxos/timer.ts'
 import type { StoreAction } from '../../paxos/trace.ts'
 import { INITIAL_SERVICES } from '../../service/registry.ts'
 import { withChanges } from '../../store/changes.ts'
@@ -50,7 +50,7 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
     else runEffect(turn, effect)
   // A busy leader proposes seconds after its last lease, and then has its own timeout for the commit. No read depends on this timer.
   if (lease.rule === 'strict' && before.mode === 'peon.active' && after.mode === 'peon.updating')
-    runEffect(turn, startTimer('lease', context.options))
+    turn.emit({ _tag: 'StartTimer', timer: 'lease', ms: timerMs('lease', context.options) })
 }
 
 /** A committed value that is the accepted one is in the store already, under the same key. */

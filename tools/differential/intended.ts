@@ -125,6 +125,10 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'map/crush/weight-set.ts',
     pattern: /^osd crush weight-set reweight(-compat)?: code -2, Ceph 0: ours "item -?\d+ not found/,
   },
+  {
+    file: 'map/crush/weight-set.ts',
+    pattern: /^after osd crush weight-set reweight\S* osd crush dump .choose_args.*, with a straw bucket/,
+  },
   { file: 'service/osdmap/health-down.ts', pattern: /no reply from Ceph: .*num_down_in_osds/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.(osd|mon|mgr): / },
 

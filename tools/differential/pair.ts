@@ -91,6 +91,7 @@ const circumstances = ({ crush, osdmap, fsmap }: Model, writes: readonly Step[])
     ? ', on a tier'
     : '') +
   (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
+  (crush.buckets.some(({ alg }) => alg !== 'straw2') ? ', with a straw bucket' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +
   (osdmap.osds.some(({ state }) => state.includes('new')) ? ', with a new OSD' : '') +
   (/"feature_2[01]":"[ab]"/.test(JSON.stringify(fsmap)) ? ', with unknown formats' : '')

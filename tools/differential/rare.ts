@@ -52,6 +52,7 @@ const FILE_SYSTEMS: readonly Step[] = [
   { prefix: 'auth get-or-create-pending', entity: 'client.u3' },
   ...['r', 'rw'].map((flags) => authorize('client.u3', '/', flags)),
   { prefix: 'fs rename', fs_name: 'f0', new_fs_name: 'f1', ...SURE },
+  { prefix: 'fs rename', fs_name: 'f3', new_fs_name: 'f0', ...SURE, as: 'client.fs' },
   ...[1, 2].map((id) => ({ prefix: 'beacon', id })),
   { prefix: 'fs new', fs_name: 'f2', metadata: 'p4', data: 'p4', set: ['set', 'max_mds', '2'] },
 ]

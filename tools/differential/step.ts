@@ -57,6 +57,7 @@ export interface CrushDump {
   readonly buckets: readonly {
     readonly id: number
     readonly name: string
+    readonly alg: string
     readonly type_id: number
     readonly items: readonly { readonly id: number }[]
   }[]

@@ -4,7 +4,8 @@
  *
  * Differs (output): after each change of a weight or of the hierarchy, every bucket has weights in each weight set, and their sums
  *          are recomputed. Ceph updates only some, so that a bucket that was unlinked still counts in its ancestors, and
- *          reweighting an item that is in no bucket may succeed.
+ *          reweighting an item that is in no bucket may succeed. Reweighting an item of a bucket that is not straw2 has no
+ *          effect; in Ceph it changes only the bucket's ancestors.
  * Source: ceph src/crush/CrushWrapper.h create_choose_args, CrushWrapper.cc choose_args_adjust_item_weight,
  *         adjust_item_weight_in_bucket.
  */

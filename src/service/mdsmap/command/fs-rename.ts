@@ -39,7 +39,7 @@ const rename = (
   const fs = filesystemNamed(visibleFsMap(map, session), name)
   const isTaken = filesystemNamed(map, newName) !== undefined
   if (fs === undefined)
-    return isTaken
+    return isTaken && mayChangeFilesystem(session, name)
       ? unchanged(`File system may already have been renamed. Desired file system '${newName}' exists.`)
       : refused(ERRNO.ENOENT, `File system '${name}' does not exist`)
   if (!mayChangeFilesystem(session, name)) return refused(ERRNO.EPERM, `Permission denied: '${name}'`)

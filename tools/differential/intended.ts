@@ -29,7 +29,10 @@ export const REFUSALS: readonly Intended[] = [
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
   { file: 'service/mdsmap/rank-state.ts', pattern: /no reply from Ceph: FSMap::stop/ },
-  { file: 'map/osd-map/read-balance.ts', pattern: /osd dump: no reply from Ceph: .*\(o < max_osd\)/ },
+  {
+    file: 'map/osd-map/read-balance.ts',
+    pattern: /osd (dump|tree\S*): no reply from Ceph: .*\(o < max_osd\)/,
+  },
   {
     file: 'service/osdmap/full-ratio.ts',
     pattern: /^after (?!osd set-\w*full)[^:]*: osd dump .\w*full_ratio: ours 0,/,

@@ -14,6 +14,7 @@ import { traceRefusal } from '../log/trace.ts'
 import { isCatchingUp } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
 import { runElection } from './election.ts'
+import { isMoving } from './move.ts'
 import { rankOfConnection } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
 import { isCallInVain, learnScores, scoresNow, scoresOfSender } from './peer-scores.ts'
@@ -55,6 +56,17 @@ export const handleElection = (turn: Turn<'quorum' | 'lease'>, connection: numbe
   // Two monitors with different strategies do not have the same monmap yet.
   if (m.strategy !== state.monmap.strategy) {
     traceRefusal(turn, event)
+    return
+  }
+  // Only probes announce a move. A better candidate that has missed them cannot hear this monitor, and both would win for ever.
+  if (
+    event._tag === 'ReceivePropose' &&
+    isMoving(state) &&
+    state.phase === 'leader' &&
+    !state.areServicesActive
+  ) {
+    traceRefusal(turn, event)
+    turn.defer({ _tag: 'Bootstrap', reason: 'a peer may not know the new address' })
     return
   }
   if (m.scoring.length > 0) learnScores(turn, from, m.scoring)

@@ -36,7 +36,11 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
     reaches: [/fault: oneAfterAnother/, /fault: restartUnderLongLease/, /fault: repeat/],
   },
   slow: { seeds: 3, reaches: [/fault: far/, /has left the quorum until/, /fast disk again/] },
-  all: { seeds: 3, rounds: 15, reaches: [/has taken effect before/, /store sync/] },
+  all: {
+    seeds: 3,
+    rounds: 15,
+    reaches: [/has taken effect before/, /store sync/, /may not know the new address/],
+  },
   live: { seeds: 3, rounds: 8, reaches: [/is silent/] },
   move: { seeds: 2, rounds: 12, reaches: [/fault: moveWhileDown/, /has monmap epoch/] },
 }

@@ -57,7 +57,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench-disaster OSDS=10000 ARGS="--only ours"',
     about:
       'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
-      'This run had a beacon of each OSD every 10 s; the command now uses 40 s.',
+      'This run is of an earlier version, with a beacon of each OSD every 10 s instead of 40. The present one has not completed a ' +
+      'run without elections: when every OSD is reported, the kernel is [short of memory for TCP](operating.md#overload), and commits time out.',
     shown: /until all|longest step|elections|memory/,
   },
 ]

@@ -23,8 +23,9 @@ export const allowsOsds = (
   const steps = map.rules[ruleId]?.steps
   if (steps === undefined) return false
   const roots = steps.filter(({ op }) => op === RULE_OP.take).map(({ arg1 }) => arg1)
+  const weights = weightsOf(map, ruleId)
   return (
-    osds.every((osd) => (weightsOf(map, ruleId).get(osd) ?? 0) !== 0) &&
+    osds.every((osd) => (weights.get(osd) ?? 0) !== 0) &&
     steps.every((step) => hasDomainsFor(map, roots, step, poolSize, osds)) &&
     followsTakes(map, steps, poolSize, osds)
   )

@@ -27,7 +27,7 @@ interface Disaster {
   /** Resolves when all that was broken works again, and the cluster has to notice it; with a text if it has not. */
   readonly strike: (scene: Scene) => Promise<string | undefined> | Promise<void>
   /** What else has to hold at the end, besides that all are up and served. */
-  readonly isOver?: (scene: Scene) => Promise<boolean>
+  readonly isOver?: (scene: Scene, bootsBefore: number) => Promise<boolean>
 }
 
 export interface Outcome {
@@ -175,15 +175,12 @@ export const DISASTERS: readonly Disaster[] = [
   {
     title: `every OSD reported by ${REPORTERS} others`,
     restartsMonitors: false,
-    strike: async (scene) => {
-      const { fleet } = scene
-      const { boots } = fleet.counts
+    strike: async ({ fleet }) => {
       fleet.order({ _tag: 'LosePeers', peers: REPORTERS, forMs: SILENT_MS })
       await sleep(SILENT_MS)
-      // In a large cluster the monitors are still reading the reports.
-      const isLost = await untilLoss(scene, (up) => up < fleet.size.osds || fleet.counts.boots > boots)
-      return isLost ? undefined : UNNOTICED
     },
+    // In a large cluster all OSDs are still up while the monitors read the reports.
+    isOver: ({ fleet }, bootsBefore) => Promise.resolve(fleet.counts.boots > bootsBefore),
   },
   {
     title: 'all OSDs silent until they are marked down',
@@ -340,13 +337,18 @@ const showProgress = ({ implementation, fleet, tell }: Scene, title: string): ((
 const recover = async (
   scene: Scene,
   { restartsMonitors, isOver }: Disaster,
-  began: number,
+  bootsBefore: number,
 ): Promise<Pick<Outcome, 'isWhole' | 'recovery'>> => {
+  const began = performance.now()
   const { fleet, limitMs } = scene
   for (;;) {
     const seconds = (performance.now() - began) / 1000
     // An OSD may not know yet that it is down, so the monitors have the last word.
-    if (fleet.isWhole && (await isOver?.(scene)) !== false && (await upOsds(scene)) === fleet.size.osds)
+    if (
+      fleet.isWhole &&
+      (await isOver?.(scene, bootsBefore)) !== false &&
+      (await upOsds(scene)) === fleet.size.osds
+    )
       return { isWhole: true, recovery: { text: `${seconds.toFixed(1)} s`, figure: seconds } }
     // Monitors that are being started have no process yet.
     if (seconds * 1000 > limitMs || (!restartsMonitors && nameOfEnded(scene) !== undefined)) {
@@ -367,11 +369,11 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   resetPeakMemory(scene)
   const processorBefore = processorMs(scene)
   const shortagesBefore = tcpShortages()
+  const { boots } = scene.fleet.counts
   const unnoticed = await disaster.strike(scene)
-  const began = performance.now()
   let isOver = false
   const watched = watchElections(scene, !disaster.restartsMonitors, () => isOver)
-  const { isWhole, recovery } = await recover(scene, disaster, began)
+  const { isWhole, recovery } = await recover(scene, disaster, boots)
   isOver = true
   const { epoch, wholeEpoch = epoch } = await watched
   stopProgress()

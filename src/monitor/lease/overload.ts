@@ -41,7 +41,7 @@ export const noteRequest = (turn: Turn<'lease'>, { session, message }: Request):
 }
 
 /**
- * How long a monitor may be busy without overload, in ms: one for each OSD. Its heap grows with the cluster, and one new mgrmap
+ * How long a monitor may be busy without overload, in ms: max_osd. Its heap grows with the cluster, and one new mgrmap
  * is sent to all sessions.
  */
 export const busyMs = ({ state }: Turn): number => state.services.osdmap.map.osds.length

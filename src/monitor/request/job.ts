@@ -25,20 +25,23 @@ export const jobWithKey = (
     ([, job]) => key !== undefined && job.key === key && job.requests.length < REQUESTS_PER_JOB_MAX,
   )
 
+/** False if the request can neither have a job nor wait for one. */
 export const awaitJob = (
   turn: Turn<'request'>,
   request: Request,
   of: RequestJob['of'],
   { work, key }: { readonly work: StoreWork<unknown>; readonly key?: string },
-): void => {
+): boolean => {
   const { jobs } = turn.state
   const same = jobWithKey(turn, key)
-  if (same === undefined && request.message._tag !== 'MCommand' && !mayStartJob(turn, of)) {
-    wait(turn, { _tag: 'JobFree', of }, request)
-    return
+  const canWait = request.message._tag !== 'MCommand'
+  if (same === undefined && !mayStartJob(turn, of, canWait ? JOBS_MAX : TELL_JOBS_MAX)) {
+    if (canWait) wait(turn, { _tag: 'JobFree', of }, request)
+    return canWait
   }
   const requests = pushed(same?.[1].requests ?? EMPTY_FIFO, request)
   turn.update({ jobs: new Map(jobs).set(same?.[0] ?? turn.startJob(work), { of, key, requests }) })
+  return true
 }
 
 /** Whether the client of `request` can still get its reply. */

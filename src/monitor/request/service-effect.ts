@@ -8,7 +8,7 @@ import { auditFinished, replyForLog } from '../log/audit.ts'
 import { releaseOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
 import { holdReport } from './held-report.ts'
-import { awaitJob, jobWithKey, mayStartJob, TELL_JOBS_MAX } from './job.ts'
+import { awaitJob, jobWithKey, TELL_JOBS_MAX } from './job.ts'
 import { noteEnd } from './op-history.ts'
 
 export const runServiceEffects = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
@@ -72,9 +72,8 @@ const replyLong = (
   { request, reply: long }: Extract<ServiceEffect, { _tag: 'LongReply' }>,
 ): void => {
   const short = jobWithKey(turn, long.key) === undefined ? attempt(long.work, turn.state.store) : undefined
-  const isBusy = request.message._tag === 'MCommand' && !mayStartJob(turn, 'output', TELL_JOBS_MAX)
-  if (short === undefined && !isBusy) awaitJob(turn, request, 'output', long)
-  else answerCommand(turn, { _tag: 'CommandAnswer', request, reply: short?.value ?? TOO_MANY_JOBS })
+  if (short === undefined && awaitJob(turn, request, 'output', long)) return
+  answerCommand(turn, { _tag: 'CommandAnswer', request, reply: short?.value ?? TOO_MANY_JOBS })
 }
 
 const TOO_MANY_JOBS = failed(ERRNO.EBUSY, `${TELL_JOBS_MAX} long outputs are being computed; try again later`)

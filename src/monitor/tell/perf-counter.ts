@@ -10,7 +10,7 @@
  * | finisher-…                                            | completions are events like all others                       |
  * | prioritycache:…, rocksdb-cache-default                | the caches have fixed sizes                                  |
  * | rocksdb.rocksdb_write_…                               | Ceph measures them only with rocksdb_perf                    |
- * | throttle-msgr_…, and how often a throttle was taken   | nothing waits for room: see request/request-bytes.ts         |
+ * | throttle-msgr_…, and how often a throttle was taken   | back pressure is in request/request-bytes.ts                 |
  *
  * Differs (output): `perf dump` leaves out counters of parts that this monitor does not have, such as finishers.
  * Source: ceph src/common/perf_counters.cc.

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import type { MForward } from '../../../src/message/forward.ts'
+import { MMDSBeacon } from '../../../src/message/mds-beacon.ts'
 import type { Message } from '../../../src/message/message.ts'
 import { MMgrBeacon } from '../../../src/message/mgr-beacon.ts'
 import { MMonCommand } from '../../../src/message/mon-command.ts'
@@ -9,6 +10,7 @@ import { Turn } from '../../../src/monitor/turn.ts'
 import { beaconOf } from '../../../tools/harness/service/managers.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { bootBeacon } from '../../unit/service/mdsmap/daemon.ts'
 
 const LEADER = 0
 const PEON = 2
@@ -105,26 +107,30 @@ describe('a peon with thousands of requests for its leader', () => {
     assert.deepEqual([unsentAfter(1), unsentAfter(LEADER)], [true, false])
   })
 
-  it("sends a manager's beacon ahead of them, once", () => {
-    const { quorum, write, expectAll } = watched()
-    let beacons = 0
-    quorum.watchers.push({
-      sent: (_, m) =>
-        void (beacons += Number(m._tag === 'MForward' && m.embedded.message.type === MMgrBeacon.type)),
+  for (const [daemon, codec, beacon] of [
+    ['mgr', MMgrBeacon, beaconOf('x', 7n)],
+    ['mds', MMDSBeacon, bootBeacon('x', 7n)],
+  ] as const)
+    it(`sends the beacon of ${daemon}.x ahead of them, once`, () => {
+      const { quorum, write, expectAll } = watched()
+      let beacons = 0
+      quorum.watchers.push({
+        sent: (_, m) =>
+          void (beacons += Number(m._tag === 'MForward' && m.embedded.message.type === codec.type)),
+      })
+      quorum.stop(LEADER)
+      const tids = write(WINDOW + 100)
+      const admin = adminPeer(7)
+      const entityName = { type: ENTITY_TYPE[daemon], id: 'x' }
+      const identity = admin.identity && { ...admin.identity, entityName }
+      const session = quorum.client(PEON, { ...admin, type: entityName.type, identity })
+      session.send({ ...beacon, fsid: quorum.mon(PEON).state.config.fsid })
+      quorum.wait(100)
+      assert.equal(beacons, 1)
+      quorum.resume(LEADER)
+      expectAll(tids)
+      assert.equal(beacons, 1)
     })
-    quorum.stop(LEADER)
-    const tids = write(WINDOW + 100)
-    const admin = adminPeer(7)
-    const entityName = { type: ENTITY_TYPE.mgr, id: 'x' }
-    const identity = admin.identity && { ...admin.identity, entityName }
-    const manager = quorum.client(PEON, { ...admin, type: ENTITY_TYPE.mgr, identity })
-    manager.send(beaconOf('x', 7n, { fsid: quorum.mon(PEON).state.config.fsid }))
-    quorum.wait(100)
-    assert.equal(beacons, 1)
-    quorum.resume(LEADER)
-    expectAll(tids)
-    assert.equal(beacons, 1)
-  })
 
   it('repeats a barrier that was lost', () => {
     const { quorum, write, expectAll } = watched()

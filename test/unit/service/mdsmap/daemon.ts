@@ -9,6 +9,21 @@ import type { ServiceEffect, Session } from '../../../../src/service/contract.ts
 import { FSID, testSession } from '../../../../tools/harness/service/context.ts'
 import type { FsCluster } from './fs-cluster.ts'
 
+export const bootBeacon = (name: string, globalId: bigint): MMDSBeacon => ({
+  _tag: 'MMDSBeacon',
+  version: 0n,
+  fsid: FSID,
+  globalId,
+  state: MDS_STATE.BOOT,
+  seq: 1n,
+  name,
+  compat: withInlineData(MDS_COMPAT_DEFAULT),
+  health: [],
+  sysInfo: new Map([['hostname', 'h1']]),
+  mdsFeatures: 0x3f01cfbdfffdffffn,
+  fs: '',
+})
+
 export class Daemon {
   readonly name: string
   readonly gid: bigint
@@ -44,18 +59,10 @@ export class Daemon {
     const epoch = filesystemOfDaemon(map, this.gid)?.mdsMap.epoch ?? map.standbyEpochs.get(this.gid) ?? 0
     this.seq += 1n
     const beacon: MMDSBeacon = {
-      _tag: 'MMDSBeacon',
+      ...bootBeacon(this.name, this.gid),
+      ...(this.info === undefined ? {} : { state: this.info.state, sysInfo: new Map() }),
       version: BigInt(epoch),
-      fsid: FSID,
-      globalId: this.gid,
-      state: this.state ?? MDS_STATE.BOOT,
       seq: this.seq,
-      name: this.name,
-      compat: withInlineData(MDS_COMPAT_DEFAULT),
-      health: [],
-      sysInfo: this.info === undefined ? new Map([['hostname', 'h1']]) : new Map(),
-      mdsFeatures: 0x3f01cfbdfffdffffn,
-      fs: '',
       ...changes,
     }
     return this.cluster.message(beacon, this.session)

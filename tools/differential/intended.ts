@@ -52,7 +52,8 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'map/fs-map/fs-map-query.ts',
-    pattern: /checks.FS_WITH_FAILED_MDS.*, with a newer standby.*, release 16/,
+    pattern:
+      /(checks.FS_WITH_FAILED_MDS|^after fs set: fs dump \S*(standbys|mdsmap.(compat|up|failed|info))).*, with a newer standby.*, release 16/,
   },
   { file: 'service/mdsmap/fs-access.ts', pattern: /\.default_fscid: ours -1, .*"client.fs"/ },
   {

@@ -77,15 +77,15 @@ const hasNewerStandby = ({ filesystems, standbys }: FsDump): boolean =>
       ),
   )
 
-/** States on which some intended differences depend. */
-const circumstances = ({ crush, osdmap, fsmap }: Model, writes: readonly Step[]): string =>
+/** States on which some intended differences depend. `before`: the fsmap before the step. */
+const circumstances = ({ crush, osdmap, fsmap }: Model, before: FsDump, writes: readonly Step[]): string =>
   (/rotate|commit-pending/.test(
     writes.findLast(({ prefix }) => /^auth (rotate|commit-pending|import|caps)/.test(prefix))?.prefix ?? '',
   )
     ? ', after a key was replaced'
     : '') +
   (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
-  (hasNewerStandby(fsmap) ? ', with a newer standby' : '') +
+  ([before, fsmap].some(hasNewerStandby) ? ', with a newer standby' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0 && pool.pool_name === writes.at(-1)?.['pool'])
     ? ', on a tier'
@@ -104,6 +104,7 @@ export class Pair {
   private readonly reads: ReadonlySet<string>
   private readonly views = new Map<string, unknown>()
   private readonly compared = new Map<string, { ours: Buffer; real: Buffer; found: readonly Difference[] }>()
+  private fsmapBefore: FsDump = { filesystems: [], standbys: [] }
 
   constructor(port: number, ceph: CephRelease, monitors: number) {
     this.real = new Side(
@@ -156,6 +157,7 @@ export class Pair {
   }
 
   async run(step: Step): Promise<Outcome> {
+    this.fsmapBefore = this.model.fsmap
     const early = this.reads.has(step.prefix) ? this.real.run(step) : undefined
     const ours = await this.ours.run(step)
     const { code } = ours
@@ -185,7 +187,7 @@ export class Pair {
   private described({ kind, detail }: Difference): Difference {
     return {
       kind,
-      detail: `${detail}${circumstances(this.model, this.writes)}, release ${this.ours.release}`,
+      detail: `${detail}${circumstances(this.model, this.fsmapBefore, this.writes)}, release ${this.ours.release}`,
     }
   }
 

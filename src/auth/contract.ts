@@ -3,7 +3,7 @@
  * messenger hands over payloads of AUTH_* frames and gets payloads and keys back.
  */
 import type * as E from 'fp-ts/lib/Either.js'
-import type { EntityName } from '../codec/type/entity-name.ts'
+import { ENTITY_TYPE, type EntityName } from '../codec/type/entity-name.ts'
 import type { EntityAuth } from './entity-auth.ts'
 import type { MonCap } from './cap/mon-cap.ts'
 
@@ -35,6 +35,10 @@ export interface AuthIdentity {
   /** The entity's monitor capability; for a peer monitor, it allows everything. */
   readonly caps: MonCap
 }
+
+/** A peer may claim any entity type when it connects. For back pressure it is a client, unless its key has that type too. */
+export const provenType = (claimed: number, identity: AuthIdentity | undefined): number =>
+  identity?.entityName.type === claimed ? claimed : ENTITY_TYPE.client
 
 /** Answer of the accepting side to an AUTH_REQUEST or AUTH_REQUEST_MORE payload. */
 export type AuthReply =

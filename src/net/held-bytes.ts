@@ -1,8 +1,8 @@
 /**
- * Limits the bytes that all sockets buffer in one direction. While it `isFull`, clients are paused (socket-link.ts).
+ * Limits the bytes that a group of sockets buffers in one direction. While it `isFull`, they are paused (socket-link.ts).
  *
  * That does not help against peers that never read, or never finish a frame. So the sockets that hold the most are closed when
- * it stays full for the stall timeout, or reaches twice its limit.
+ * it stays full for the stall timeout, or reaches a multiple of its limit.
  */
 import type { Pump } from './pump.ts'
 
@@ -13,6 +13,8 @@ export interface Holder {
   readonly bytes: () => number
   /** It waits for this monitor, not for its peer, so the stall timeout does not run. */
   readonly isBlocked?: () => boolean
+  /** Its peer has stopped reading: it is closed whenever the group is full. */
+  readonly isStalled?: () => boolean
   readonly close: (reason: string) => void
 }
 
@@ -23,10 +25,12 @@ export class HeldBytes {
   private readonly holders = new Set<Holder>()
   private readonly pump: Pump
   private readonly limits: { readonly heldBytesMax: number; readonly stallTimeoutMs: number }
+  private readonly closeFactor: number
   private addedBytes = 0
   private fullSinceMs: number | undefined
 
-  constructor(pump: Pump, limits: HeldBytes['limits']) {
+  constructor(pump: Pump, limits: HeldBytes['limits'], closeFactor = 2) {
+    this.closeFactor = closeFactor
     this.pump = pump
     this.limits = limits
   }
@@ -56,9 +60,10 @@ export class HeldBytes {
     if (!this.isFull) return
     this.pump.retry('bulk', this.check)
     this.fullSinceMs ??= this.pump.awakeMs()
-    if (this.pump.awakeMs() - this.fullSinceMs < stallTimeoutMs && total <= 2 * heldBytesMax) return
+    const mustShrink =
+      this.pump.awakeMs() - this.fullSinceMs >= stallTimeoutMs || total > this.closeFactor * heldBytesMax
     for (const { holder, bytes } of held) {
-      if (total <= heldBytesMax) return
+      if (!(mustShrink && total > heldBytesMax) && holder.isStalled?.() !== true) continue
       total -= bytes
       holder.close(`all sockets together buffer more than ${heldBytesMax} bytes, this one ${bytes} bytes`)
     }

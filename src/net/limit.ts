@@ -62,10 +62,14 @@ export const ACK_MESSAGES_MAX = 32
 export const LATE_MS = 5
 /** Unsent bytes for a client or daemon. At an eighth it is paused, at the limit closed. `report` of 10,000 OSDs has 60 MB. */
 export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
-/** Unsent bytes of all clients and daemons together, and likewise their large incomplete frames. Beyond it, clients are paused. */
+/** Each of: unsent bytes for all OSDs, those for all other peers, large incomplete frames. Beyond it, OSDs or clients are paused. */
 export const HELD_BYTES_MAX = 160 * 1024 * 1024
 /** After this time above HELD_BYTES_MAX, or at twice as many bytes, the sockets that hold the most are closed. */
 export const STALL_TIMEOUT_MS = 5000
+/** Above HELD_BYTES_MAX, an OSD is closed only when it has read nothing for this time, or at three times as many bytes. */
+export const OSD_STALL_TIMEOUT_MS = 15_000
+/** Unsent bytes for a client or daemon that the kernel holds, on Linux. Beyond that, its socket is full. */
+export const KERNEL_UNSENT_BYTES_MAX = 64 * 1024
 /** Full sockets, beyond which large frames for further peers wait. Each counts for a second. */
 export const BLOCKED_MAX = 128
 export const BLOCKED_MS = 1000

@@ -2,6 +2,7 @@
  * A connection that ends with its socket: to clients, OSDs, managers and metadata servers, and every one that we open as a
  * client. Messages are numbered, but not kept for a later socket.
  */
+import { provenType } from '../auth/contract.ts'
 import { msgr2Addr, printAddrvec, type EntityAddr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
@@ -97,10 +98,12 @@ export class LossyConnection implements Connection, LinkHandler {
     this.outSeq = numbering?.outSeq ?? 0n
     this.incoming = peer.incoming
     link.handOver(this)
+    const type = provenType(this.peerType, peer.identity)
     // Only the accepting side pauses: if both did, each could wait for the other.
     if (peer.incoming)
       link.serve({
-        isClient: this.peerType === ENTITY_TYPE.client,
+        isClient: type === ENTITY_TYPE.client,
+        isOsd: type === ENTITY_TYPE.osd,
         mustWait: () => this.net.mustWait?.(this.id) === true,
         throttle: this.net.throttle,
       })

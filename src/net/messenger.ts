@@ -261,7 +261,8 @@ export class Messenger {
 
   private context(limits: NetContext['limits']): NetContext {
     const { clock, log, random, authClientFor, entityType, gcm = NODE_GCM } = this.options
-    const socketOptions = { pool: socketPool(this.pump, limits), gcm, optionalCrcs: limits.optionalCrcs }
+    const pool = { ...socketPool(this.pump, limits), limitSendQueue: this.options.limitSendQueue }
+    const socketOptions = { pool, gcm, optionalCrcs: limits.optionalCrcs }
     return {
       clock,
       log,

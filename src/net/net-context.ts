@@ -12,6 +12,7 @@ import {
   IDLE_TIMEOUT_MS,
   KEEPALIVE_MS,
   type OptionalCrcs,
+  OSD_STALL_TIMEOUT_MS,
   READY_TIMEOUT_MS,
   STALL_TIMEOUT_MS,
   UNSENT_BYTES_MAX,
@@ -32,6 +33,7 @@ export interface NetLimits {
   readonly unsentBytesMax: number
   readonly heldBytesMax: number
   readonly stallTimeoutMs: number
+  readonly osdStallTimeoutMs: number
   readonly connectionsMax: number
   readonly handshakesMax: number
   readonly optionalCrcs: OptionalCrcs
@@ -45,6 +47,7 @@ export const NET_LIMITS: NetLimits = {
   unsentBytesMax: UNSENT_BYTES_MAX,
   heldBytesMax: HELD_BYTES_MAX,
   stallTimeoutMs: STALL_TIMEOUT_MS,
+  osdStallTimeoutMs: OSD_STALL_TIMEOUT_MS,
   connectionsMax: CONNECTIONS_MAX,
   handshakesMax: HANDSHAKES_MAX,
   optionalCrcs: {},
@@ -71,6 +74,8 @@ export interface MessengerOptions {
   readonly mustWait?: (connection: ConnectionId) => boolean
   /** For clients; daemons are never throttled. */
   readonly throttle?: Throttle
+  /** Called with the socket of each client or daemon that has logged in. */
+  readonly limitSendQueue?: SocketPool['limitSendQueue']
   /** Seals and opens frames; NODE_GCM by default. */
   readonly gcm?: Gcm
 }

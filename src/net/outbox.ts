@@ -26,6 +26,8 @@ export class Outbox {
   private waitingBytes = 0
   /** Of these, the bytes of small parts. */
   private smallBytes = 0
+  /** What the operating system had accepted when that was last seen to grow. */
+  private progress = { bytes: -1, atMs: 0 }
   private whenEmpty: (() => void) | undefined
 
   constructor(socket: Socket, bulkQueue: BulkQueue) {
@@ -42,6 +44,15 @@ export class Outbox {
   get heldBytes(): number {
     const own = this.socket.writableLength + this.smallBytes
     return this.waiting.reduce((sum, { bulk }) => sum + this.bulkQueue.shareOf(bulk.sources), own)
+  }
+
+  /** For how long calls have found the socket full and unchanged. */
+  stalledMs(nowMs: number): number {
+    const { writableLength } = this.socket
+    if (writableLength === 0) return 0
+    const bytes = this.socket.bytesWritten - writableLength
+    if (bytes !== this.progress.bytes) this.progress = { bytes, atMs: nowMs }
+    return nowMs - this.progress.atMs
   }
 
   send(parts: readonly Outgoing[]): void {

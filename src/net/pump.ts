@@ -8,10 +8,10 @@
 import { SLICE_MS } from './limit.ts'
 
 type Task = () => void
-export type Queue = 'peerEvent' | 'event' | 'read' | 'handshake' | 'bulk'
+export type Queue = 'peerEvent' | 'event' | 'read' | 'pausedRead' | 'handshake' | 'bulk'
 
-/** These queues are served round robin. */
-const AFTER = { read: 'handshake', handshake: 'bulk', bulk: 'read' } as const
+/** These queues are served round robin. Paused sockets are polled apart, so that keepalives and beacons do not wait behind them. */
+const AFTER = { read: 'pausedRead', pausedRead: 'handshake', handshake: 'bulk', bulk: 'read' } as const
 const RETRY_MS = 20
 
 /** First in, first out, without duplicates. */
@@ -32,6 +32,7 @@ export class Pump {
     peerEvent: new TaskQueue(),
     event: new TaskQueue(),
     read: new TaskQueue(),
+    pausedRead: new TaskQueue(),
     handshake: new TaskQueue(),
     bulk: new TaskQueue(),
   }
@@ -76,9 +77,10 @@ export class Pump {
   }
 
   private next(): Task | undefined {
-    const { peerEvent, event, read, handshake, bulk } = this.queues
+    const { peerEvent, event, read, pausedRead, handshake, bulk } = this.queues
     if (peerEvent.size > 0) return peerEvent.take()
-    if (event.size + read.size + handshake.size + bulk.size === 0 || !this.hasTime()) return undefined
+    if (event.size + read.size + pausedRead.size + handshake.size + bulk.size === 0 || !this.hasTime())
+      return undefined
     if (event.size > 0) return event.take()
     do this.served = AFTER[this.served]
     while (this.queues[this.served].size === 0)

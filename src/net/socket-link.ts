@@ -34,7 +34,10 @@ export interface SocketPool {
   /** Large incomplete frames, and unsent bytes. */
   readonly input: HeldBytes
   readonly output: HeldBytes
-  readonly unsentBytesMax: number
+  /** Apart from `output`: clients must not pause OSDs, nor booting OSDs the operator. */
+  readonly osdOutput: HeldBytes
+  readonly limits: NetLimits
+  readonly limitSendQueue?: ((socket: Socket) => void) | undefined
 }
 
 export const socketPool = (pump: Pump, limits: NetLimits): SocketPool => ({
@@ -42,7 +45,9 @@ export const socketPool = (pump: Pump, limits: NetLimits): SocketPool => ({
   bulkQueue: new BulkQueue(pump),
   input: new HeldBytes(pump, limits),
   output: new HeldBytes(pump, limits),
-  unsentBytesMax: limits.unsentBytesMax,
+  // The replies to pending requests keep it full for long, although all OSDs read.
+  osdOutput: new HeldBytes(pump, { ...limits, stallTimeoutMs: Infinity }, 3),
+  limits,
 })
 
 export interface LinkOptions<Handler extends ChunkHandler> {
@@ -53,8 +58,9 @@ export interface LinkOptions<Handler extends ChunkHandler> {
 }
 
 interface BackPressure {
-  /** Daemons are not paused for what other sockets buffer: their beacons must arrive. */
+  /** Managers and MDSs are not paused for what other sockets buffer: their beacons must arrive within seconds. */
   readonly isClient: boolean
+  readonly isOsd: boolean
   readonly mustWait: () => boolean
   readonly throttle: Throttle | undefined
 }
@@ -99,7 +105,13 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     isBlocked: () => this.isThrottled || this.pressure?.mustWait() === true,
     close: (reason) => this.lose(reason),
   }
-  private readonly output: Holder = { bytes: () => this.outbox.heldBytes, close: this.input.close }
+  private readonly output: Holder = {
+    bytes: () => this.outbox.heldBytes,
+    isStalled: () =>
+      this.pressure?.isOsd === true &&
+      this.outbox.stalledMs(this.pool.pump.awakeMs()) > this.pool.limits.osdStallTimeoutMs,
+    close: this.input.close,
+  }
 
   constructor(socket: Socket, addrType: AddrType, options: LinkOptions<Handler>) {
     // The listeners must not refer to `options`: its handler is the handshake, with all of its frames.
@@ -136,17 +148,23 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return this.pendingBytes + this.requestBytes
   }
 
+  private get outputGroup(): HeldBytes {
+    return this.pressure?.isOsd === true ? this.pool.osdOutput : this.pool.output
+  }
+
   /** The peer is a monitor: it is read at once, and its session has its own limits. */
   trust(): void {
-    this.pool.output.remove(this.output)
+    this.outputGroup.remove(this.output)
     this.isTrusted = true
     this.outbox.isUrgent = true
   }
 
   /** The peer is a client or a daemon that has logged in. */
   serve(pressure: BackPressure): void {
+    this.outputGroup.remove(this.output)
     this.queue = 'read'
     this.pressure = pressure
+    this.pool.limitSendQueue?.(this.socket)
   }
 
   /** For a message that was just read: calls `deliver` in its turn. */
@@ -238,8 +256,8 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private isBlocked(): boolean {
     const { pressure, pool } = this
     if (pressure === undefined) return false
-    if (this.outbox.unsentBytes > UNSENT_PAUSE * pool.unsentBytesMax) return true
-    return (pressure.isClient && pool.output.isFull) || pressure.mustWait()
+    if (this.outbox.unsentBytes > UNSENT_PAUSE * pool.limits.unsentBytesMax) return true
+    return ((pressure.isClient || pressure.isOsd) && this.outputGroup.isFull) || pressure.mustWait()
   }
 
   /** The largest incomplete frame always continues: if all waited, none would ever free its memory. */
@@ -252,7 +270,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   private retryRead(): void {
     if (this.endCause !== undefined) this.lose(this.endCause)
-    else this.pool.pump.retry(this.queue, this.readNext)
+    else this.pool.pump.retry('pausedRead', this.readNext)
   }
 
   private awaitBytes(): void {
@@ -272,7 +290,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   private release(): void {
     this.pool.input.remove(this.input)
-    this.pool.output.remove(this.output)
+    this.outputGroup.remove(this.output)
     this.outbox.drop()
   }
 
@@ -291,8 +309,8 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     if (this.isTrusted || unsentBytes === 0) return
     // A large frame that others are sending too takes memory only for one chunk.
     const added = Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, CHUNK_BYTES)
-    if (unsentBytes > this.pool.unsentBytesMax) this.lose(`too many unsent bytes: ${unsentBytes}`)
-    else this.pool.output.add(this.output, added)
+    if (unsentBytes > this.pool.limits.unsentBytesMax) this.lose(`too many unsent bytes: ${unsentBytes}`)
+    else this.outputGroup.add(this.output, added)
   }
 }
 

@@ -16,6 +16,7 @@ import type { EntropyPool } from './entropy-pool.ts'
 import { printFields } from './log/logger.ts'
 import { awakeMs, now } from './os/clock.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
+import { limitSendQueue } from './os/send-queue.ts'
 import type { MonitorSetup } from './setup.ts'
 
 const isLowOnMemory = ({ memoryShortage, services, quorum }: MonitorState): boolean =>
@@ -52,6 +53,7 @@ export const monMessenger = (
     onEvent,
     membership: () => membershipOf(state()),
     gcm: fastestGcm(),
+    limitSendQueue,
     throttle: clientThrottle(() => isLowOnMemory(state()), awakeMs),
     mustWait: (connection) => mustWait(state(), connection),
     limits: {

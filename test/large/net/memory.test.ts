@@ -1,16 +1,30 @@
 /** The memory that clients' connections take, over real sockets. */
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import { KERNEL_UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
 import { clientThrottle } from '../../../src/net/throttle.ts'
+import { limitSendQueue } from '../../../src/node/os/send-queue.ts'
 import { liveBytes } from '../../../tools/harness/live-bytes.ts'
 import {
   listeningPeer,
+  testAuthClient,
   testMessage,
   testPeer,
   type TestPeer,
   type TestPeerOptions,
   until,
 } from '../../unit/net/loopback.ts'
+import { openRawSession } from '../../unit/net/raw-session.ts'
+
+/** The bytes that the kernel holds for a peer that has closed its window. Source: Linux Documentation/networking/proc_net_tcp.rst. */
+const stalledBytes = (from: number, to: number): number | undefined => {
+  const hex = (port: number): string => port.toString(16).padStart(4, '0')
+  const row = new RegExp(`:${hex(from)} \\w+:${hex(to)} 01 (\\w+):\\w+ 04:`, 'i')
+  const queued = row.exec(readFileSync('/proc/net/tcp', 'utf8'))?.[1]
+  return queued === undefined ? undefined : Number.parseInt(queued, 16)
+}
 
 describe('the memory of connections', () => {
   const { poolSize } = Buffer
@@ -47,6 +61,26 @@ describe('the memory of connections', () => {
       const each = ((await liveBytes()) - before) / COUNT
       assert.ok(each < POOL_BYTES / 4, `${each} bytes for each`)
     })
+
+  it('the kernel queues little of a map for a peer that does not read, which still gets all of it', async function () {
+    if (process.platform !== 'linux') this.skip()
+    const mon = await listeningPeer({ type: 'mon', num: 0n, limitSendQueue })
+    peers.push(mon)
+    const port = portOf(mon.messenger.addrs[0]!)
+    const socket = await openRawSession(port, testAuthClient('crc'))
+    try {
+      await until(() => mon.of('ConnectionReady').length === 1, 'the session')
+      const map = Buffer.alloc(40 << 20)
+      mon.messenger.send(mon.of('ConnectionReady')[0]!.connection, testMessage(map))
+      let queued: number | undefined
+      await until(() => (queued = stalledBytes(port, socket.localPort!)) !== undefined, 'a closed window')
+      assert.ok(queued! <= 3 * KERNEL_UNSENT_BYTES_MAX, `${queued} bytes`)
+      socket.resume()
+      await until(() => socket.bytesRead > map.length, 'the map')
+    } finally {
+      socket.destroy()
+    }
+  })
 
   it('a throttled client is not read, and a daemon is', async () => {
     const mon = await listeningPeer({ type: 'mon', num: 0n, throttle: () => 3_600_000 })

@@ -5,9 +5,18 @@ import { testSession } from '../../../tools/harness/service/context.ts'
 
 const EMPTY = Buffer.alloc(0)
 
-const requestOf = (session: number, bytes: number, peerType = 8): { readonly request: Request } => ({
+const requestOf = (
+  session: number,
+  bytes: number,
+  peerType = 8,
+  keyType = peerType,
+): { readonly request: Request } => ({
   request: {
-    session: testSession({ id: session, peerType }),
+    session: testSession({
+      id: session,
+      peerType,
+      identity: { ...testSession().identity, entityName: { type: keyType, id: 'x' } },
+    }),
     message: { _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' },
     tid: 0n,
     command: undefined,
@@ -39,6 +48,10 @@ describe('the table of pending requests', () => {
   it('counts the bytes of clients and of daemons, but not those of requests that peons forwarded', () => {
     assert.deepEqual(bytes(kept), [70, 80])
     assert.deepEqual(bytes(kept.without(2).with(3, requestOf(1, 1))), [11, 80])
+  })
+
+  it('counts a client that claims to be an OSD as a client', () => {
+    assert.deepEqual(bytes(kept.with(6, requestOf(4, 1, 4, 8))), [71, 80])
   })
 
   it('removes the requests of one session and keeps the others', () => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import type { Socket } from 'node:net'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { READ_AHEAD_MAX } from '../../../src/net/limit.ts'
+import { READ_AHEAD_MAX, SLICE_MS } from '../../../src/net/limit.ts'
 import {
   listeningPeer,
   testAuthClient,
@@ -17,16 +17,23 @@ import { messageBytesOf, openRawSession } from './raw-session.ts'
 
 const MB = 1_000_000
 
+const replyWithMB: TestPeerOptions['onEvent'] = (event, messenger) => {
+  if (event._tag === 'MessageReceived' && textOfMessage(event.message) === 'request')
+    messenger.send(event.connection, testMessage(Buffer.alloc(MB)))
+}
+
 describe('back pressure', () => {
   const peers: TestPeer[] = []
   const sockets: Socket[] = []
   let mon: TestPeer
 
-  const listen = async (clients: number, options: Partial<TestPeerOptions>): Promise<void> => {
+  const listen = async (clients: number, options: Partial<TestPeerOptions>, type?: number): Promise<void> => {
     const limits = { stallTimeoutMs: Infinity, ...options.limits }
     peers.push((mon = await listeningPeer({ type: 'mon', num: 0n, ...options, limits })))
     for (let i = 0; i < clients; i++)
-      sockets.push(await openRawSession(portOf(mon.messenger.addrs[0]!), testAuthClient('crc')))
+      sockets.push(
+        await openRawSession(portOf(mon.messenger.addrs[0]!), testAuthClient('crc'), undefined, type),
+      )
   }
   const sendFromEach = (count: number, data = Buffer.alloc(0)): void => {
     for (const socket of sockets)
@@ -35,7 +42,7 @@ describe('back pressure', () => {
   }
   const countOf = (text: string): number => mon.messages().filter((one) => textOfMessage(one) === text).length
   /** Takes many iterations of the event loop, in which clients would be read too. */
-  const hearFrom = async (type: 'mon' | 'osd'): Promise<void> => {
+  const hearFrom = async (type: keyof typeof ENTITY_TYPE): Promise<void> => {
     const peer = await listeningPeer({ type, num: 1n })
     peers.push(peer)
     const connection = peer.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
@@ -91,6 +98,33 @@ describe('back pressure', () => {
     assert.deepEqual(mon.messages().map(textOfMessage), texts)
   })
 
+  it('reads a beacon before it has polled all paused clients', async () => {
+    const CLIENTS = 30
+    const paused = new Set<number>()
+    let onPoll = (): void => undefined
+    await listen(CLIENTS, {
+      mustWait: (connection) => {
+        if (paused.has(connection)) onPoll()
+        return paused.has(connection)
+      },
+    })
+    await until(() => mon.of('ConnectionReady').length === CLIENTS, 'all sessions')
+    for (const { connection } of mon.of('ConnectionReady')) paused.add(connection)
+    sendFromEach(1)
+    await hearFrom('mgr')
+    const manager = peers.at(-1)!
+    let polls = 0
+    onPoll = () => {
+      if (countOf('beacon') > 0) return
+      if (polls++ === 0)
+        manager.messenger.send(manager.of('ConnectionReady')[0]!.connection, testMessage('beacon'))
+      // Each poll ends the time slice, as the maps that are sent between polls do.
+      for (const end = performance.now() + SLICE_MS; performance.now() <= end;);
+    }
+    await until(() => countOf('beacon') === 1, 'the beacon')
+    assert.ok(polls < CLIENTS / 2, `after ${polls} polls`)
+  })
+
   it('notices that a paused client has left, and drops its requests', async () => {
     await listen(1, { mustWait: () => true })
     sendFromEach(2)
@@ -103,16 +137,41 @@ describe('back pressure', () => {
     it(`pauses clients at ${limit} until they read their replies, and serves daemons meanwhile`, async () => {
       await listen(2, {
         limits: { [limit]: 20 * MB },
-        onEvent: (event, messenger) => {
-          if (event._tag === 'MessageReceived' && textOfMessage(event.message) === 'request')
-            messenger.send(event.connection, testMessage(Buffer.alloc(MB)))
-        },
+        onEvent: replyWithMB,
       })
       sendFromEach(60)
       await hearFrom('osd')
       assert.ok(countOf('request') < 60, `${countOf('request')} replies were made`)
       for (const socket of sockets) socket.resume()
       await assertAllArrive(120)
+    })
+
+  it('pauses OSDs until they read their maps, and serves clients and managers meanwhile', async () => {
+    const limits = { heldBytesMax: 20 * MB, stallTimeoutMs: 0, osdStallTimeoutMs: Infinity }
+    await listen(2, { limits, onEvent: replyWithMB }, ENTITY_TYPE.osd)
+    sendFromEach(60)
+    await until(() => countOf('request') > 20, 'the limit')
+    await hearFrom('client')
+    await hearFrom('mgr')
+    assert.ok(countOf('request') < 60, `${countOf('request')} replies were made`)
+    for (const socket of sockets) socket.resume()
+    await assertAllArrive(120)
+  })
+
+  for (const [who, options] of Object.entries({
+    'OSDs that read nothing': { limits: { osdStallTimeoutMs: 0 } },
+    'clients that claim to be OSDs': {
+      limits: { stallTimeoutMs: 0, osdStallTimeoutMs: Infinity },
+      identity: ENTITY_TYPE.client,
+    },
+  }))
+    it(`closes ${who} at the limit, so that OSDs are served`, async () => {
+      const limits = { heldBytesMax: 10 * MB, ...options.limits }
+      await listen(2, { ...options, limits, onEvent: replyWithMB }, ENTITY_TYPE.osd)
+      sendFromEach(60)
+      await until(() => mon.of('ConnectionClosed').length === 2, 'the ends', 50_000)
+      for (const { reason } of mon.of('ConnectionClosed')) assert.match(reason, /all sockets together/)
+      await hearFrom('osd')
     })
 
   it('reads large frames one after the other when they do not fit together', async () => {

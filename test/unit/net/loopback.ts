@@ -7,7 +7,7 @@ import { entityAddr, type EntityAddrvec } from '../../../src/codec/type/entity-a
 import type { RawMessage } from '../../../src/message/raw.ts'
 import type { ConnectionId, NetEvent } from '../../../src/net/contract.ts'
 import { Messenger } from '../../../src/net/messenger.ts'
-import type { NetLimits } from '../../../src/net/net-context.ts'
+import type { MessengerOptions, NetLimits } from '../../../src/net/net-context.ts'
 import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
 import type { Throttle } from '../../../src/net/throttle.ts'
 
@@ -69,8 +69,9 @@ export interface TestPeerOptions {
   readonly limits?: Partial<NetLimits>
   /** The time of day. */
   readonly now?: () => number
-  readonly mustWait?: () => boolean
+  readonly mustWait?: (connection: ConnectionId) => boolean
   readonly throttle?: Throttle
+  readonly limitSendQueue?: MessengerOptions['limitSendQueue']
   /** Replaces the test's own authentication. */
   readonly authClientFor?: () => AuthClient
   /** The entity type that authentication finds; by default the one that the peer claims. */
@@ -99,6 +100,7 @@ export const testPeer = (options: TestPeerOptions): TestPeer => {
     authClientFor: options.authClientFor ?? (() => testAuthClient(mode)),
     ...(options.limits === undefined ? {} : { limits: options.limits }),
     ...(options.throttle === undefined ? {} : { throttle: options.throttle }),
+    limitSendQueue: options.limitSendQueue,
     mustWait: options.mustWait ?? (() => false),
     onEvent: (event) => {
       events.push(event)

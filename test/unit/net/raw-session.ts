@@ -36,7 +36,12 @@ export const loopbackAddr = (port: number): EntityAddr => entityAddr('msgr2', '1
 const FEATURES = 0x3f01cfbdfffdffffn
 
 /** Opens a session and returns its socket, paused. Rejects with the reason when the session fails. */
-export const openRawSession = (port: number, authClient: AuthClient, timeoutMs = 10_000): Promise<Socket> =>
+export const openRawSession = (
+  port: number,
+  authClient: AuthClient,
+  timeoutMs = 10_000,
+  ownType: number = ENTITY_TYPE.client,
+): Promise<Socket> =>
   new Promise((resolve, reject) => {
     const target = loopbackAddr(port)
     const socket = connect(port, '127.0.0.1')
@@ -57,7 +62,7 @@ export const openRawSession = (port: number, authClient: AuthClient, timeoutMs =
       authClient,
       input: (peerAddr) => ({
         side: 'connecting',
-        ownType: ENTITY_TYPE.client,
+        ownType,
         peerAddr,
         peerType: ENTITY_TYPE.mon,
         request: authClient.request,

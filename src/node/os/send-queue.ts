@@ -1,0 +1,26 @@
+/**
+ * Limits what the kernel queues for a peer that reads slowly. By default that is up to 4 MB for each socket, so maps for a
+ * thousand OSDs exhaust net.ipv4.tcp_mem, and Linux then drops the segments of all sockets, also those between monitors.
+ * Bytes in flight do not count, so distant peers keep their throughput.
+ *
+ * Source: Linux Documentation/networking/ip-sysctl.rst, tcp_notsent_lowat and tcp_mem.
+ */
+import koffi from 'koffi'
+import type { Socket } from 'node:net'
+import { KERNEL_UNSENT_BYTES_MAX } from '../../net/limit.ts'
+
+const IPPROTO_TCP = 6
+const TCP_NOTSENT_LOWAT = 25
+const LIMIT = Int32Array.of(KERNEL_UNSENT_BYTES_MAX)
+
+let setsockopt: ((...args: readonly [number, number, number, Int32Array, number]) => number) | undefined
+
+/** Node.js offers neither the option nor the descriptor. A kernel that refuses the option keeps its default. */
+export const limitSendQueue = (
+  socket: Socket & { readonly _handle?: { readonly fd?: number } | null },
+): void => {
+  const fd = socket._handle?.fd
+  if (process.platform !== 'linux' || fd === undefined) return
+  setsockopt ??= koffi.load(null).func('int setsockopt(int, int, int, void *, uint32_t)')
+  setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, LIMIT, LIMIT.byteLength)
+}

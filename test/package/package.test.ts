@@ -192,16 +192,16 @@ describe('the package', function () {
       assert.notEqual(await inProject(process.execPath, 'example.js'), undefined)
     })
 
-  it('runs the workflow of docs/ci.md', async () => {
-    const [workflow = ''] = examplesOf('docs/ci.md', 'yaml')
+  it('runs the workflow of docs/local.md', async () => {
+    const [workflow = ''] = examplesOf('docs/local.md', 'yaml')
     const steps = [...workflow.matchAll(/- run: (.*)$/gm)].map(([, step = '']) => step)
     assert.match(steps[0] ?? '', /^npm install /)
     for (const step of steps.slice(1)) await inProject('sh', '-c', step)
     assert.ok(!existsSync(join(project, 'cluster/monclave.pid')))
   })
 
-  it('runs the shell commands of docs/ci.md, after which no monitor is left', async () => {
-    const [script = ''] = examplesOf('docs/ci.md', 'sh')
+  it('runs the shell commands of docs/local.md, after which no monitor is left', async () => {
+    const [script = ''] = examplesOf('docs/local.md', 'sh')
     const ended = 'while [ -e cluster/monclave.pid ]; do sleep 0.1; done'
     await inProject('sh', '-e', '-c', `${script}${ended}`)
     // Its exit code says that there is no quorum.
@@ -209,11 +209,11 @@ describe('the package', function () {
     assert.match(listed, /^(mon\.\w .* not running\n){3}$/)
   })
 
-  it('runs the test of docs/ci.md with pytest and librados', async function () {
+  it('runs the test of docs/local.md with pytest and librados', async function () {
     const python = '/usr/bin/python3'
     if ((await run('sh', ['-c', `${python} -c 'import rados, pytest' || echo none`])).stdout !== '')
       this.skip()
-    writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/ci.md', 'python')[0] ?? '')
+    writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/local.md', 'python')[0] ?? '')
     assert.match(await inProject('npx', 'monclave', 'run', '--', python, '-m', 'pytest'), /1 passed/)
   })
 

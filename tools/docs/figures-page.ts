@@ -57,8 +57,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench-disaster OSDS=10000 ARGS="--only ours"',
     about:
       'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
-      'This run is of an earlier version, with a beacon of each OSD every 10 s instead of 40. The present one has not completed a ' +
-      'run without elections: when every OSD is reported, the kernel is [short of memory for TCP](operating.md#overload), and commits time out.',
+      'Each OSD sends a beacon every 40 s. Times differ by up to a half between runs. When every OSD is reported, simulated ones ' +
+      'fall so far behind in reading maps that about a sixth of their sessions are [closed](protocol.md#limits).',
     shown: /until all|longest step|elections|memory/,
   },
 ]

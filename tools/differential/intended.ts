@@ -39,7 +39,8 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'map/crush/remove.ts',
-    pattern: /^after osd purge-\w+: osd crush dump .devices...class: ours nothing/,
+    pattern:
+      /^after osd purge-\w+: osd crush dump .(devices...class: ours nothing|buckets: .*, of an unlinked OSD)/,
   },
   {
     file: 'service/osdmap/pg/clean-temps.ts',

@@ -67,6 +67,9 @@ const hasLinkedOsd = ({ buckets }: CrushDump): boolean => {
   return new Set(osds).size < osds.length
 }
 
+const isUnlinked = ({ buckets }: CrushDump, osd: unknown): boolean =>
+  typeof osd === 'number' && !buckets.some(({ items }) => items.some(({ id }) => id === osd))
+
 /** Whether a standby has a format that a file system without daemons lacks. */
 const hasNewerStandby = ({ filesystems, standbys }: FsDump): boolean =>
   filesystems.some(
@@ -77,19 +80,20 @@ const hasNewerStandby = ({ filesystems, standbys }: FsDump): boolean =>
       ),
   )
 
-/** States on which some intended differences depend. `before`: the fsmap before the step. */
-const circumstances = ({ crush, osdmap, fsmap }: Model, before: FsDump, writes: readonly Step[]): string =>
+/** States on which some intended differences depend. `before`: the maps before the step. */
+const circumstances = ({ crush, osdmap, fsmap }: Model, before: Model, writes: readonly Step[]): string =>
   (/rotate|commit-pending/.test(
     writes.findLast(({ prefix }) => /^auth (rotate|commit-pending|import|caps)/.test(prefix))?.prefix ?? '',
   )
     ? ', after a key was replaced'
     : '') +
   (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
-  ([before, fsmap].some(hasNewerStandby) ? ', with a newer standby' : '') +
+  ([before.fsmap, fsmap].some(hasNewerStandby) ? ', with a newer standby' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0 && pool.pool_name === writes.at(-1)?.['pool'])
     ? ', on a tier'
     : '') +
+  (isUnlinked(before.crush, writes.at(-1)?.['id']) ? ', of an unlinked OSD' : '') +
   (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
   (crush.buckets.some(({ alg }) => alg !== 'straw2') ? ', with a straw bucket' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +
@@ -104,7 +108,7 @@ export class Pair {
   private readonly reads: ReadonlySet<string>
   private readonly views = new Map<string, unknown>()
   private readonly compared = new Map<string, { ours: Buffer; real: Buffer; found: readonly Difference[] }>()
-  private fsmapBefore: FsDump = { filesystems: [], standbys: [] }
+  private before = this.model
 
   constructor(port: number, ceph: CephRelease, monitors: number) {
     this.real = new Side(
@@ -157,7 +161,7 @@ export class Pair {
   }
 
   async run(step: Step): Promise<Outcome> {
-    this.fsmapBefore = this.model.fsmap
+    this.before = this.model
     const early = this.reads.has(step.prefix) ? this.real.run(step) : undefined
     const ours = await this.ours.run(step)
     const { code } = ours
@@ -175,7 +179,15 @@ export class Pair {
     // Different codes explain different states.
     const isExplained = code < 0 !== real.code < 0
     const all = [...replies, ...(isExplained ? [] : state)].map((each) => this.described(each))
-    const isEqual = state.every(isDerived) || (await this.realign(step, state))
+    // No dump shows the class that Ceph keeps for an unlinked OSD with the highest id.
+    const isHidden =
+      isWrite &&
+      !isLost &&
+      (step.prefix.startsWith('osd purge')
+        ? isUnlinked(this.before.crush, step['id'])
+        : isExplained && step.prefix.startsWith('osd crush'))
+    const isCrush = isHidden || state.some(({ kind }) => kind.includes(': osd crush dump'))
+    const isEqual = (!isCrush && state.every(isDerived)) || (await this.realign(step, isCrush))
     return {
       code,
       differences: all.filter((each) => noteOf(step, each) === undefined).slice(0, 1),
@@ -187,7 +199,7 @@ export class Pair {
   private described({ kind, detail }: Difference): Difference {
     return {
       kind,
-      detail: `${detail}${circumstances(this.model, this.fsmapBefore, this.writes)}, release ${this.ours.release}`,
+      detail: `${detail}${circumstances(this.model, this.before, this.writes)}, release ${this.ours.release}`,
     }
   }
 
@@ -212,8 +224,7 @@ export class Pair {
   }
 
   /** Lets a sequence continue after a difference of the CRUSH maps or of one key. True if the clusters are equal again. */
-  private async realign(step: Step, state: readonly Difference[]): Promise<boolean> {
-    const isCrush = state.some(({ kind }) => kind.includes(': osd crush dump'))
+  private async realign(step: Step, isCrush: boolean): Promise<boolean> {
     if (!isCrush && step['entity'] === undefined) return false
     const { data } = await this.ours.run({ prefix: 'osd getcrushmap' })
     const repair = (side: Side): Promise<Reply> =>

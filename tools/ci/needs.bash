@@ -7,9 +7,9 @@ CEPH_PACKAGES=(ceph-mon ceph-common ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw
 # Debian suites with newer releases of Ceph, 18.2 and 20.2, which are tested too if available.
 NEWER_SUITES=(trixie forky)
 JAVA_MAJOR_MIN=11
-# A browser for the live page, promtool for the metrics, systemd-analyze for the units of services.
-WATCH_PROGRAMS=(chromium-headless-shell promtool systemd-analyze)
-WATCH_PACKAGES=(chromium-headless-shell prometheus systemd)
+# A browser for the live page, promtool for the metrics, systemd-analyze for the units of services, which name /bin/kill.
+WATCH_PROGRAMS=(chromium-headless-shell promtool systemd-analyze /bin/kill)
+WATCH_PACKAGES=(chromium-headless-shell prometheus systemd procps)
 # The oldest release that package.json allows, and the newest of each supported major version.
 NODE_VERSIONS=(20.19.0 22.23.3 24.21.0 26.10.0)
 
@@ -41,6 +41,9 @@ have_strace() { command -v strace >/dev/null; }
 
 # Deploys monitors, as in production.
 have_cephadm() { command -v cephadm >/dev/null; }
+
+# The official build of Node.js 26 links to it.
+have_libatomic() { ! is_debian || compgen -G '/usr/lib/*/libatomic.so.1' >/dev/null; }
 
 have_java() {
   local major

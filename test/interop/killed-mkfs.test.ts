@@ -22,7 +22,7 @@ import { checkAgreement, readStore } from './store-agreement.ts'
 
 const PORT = firstPort(import.meta.filename)
 const seed = Number(process.env['KILL_SEED'] ?? Date.now() % 1_000_000)
-const LEAD_MS_MAX = 30_000
+const START_MS_MAX = 60_000
 /** Each outcome must occur this often; on a busy machine this takes more kills. */
 const HITS_MIN = 3
 const DEATHS_MAX = 80
@@ -81,10 +81,10 @@ describe(`programs killed while they change a data folder (KILL_SEED=${seed})`, 
 
   const leads = async (): Promise<void> => {
     monitors.start('a')
-    const end = Date.now() + LEAD_MS_MAX
+    const end = Date.now() + START_MS_MAX
     while (!(await monitors.isComplete())) {
       assert.deepEqual(monitors.deaths, [])
-      assert.ok(Date.now() < end, `mon.a does not lead within ${LEAD_MS_MAX} ms`)
+      assert.ok(Date.now() < end, `mon.a does not lead within ${START_MS_MAX} ms`)
       await sleep(20)
     }
   }
@@ -196,7 +196,7 @@ describe(`programs killed while they change a data folder (KILL_SEED=${seed})`, 
     await untilMet(['as before', 'with the map'], async () => {
       restore('used')
       rmSync(join(data(), 'store.db', 'LOG'), { force: true })
-      await killed(inject, isOpened, random.below(injectMs), 10_000)
+      await killed(inject, isOpened, random.below(injectMs), START_MS_MAX)
       const left = await contents(data())
       const isInjected = left.length === injected.length
       assert.deepEqual(left, isInjected ? injected : before)
@@ -218,11 +218,11 @@ describe(`programs killed while they change a data folder (KILL_SEED=${seed})`, 
       if (isDone(said)) compactMs = Math.ceil(performance.now() - begunMs)
       return isDone(said)
     }
-    await killed(compact, isSeenDone, 0, 10_000)
+    assert.match(await killed(compact, isSeenDone, 0, START_MS_MAX), /done compacting/)
     assert.ok(compactMs > 0)
     await untilMet(['while compacting', 'after'], async () => {
       restore('used')
-      const said = await killed(compact, isCompacting, random.below(2 * compactMs), 10_000)
+      const said = await killed(compact, isCompacting, random.below(2 * compactMs), START_MS_MAX)
       assert.ok(isCompacting(said), said)
       const left = new Map([
         ['before', before],

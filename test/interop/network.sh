@@ -25,4 +25,4 @@ plug() { ip link set "to-$1" master switch; }
 echo ready
 while read -r line; do eval "$line"; done
 # The shell ends with its stdin, and takes all programs with it.
-kill 0
+kill -KILL 0

@@ -68,7 +68,7 @@ describe('a network that fails', () => {
       network.stdin?.end()
       await once(network, 'exit')
     }
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
   })
 
   for (const victim of ['leader', 'follower'])

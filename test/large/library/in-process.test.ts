@@ -66,5 +66,5 @@ describe('a program with a cluster in its threads', () => {
       const { folder, ended } = await startProgram(last)
       await ended
       await until(() => !existsSync(folder), 'the end of its folder')
-    }).timeout(30_000)
+    })
 })

@@ -82,4 +82,4 @@ describe('a flood of messages from clients', () => {
         end,
       )
   })
-}).timeout(60_000)
+})

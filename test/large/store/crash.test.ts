@@ -57,5 +57,5 @@ describe('rocks-kv under SIGKILL', () => {
         entriesAfter(last),
       )
     }
-  }).timeout(60_000)
+  })
 })

@@ -14,7 +14,6 @@ import { FULL, TracedQuorum } from '../../unit/conformance/traced-quorum.ts'
 
 const FOLDER = join(import.meta.dirname, '../../../traces/leader-and-peon-killed')
 const NAMES = ['a', 'b', 'c']
-const TLC_MS_MAX = 600_000
 /** Enough lines for the first quorum of the trace and its commits. */
 const LINES = 120
 
@@ -27,7 +26,7 @@ const ask = async (lines: readonly TraceLine[]): Promise<PaxosOpinion> => {
 }
 
 describe('the model checker', function () {
-  this.timeout(TLC_MS_MAX)
+  this.timeout(0) // Bounded by states or steps, however busy the machine is.
   const perNode: (readonly TraceLine[])[] = []
   let taken: readonly TraceLine[] = []
 

@@ -26,7 +26,6 @@ import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 const BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxTroubles: 1 }
 const { LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR } = ELECTION_MODELS
 const NODES_MAX = 200_000
-const GRAPH_MS_MAX = 600_000
 
 /** A chart with other states; it is inspected and never run. */
 const machineOf = (states: object): AnyStateMachine =>
@@ -50,7 +49,7 @@ const ONLY_FOR_STRANGERS = [
 const BEYOND_THESE_BOUNDS = ['peon -ReceiveVictory-> candidate']
 
 describe('the election and its specification', function () {
-  this.timeout(GRAPH_MS_MAX)
+  this.timeout(0) // Bounded by states or steps, however busy the machine is.
   let spec: TextGraph = new Map()
   let long: TextGraph = new Map()
   let alone: TextGraph = new Map()

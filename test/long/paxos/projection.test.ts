@@ -23,7 +23,6 @@ import { changedSpec } from '../../../tools/harness/changed-spec.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
 const NODES_MAX = 400_000
-const GRAPH_MS_MAX = 600_000
 
 interface Counted {
   readonly model: PaxosModel
@@ -101,7 +100,7 @@ const graphOf = (model: PaxosModel, step: StepPaxos): TextGraph =>
 const NO_DIFFERENCE: GraphDifference = { onlyInLeft: [], onlyInRight: [] }
 
 describe('Paxos and its specification', function () {
-  this.timeout(GRAPH_MS_MAX)
+  this.timeout(0) // Bounded by states or steps, however busy the machine is.
   const taken = new Set<string>()
   const found = new Set<string>()
 

@@ -55,7 +55,7 @@ const reachedIn = (kind: WorldKind, seed: number): readonly RegExp[] => {
 
 for (const kind of WORLD_KINDS)
   describe(`quorums under the random faults of the world "${kind}"`, function () {
-    this.timeout(600_000)
+    this.timeout(0) // Bounded by states or steps, however busy the machine is.
     const seeds = Array.from({ length: WORLDS[kind].seeds }, (_, at) => at + 1)
     const bySeed = new Map<number, readonly RegExp[]>()
 

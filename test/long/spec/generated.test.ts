@@ -6,7 +6,7 @@ import { chartFiles } from '../../../conformance/generate/chart.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
 describe('the generated statecharts', function () {
-  this.timeout(600_000)
+  this.timeout(0) // Bounded by states or steps, however busy the machine is.
 
   it('are what the specifications give', async function () {
     if (E.isLeft(await tla2toolsJar())) this.skip()

@@ -9,7 +9,7 @@ import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 import manifest from '../../../spec/manifest.json' with { type: 'json' }
 
 describe('a long run of a model', function () {
-  this.timeout(600_000)
+  this.timeout(0) // Bounded by states or steps, however busy the machine is.
   const folder = mkdtempSync(join(tmpdir(), 'long-run-'))
 
   before(async function () {

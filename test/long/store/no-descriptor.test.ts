@@ -39,5 +39,5 @@ describe('a store whose process has no file descriptor left', () => {
       await right(kv.close)
       rmSync(directory, { recursive: true })
     }
-  }).timeout(120_000)
+  })
 })

@@ -186,5 +186,5 @@ describe('a program that is killed', () => {
     program.kill('SIGKILL')
     await comesTrue(() => !existsSync(folder))
     assert.equal(before, true)
-  }).timeout(30_000)
+  })
 })

@@ -99,7 +99,7 @@ describe('monitors that have moved', () => {
       quorum.startAll()
       quorum.until(() => hasArrived(quorum), 30_000, `the move, ${ms} ms after its start`)
     }
-  }).timeout(60_000)
+  })
 
   it('answer at their former addresses for 30 days', () => {
     const quorum = formed(2)

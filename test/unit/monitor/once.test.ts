@@ -49,7 +49,7 @@ describe('a write that is sent again', () => {
     quorum.wait(2 * 60_000)
     const recent = versions.filter((version) => version + 1000n > known(versions.at(-1), 'a version'))
     assert.deepEqual([[...memory().versions.keys()], memory().byId.size], [recent, recent.length])
-  }).timeout(120_000)
+  })
 
   for (const seed of SEEDS) {
     it(`by its peon after an election does not undo newer writes, seed ${seed}`, () => {

@@ -179,4 +179,4 @@ describe('back pressure', () => {
     sendFromEach(2, Buffer.alloc(5 * MB))
     await assertAllArrive(16)
   })
-}).timeout(60_000)
+})

@@ -13,5 +13,5 @@ describe('the memory of the process', () => {
     await startCollection()
     await trimAllocator()
     await until(() => privateBytes() < before - BYTES / 2, 'the memory to be returned')
-  }).timeout(120_000)
+  })
 })

@@ -31,5 +31,5 @@ describe('a store that drops its caches', () => {
       await right(kv.close)
       rmSync(folder, { recursive: true })
     }
-  }).timeout(120_000)
+  })
 })

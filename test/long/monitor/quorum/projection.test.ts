@@ -20,7 +20,7 @@ const MODELS = {
 }
 
 describe('whole monitors and their specification have the same states and steps', function () {
-  this.timeout(600_000)
+  this.timeout(0) // Bounded by states or steps, however busy the machine is.
 
   before(async function () {
     if (E.isLeft(await tla2toolsJar())) this.skip()

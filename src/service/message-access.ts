@@ -121,7 +121,8 @@ const SENDERS: Readonly<Record<MessageRule['from'], string>> = {
   'active mgr': 'the manager that this monitor has connected to',
 }
 
-const isSender = (from: MessageRule['from'], session: Session): boolean => {
+/** Whether the key of the session proves that it is such a sender. */
+export const isSender = (from: MessageRule['from'], session: Session): boolean => {
   if (from === 'anybody') return true
   // That connection has no session.
   if (from === 'active mgr') return false

@@ -1,8 +1,8 @@
 /** Osdmaps sent to a daemon outside its subscription: to answer its message, or to have it share them with others. */
 import { publicBytes } from '../../auth/entropy.ts'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Message } from '../../message/message.ts'
+import { isSender } from '../../service/message-access.ts'
 import { isKnownSender, isUpAtSender, osdOfRequest } from '../../service/osdmap/message/sender.ts'
 import { SERVICES } from '../../service/registry.ts'
 import type { SessionState } from './state.ts'
@@ -69,7 +69,7 @@ export const shareOsdmap = (turn: Turn): void => {
 const justDownOsds = (map: OsdMap, sessions: Iterable<SessionState>): readonly SessionState[] => {
   const found: SessionState[] = []
   for (const session of sessions) {
-    if (session.peerType !== ENTITY_TYPE.osd) continue
+    if (!isSender('osd', session)) continue
     const osd = osdOfRequest({ session })
     if (map.osds[osd]?.info.downAt === map.epoch && isKnownSender(map, osd, { session })) found.push(session)
     if (found.length === DOWN_OSDS_TOLD_MAX) break
@@ -79,7 +79,6 @@ const justDownOsds = (map: OsdMap, sessions: Iterable<SessionState>): readonly S
 
 const firstUpOsd = (map: OsdMap, sessions: Iterable<SessionState>): SessionState | undefined => {
   for (const session of sessions)
-    if (session.peerType === ENTITY_TYPE.osd && isUpAtSender(map, osdOfRequest({ session }), { session }))
-      return session
+    if (isSender('osd', session) && isUpAtSender(map, osdOfRequest({ session }), { session })) return session
   return undefined
 }

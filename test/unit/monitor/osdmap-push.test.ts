@@ -33,6 +33,16 @@ describe('a new osdmap', () => {
     assert.ok(osds.some((osd) => osd.all('MOSDMap').at(-1)?.newest === epoch))
   })
 
+  it('is not sent to a client that claims the number and address of an OSD', () => {
+    const { quorum } = withOsds(1)
+    const { peerType: type, num } = sessionOf(0)
+    const client = quorum.client(1, { type, num, addrs: [addrOf(0, 0)] })
+    quorum.ask(0, { prefix: 'osd set', key: 'noout' })
+    quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
+    quorum.wait(1000)
+    assert.equal(client.all('MOSDMap').length, 0)
+  })
+
   for (const count of [3, 2 * DOWN_OSDS_TOLD_MAX])
     it(`that marks all ${count} OSDs down is sent to some of them, or none would boot again`, () => {
       const { quorum, osds } = withOsds(count)

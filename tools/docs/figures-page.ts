@@ -57,8 +57,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench-disaster OSDS=10000 ARGS="--only ours"',
     about:
       'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
-      'Each OSD sends a beacon every 40 s. Times differ by up to a half between runs. When every OSD is reported, simulated ones ' +
-      'fall so far behind in reading maps that about a sixth of their sessions are [closed](protocol.md#limits).',
+      'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported, simulated ones ' +
+      'fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits): a sixth in one counted run.',
     shown: /until all|longest step|elections|memory/,
   },
 ]

@@ -39,8 +39,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'Both quorums run at the same time. Each gets 5 writes a second, to keys, options, the log, health mutes and the maps; a tenth ' +
       'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
       "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. The plot is " +
-      '`.cache/bench/soak.svg`, converted with `rsvg-convert`. Other programs overloaded the machine in the first half of this ' +
-      'run, and twice a peon found its leader silent and called further elections.',
+      '`.cache/bench/soak.svg`, converted with `rsvg-convert`. `make check` ran on the same machine meanwhile.',
     plot: 'soak.png',
   },
   {

@@ -19,6 +19,7 @@ export const REFUSALS: readonly Intended[] = [
     file: 'service/osdmap/pool/command/pool-stretch-set.ts',
     pattern: /^osd pool stretch \w+: pool (min_)?size must/,
   },
+  { file: 'service/monmap/change.ts', pattern: /: no monitor could lead/ },
   { file: 'service/osdmap/tier/tier.ts', pattern: /cannot be a tier of itself/ },
   {
     file: 'service/osdmap/crush/command/crush-rename-bucket.ts',

@@ -236,7 +236,6 @@ export class Pair {
   }
 
   private async compareState(step: Step): Promise<readonly Difference[]> {
-    if (step.prefix.startsWith('mon ')) await Promise.all([this.ours.ready(), this.real.ready()])
     let found = await this.compareViews(step)
     for (const ms of /^(fs|mds|mon|beacon|boot|health|osd force)/.test(step.prefix) ? SETTLE_MS : []) {
       if (found.every((each) => noteOf(step, this.described(each)) !== undefined)) break
@@ -248,6 +247,8 @@ export class Pair {
 
   /** Of several maps that differ only the first counts: the others depend on it. */
   private async compareViews({ prefix }: Step): Promise<readonly Difference[]> {
+    // Before each comparison: Ceph 16 replies before the election that a new monmap causes.
+    if (prefix.startsWith('mon ')) await Promise.all([this.ours.ready(), this.real.ready()])
     const views = VIEWS.find(([pattern]) => pattern.test(prefix))?.[1] ?? []
     const found = (await Promise.all(views.map((view) => this.compareView(view)))).map((some) =>
       some.map(({ kind, detail }) => ({ kind: `after ${prefix}: ${kind}`, detail })),

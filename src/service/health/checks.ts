@@ -1,7 +1,8 @@
 /**
  * The leader's health checks of the quorum.
  *
- * Source: ceph src/mon/HealthMonitor.cc check_for_mon_down, check_for_clock_skew, check_if_msgr2_enabled.
+ * Source: ceph src/mon/HealthMonitor.cc check_for_mon_down, check_for_clock_skew, check_if_msgr2_enabled,
+ * check_mon_crush_loc_stretch_mode.
  */
 import { printAddrvec, msgr2Addr } from '../../codec/type/entity-addr.ts'
 import { printGeneral } from '../../base/json.ts'
@@ -63,17 +64,15 @@ const mayStillCome = (
   )
 }
 
-/** In a stretch cluster each monitor has a location, which must exist in the CRUSH map. */
+/** In a stretch cluster each monitor has a location, which must exist in the CRUSH map unless it is the tiebreaker's. */
 const unknownLocations = ({ monmap, committed, release }: Context): readonly Check[] => {
   if (release < SINCE.monLocationCheck || !monmap.stretchModeEnabled) return []
   const { crush } = committed.osdmap.map
   const missing = sortedEntries(monmap.mons, byBytes)
-    .map(([, { crushLoc }]) =>
-      [...crushLoc.values()].filter((name) => itemIdOfName(crush, name) === undefined),
-    )
-    .filter((names) => names.length > 0)
+    .flatMap(([name, { crushLoc }]) => (name === monmap.tiebreakerMon ? [] : [...crushLoc.values()]))
+    .filter((name) => itemIdOfName(crush, name) === undefined)
   if (missing.length === 0) return []
-  const detail = missing.flat().map((name) => `CRUSH location ${name} does not exist`)
+  const detail = missing.map((name) => `CRUSH location ${name} does not exist`)
   const summary = `${missing.length} monitor(s) have nonexistent CRUSH location`
   return [warn('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE', summary, detail, missing.length)]
 }

@@ -144,7 +144,7 @@ const refreshed = (context: Context, pendings: ServicePendings): UpdateResult | 
 const onActive = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   if (context.monmap.ranks.length === 1) return undefined
   const report: readonly ServiceEffect[] = [{ _tag: 'LogOverallHealth' }]
-  const isNew = context.committed.health.lastCommitted === 1n
+  const isNew = context.committed.health.lastCommitted === 1n && context.monmap.epoch <= 1
   const found = isNew ? undefined : refreshed(context, pendings)
   return found?._tag === 'Prepared'
     ? { ...found, afterCommit: report }

@@ -4,9 +4,10 @@
  * Differs (safe): Ceph 16 acknowledges a change of the monmap before it is proposed, and may lose it.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult } from '../contract.ts'
-import { prepared } from '../reply.ts'
+import { ERRNO } from '../errno.ts'
+import { answered, failed, prepared } from '../reply.ts'
 import type { MonmapPending } from './state.ts'
 
 export const withMonmap = (pending: MonmapPending, change: (map: MonMap) => MonMap): MonmapPending => ({
@@ -14,9 +15,27 @@ export const withMonmap = (pending: MonmapPending, change: (map: MonMap) => MonM
   isChanged: true,
 })
 
+/**
+ * Differs (safe): A change after which every monitor is a disallowed leader is refused. Ceph accepts such a
+ * `mon set_new_tiebreaker`, and loses its quorum.
+ */
+export const noLeaderProblem = ({ strategy, ranks, disallowedLeaders }: MonMap): CommandReply | undefined =>
+  strategy !== ELECTION_STRATEGY.classic &&
+  ranks.length > 1 &&
+  ranks.every((name) => disallowedLeaders.has(name))
+    ? failed(
+        ERRNO.EINVAL,
+        `no monitor could lead, because ${ranks.join(',')} would all be disallowed: use 'mon rm disallowed_leader' first`,
+      )
+    : undefined
+
 export const changeMonmap = (
   pendings: ServicePendings,
   request: Request,
   reply: CommandReply,
   change: (map: MonMap) => MonMap,
-): UpdateResult => prepared(request, { monmap: withMonmap(pendings.monmap, change) }, reply)
+): UpdateResult => {
+  const monmap = withMonmap(pendings.monmap, change)
+  const problem = noLeaderProblem(monmap.map)
+  return problem === undefined ? prepared(request, { monmap }, reply) : answered(request, problem)
+}

@@ -4,7 +4,7 @@ import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { poolProblem, stretched } from '../../osdmap/stretch/enable.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
-import { withMonmap } from '../change.ts'
+import { noLeaderProblem, withMonmap } from '../change.ts'
 import { siteProblem, withTiebreaker } from '../stretch.ts'
 
 export const monEnableStretchMode = serviceCommand({
@@ -19,7 +19,10 @@ export const monEnableStretchMode = serviceCommand({
     const { monmap } = context
     if (monmap.stretchModeEnabled)
       return answered(request, failed(ERRNO.EINVAL, 'stretch mode is already engaged'))
-    const problem = poolProblem(context, rule) ?? siteProblem(monmap, tiebreaker, divider)
+    const problem =
+      poolProblem(context, rule) ??
+      siteProblem(monmap, tiebreaker, divider) ??
+      noLeaderProblem(withTiebreaker(monmap, tiebreaker))
     if (problem !== undefined) return answered(request, problem)
     const osdmap = stretched(context, pendings.osdmap, rule, divider)
     if (E.isLeft(osdmap)) return answered(request, osdmap.left)

@@ -9,6 +9,7 @@ import { ELECTION_STRATEGY, EMPTY_MON_MAP, type MonMap } from '../../../../src/m
 import type { StretchMode } from '../../../../src/map/osd-map/osd-map.ts'
 import type { MMonJoin } from '../../../../src/message/mon-join.ts'
 import type { CommandReply, ServicePendings } from '../../../../src/service/contract.ts'
+import { leaderHealth } from '../../../../src/service/health/checks.ts'
 import { preprocessJoin } from '../../../../src/service/monmap/join.ts'
 import { siteProblem } from '../../../../src/service/monmap/stretch.ts'
 import { mayServeOsd } from '../../../../src/service/osdmap/stretch/site.ts'
@@ -193,6 +194,36 @@ describe('a cluster that is stretched over two sites', () => {
     assert.match(next('d').text, /^mon.d has location west, which matches mons b on the datacenter /)
     assert.equal(next('z').text, 'mon.z does not exist')
     assert.equal(harness.context.monmap.tiebreakerMon, 'c')
+  })
+
+  for (const words of [
+    { prefix: 'mon set_new_tiebreaker', name: 'b' },
+    { prefix: 'mon rm', name: 'b' },
+    {
+      prefix: 'mon enable_stretch_mode',
+      tiebreaker_mon: 'b',
+      new_crush_rule: 'replicated_rule',
+      dividing_bucket: 'datacenter',
+    },
+  ])
+    it(`refuses \`${words.prefix}\` for the last monitor that may lead`, () => {
+      const harness = 'name' in words ? stretchedSites() : twoSites()
+      const map = { ...harness.context.monmap, disallowedLeaders: new Set(['a', 'c']) }
+      useMonMap(harness, map)
+      assert.match(stretch(harness, words).text, /^no monitor could lead/)
+      assert.equal(harness.context.monmap, map)
+    })
+
+  it('warns of a location that CRUSH lacks, except that of the tiebreaker, as 20.2.4 does', () => {
+    const { context } = stretchedSites()
+    const detailWith = (tiebreakerMon: string) =>
+      leaderHealth({
+        ...context,
+        release: RELEASE.tentacle,
+        monmap: { ...context.monmap, tiebreakerMon },
+      }).get('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE')?.detail
+    assert.equal(detailWith('c'), undefined)
+    assert.deepEqual(detailWith('a'), ['CRUSH location third does not exist'])
   })
 
   it('accepts a new tiebreaker at a site without other monitors, which then never leads', () => {

@@ -186,3 +186,8 @@ export const monMapBytesFor = (map: MonMap, features: bigint): Buffer =>
 
 /** Default ports of monitors. Source: ceph src/msg/msg_types.h CEPH_MON_PORT_IANA, CEPH_MON_PORT_LEGACY. */
 export const MON_PORT = { msgr2: 3300, legacy: 6789 } as const
+
+/** In stretch mode neither the tiebreaker nor a monitor of a site that is down may lead. */
+export const isDisallowed = (map: MonMap, name: string): boolean =>
+  map.disallowedLeaders.has(name) ||
+  (map.stretchModeEnabled && (name === map.tiebreakerMon || map.stretchMarkedDownMons.has(name)))

@@ -5,13 +5,8 @@
  */
 import type { ConnectionTracker } from '../../codec/type/connection-tracker.ts'
 import { equalScores, MAY_NOT_LEAD, type Scores } from '../../election/scores.ts'
-import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../map/mon-map/mon-map.ts'
 import { totalScore } from './connection-tracker.ts'
-
-/** In stretch mode neither the tiebreaker nor a monitor of a site that is down may lead. */
-const isDisallowed = (map: MonMap, name: string): boolean =>
-  map.disallowedLeaders.has(name) ||
-  (map.stretchModeEnabled && (name === map.tiebreakerMon || map.stretchMarkedDownMons.has(name)))
 
 /** How a monitor that knows `tracker` scores each rank of the map. */
 export const electionScores = (map: MonMap, tracker: ConnectionTracker): Scores => {

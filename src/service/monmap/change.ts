@@ -4,7 +4,7 @@
  * Differs (safe): Ceph 16 acknowledges a change of the monmap before it is proposed, and may lose it.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
-import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../map/mon-map/mon-map.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { answered, failed, prepared } from '../reply.ts'
@@ -19,13 +19,13 @@ export const withMonmap = (pending: MonmapPending, change: (map: MonMap) => MonM
  * Differs (safe): A change after which every monitor is a disallowed leader is refused. Ceph accepts such a
  * `mon set_new_tiebreaker`, and loses its quorum.
  */
-export const noLeaderProblem = ({ strategy, ranks, disallowedLeaders }: MonMap): CommandReply | undefined =>
-  strategy !== ELECTION_STRATEGY.classic &&
-  ranks.length > 1 &&
-  ranks.every((name) => disallowedLeaders.has(name))
+export const noLeaderProblem = (map: MonMap): CommandReply | undefined =>
+  map.strategy !== ELECTION_STRATEGY.classic &&
+  map.ranks.length > 1 &&
+  map.ranks.every((name) => isDisallowed(map, name))
     ? failed(
         ERRNO.EINVAL,
-        `no monitor could lead, because ${ranks.join(',')} would all be disallowed: use 'mon rm disallowed_leader' first`,
+        `no monitor could lead, because ${map.ranks.join(',')} would all be disallowed or at a site that is down: use 'mon rm disallowed_leader' first`,
       )
     : undefined
 

@@ -13,7 +13,10 @@ export const monRmDisallowedLeader = serviceCommand({
   absent: '',
   update: (_context, pendings, request, { args: { name } }) => {
     const { map } = pendings.monmap
-    const problem = leaderProblem(map, name)
+    // Differs (safe): If all monitors are disallowed leaders, one can be allowed under the classic strategy too, so that the
+    // strategy can be changed.
+    const isNeeded = map.mons.has(name) && map.ranks.every((other) => map.disallowedLeaders.has(other))
+    const problem = isNeeded ? undefined : leaderProblem(map, name)
     if (problem !== undefined) return answered(request, problem)
     if (!map.disallowedLeaders.has(name)) return answered(request, done(`mon.${name} is already allowed`))
     return changeMonmap(pendings, request, done(), (changed) => ({

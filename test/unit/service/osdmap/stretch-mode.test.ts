@@ -214,6 +214,28 @@ describe('a cluster that is stretched over two sites', () => {
       assert.equal(harness.context.monmap, map)
     })
 
+  it('refuses to disallow the last leader of the surviving site', () => {
+    const harness = stretchedSites()
+    useMonMap(harness, { ...harness.context.monmap, stretchMarkedDownMons: new Set(['a']) })
+    assert.match(
+      stretch(harness, { prefix: 'mon add disallowed_leader', name: 'b' }).text,
+      /^no monitor could lead/,
+    )
+  })
+
+  it('can leave the classic strategy although all monitors are disallowed, by allowing one', () => {
+    const harness = twoSites()
+    useMonMap(harness, {
+      ...monMap,
+      strategy: ELECTION_STRATEGY.classic,
+      disallowedLeaders: new Set(monMap.ranks),
+    })
+    const words = { prefix: 'mon set election_strategy', strategy: 'connectivity' }
+    assert.match(stretch(harness, words).text, /use 'mon rm disallowed_leader' first/)
+    assert.equal(stretch(harness, { prefix: 'mon rm disallowed_leader', name: 'a' }).code, 0)
+    assert.equal(stretch(harness, words).code, 0)
+  })
+
   it('warns of a location that CRUSH lacks, except that of the tiebreaker, as 20.2.4 does', () => {
     const { context } = stretchedSites()
     const detailWith = (tiebreakerMon: string) =>

@@ -226,11 +226,9 @@ const withNewFilesystem = (
     },
     mirrorInfo: NO_MIRROR,
   }
-  const next = BigInt(fscid) + 1n
-  const withIt = withFilesystem(map, fs)
   return {
-    ...withIt,
-    nextFilesystemId: next > map.nextFilesystemId ? next : map.nextFilesystemId,
+    ...withFilesystem(map, fs),
+    nextFilesystemId: BigInt(Math.max(fscid, Number(map.nextFilesystemId)) + 1),
     // The first one is the default for clients that name none.
     legacyClientFscid: map.filesystems.size === 0 ? fscid : map.legacyClientFscid,
   }

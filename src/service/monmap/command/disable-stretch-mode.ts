@@ -20,7 +20,7 @@ export const monDisableStretchMode = serviceCommand({
   module: 'mon',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const { crush_rule: rule, yes_i_really_mean_it: sure = false } = args
+    const { crush_rule: rule = '', yes_i_really_mean_it: sure = false } = args
     if (!context.monmap.stretchModeEnabled)
       return answered(request, failed(ERRNO.EINVAL, 'stretch mode is already disabled'))
     if (!sure)
@@ -38,6 +38,7 @@ export const monDisableStretchMode = serviceCommand({
       ...map,
       tiebreakerMon: '',
       disallowedLeaders: new Set<string>(),
+      stretchMarkedDownMons: new Set<string>(),
       stretchModeEnabled: false,
     }))
     return prepared(request, { osdmap: osdmap.right, monmap }, done())

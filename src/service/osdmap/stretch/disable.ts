@@ -11,22 +11,35 @@ import { nextPool, withInc, withPool } from '../pending.ts'
 import { defaultMinSize, defaultReplicatedRule } from '../pool/pool-check.ts'
 import type { OsdmapPending } from '../state.ts'
 
-/** Gives all pools the default size and the CRUSH rule `ruleName`, or the default rule. */
+/**
+ * Gives all pools the default size and the CRUSH rule `ruleName`, or the default rule if it is empty.
+ *
+ * Differs (safe): A refused `mon disable_stretch_mode` changes nothing. When Ceph refuses the rule it has already reset some
+ * pools, and commits them with the next osdmap.
+ */
 export const unstretched = (
   context: Context,
   pending: OsdmapPending,
-  ruleName: string | undefined,
+  ruleName: string,
 ): E.Either<CommandReply, OsdmapPending> => {
   const { options } = context
   const { crush, pools, stretchMode } = context.committed.osdmap.map
   const invalid = (text: string) => E.left(failed(ERRNO.EINVAL, text))
   if (stretchMode.recovering !== 0)
     return E.left(failed(ERRNO.EBUSY, 'stretch mode is currently recovering and cannot be disabled'))
-  const crushRule = ruleName === undefined ? defaultReplicatedRule(context) : ruleIdOfName(crush, ruleName)
-  if (crushRule === undefined) return invalid(`unrecognized crush rule ${ruleName ?? ''}`)
+  const disabled = withInc(pending, { changeStretchMode: true, newStretchMode: NO_STRETCH_MODE })
+  if (pools.size === 0) return E.right(disabled)
+  const isDefault = ruleName === ''
+  const crushRule = isDefault ? defaultReplicatedRule(context) : ruleIdOfName(crush, ruleName)
+  if (crushRule === undefined)
+    return invalid(
+      isDefault
+        ? 'there is no default crush rule: name a replicated one'
+        : `unrecognized crush rule ${ruleName}`,
+    )
   if (crush.rules[crushRule]?.type !== POOL_TYPE.replicated)
-    return invalid(`crush rule ${ruleName ?? crushRule} type does not match pool type`)
-  if (ruleName !== undefined && [...pools.values()].some((pool) => pool.crushRule === crushRule))
+    return invalid(`crush rule ${isDefault ? crushRule : ruleName} type does not match pool type`)
+  if (!isDefault && [...pools.values()].some((pool) => pool.crushRule === crushRule))
     return invalid("You can't disable stretch mode with the same crush rule you are using")
   const size = options.int('osd_pool_default_size')
   const shape = {
@@ -41,7 +54,7 @@ export const unstretched = (
   return E.right(
     [...pools.keys()].reduce(
       (next, id) => withPool(next, id, { ...nextPool(context, next, id), ...shape }),
-      withInc(pending, { changeStretchMode: true, newStretchMode: NO_STRETCH_MODE }),
+      disabled,
     ),
   )
 }

@@ -3,6 +3,7 @@
  * its monitors and its OSDs are unreachable: if only one kind is, it may only be cut off.
  *
  * Differs (timing): stretch sites are checked after each osdmap, election and tick; in Ceph, on certain events.
+ * Differs (safe): A site that the CRUSH map lacks is neither lost nor left to continue alone. Ceph's leader can abort there.
  * Source: ceph src/mon/Monitor.cc Monitor::maybe_go_degraded_stretch_mode, src/mon/OSDMonitor.cc
  * OSDMonitor::update_from_paxos, try_end_recovery_stretch_mode.
  */

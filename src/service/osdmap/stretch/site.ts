@@ -1,7 +1,5 @@
 /** Sites of a stretched cluster: buckets of one CRUSH type, each with monitors and OSDs. */
-import { Memo } from '../../../base/memo.ts'
-import type { CrushMap } from '../../../map/crush/crush-map.ts'
-import { devicesUnder, isShadowItem, itemIdOfName } from '../../../map/crush/location.ts'
+import { itemIdOfName, parentOf } from '../../../map/crush/location.ts'
 import type { MonMap } from '../../../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { Context } from '../../contract.ts'
@@ -43,7 +41,7 @@ export const deadSites = (context: Context): ReadonlyMap<string, readonly string
 
 /**
  * Whether monitor `name` may serve an OSD. Only monitors of the OSD's own site may, so that it gets the decisions of that
- * site. An OSD without a site is served by monitors whose site has no OSDs.
+ * site. An OSD without a site is served by monitors whose site is not in the CRUSH map.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::session_stretch_allowed.
  */
@@ -51,20 +49,8 @@ export const mayServeOsd = (osdMap: OsdMap, monMap: MonMap, name: string, osd: n
   if (!osdMap.stretchMode.enabled || !monMap.stretchModeEnabled) return true
   const site = siteOfMon(osdMap, monMap, name)
   if (site === undefined) return true
-  const own = sitesOfOsds(osdMap.crush, osdMap.stretchMode.bucket).get(osd)
-  return own === (itemIdOfName(osdMap.crush, site) === undefined ? undefined : site)
-}
-
-const knownSites = new Memo<CrushMap, ReadonlyMap<number, string>>()
-
-// Needed for each message of an OSD, so the result is cached per CRUSH map.
-const sitesOfOsds = (crush: CrushMap, divider: number): ReadonlyMap<number, string> => {
-  const known = knownSites.get(crush)
-  if (known !== undefined) return known
-  const sites = new Map<number, string>()
-  for (const bucket of crush.buckets)
-    if (bucket?.type === divider && !isShadowItem(crush, bucket.id))
-      for (const osd of devicesUnder(crush, bucket.id)) sites.set(osd, crush.itemNames.get(bucket.id) ?? '')
-  knownSites.set(crush, sites)
-  return sites
+  const { crush, stretchMode } = osdMap
+  let own = parentOf(crush, osd)
+  while (own !== undefined && own.type !== stretchMode.bucket) own = parentOf(crush, own.id)
+  return own?.id === itemIdOfName(crush, site)
 }

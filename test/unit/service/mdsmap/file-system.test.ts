@@ -75,6 +75,23 @@ describe('file systems', () => {
     assert.deepEqual([another('last'), another('more')], [0, -22])
   })
 
+  it('use up a new id also when they take an old one, as in Ceph', () => {
+    const cluster = new FsCluster()
+    cluster.newFilesystem('a')
+    cluster.command({ prefix: 'fs rm', fs_name: 'a', yes_i_really_mean_it: true })
+    const again = {
+      prefix: 'fs new',
+      fs_name: 'a',
+      metadata: 'a.meta',
+      data: 'a.data',
+      fscid: 1,
+      force: true,
+    }
+    assert.match(cluster.command(again).text, /new fs with/)
+    cluster.newFilesystem('b')
+    assert.deepEqual([...cluster.map.filesystems.keys()], [1, 3])
+  })
+
   it('are visible only to keys that may read them', () => {
     const cluster = new FsCluster()
     cluster.newFilesystem('a')

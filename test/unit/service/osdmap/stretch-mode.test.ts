@@ -5,7 +5,12 @@ import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { CRUSH_ITEM_NONE } from '../../../../src/map/crush/crush-map.ts'
 import { itemIdOfName } from '../../../../src/map/crush/location.ts'
 import { addMon, monInfo, replaceMon } from '../../../../src/map/mon-map/edit.ts'
-import { ELECTION_STRATEGY, EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
+import {
+  ELECTION_STRATEGY,
+  EMPTY_MON_MAP,
+  isDisallowed,
+  type MonMap,
+} from '../../../../src/map/mon-map/mon-map.ts'
 import type { StretchMode } from '../../../../src/map/osd-map/osd-map.ts'
 import type { MMonJoin } from '../../../../src/message/mon-join.ts'
 import type { CommandReply, ServicePendings } from '../../../../src/service/contract.ts'
@@ -87,6 +92,8 @@ const ENABLE = {
   new_crush_rule: 'replicated_rule',
   dividing_bucket: 'datacenter',
 }
+
+const DISABLE = { prefix: 'mon disable_stretch_mode', yes_i_really_mean_it: true }
 
 const stretchedSites = (): Harness<'osdmap'> => {
   const harness = twoSites()
@@ -174,6 +181,39 @@ describe('a cluster that is stretched over two sites', () => {
     const { stretchModeEnabled, tiebreakerMon, disallowedLeaders } = harness.context.monmap
     assert.deepEqual([stretchModeEnabled, tiebreakerMon, disallowedLeaders.size], [false, '', 0])
     assert.equal(stretch(harness, sure).text, 'stretch mode is already disabled')
+  })
+
+  it('forgets the lost site when it leaves stretch mode, so that its monitors may lead in the next one', () => {
+    const harness = stretchedSites()
+    harness.context = { ...harness.context, release: RELEASE.tentacle }
+    useMonMap(harness, { ...harness.context.monmap, stretchMarkedDownMons: new Set(['b']) })
+    assert.equal(stretch(harness, { ...DISABLE, crush_rule: '' }).code, 0)
+    assert.equal(stretch(harness, ENABLE).code, 0)
+    assert.equal(isDisallowed(harness.context.monmap, 'b'), false)
+  })
+
+  it('needs no CRUSH rule to leave stretch mode without pools', () => {
+    const harness = stretchedSites()
+    harness.context = { ...harness.context, release: RELEASE.tentacle }
+    harness.command({
+      prefix: 'osd pool rm',
+      pool: 'before',
+      pool2: 'before',
+      yes_i_really_really_mean_it: true,
+    })
+    harness.command({ prefix: 'osd crush rule rm', name: 'replicated_rule' })
+    assert.equal(harness.state.map.crush.rules[0], undefined)
+    assert.equal(stretch(harness, DISABLE).code, 0)
+  })
+
+  it('has an OSD that is linked into both sites served at that of its first parent', () => {
+    const harness = stretchedSites()
+    harness.command({ prefix: 'osd crush link', name: 'east-1', args: ['datacenter=west'] })
+    const { state, context } = harness
+    assert.deepEqual(
+      Object.keys(SITES).filter((name) => mayServeOsd(state.map, context.monmap, name, EAST)),
+      ['a'],
+    )
   })
 
   it('has OSDs served by monitors of their own site, and OSDs without a site by the tiebreaker', () => {

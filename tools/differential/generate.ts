@@ -81,8 +81,7 @@ const poolOp = (dice: Dice, model: Model): Step => {
   return { prefix: 'pool-op', op, pool, name, snap: dice.pick([1, 2, 3, 9]) }
 }
 
-/** `mayBoot`: false in stretch mode, where a monitor disconnects the OSDs of other sites. */
-export const generator = (release: number, seed: number, mayBoot = true): ((model: Model) => Step) => {
+export const generator = (release: number, seed: number): ((model: Model) => Step) => {
   const dice = diceOf(seed)
   const commands = commandsOf(release).flatMap((entry) => {
     const weight = WEIGHTS.find(([pattern]) => pattern.test(entry.prefix))?.[1] ?? (entry.isWrite ? 2 : 1)
@@ -90,7 +89,7 @@ export const generator = (release: number, seed: number, mayBoot = true): ((mode
   })
   return (model) => {
     const down = model.osdmap.osds.filter(({ up }) => up === 0)
-    if (mayBoot && down.length > 0 && dice.chance(1)) return { prefix: 'boot', id: dice.pick(down).osd }
+    if (down.length > 0 && dice.chance(1)) return { prefix: 'boot', id: dice.pick(down).osd }
     if (dice.chance(3)) return { prefix: 'beacon', id: dice.pick([0, 1, 2]) }
     const step = dice.chance(3) ? poolOp(dice, model) : commandStep(dice.pick(commands), dice, model)
     return dice.chance(10) ? { ...step, as: dice.pick(Object.keys(CLIENTS)) } : step
@@ -104,7 +103,19 @@ export const OSD_STEPS: readonly Step[] = [0, 1, 2, 3, 4, 5].flatMap((id) => [
   { prefix: 'boot', id },
 ])
 
+/**
+ * A peon that joins late has no global ids for logins before its tick. This makes the next leader allocate more.
+ * Source: ceph src/mon/AuthMonitor.cc AuthMonitor::on_active.
+ */
+const preallocate = (ids: number): Step => ({
+  prefix: 'config set',
+  who: 'mon',
+  name: 'mon_globalid_prealloc',
+  value: `${ids}`,
+})
+
 export const STRETCH_STEPS: readonly Step[] = [
+  preallocate(1e5),
   ...['a', 'b', 'c'].map((name, i) => ({ prefix: 'mon set_location', name, args: [`datacenter=d${i}`] })),
   { prefix: 'mon set election_strategy', strategy: 'connectivity' },
   { prefix: 'osd pool create', pool: 'p0' },
@@ -114,4 +125,13 @@ export const STRETCH_STEPS: readonly Step[] = [
     new_crush_rule: 'replicated_rule',
     dividing_bucket: 'datacenter',
   },
+]
+
+const TOGGLE: Step = { prefix: 'mon toggle', name: 'b' }
+
+/** Phases after STRETCH_STEPS: a site is lost, its monitor returns, and one of its OSDs starts the recovery. */
+export const OUTAGE: readonly (readonly Step[])[] = [
+  [{ prefix: 'osd down', ids: ['1', '3', '5'] }, TOGGLE],
+  [preallocate(1e7), TOGGLE],
+  [{ prefix: 'boot', id: 1 }],
 ]

@@ -19,6 +19,10 @@ export const REFUSALS: readonly Intended[] = [
     file: 'service/osdmap/pool/command/pool-stretch-set.ts',
     pattern: /^osd pool stretch \w+: pool (min_)?size must/,
   },
+  {
+    file: 'service/osdmap/stretch/disable.ts',
+    pattern: /^mon disable_stretch_mode: (?!This gives).*crush rule/,
+  },
   { file: 'service/monmap/change.ts', pattern: /: no monitor could lead/ },
   { file: 'service/osdmap/tier/tier.ts', pattern: /cannot be a tier of itself/ },
   {
@@ -29,6 +33,15 @@ export const REFUSALS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
+  {
+    file: 'service/osdmap/stretch/transition.ts',
+    pattern: /no reply from Ceph: .*while we have dead monitor buckets/,
+  },
+  { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
+  {
+    file: 'service/osdmap/stretch/follow.ts',
+    pattern: / Ceph: OSDMonitor.*name_exists\((bucket|remaining_site)_name/,
+  },
   { file: 'service/mdsmap/rank-state.ts', pattern: /no reply from Ceph: FSMap::stop/ },
   {
     file: 'map/osd-map/read-balance.ts',

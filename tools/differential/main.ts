@@ -5,7 +5,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { type CephRelease, cephReleases } from '../harness/real/ceph-release.ts'
 import { commandsOf } from './generate.ts'
-import { type Finding, runSeed, runSteps, type Setting, shrink } from './sequence.ts'
+import type { Setting } from './pair.ts'
+import { type Finding, runSeed, runSteps, shrink } from './sequence.ts'
 import { runWithDaemons } from './with-daemons.ts'
 
 const { values: options } = parseArgs({
@@ -16,6 +17,7 @@ const { values: options } = parseArgs({
     seed: { type: 'string', default: String(randomInt(1e9)) },
     port: { type: 'string', default: '19800' },
     stretch: { type: 'boolean', default: false },
+    ticks: { type: 'boolean', default: false },
     daemons: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     replay: { type: 'string' },
@@ -33,11 +35,12 @@ const numberOf = (name: 'commands' | 'length' | 'seed' | 'port'): number => {
 
 const report = async (setting: Setting, found: Finding, name: string): Promise<void> => {
   process.exitCode = 1
-  const finding = options.shrink
+  const { logs, ...finding } = options.shrink
     ? await shrink(setting, found, (length) => console.log(`shrinking: ${length} steps`))
     : found
   const file = `${FOLDER}/${name}.json`
   writeFileSync(file, JSON.stringify(finding))
+  if (logs !== undefined) writeFileSync(`${FOLDER}/${name}.log`, logs)
   console.log(`DIFFERS ${finding.kind}: ${finding.detail} (${file})`)
   for (const step of finding.steps.slice(options.shrink ? 0 : -1)) console.log(`  ${JSON.stringify(step)}`)
 }
@@ -90,7 +93,13 @@ const installed = cephReleases()
 for (const release of options.releases.split(',')) {
   const ceph: CephRelease | undefined = installed.find(({ version }) => version.startsWith(`${release}.`))
   assert.ok(ceph, `Ceph ${release} is not installed; see tools/ci/ceph-root`)
-  const setting = { ceph, port: numberOf('port'), isStretched: options.stretch, signal: interrupt.signal }
+  const setting = {
+    ceph,
+    port: numberOf('port'),
+    isStretched: options.stretch,
+    hasTicks: options.ticks,
+    signal: interrupt.signal,
+  }
   if (options.daemons) {
     console.log(`${ceph.version}, seed ${options.seed}: ${options.length} steps with its daemons`)
     assert.deepEqual(await runWithDaemons(setting, numberOf('seed'), numberOf('length')), [])

@@ -1,12 +1,25 @@
 /** Sends each step to our monitors and to Ceph's, and compares the replies and the resulting state. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
+import type { MonitorProgram } from '../harness/real/quorum-cluster.ts'
 import { mismatches, parsed } from './compare.ts'
 import { commandsOf } from './generate.ts'
 import { DIFFERENCES, REFUSALS } from './intended.ts'
 import { NO_REPLY, type Reply } from './session.ts'
-import { Side } from './side.ts'
+import { SETTINGS, Side } from './side.ts'
 import { CLIENTS, type CrushDump, type FsDump, type Model, type OsdDump, type Step } from './step.ts'
+
+export interface Setting {
+  readonly ceph: CephRelease
+  /** The first of ten ports. */
+  readonly port: number
+  /** Three monitors in stretch mode, instead of one. */
+  readonly isStretched: boolean
+  /** The monitors tick after each write, instead of never. */
+  readonly hasTicks?: boolean
+  /** Ends a random sequence early. */
+  readonly signal?: AbortSignal
+}
 
 export interface Difference {
   /** Equal for differences that probably have one cause. */
@@ -38,23 +51,25 @@ const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
   ],
   [/^/, ['osd dump', 'health']],
 ]
+const NO_QUORUM = 'no full quorum'
+/** Source: ceph src/mon/HealthMonitor.cc HealthMonitor::tick. */
+const CHECKED_AT_TICKS = 'NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE'
 const BINARY = /get(crush)?map$/
 /** A commit can cause another, such as the promotion of a standby. */
 const SETTLE_MS = [10, 100, 1000]
+/** A little more than the shortest mon_tick_interval that Ceph has. */
+const TICK_MS = 1100
 const shown = (value: unknown): string =>
   value === undefined ? 'nothing' : JSON.stringify(value).slice(0, 600)
 
 const noteOf = (step: Step, { kind, detail }: Difference): string | undefined =>
   DIFFERENCES.find(({ pattern }) => pattern.test(`${kind}: ${detail} ${JSON.stringify(step)}`))?.file
 
-const outputDifferences = (what: string, ours: unknown, real: unknown): readonly Difference[] =>
-  mismatches(ours, real).map((m) => ({
-    kind: `${what} ${m.path}`,
-    detail: `ours ${shown(m.ours)}, Ceph ${shown(m.real)}`,
-  }))
-
 /** Output that is computed from the maps, and does not influence later steps. */
 const isDerived = ({ kind }: Difference): boolean => /: health \.|read_balance/.test(kind)
+
+const isDegradedOnlyInCeph = ({ kind, detail }: Difference): boolean =>
+  kind.endsWith('.degraded_stretch_mode') && detail === 'ours 0, Ceph 1'
 
 const isInverted = ({ buckets }: CrushDump): boolean =>
   buckets.some(({ items, type_id: type }) =>
@@ -105,22 +120,19 @@ export class Pair {
   readonly writes: Step[] = []
   private readonly ours: Side
   private readonly real: Side
+  private readonly hasTicks: boolean
   private readonly reads: ReadonlySet<string>
   private readonly views = new Map<string, unknown>()
   private readonly compared = new Map<string, { ours: Buffer; real: Buffer; found: readonly Difference[] }>()
   private before = this.model
 
-  constructor(port: number, ceph: CephRelease, monitors: number) {
-    this.real = new Side(
-      port + 5,
-      ceph,
-      Array.from({ length: monitors }, () => ceph.programs),
-    )
-    this.ours = new Side(
-      port,
-      ceph,
-      Array.from({ length: monitors }, () => 'ours'),
-    )
+  constructor({ port, ceph, isStretched, hasTicks = false }: Setting) {
+    const settings = [...SETTINGS, `mon tick interval = ${hasTicks ? 1 : 100_000}`]
+    const side = (first: number, program: MonitorProgram): Side =>
+      new Side(first, ceph, isStretched ? [program, program, program] : [program], settings)
+    this.hasTicks = hasTicks
+    this.real = side(port + 5, ceph.programs)
+    this.ours = side(port, 'ours')
     this.reads = new Set(
       commandsOf(this.ours.release).flatMap(({ prefix, isWrite }) => (isWrite ? [] : prefix)),
     )
@@ -154,6 +166,10 @@ export class Pair {
     await Promise.all(steps.flatMap((step) => [this.ours.run(step), this.real.run(step)]))
     for (const view of ['osd dump', 'osd crush dump', 'fs dump'])
       this.views.set(view, await this.ours.json(view))
+  }
+
+  logs(): string {
+    return this.ours.logs() + this.real.logs()
   }
 
   async stop(): Promise<void> {
@@ -197,10 +213,19 @@ export class Pair {
   }
 
   private described({ kind, detail }: Difference): Difference {
+    const isCephDegraded = this.compared.get('osd dump')?.found.some(isDegradedOnlyInCeph) === true
+    const omission =
+      isCephDegraded && this.real.hasOmittedMonitor() ? ', after Ceph gave up a running site' : ''
     return {
       kind,
-      detail: `${detail}${circumstances(this.model, this.before, this.writes)}, release ${this.ours.release}`,
+      detail: `${detail}${omission}${circumstances(this.model, this.before, this.writes)}, release ${this.ours.release}`,
     }
+  }
+
+  private compareOutput(what: string, ours: unknown, real: unknown): readonly Difference[] {
+    return mismatches(ours, real)
+      .filter(({ path }) => this.hasTicks || !path.includes(CHECKED_AT_TICKS))
+      .map((m) => ({ kind: `${what} ${m.path}`, detail: `ours ${shown(m.ours)}, Ceph ${shown(m.real)}` }))
   }
 
   private compareReplies({ prefix }: Step, ours: Reply, real: Reply): readonly Difference[] {
@@ -220,7 +245,7 @@ export class Pair {
       ]
     return ours.code < 0 || BINARY.test(prefix)
       ? []
-      : outputDifferences(prefix, parsed(ours.data), parsed(real.data))
+      : this.compareOutput(prefix, parsed(ours.data), parsed(real.data))
   }
 
   /** Lets a sequence continue after a difference of the CRUSH maps or of one key. True if the clusters are equal again. */
@@ -236,9 +261,12 @@ export class Pair {
   }
 
   private async compareState(step: Step): Promise<readonly Difference[]> {
+    if (this.hasTicks) await sleep(TICK_MS)
     let found = await this.compareViews(step)
-    for (const ms of /^(fs|mds|mon|beacon|boot|health|osd force)/.test(step.prefix) ? SETTLE_MS : []) {
+    const maySettle = this.hasTicks || /^(fs|mds|mon|beacon|boot|health|osd force)/.test(step.prefix)
+    for (const ms of maySettle ? SETTLE_MS : []) {
       if (found.every((each) => noteOf(step, this.described(each)) !== undefined)) break
+      if (found.some(({ kind }) => kind.includes(NO_QUORUM))) break
       await sleep(ms)
       found = await this.compareViews(step)
     }
@@ -248,7 +276,14 @@ export class Pair {
   /** Of several maps that differ only the first counts: the others depend on it. */
   private async compareViews({ prefix }: Step): Promise<readonly Difference[]> {
     // Before each comparison: Ceph 16 replies before the election that a new monmap causes.
-    if (prefix.startsWith('mon ')) await Promise.all([this.ours.ready(), this.real.ready()])
+    for (const side of /^(mon |osd force_healthy)/.test(prefix) ? [this.ours, this.real] : [])
+      if (!(await side.hasQuorum()))
+        return [
+          {
+            kind: `after ${prefix}: ${NO_QUORUM} of ${side === this.ours ? 'ours' : 'Ceph'}`,
+            detail: side.abortLine() ?? 'no abort',
+          },
+        ]
     const views = VIEWS.find(([pattern]) => pattern.test(prefix))?.[1] ?? []
     const found = (await Promise.all(views.map((view) => this.compareView(view)))).map((some) =>
       some.map(({ kind, detail }) => ({ kind: `after ${prefix}: ${kind}`, detail })),
@@ -264,7 +299,7 @@ export class Pair {
     if (last?.ours.equals(ours.data) === true && last.real.equals(real.data)) return last.found
     const view = parsed(ours.data)
     this.views.set(prefix, view)
-    const found = ours.data.equals(real.data) ? [] : outputDifferences(prefix, view, parsed(real.data))
+    const found = ours.data.equals(real.data) ? [] : this.compareOutput(prefix, view, parsed(real.data))
     this.compared.set(prefix, { ours: ours.data, real: real.data, found })
     return found
   }

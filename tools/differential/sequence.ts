@@ -1,32 +1,23 @@
 /** Runs a sequence on a new pair of clusters, and shrinks the steps that lead to a difference. */
-import type { CephRelease } from '../harness/real/ceph-release.ts'
-import { generator, OSD_STEPS, STRETCH_STEPS } from './generate.ts'
-import { type Difference, type Outcome, Pair } from './pair.ts'
+import { generator, OSD_STEPS, OUTAGE, STRETCH_STEPS } from './generate.ts'
+import { type Difference, type Outcome, Pair, type Setting } from './pair.ts'
 import type { Model, Step } from './step.ts'
-
-export interface Setting {
-  readonly ceph: CephRelease
-  /** The first of ten ports. */
-  readonly port: number
-  /** Three monitors in stretch mode, instead of one. */
-  readonly isStretched: boolean
-  /** Ends a random sequence early. */
-  readonly signal?: AbortSignal
-}
 
 export interface Finding extends Difference {
   readonly steps: readonly Step[]
+  /** Of all monitors, if the difference ended the sequence. */
+  readonly logs: string | undefined
 }
 
 type Listener = (step: Step, outcome: Outcome) => void
 
 /** Runs steps until `next` has no more, or the clusters have diverged. */
 const run = async (
-  { ceph, port, isStretched }: Setting,
+  setting: Setting,
   next: (index: number, model: Model) => Step | undefined,
   onStep?: Listener,
 ): Promise<readonly Finding[]> => {
-  const pair = new Pair(port, ceph, isStretched ? 3 : 1)
+  const pair = new Pair(setting)
   const findings: Finding[] = []
   try {
     await pair.start()
@@ -35,7 +26,11 @@ const run = async (
       const outcome = await pair.run(step)
       onStep?.(step, outcome)
       for (const each of outcome.differences)
-        findings.push({ ...each, steps: [...pair.writes.slice(0, before), step] })
+        findings.push({
+          ...each,
+          steps: [...pair.writes.slice(0, before), step],
+          logs: outcome.hasDiverged ? pair.logs() : undefined,
+        })
       if (outcome.hasDiverged) break
     }
   } finally {
@@ -56,8 +51,9 @@ export const runSeed = (
   length: number,
   onStep?: Listener,
 ): Promise<readonly Finding[]> => {
-  const first = [...OSD_STEPS, ...(setting.isStretched ? STRETCH_STEPS : [])]
-  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed, !setting.isStretched)
+  const outage = OUTAGE.slice(0, seed % (OUTAGE.length + 1)).flat()
+  const first = [...OSD_STEPS, ...(setting.isStretched ? [...STRETCH_STEPS, ...outage] : [])]
+  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed)
   return run(
     setting,
     (index, model) =>

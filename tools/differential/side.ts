@@ -25,11 +25,15 @@ import {
 import { type Identity, NO_REPLY, NOTHING, type Reply, Session } from './session.ts'
 import { CLIENTS, type FsDump, type OsdDump, type Step } from './step.ts'
 
-/** Commits are not delayed, and nothing changes because time passes. */
-const SETTINGS = [
+/** Commits are not delayed, and nothing expires. */
+export const SETTINGS = [
   'paxos propose interval = 0',
   'paxos min wait = 0',
-  'mon tick interval = 100000',
+  'mon osd down out interval = 100000',
+  'mon osd report timeout = 100000',
+  'mon session timeout = 100000',
+  'mon down mkfs grace = 100000',
+  'mon stretch recovery min wait = 100000',
   'mon mgr mkfs grace = 100000',
   'mds beacon grace = 100000',
   'mon clock drift allowed = 100',
@@ -76,18 +80,22 @@ export class Side {
   private readonly fsid: string
   private readonly adminKey: CryptoKey
   private readonly sessions = new Map<string, Session>()
+  private readonly killed = new Set<string>()
   private serial = 0
   /** Ceph's monitor removes its file when it aborts, and may hang afterwards. */
-  private readonly pidFiles: readonly (readonly [path: string, content: Buffer])[]
+  private readonly pidFiles = new Map<string, Buffer>()
 
-  constructor(port: number, ceph: CephRelease, monitors: readonly MonitorProgram[], settings = SETTINGS) {
+  constructor(
+    port: number,
+    ceph: CephRelease,
+    monitors: readonly MonitorProgram[],
+    settings: readonly string[],
+  ) {
     this.port = port
     this.release = Number.parseInt(ceph.version, 10)
     const release = `monclave release = ${releaseName(this.release)}`
     this.cluster = startQuorum(port, monitors, [...settings, release], 'v2', monmapMaker(ceph))
-    this.pidFiles = this.cluster.names
-      .map((name) => join(this.cluster.folder, `mon.${name}.pid`))
-      .map((path) => [path, readFileSync(path)])
+    for (const name of this.cluster.names) this.keepPidFile(name)
     this.fsid = known(/fsid = (.*)/.exec(readFileSync(this.cluster.conf, 'utf8'))?.[1], 'an fsid')
     const keyring = parseKeyring(readFileSync(join(this.cluster.folder, 'keyring')))
     assert.ok(E.isRight(keyring))
@@ -97,20 +105,29 @@ export class Side {
     ).auth.key
   }
 
-  /** Waits until all monitors are in the quorum. */
-  async ready(): Promise<void> {
+  /** Waits until the quorum consists of the running monitors. False after a timeout. */
+  async hasQuorum(): Promise<boolean> {
     for (const end = Date.now() + START_MS; Date.now() < end;) {
       const { code, data } = await this.run({ prefix: 'quorum_status' })
       const quorum = code === 0 ? (JSON.parse(data.toString()) as { quorum: unknown[] }).quorum : []
-      if (quorum.length === this.cluster.names.length) return
+      if (quorum.length === this.cluster.names.length - this.killed.size) return true
       await sleep(50)
     }
-    assert.fail(`no quorum in ${this.cluster.folder}`)
+    return false
+  }
+
+  async ready(): Promise<void> {
+    assert.ok(await this.hasQuorum(), `no quorum:\n${this.logs()}`)
+  }
+
+  logs(): string {
+    return this.cluster.names.map(this.cluster.log).join('')
   }
 
   async run({ as = ADMIN, input = '', ...step }: Step, bytes?: Buffer): Promise<Reply> {
     if (step.prefix === 'boot') return this.boot(Number(step['id']))
     if (step.prefix === 'beacon') return this.beacon(Number(step['id']))
+    if (step.prefix === 'mon toggle') return this.toggle(String(step['name']))
     const session = await this.sessionOf(as)
     const head = { version: 0n, fsid: this.fsid }
     if (step.prefix === 'pool-op') {
@@ -135,11 +152,22 @@ export class Side {
     return parseJson(data.toString()) as A
   }
 
+  /** Whether one of the last elections ended without a monitor, although all were running. */
+  hasOmittedMonitor(): boolean {
+    const quorums = this.logs().match(/^.* is new leader, mons .*/gm) ?? []
+    return (
+      this.killed.size === 0 &&
+      quorums
+        .sort()
+        .slice(-4)
+        .some((line) => /mons \w,\w in/.test(line))
+    )
+  }
+
   /** The line of a monitor's log that says why it has ended. */
   abortLine(): string | undefined {
-    const logs = this.cluster.names.map(this.cluster.log).join('')
     return /[\w.]+: \d+: (FAILED ceph_assert|ceph_abort).*|(?<=\n \d+: \()\w*(Monitor|Map|Wrapper|Handler)::\w+/.exec(
-      logs,
+      this.logs(),
     )?.[0]
   }
 
@@ -149,13 +177,29 @@ export class Side {
     this.cluster.stop()
   }
 
-  private async open(entity: string, cap: string, daemon?: Identity['daemon']): Promise<Session> {
+  private keepPidFile(name: string): void {
+    const path = join(this.cluster.folder, `mon.${name}.pid`)
+    this.pidFiles.set(path, readFileSync(path))
+  }
+
+  private toggle(name: string): Reply {
+    if (this.killed.delete(name)) {
+      this.cluster.start(name)
+      this.keepPidFile(name)
+    } else {
+      this.cluster.kill(name)
+      this.killed.add(name)
+    }
+    return DONE
+  }
+
+  private async open(entity: string, cap: string, daemon?: Identity['daemon'], rank = 0): Promise<Session> {
     const request = { prefix: 'auth get-or-create-key', entity, caps: ['mon', cap], format: 'plain' }
     // Ceph sends the reply with a new key before it accepts the key.
     if (daemon !== undefined) await this.run(request)
     const key =
       entity === ADMIN ? this.adminKey : parseCryptoKey((await this.run(request)).data.toString().trim())
-    return new Session([entityAddr('msgr2', '127.0.0.1', this.port, 0)], {
+    return new Session([entityAddr('msgr2', '127.0.0.1', this.port + rank, 0)], {
       entityName: known(parseEntityName(entity), entity),
       key: known(key, `the key of ${entity}`),
       features: factsOfRelease(this.release).connectionFeatures,
@@ -172,17 +216,27 @@ export class Side {
     return session
   }
 
-  /** Sends a daemon's message, which has no reliable reply, and then a write, whose reply follows the message's commit. */
+  /**
+   * Sends a daemon's message, which has no reliable reply, and then a write, whose reply follows the message's commit. The
+   * output names the first monitor that serves the daemon: in stretch mode, those of other sites disconnect an OSD.
+   */
   private async sendAs(entity: string, daemon: Identity['daemon'], message: Message): Promise<Reply> {
-    const session = await this.open(entity, 'allow *', daemon)
-    session.send(message)
     const cmd = [JSON.stringify(BARRIER)]
     const barrier: Message = { _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data: NOTHING }
-    const first = await session.ask(barrier)
-    // The message may have had to wait for the first commit.
-    const reply = first.code === NO_REPLY ? first : await session.ask(barrier)
-    await session.close()
-    return reply
+    for (const [rank, name] of this.cluster.names.entries()) {
+      if (this.killed.has(name)) continue
+      const session = await this.open(entity, 'allow *', daemon, rank)
+      try {
+        if ((await session.ask(barrier)).code === NO_REPLY) continue
+        session.send(message)
+        const first = await session.ask(barrier)
+        // The message may have had to wait for the first commit.
+        return { ...(first.code === NO_REPLY ? first : await session.ask(barrier)), data: Buffer.from(name) }
+      } finally {
+        await session.close()
+      }
+    }
+    return DONE
   }
 
   private async boot(id: number): Promise<Reply> {

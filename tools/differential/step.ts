@@ -4,7 +4,7 @@ export type Value = string | number | boolean | readonly (string | number)[]
 
 /**
  * A command as JSON. These prefixes are messages instead: `boot` of OSD `id`, `beacon` of MDS `id`, which asks for its next
- * state, and `pool-op`, a pool operation of librados.
+ * state, and `pool-op`, a pool operation of librados. `mon toggle` kills monitor `name`, or starts it again.
  */
 export interface Step {
   readonly prefix: string

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { runProgram } from '../harness/real/ceph-release.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '../harness/real/daemons.ts'
 import { generator } from './generate.ts'
-import type { Setting } from './sequence.ts'
+import type { Setting } from './pair.ts'
 import { Side } from './side.ts'
 import type { Model, Step } from './step.ts'
 

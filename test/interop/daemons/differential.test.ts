@@ -1,7 +1,7 @@
 /** Our monitor beside each installed release of Ceph's: cases that random commands rarely reach, and a seed. */
 import assert from 'node:assert/strict'
 import { SINCE } from '../../../src/map/release-rule.ts'
-import { OSD_STEPS, STRETCH_STEPS } from '../../../tools/differential/generate.ts'
+import { OSD_STEPS, OUTAGE, STRETCH_STEPS } from '../../../tools/differential/generate.ts'
 import { DIFFERENCES, REFUSALS } from '../../../tools/differential/intended.ts'
 import { rareSteps } from '../../../tools/differential/rare.ts'
 import { type Finding, runSeed, runSteps } from '../../../tools/differential/sequence.ts'
@@ -42,9 +42,9 @@ for (const ceph of cephReleases())
     })
 
     if (release >= SINCE.stretchWeightDelta)
-      it('enable stretch mode for sites of similar weights', async () => {
+      it('enable stretch mode for sites of similar weights, and follow an outage', async () => {
         const reweigh = (weight: number): Step => ({ prefix: 'osd crush reweight', name: 'osd.0', weight })
-        const steps = [...OSD_STEPS, reweigh(1.1), ...STRETCH_STEPS, reweigh(1.31)]
+        const steps = [...OSD_STEPS, reweigh(1.1), ...STRETCH_STEPS, reweigh(1.31), ...OUTAGE.flat()]
         const findings = await runSteps({ ...setting, isStretched: true }, steps, (_, { code }) =>
           assert.equal(code, 0),
         )

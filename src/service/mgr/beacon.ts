@@ -8,7 +8,7 @@ import { sameEntries, withEntry, withoutEntry } from '../../base/ordered.ts'
 import { sameAddrvec } from '../../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
-import { isMgrDown, type MgrClientAddrs } from '../../map/mgr-map/mgr-map.ts'
+import { EMPTY_MGR_MAP, isMgrDown, type MgrClientAddrs } from '../../map/mgr-map/mgr-map.ts'
 import { encodeModuleInfo, type ModuleInfo } from '../../map/mgr-map/module-info.ts'
 import type { MMgrBeacon } from '../../message/mgr-beacon.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
@@ -22,6 +22,12 @@ interface Heard<T> {
   readonly effects: readonly ServiceEffect[]
 }
 
+/**
+ * For a manager that was replaced, and so is blocklisted: it restarts when it gets a map without itself.
+ * Source: ceph src/mgr/MgrStandby.cc MgrStandby::handle_mgr_map.
+ */
+const NULL_MAP = { ...EMPTY_MGR_MAP, epoch: 0xffff_ffff }
+
 export const prepareBeacon = (
   context: Context,
   pendings: ServicePendings,
@@ -31,7 +37,12 @@ export const prepareBeacon = (
   if (m._tag !== 'MMgrBeacon') return ignored(request)
   const notSender = whyNotSender(context, pendings.mgr.map, request.session, m)
   if (notSender !== undefined) return notBelieved(request, notSender)
-  if (isMgrDown(pendings.mgr.map)) return ignored(request)
+  // Differs (safe): A late beacon of a replaced manager leaves its successor of the same name alone. Ceph drops the successor.
+  if (m.available && m.gid !== pendings.mgr.map.activeGid)
+    return {
+      _tag: 'Answered',
+      effects: [{ _tag: 'Reply', request, message: { _tag: 'MMgrMap', map: NULL_MAP } }],
+    }
   const restarted = dropEarlier(context, pendings, m)
   const { mgr, osdmap } = restarted.now
   const { now, effects } = hear(context, mgr, m)
@@ -69,6 +80,9 @@ const dropEarlier = (context: Context, { mgr, osdmap }: ServicePendings, m: MMgr
 
 const hear = (context: Context, mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => {
   if (mgr.map.activeGid === m.gid) return hearActive(mgr, m)
+  // Differs (timing): After `mgr set down true`, a standby leaves the map at its beacon; in Ceph, with the next change after it.
+  if (isMgrDown(mgr.map))
+    return { now: mgr.map.standbys.has(m.gid) ? dropStandby(mgr, m.gid) : mgr, effects: [] }
   return mgr.map.activeGid === 0n ? activate(context, mgr, m) : hearStandby(mgr, m)
 }
 

@@ -7,7 +7,7 @@
 import { known } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { addSeconds, utimeOfMs } from '../../codec/type/utime.ts'
-import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
+import { isMgrDown, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
 import type { ServicePendings, Context } from '../contract.ts'
 import { fence } from '../osdmap/osd/fence.ts'
 import type { MgrPending } from './state.ts'
@@ -59,7 +59,7 @@ export const dropStandby = (mgr: MgrPending, gid: bigint): MgrPending => {
 /** When no manager is active, the standby with the lowest id becomes active, if there is one. */
 export const promoteStandby = (context: Context, mgr: MgrPending): MgrPending => {
   const { standbys, activeGid } = mgr.map
-  if (activeGid !== 0n || standbys.size === 0) return mgr
+  if (activeGid !== 0n || standbys.size === 0 || isMgrDown(mgr.map)) return mgr
   const next = [...standbys.values()].reduce((a, b) => (b.gid < a.gid ? b : a))
   return withMap(forgetBeacons(mgr, next.gid), {
     activeGid: next.gid,

@@ -29,7 +29,8 @@ export const lackingJson = (digest: PgMapDigest): JsonRecord =>
     lacking(digest).flatMap(({ word, count, total }): readonly (readonly [string, Json])[] => [
       [`${word}_objects`, count],
       [`${word}_total`, total],
-      [`${word}_ratio`, jsonFloat(Number(count) / Number(total))],
+      // From the percentage, for the same last digit as in Ceph.
+      [`${word}_ratio`, jsonFloat(((Number(count) / Number(total)) * 100) / 100)],
     ]),
   )
 

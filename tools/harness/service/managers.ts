@@ -109,6 +109,8 @@ export class ManagedCluster {
 
 const textOf = (effect: ServiceEffect): readonly string[] => {
   if (effect._tag === 'ClusterLog') return [effect.text]
+  if (effect._tag === 'Reply' && effect.message._tag === 'MMgrMap')
+    return [`mgrmap ${effect.message.map.epoch}, active ${effect.message.map.activeGid}`]
   if (effect._tag === 'Refused') return [`refused: ${effect.refusal.why}`]
   return effect._tag === 'CommandAnswer' ? [effect.reply.text] : []
 }

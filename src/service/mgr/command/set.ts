@@ -1,5 +1,5 @@
 /**
- * `mgr set down true|false`: while it is true, no manager is accepted, and the present ones are dropped.
+ * `mgr set down true|false`: while it is true, no manager is active.
  *
  * Differs (safe): `mgr set down` refuses an invalid value; Ceph never replies.
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command.
@@ -7,10 +7,9 @@
 import { RELEASE } from '../../../codec/type/release.ts'
 import { MGR_FLAG, NO_MGR_CONTROL } from '../../../map/mgr-map/mgr-map.ts'
 import { serviceCommand } from '../../command.ts'
-import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
-import { dropActive, dropStandby, type Managers, withMap } from '../fail-over.ts'
+import { dropActive, promoteStandby, withMap } from '../fail-over.ts'
 
 const VALUES: ReadonlyMap<string, boolean> = new Map([
   ['true', true],
@@ -36,12 +35,10 @@ export const mgrSet = serviceCommand({
     const { control = NO_MGR_CONTROL } = pendings.mgr.map
     const flags = isDown ? control.flags | MGR_FLAG.DOWN : control.flags & ~MGR_FLAG.DOWN
     const mgr = withMap(pendings.mgr, { control: { ...control, flags } })
-    if (!isDown) return prepared(request, { mgr }, done())
-    return prepared(request, dropAll(context, { mgr, osdmap: pendings.osdmap }), done())
+    const changes =
+      isDown && mgr.map.activeGid !== 0n
+        ? dropActive(context, { mgr, osdmap: pendings.osdmap })
+        : { mgr: promoteStandby(context, mgr) }
+    return prepared(request, changes, done())
   },
 })
-
-const dropAll = (context: Context, managers: Managers): Partial<Managers> => {
-  const mgr = [...managers.mgr.map.standbys.keys()].reduce(dropStandby, managers.mgr)
-  return mgr.map.activeGid === 0n ? { mgr } : dropActive(context, { ...managers, mgr })
-}

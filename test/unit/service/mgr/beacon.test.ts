@@ -60,6 +60,19 @@ describe('managers', () => {
     assert.deepEqual([...cluster.harness.state.metadata.keys()], ['x', 'y'])
   })
 
+  for (const [how, replace] of Object.entries<(cluster: ManagedCluster) => unknown>({
+    'by a standby': (cluster) => cluster.command({ prefix: 'mgr fail' }),
+    'by none': (cluster) => ['y', 'x'].map((who) => cluster.command({ prefix: 'mgr fail', who })),
+    'by their next process': (cluster) => cluster.beacon(beaconOf('x', 12n)),
+  }))
+    it(`that were replaced ${how} are not taken back at a late beacon, but told to restart`, () => {
+      const cluster = withTwo()
+      replace(cluster)
+      const { map } = cluster
+      assert.deepEqual(cluster.beacon(startedOf('x', 10n)), ['mgrmap 4294967295, active 0'])
+      assert.equal(cluster.map, map)
+    })
+
   it('that restart as standbys are listed once', () => {
     const cluster = withTwo()
     cluster.beacon(beaconOf('y', 13n))

@@ -13,12 +13,19 @@ const tentacle = (): ManagedCluster => {
 }
 
 describe('mgr set down', () => {
+  it('promotes a remaining standby when it is reverted', () => {
+    const cluster = tentacle()
+    for (const val of ['true', 'false']) cluster.command({ prefix: 'mgr set', var: 'down', val })
+    assert.equal(cluster.map.activeName, 'y')
+  })
+
   it('removes all managers, and lets none become active until it is reverted', () => {
     const cluster = tentacle()
     cluster.command({ prefix: 'mgr set', var: 'down', val: 'true' })
-    assert.deepEqual([cluster.map.activeName, cluster.map.standbys.size], ['', 0])
+    assert.deepEqual([cluster.map.activeName, cluster.map.standbys.size], ['', 1])
+    assert.deepEqual(cluster.tick(), [])
     cluster.beacon(beaconOf('y', 11n))
-    assert.equal(cluster.map.activeName, '')
+    assert.deepEqual([cluster.map.activeName, cluster.map.standbys.size], ['', 0])
     cluster.command({ prefix: 'mgr set', var: 'down', val: 'false' })
     cluster.beacon(beaconOf('y', 11n))
     assert.equal(cluster.map.activeName, 'y')

@@ -2,6 +2,8 @@
 import fc from 'fast-check'
 import { known } from '../../src/base/assert.ts'
 import { COMMAND_FLAG } from '../../src/codec/type/mon-command.ts'
+import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
+import { OSD_STATE } from '../../src/map/osd-map/constant.ts'
 import { POOL_OP } from '../../src/message/pool-op.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
 import { parseSignature, type Signature } from '../../src/service/command-signature.ts'
@@ -10,7 +12,7 @@ import { type Dice, newPool, valueOf } from './values.ts'
 
 const LEFT_OUT = [
   // They describe the process or the machine.
-  /^(log|report|features|time-sync-status|quorum_status|status|tell|node ls|mon (metadata|scrub|stat)|config (ls|help|generate-minimal-conf))\b/,
+  /^(log|report|features|time-sync-status|quorum_status|tell|node ls|mon (metadata|scrub|stat)|config (ls|help|generate-minimal-conf))\b/,
   // They change who is in the quorum or may log in, which other tests cover.
   /^(mon (add|rm|remove|set|set_location|feature set|enable-msgr2)|auth wipe)\b/,
   // Intended differences: see service/nvmeofgw/service.ts, config/first-options.ts and mdsmap/command/mds-rmfailed.ts.
@@ -81,6 +83,37 @@ const poolOp = (dice: Dice, model: Model): Step => {
   return { prefix: 'pool-op', op, pool, name, snap: dice.pick([1, 2, 3, 9]) }
 }
 
+const osdStep = ({ pick, chance }: Dice): Step => ({
+  prefix: 'osd-report',
+  id: pick([0, 1, 2, 3, 4, 5]),
+  ...(chance(80)
+    ? { state: pick([0, 0, 0, OSD_STATE.NEARFULL, OSD_STATE.BACKFILLFULL, OSD_STATE.FULL]) }
+    : {}),
+})
+
+const METRICS = Array.from({ length: 13 }, (_, i) => i + 1)
+
+const mdsStep = ({ pick, chance }: Dice): Step => ({
+  prefix: 'beacon',
+  id: pick([0, 1, 2]),
+  ...(chance(20) ? { fs: pick(['f0', 'f1']) } : {}),
+  ...(chance(20) ? { metric: pick(METRICS) } : {}),
+  ...(chance(6) ? { state: pick([MDS_STATE.DAMAGED, MDS_STATE.DNE]) } : {}),
+})
+
+/** Of the PG_STATE flags. */
+const PG_BITS = Array.from({ length: 35 }, (_, bit) => 2 ** bit)
+
+const mgrStep = ({ pick, chance }: Dice): Step =>
+  chance(35)
+    ? { prefix: 'mgr-report', objects: pick([0, 0, 3, 1000]), state: pick(PG_BITS) + pick(PG_BITS) }
+    : {
+        prefix: 'mgr-beacon',
+        name: pick(['a', 'b']),
+        ...(chance(15) ? { restart: true } : { available: chance(50) }),
+        ...(chance(20) ? { broken: 'nfs' } : {}),
+      }
+
 export const generator = (release: number, seed: number): ((model: Model) => Step) => {
   const dice = diceOf(seed)
   const commands = commandsOf(release).flatMap((entry) => {
@@ -90,7 +123,9 @@ export const generator = (release: number, seed: number): ((model: Model) => Ste
   return (model) => {
     const down = model.osdmap.osds.filter(({ up }) => up === 0)
     if (down.length > 0 && dice.chance(1)) return { prefix: 'boot', id: dice.pick(down).osd }
-    if (dice.chance(3)) return { prefix: 'beacon', id: dice.pick([0, 1, 2]) }
+    if (dice.chance(3)) return mdsStep(dice)
+    if (dice.chance(2)) return mgrStep(dice)
+    if (dice.chance(1)) return osdStep(dice)
     const step = dice.chance(3) ? poolOp(dice, model) : commandStep(dice.pick(commands), dice, model)
     return dice.chance(10) ? { ...step, as: dice.pick(Object.keys(CLIENTS)) } : step
   }

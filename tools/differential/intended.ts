@@ -37,6 +37,19 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'service/osdmap/stretch/transition.ts',
     pattern: /no reply from Ceph: .*while we have dead monitor buckets/,
   },
+  {
+    file: 'service/mgr/beacon.ts',
+    pattern: /^after mgr-beacon: mgr dump .standbys: ours \[\].*, with managers down/,
+  },
+  {
+    file: 'service/mdsmap/risky-fail.ts',
+    pattern: /^(mds|fs) fail: code 0, Ceph -1: .*MDS_TRIM.*, release 18/,
+  },
+  {
+    file: 'service/osdmap/stretch/follow.ts',
+    pattern:
+      /^after (boot: .*recovering_stretch_mode: ours 0|(?!boot|osd force).*recovering_stretch_mode: ours 1)/,
+  },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
     file: 'service/osdmap/stretch/follow.ts',

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import type { MonitorProgram } from '../harness/real/quorum-cluster.ts'
+import { circumstances, isUnlinked } from './circumstance.ts'
 import { mismatches, parsed } from './compare.ts'
 import { commandsOf } from './generate.ts'
 import { DIFFERENCES, REFUSALS } from './intended.ts'
@@ -41,7 +42,8 @@ const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^(auth|fs authorize)/, ['auth ls']],
   [/^config-key/, ['config-key ls']],
   [/^config/, ['config dump']],
-  [/^mgr/, ['mgr dump']],
+  [/^mgr-report/, ['osd dump', 'df', 'status']],
+  [/^mgr/, ['mgr dump', 'osd dump']],
   [/^health/, ['health']],
   [/^(fs|mds|beacon)/, ['fs dump', 'osd dump', 'health']],
   [/^mon/, ['mon dump', 'osd dump', 'health']],
@@ -66,54 +68,10 @@ const noteOf = (step: Step, { kind, detail }: Difference): string | undefined =>
   DIFFERENCES.find(({ pattern }) => pattern.test(`${kind}: ${detail} ${JSON.stringify(step)}`))?.file
 
 /** Output that is computed from the maps, and does not influence later steps. */
-const isDerived = ({ kind }: Difference): boolean => /: health \.|read_balance/.test(kind)
+const isDerived = ({ kind }: Difference): boolean => /: (health|df|status) \.|read_balance/.test(kind)
 
 const isDegradedOnlyInCeph = ({ kind, detail }: Difference): boolean =>
   kind.endsWith('.degraded_stretch_mode') && detail === 'ours 0, Ceph 1'
-
-const isInverted = ({ buckets }: CrushDump): boolean =>
-  buckets.some(({ items, type_id: type }) =>
-    buckets.some((child) => child.type_id >= type && items.some(({ id }) => id === child.id)),
-  )
-
-const hasLinkedOsd = ({ buckets }: CrushDump): boolean => {
-  const items = buckets.flatMap((bucket) => (bucket.name.includes('~') ? [] : bucket.items))
-  const osds = items.map(({ id }) => id).filter((id) => id >= 0)
-  return new Set(osds).size < osds.length
-}
-
-const isUnlinked = ({ buckets }: CrushDump, osd: unknown): boolean =>
-  typeof osd === 'number' && !buckets.some(({ items }) => items.some(({ id }) => id === osd))
-
-/** Whether a standby has a format that a file system without daemons lacks. */
-const hasNewerStandby = ({ filesystems, standbys }: FsDump): boolean =>
-  filesystems.some(
-    ({ mdsmap }) =>
-      Object.keys(mdsmap.info).length === 0 &&
-      standbys.some(({ compat }) =>
-        Object.keys(compat.incompat).some((name) => !(name in mdsmap.compat.incompat)),
-      ),
-  )
-
-/** States on which some intended differences depend. `before`: the maps before the step. */
-const circumstances = ({ crush, osdmap, fsmap }: Model, before: Model, writes: readonly Step[]): string =>
-  (/rotate|commit-pending/.test(
-    writes.findLast(({ prefix }) => /^auth (rotate|commit-pending|import|caps)/.test(prefix))?.prefix ?? '',
-  )
-    ? ', after a key was replaced'
-    : '') +
-  (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
-  ([before.fsmap, fsmap].some(hasNewerStandby) ? ', with a newer standby' : '') +
-  (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +
-  (osdmap.pools.some((pool) => pool.tier_of >= 0 && pool.pool_name === writes.at(-1)?.['pool'])
-    ? ', on a tier'
-    : '') +
-  (isUnlinked(before.crush, writes.at(-1)?.['id']) ? ', of an unlinked OSD' : '') +
-  (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
-  (crush.buckets.some(({ alg }) => alg !== 'straw2') ? ', with a straw bucket' : '') +
-  (isInverted(crush) ? ', in an inverted hierarchy' : '') +
-  (osdmap.osds.some(({ state }) => state.includes('new')) ? ', with a new OSD' : '') +
-  (/"feature_2[01]":"[ab]"/.test(JSON.stringify(fsmap)) ? ', with unknown formats' : '')
 
 export class Pair {
   /** The steps so far that may have changed something. */
@@ -263,7 +221,8 @@ export class Pair {
   private async compareState(step: Step): Promise<readonly Difference[]> {
     if (this.hasTicks) await sleep(TICK_MS)
     let found = await this.compareViews(step)
-    const maySettle = this.hasTicks || /^(fs|mds|mon|beacon|boot|health|osd force)/.test(step.prefix)
+    const maySettle =
+      this.hasTicks || /^(fs|mds|mon|mgr|beacon|boot|osd-report|health|osd force)/.test(step.prefix)
     for (const ms of maySettle ? SETTLE_MS : []) {
       if (found.every((each) => noteOf(step, this.described(each)) !== undefined)) break
       if (found.some(({ kind }) => kind.includes(NO_QUORUM))) break
@@ -292,7 +251,7 @@ export class Pair {
   }
 
   private async compareView(prefix: string): Promise<readonly Difference[]> {
-    const step = prefix === 'health' ? { prefix, detail: 'detail' } : { prefix }
+    const step = /^(health|df)$/.test(prefix) ? { prefix, detail: 'detail' } : { prefix }
     const [ours, real] = await Promise.all([this.ours.run(step), this.real.run(step)])
     if (ours.code !== 0 || real.code !== 0) return this.compareReplies(step, ours, real)
     const last = this.compared.get(prefix)

@@ -1,5 +1,7 @@
 /** Cases that need several particular commands in a row. They follow OSD_STEPS. */
+import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
 import { POOL_OP } from '../../src/message/pool-op.ts'
+import { SENDERS } from './daemon-step.ts'
 import { commandsOf } from './generate.ts'
 import type { Step } from './step.ts'
 
@@ -140,13 +142,38 @@ const OTHERS: readonly Step[] = [
   { prefix: 'boot', id: 3 },
 ]
 
+const mgrBeacon = (name: string, available: boolean): Step => ({ prefix: 'mgr-beacon', name, available })
+
+/** A manager reports, is failed, and sends a late beacon. */
+const MANAGERS: readonly Step[] = [
+  mgrBeacon('a', false),
+  mgrBeacon('a', true),
+  { prefix: 'mgr-report', objects: 1000, state: 6 },
+  { prefix: 'osd pool get-quota', pool: 'p1' },
+  { prefix: 'mgr fail' },
+  mgrBeacon('a', true),
+  ...['a', 'b'].map((name) => mgrBeacon(name, false)),
+  { prefix: 'mgr-report', objects: 0, state: 6 },
+]
+
+/** One rank reports damaged metadata while another is damaged. This sequence needs a cluster of its own. */
+export const DAMAGE_STEPS: readonly Step[] = [
+  ...SNAPSHOTS.slice(0, 5),
+  fsSet('max_mds', '2'),
+  ...[0, 0, 1, 1].map((id) => ({ prefix: 'beacon', id })),
+  { prefix: 'beacon', id: 0, metric: 8 },
+  { prefix: 'beacon', id: 1, state: MDS_STATE.DAMAGED },
+  fsSet('max_mds', '0'),
+]
+
 export const rareSteps = (release: number): readonly Step[] => {
   const offered = new Set([
     'pool-op',
-    'beacon',
-    'boot',
+    ...Object.keys(SENDERS),
     'node ls',
     ...commandsOf(release).map(({ prefix }) => prefix),
   ])
-  return [...SNAPSHOTS, ...FILE_SYSTEMS, ...ERASURE, ...OTHERS].filter(({ prefix }) => offered.has(prefix))
+  return [...SNAPSHOTS, ...FILE_SYSTEMS, ...ERASURE, ...MANAGERS, ...OTHERS].filter(({ prefix }) =>
+    offered.has(prefix),
+  )
 }

@@ -7,12 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type CryptoKey, parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { parseKeyring } from '../../src/auth/keyring.ts'
 import { known } from '../../src/base/assert.ts'
-import { type EntityAddrvec, entityAddr } from '../../src/codec/type/entity-addr.ts'
+import { entityAddr } from '../../src/codec/type/entity-addr.ts'
 import { parseEntityName } from '../../src/codec/type/entity-name.ts'
 import { releaseName } from '../../src/codec/type/release.ts'
-import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
-import { defaultCompatOf, withInlineData } from '../../src/map/fs-map/compat.ts'
-import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
 import { factsOfRelease } from '../../src/map/release.ts'
 import type { Message } from '../../src/message/message.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
@@ -22,8 +19,9 @@ import {
   type QuorumCluster,
   startQuorum,
 } from '../harness/real/quorum-cluster.ts'
+import { SENDERS, type Sent } from './daemon-step.ts'
 import { type Identity, NO_REPLY, NOTHING, type Reply, Session } from './session.ts'
-import { CLIENTS, type FsDump, type OsdDump, type Step } from './step.ts'
+import { CLIENTS, type Step } from './step.ts'
 
 /** Commits are not delayed, and nothing expires. */
 export const SETTINGS = [
@@ -35,6 +33,8 @@ export const SETTINGS = [
   'mon down mkfs grace = 100000',
   'mon stretch recovery min wait = 100000',
   'mon mgr mkfs grace = 100000',
+  // Equal to mon_mgr_beacon_grace, so each tick renews it. A grace beyond the machine's uptime has expired at once in Ceph.
+  'mgr tick period = 30',
   'mds beacon grace = 100000',
   'mon clock drift allowed = 100',
   'mon osd prime pg temp = false',
@@ -59,14 +59,6 @@ export const SETTINGS = [
   'mon auth allow insecure key = true',
 ]
 
-const NEXT_STATE: Readonly<Record<string, number>> = {
-  'up:creating': MDS_STATE.ACTIVE,
-  'up:starting': MDS_STATE.ACTIVE,
-  'up:replay': MDS_STATE.RECONNECT,
-  'up:reconnect': MDS_STATE.REJOIN,
-  'up:rejoin': MDS_STATE.ACTIVE,
-  'up:stopping': MDS_STATE.STOPPED,
-}
 const ADMIN = 'client.admin'
 /** A write, whose reply follows all earlier commits. */
 const BARRIER: Step = { prefix: 'config-key set', key: 'barrier', val: '' }
@@ -125,8 +117,14 @@ export class Side {
   }
 
   async run({ as = ADMIN, input = '', ...step }: Step, bytes?: Buffer): Promise<Reply> {
-    if (step.prefix === 'boot') return this.boot(Number(step['id']))
-    if (step.prefix === 'beacon') return this.beacon(Number(step['id']))
+    const sender = SENDERS[step.prefix]
+    if (sender !== undefined) {
+      // The last step may have caused a further commit, which changes the daemon's state.
+      await this.run(BARRIER)
+      const { fsid, release } = this
+      const sent = await sender({ fsid, release, serial: ++this.serial, json: this.json.bind(this) }, step)
+      return sent === undefined ? DONE : this.sendAs(sent)
+    }
     if (step.prefix === 'mon toggle') return this.toggle(String(step['name']))
     const session = await this.sessionOf(as)
     const head = { version: 0n, fsid: this.fsid }
@@ -220,7 +218,7 @@ export class Side {
    * Sends a daemon's message, which has no reliable reply, and then a write, whose reply follows the message's commit. The
    * output names the first monitor that serves the daemon: in stretch mode, those of other sites disconnect an OSD.
    */
-  private async sendAs(entity: string, daemon: Identity['daemon'], message: Message): Promise<Reply> {
+  private async sendAs({ entity, daemon, message }: Sent): Promise<Reply> {
     const cmd = [JSON.stringify(BARRIER)]
     const barrier: Message = { _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data: NOTHING }
     for (const [rank, name] of this.cluster.names.entries()) {
@@ -238,66 +236,7 @@ export class Side {
     }
     return DONE
   }
-
-  private async boot(id: number): Promise<Reply> {
-    const { epoch, osds } = await this.json<OsdDump>('osd dump')
-    const osd = osds.find((each) => each.osd === id)
-    if (osd?.up !== 0) return DONE
-    const nonce = ++this.serial
-    const at = (offset: number): EntityAddrvec => daemonAddrs(4 * id + offset, nonce)
-    const { connectionFeatures, version } = factsOfRelease(this.release)
-    return this.sendAs(
-      `osd.${id}`,
-      { num: BigInt(id), addrs: at(0) },
-      {
-        _tag: 'MOSDBoot',
-        version: BigInt(epoch),
-        superblock: {
-          ...{ clusterFsid: this.fsid, whoami: id, osdFsid: osd.uuid, weight: 0, cleanThru: 0, mounted: 0 },
-          ...{ currentEpoch: epoch, oldestMap: 1, newestMap: epoch, mapTrimLowerBound: 1 },
-          compatFeatures: { compat: new Map(), roCompat: new Map(), incompat: new Map() },
-          purgedSnapsLast: 0,
-          lastPurgedSnapsScrub: UTIME_ZERO,
-        },
-        ...{ clusterAddrs: at(1), hbBackAddrs: at(2), hbFrontAddrs: at(3), bootEpoch: 0 },
-        metadata: new Map(
-          Object.entries({ ceph_version_short: version, hostname: `h${id}`, osd_objectstore: 'bluestore' }),
-        ),
-        osdFeatures: connectionFeatures,
-      },
-    )
-  }
-
-  private async beacon(id: number): Promise<Reply> {
-    const name = `m${id}`
-    // The last step may have caused a further commit, which changes the daemon's state.
-    await this.run(BARRIER)
-    const { filesystems, standbys } = await this.json<FsDump>('fs dump')
-    const held = filesystems
-      .flatMap(({ mdsmap }) => Object.values(mdsmap.info).map((info) => ({ ...info, epoch: mdsmap.epoch })))
-      .find((info) => info.name === name)
-    const state = held === undefined ? MDS_STATE.BOOT : NEXT_STATE[held.state]
-    if (state === undefined || standbys.some((info) => info.name === name)) return DONE
-    const seq = ++this.serial
-    const gid = held?.gid ?? 1000 + seq
-    return this.sendAs(
-      `mds.${name}`,
-      { num: -1n, addrs: daemonAddrs(100 + id, gid) },
-      {
-        _tag: 'MMDSBeacon',
-        ...{ version: BigInt(held?.epoch ?? 0), fsid: this.fsid, globalId: BigInt(gid), seq: BigInt(seq) },
-        ...{ state, name, health: [], fs: '', sysInfo: new Map([['hostname', name]]) },
-        compat: withInlineData(defaultCompatOf(this.release)),
-        mdsFeatures: factsOfRelease(this.release).connectionFeatures,
-      },
-    )
-  }
 }
-
-/** Only for the maps: monitors do not connect to daemons. */
-const daemonAddrs = (offset: number, nonce: number): EntityAddrvec => [
-  entityAddr('msgr2', '127.0.0.1', 6800 + offset, nonce),
-]
 
 /** Ceph writes numbers that JSON lacks. */
 export const parseJson = (text: string): unknown => JSON.parse(text.replace(/":-?(inf|nan)\b/g, '":null'))

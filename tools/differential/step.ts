@@ -3,8 +3,8 @@
 export type Value = string | number | boolean | readonly (string | number)[]
 
 /**
- * A command as JSON. These prefixes are messages instead: `boot` of OSD `id`, `beacon` of MDS `id`, which asks for its next
- * state, and `pool-op`, a pool operation of librados. `mon toggle` kills monitor `name`, or starts it again.
+ * A command as JSON, or a message of daemon-step.ts. `pool-op` is a pool operation of librados; `mon toggle` kills monitor
+ * `name`, or starts it again.
  */
 export interface Step {
   readonly prefix: string
@@ -48,6 +48,7 @@ export interface OsdDump {
     readonly osd: number
     readonly uuid: string
     readonly up: number
+    readonly public_addr: string
     readonly state: readonly string[]
   }[]
 }
@@ -82,6 +83,12 @@ export interface FsDump {
       readonly info: Readonly<Record<string, MdsDump>>
     }
   }[]
+}
+
+export interface MgrDump {
+  readonly active_name: string
+  readonly active_gid: number
+  readonly standbys: readonly { readonly name: string; readonly gid: number }[]
 }
 
 export interface Model {

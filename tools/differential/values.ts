@@ -223,7 +223,11 @@ const SOURCES: readonly (readonly [RegExp, Source])[] = [
   [
     /authorize:caps/,
     (d) =>
-      d.pick(['/ rw', '/ r', '/a rw', '/a rwps', '/ r /b rw', '/ rw root_squash', '/ w', '/ *']).split(' '),
+      d.chance(20)
+        ? ['/', words('rws rwsp rwf rwfps rp rs rwQ rwq rwpp rw* all')(d)]
+        : d
+            .pick(['/ rw', '/ r', '/a rw', '/a rwps', '/ r /b rw', '/ rw root_squash', '/ w', '/ *'])
+            .split(' '),
   ],
   [
     /:caps/,
@@ -256,7 +260,7 @@ const sourceOfType = (parameter: Parameter): Source => {
   const choices = parameter.get('strings')?.split('|')
   if (choices !== undefined) return among(...choices.flatMap((c) => (FREQUENT.test(c) ? [c, c, c, c] : [c])))
   const byType: Readonly<Record<string, Source>> = {
-    CephBool: among(true),
+    CephBool: (d) => d.chance(92),
     CephInt: among(0, 1, 2, 2, 3, 4),
     CephFloat: among(0, 0.25, 0.8, 0.9, 1),
   }

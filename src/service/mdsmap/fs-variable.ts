@@ -81,6 +81,13 @@ const isUnwell = ({ context }: VariableInput): boolean =>
   [...context.committed.mdsmap.health.values()].some((metrics) => metrics.length > 0)
 
 const maxMds: Setter = (input) => {
+  if (isUnwell(input) && input.isConfirmed !== true)
+    return refused(
+      ERRNO.EPERM,
+      'One or more file system health warnings are present. Modifying the file system setting variable "max_mds" may' +
+        ' not help troubleshoot or recover from these warnings and may further destabilize the system.' +
+        ' If you really wish to proceed, run again with --yes-i-really-mean-it',
+    )
   const { mdsMap } = input.fs
   const parsed = parseInteger(input.value)
   if (E.isLeft(parsed)) return refused(ERRNO.EINVAL, parsed.left)
@@ -93,13 +100,6 @@ const maxMds: Setter = (input) => {
       'multi-active MDS is not allowed while there are snapshots possibly created by pre-mimic MDS',
     )
   if (n > MAX_MDS) return refused(ERRNO.EINVAL, `may not have more than ${MAX_MDS} MDS ranks`)
-  if (isUnwell(input) && input.isConfirmed !== true)
-    return refused(
-      ERRNO.EPERM,
-      'One or more file system health warnings are present. Modifying the file system setting variable "max_mds" may' +
-        ' not help troubleshoot or recover from these warnings and may further destabilize the system.' +
-        ' If you really wish to proceed, run again with --yes-i-really-mean-it',
-    )
   return set(input, { maxMds: Number(n), flags: mdsMap.flags & ~MDSMAP_FLAG.NOT_JOINABLE })
 }
 

@@ -124,7 +124,8 @@ const inWords = (summary: string, count: number): string =>
 const gathered = (findings: readonly Finding[]): HealthCheckMap => {
   const checkOf = (code: string): HealthCheck => {
     const found = findings.filter((one) => one.code === code)
-    const { severity = HEALTH.WARN, summary = '' } = found.at(-1) ?? {}
+    const summary = found[0]?.summary ?? ''
+    const severity = found.at(-1)?.severity ?? HEALTH.WARN
     const detail = found.map((one) => one.detail)
     return { severity, summary: inWords(summary, found.length), detail, count: BigInt(found.length) }
   }

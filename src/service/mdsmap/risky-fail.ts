@@ -1,6 +1,7 @@
 /**
  * Daemons whose replacement takes long: the successor must read a long journal or fill a large cache before it serves.
  *
+ * Differs (accepts): `mds fail` and `fs fail` need confirmation only for warnings of the daemons that they fail; in Ceph 18, of any.
  * Source: ceph src/mon/FSCommands.cc FailHandler, src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import { SINCE } from '../../map/release-rule.ts'

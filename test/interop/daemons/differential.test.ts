@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { SINCE } from '../../../src/map/release-rule.ts'
 import { OSD_STEPS, OUTAGE, STRETCH_STEPS } from '../../../tools/differential/generate.ts'
 import { DIFFERENCES, REFUSALS } from '../../../tools/differential/intended.ts'
-import { rareSteps } from '../../../tools/differential/rare.ts'
+import { DAMAGE_STEPS, rareSteps } from '../../../tools/differential/rare.ts'
 import { type Finding, runSeed, runSteps } from '../../../tools/differential/sequence.ts'
 import type { Step } from '../../../tools/differential/step.ts'
 import { NOTES } from '../../../tools/docs/divergence-page.ts'
@@ -31,10 +31,12 @@ for (const ceph of cephReleases())
     const release = Number.parseInt(ceph.version, 10)
 
     it('give the same results in rare cases', async () => {
-      const steps = [...OSD_STEPS, ...rareSteps(release)]
-      let count = 0
-      assert.deepEqual(texts(await runSteps(setting, steps, () => count++)), [])
-      assert.equal(count, steps.length)
+      for (const rare of [rareSteps(release), DAMAGE_STEPS]) {
+        const steps = [...OSD_STEPS, ...rare]
+        let count = 0
+        assert.deepEqual(texts(await runSteps(setting, steps, () => count++)), [])
+        assert.equal(count, steps.length)
+      }
     })
 
     it('give the same results for a random sequence', async () => {
@@ -45,8 +47,8 @@ for (const ceph of cephReleases())
       it('enable stretch mode for sites of similar weights, and follow an outage', async () => {
         const reweigh = (weight: number): Step => ({ prefix: 'osd crush reweight', name: 'osd.0', weight })
         const steps = [...OSD_STEPS, reweigh(1.1), ...STRETCH_STEPS, reweigh(1.31), ...OUTAGE.flat()]
-        const findings = await runSteps({ ...setting, isStretched: true }, steps, (_, { code }) =>
-          assert.equal(code, 0),
+        const findings = await runSteps({ ...setting, isStretched: true }, steps, (_, { code, intended }) =>
+          assert.deepEqual([code, intended.filter((file) => file.includes('stretch'))], [0, []]),
         )
         assert.deepEqual(texts(findings), [])
       })

@@ -10,7 +10,7 @@
 import { devicesUnder, itemIdOfName } from '../../../map/crush/location.ts'
 import { osdIds, osdIsDown, osdIsUp } from '../../../map/osd-map/osd-map.ts'
 import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
-import { deadSites, liveSites, siteOfMon } from './site.ts'
+import { deadSites, liveSites, siteOfMon, siteOfOsd } from './site.ts'
 import { loseSite, needBothSites, recoverSite, type Transition } from './transition.ts'
 
 /** Moves a stretched cluster to its next state when the conditions for it are met. */
@@ -55,11 +55,13 @@ const lostSite = (context: Context, pendings: ServicePendings): Transition => {
       )
 }
 
+// Differs (safe): Recovery of a lost site waits until both sites have an OSD that is up. For Ceph any OSD's boot can start it.
 const isBack = ({ committed, options }: Context): boolean => {
   const { map } = committed.osdmap
   const osds = osdIds(map)
-  const up = osds.filter((osd) => osdIsUp(map, osd)).length
-  return up / osds.length > options.float('mon_stretch_cluster_recovery_ratio')
+  const up = osds.filter((osd) => osdIsUp(map, osd))
+  if (up.length / osds.length <= options.float('mon_stretch_cluster_recovery_ratio')) return false
+  return new Set(up.flatMap((osd) => siteOfOsd(map, osd) ?? [])).size >= map.stretchMode.bucketCount
 }
 
 const hasRecovered = ({ committed, steadyMs, options }: Context, { osdmap }: ServicePendings): boolean => {

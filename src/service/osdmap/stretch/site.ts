@@ -12,6 +12,13 @@ export const dividerOf = ({ crush, stretchMode }: OsdMap): string =>
 export const siteOfMon = (osdMap: OsdMap, monMap: MonMap, name: string): string | undefined =>
   monMap.mons.get(name)?.crushLoc.get(dividerOf(osdMap))
 
+/** The bucket id of an OSD's site; undefined when it has none. */
+export const siteOfOsd = ({ crush, stretchMode }: OsdMap, osd: number): number | undefined => {
+  let bucket = parentOf(crush, osd)
+  while (bucket !== undefined && bucket.type !== stretchMode.bucket) bucket = parentOf(crush, bucket.id)
+  return bucket?.id
+}
+
 /** In stretch mode, the monitors whose site is `site`. */
 export const monsAt = ({ committed, monmap }: Context, site: string): readonly string[] =>
   monmap.stretchModeEnabled
@@ -48,9 +55,5 @@ export const deadSites = (context: Context): ReadonlyMap<string, readonly string
 export const mayServeOsd = (osdMap: OsdMap, monMap: MonMap, name: string, osd: number): boolean => {
   if (!osdMap.stretchMode.enabled || !monMap.stretchModeEnabled) return true
   const site = siteOfMon(osdMap, monMap, name)
-  if (site === undefined) return true
-  const { crush, stretchMode } = osdMap
-  let own = parentOf(crush, osd)
-  while (own !== undefined && own.type !== stretchMode.bucket) own = parentOf(crush, own.id)
-  return own?.id === itemIdOfName(crush, site)
+  return site === undefined || siteOfOsd(osdMap, osd) === itemIdOfName(osdMap.crush, site)
 }

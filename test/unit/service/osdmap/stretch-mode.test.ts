@@ -167,6 +167,18 @@ describe('a cluster that is stretched over two sites', () => {
     assert.deepEqual([minSize, peeringCrushMandatoryMember], [2, CRUSH_ITEM_NONE])
   })
 
+  it('does not recover onto a site whose OSDs were removed, although all others are up', () => {
+    const harness = stretchedSites()
+    useQuorum(harness, [0, 2])
+    goDown(harness, WEST)
+    harness.tick()
+    useMonMap(harness, harness.context.monmap)
+    useQuorum(harness, [0, 1, 2])
+    assert.equal(harness.command({ prefix: 'osd rm', ids: [String(WEST)] }).code, 0)
+    harness.tick()
+    assert.deepEqual(harness.state.map.stretchMode, { ...BOTH, degraded: 1 })
+  })
+
   it('leaves stretch mode on `mon disable_stretch_mode`, and its pools get the default sizes', () => {
     const harness = stretchedSites()
     harness.context = { ...harness.context, release: RELEASE.tentacle }

@@ -1,0 +1,59 @@
+/** Describes the states on which some patterns of intended.ts depend. */
+import type { CrushDump, FsDump, Model, Step } from './step.ts'
+
+const isInverted = ({ buckets }: CrushDump): boolean =>
+  buckets.some(({ items, type_id: type }) =>
+    buckets.some((child) => child.type_id >= type && items.some(({ id }) => id === child.id)),
+  )
+
+const hasLinkedOsd = ({ buckets }: CrushDump): boolean => {
+  const items = buckets.flatMap((bucket) => (bucket.name.includes('~') ? [] : bucket.items))
+  const osds = items.map(({ id }) => id).filter((id) => id >= 0)
+  return new Set(osds).size < osds.length
+}
+
+export const isUnlinked = ({ buckets }: CrushDump, osd: unknown): boolean =>
+  typeof osd === 'number' && !buckets.some(({ items }) => items.some(({ id }) => id === osd))
+
+/** Whether a standby has a format that a file system without daemons lacks. */
+const hasNewerStandby = ({ filesystems, standbys }: FsDump): boolean =>
+  filesystems.some(
+    ({ mdsmap }) =>
+      Object.keys(mdsmap.info).length === 0 &&
+      standbys.some(({ compat }) =>
+        Object.keys(compat.incompat).some((name) => !(name in mdsmap.compat.incompat)),
+      ),
+  )
+
+/** No dump shows this: decoding adds the format again. Source: ceph src/mds/MDSMap.cc MDSMap::decode. */
+const hasRemovedInline = (writes: readonly Step[]): boolean => {
+  const last = writes.findLast(({ prefix }) => prefix === 'fs compat')
+  return last?.['subop'] === 'rm_incompat' && last['feature'] === 7
+}
+
+/** `before`: the maps before the step. */
+export const circumstances = (
+  { crush, osdmap, fsmap }: Model,
+  before: Model,
+  writes: readonly Step[],
+): string =>
+  (/rotate|commit-pending/.test(
+    writes.findLast(({ prefix }) => /^auth (rotate|commit-pending|import|caps)/.test(prefix))?.prefix ?? '',
+  )
+    ? ', after a key was replaced'
+    : '') +
+  (/^(true|1|yes)$/.test(String(writes.findLast(({ prefix }) => prefix === 'mgr set')?.['val']))
+    ? ', with managers down'
+    : '') +
+  (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
+  ([before.fsmap, fsmap].some(hasNewerStandby) || hasRemovedInline(writes) ? ', with a newer standby' : '') +
+  (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +
+  (osdmap.pools.some((pool) => pool.tier_of >= 0 && pool.pool_name === writes.at(-1)?.['pool'])
+    ? ', on a tier'
+    : '') +
+  (isUnlinked(before.crush, writes.at(-1)?.['id']) ? ', of an unlinked OSD' : '') +
+  (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
+  (crush.buckets.some(({ alg }) => alg !== 'straw2') ? ', with a straw bucket' : '') +
+  (isInverted(crush) ? ', in an inverted hierarchy' : '') +
+  (osdmap.osds.some(({ state }) => state.includes('new')) ? ', with a new OSD' : '') +
+  (/"feature_2[01]":"[ab]"/.test(JSON.stringify(fsmap)) ? ', with unknown formats' : '')

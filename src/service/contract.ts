@@ -338,6 +338,8 @@ export interface SubscriptionReply {
   readonly items?: number
   /** Versions from `next` on are committed too, and follow in later steps. */
   readonly isPartial?: boolean
+  /** The subscription's next `place`. */
+  readonly place?: string
 }
 
 export interface Subscription {
@@ -346,6 +348,8 @@ export interface Subscription {
   /** The first version that the peer wants. */
   readonly start: bigint
   readonly onetime: boolean
+  /** Of `config`: the device class and location for which the peer has got its options. */
+  readonly place?: string
 }
 
 type Encoding = readonly Op[] | StoreWork<readonly Op[]>

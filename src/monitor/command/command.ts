@@ -188,7 +188,7 @@ const answerMyself = (turn: Turn<'request'>, request: Request, definition: Monit
   if (waitsToRead(turn, request, readableFor(request, 'monmap'))) return
   if (definition.isLeaders === true && phase === 'peon') forwardToLeader(turn, request)
   else if (request.command !== undefined) {
-    const reply = definition.answer(turn.state, contextOf(turn), request.command)
+    const reply = definition.answer(turn.state, contextOf(turn), request.command, request.session)
     if (definition.task !== undefined) turn.defer(definition.task)
     finish(turn, request, reply)
   }

@@ -1,7 +1,7 @@
 /** A command that the monitor answers itself, from what it knows about itself and its peers, without a service. */
 import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { ArgsOf } from '../../service/command-args.ts'
-import type { Command, Output, Context } from '../../service/contract.ts'
+import type { Command, Output, Context, Session } from '../../service/contract.ts'
 import type { Offered } from '../../service/offered.ts'
 import type { MonitorState } from '../state.ts'
 import type { Task } from '../task.ts'
@@ -12,7 +12,12 @@ interface Source<S extends string> extends Omit<MonCommand, 'signature' | 'flags
   readonly flags?: bigint
   /** Only the leader has the data of all monitors: a peon forwards the command to it. */
   readonly isLeaders?: true
-  readonly answer: (state: MonitorState, context: Context, command: Command<ArgsOf<S>>) => Output
+  readonly answer: (
+    state: MonitorState,
+    context: Context,
+    command: Command<ArgsOf<S>>,
+    session: Session,
+  ) => Output
   /** The task that the command starts in addition to its answer. */
   readonly task?: Task
 }
@@ -23,7 +28,7 @@ export interface MonitorCommand extends MonCommand, Offered {
   readonly isLeaders?: true
   readonly task?: Task
   // A method, so that a handler with arguments of any type fits.
-  answer(this: void, state: MonitorState, context: Context, command: Command): Output
+  answer(this: void, state: MonitorState, context: Context, command: Command, session: Session): Output
 }
 
 export const monitorCommand = <const S extends string>(source: Source<S>): MonitorCommand => ({

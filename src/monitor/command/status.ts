@@ -8,10 +8,10 @@ export const status = monitorCommand({
   help: 'show cluster status',
   module: 'mon',
   perms: 'r',
-  answer: (state, context, command) =>
+  answer: (state, context, command, session) =>
     streamed(
       wantsJson(command)
-        ? jsonOutput(command, clusterStatusJson(state, context))
-        : output(printClusterStatus(state, context)),
+        ? jsonOutput(command, clusterStatusJson(state, context, session))
+        : output(printClusterStatus(state, context, session)),
     ),
 })

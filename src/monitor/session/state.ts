@@ -5,13 +5,13 @@ import type { UsedKeys } from '../../auth/used-key.ts'
 import type { Table } from '../../base/table.ts'
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import type { FeatureMap } from '../../codec/type/feature-map.ts'
-import type { Session } from '../../service/contract.ts'
+import type { Session, Subscription } from '../../service/contract.ts'
 import type { DigestHealth } from './mgr-digest.ts'
 import type { Subscribers, Unsent } from './subscribers.ts'
 
 /** A client's or daemon's session, or a peer monitor's. */
 export interface SessionState extends Session {
-  readonly subscriptions: ReadonlyMap<string, { readonly start: bigint; readonly onetime: boolean }>
+  readonly subscriptions: ReadonlyMap<string, Omit<Subscription, 'what'>>
   /** By `steadyMs`; refreshed by every message and keepalive. */
   readonly deadlineMs: number
   readonly openedMs: number

@@ -123,7 +123,8 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
     keepSubscriptions(turn, { ...session, subscriptions, osdmapSent })
   } else {
     // The session still subscribes to the same names, now from a later version on.
-    subscriptions.set(what, { ...subscription, start: answer.next })
+    const { next, place } = answer
+    subscriptions.set(what, { ...subscription, start: next, ...(place === undefined ? {} : { place }) })
     turn.update({ sessions: turn.state.sessions.with(connection, { ...session, subscriptions, osdmapSent }) })
   }
   turn.log(10, () => `check_sub ${what}: ${answer.messages.length} messages to session ${connection}`)

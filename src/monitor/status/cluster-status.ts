@@ -4,9 +4,10 @@ import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printTimespan } from '../../base/timespan.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { monMapSummaryJson } from '../../map/mon-map/print.ts'
-import type { Context } from '../../service/contract.ts'
+import type { Context, Session } from '../../service/contract.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson, printHealth } from '../../service/health/status.ts'
+import { visibleFsMap } from '../../service/mdsmap/fs-access.ts'
 import { fsMapSummaryJson, printDaemonSummary, printFsSummary } from '../../service/mdsmap/summary.ts'
 import { pgMapSummaryJson, printPgMapSummary } from '../../service/mgrstat/summary.ts'
 import { mgrSummaryJson, printMgrSummary } from '../../service/mgr/summary.ts'
@@ -15,7 +16,7 @@ import { printServices, printTasks, serviceMapJson } from '../../service/mgrstat
 import type { MonitorState } from '../state.ts'
 import { quorumAgeSeconds, quorumNames } from './mon-status.ts'
 
-export const clusterStatusJson = (state: MonitorState, context: Context): JsonRecord => {
+export const clusterStatusJson = (state: MonitorState, context: Context, session: Session): JsonRecord => {
   const { osdmap, mgr, mgrstat, mdsmap } = context.committed
   return {
     fsid: context.fsid,
@@ -27,7 +28,7 @@ export const clusterStatusJson = (state: MonitorState, context: Context): JsonRe
     monmap: monMapSummaryJson(context.monmap),
     osdmap: osdMapSummaryJson(osdmap.map),
     pgmap: pgMapSummaryJson(mgrstat.digest),
-    fsmap: fsMapSummaryJson(mdsmap.map, context.release),
+    fsmap: fsMapSummaryJson(visibleFsMap(mdsmap.map, session), context.release),
     mgrmap: mgrSummaryJson(mgr.map),
     servicemap: serviceMapJson(mgrstat.serviceMap),
     progress_events: new Map<string, Json>(
@@ -44,7 +45,7 @@ const HEALTH_INDENT = '\n            '
 const BREAK = '\n \n'
 const NAME_WIDTH_MIN = 3
 
-export const printClusterStatus = (state: MonitorState, context: Context): string => {
+export const printClusterStatus = (state: MonitorState, context: Context, session: Session): string => {
   const { osdmap, mgr, mgrstat, mdsmap } = context.committed
   const width = Math.max(
     NAME_WIDTH_MIN,
@@ -52,7 +53,7 @@ export const printClusterStatus = (state: MonitorState, context: Context): strin
   )
   const isTentacle = context.release >= RELEASE.tentacle
   const spacing = ' '.repeat(width - NAME_WIDTH_MIN)
-  const mds = printDaemonSummary(mdsmap.map)
+  const mds = printDaemonSummary(visibleFsMap(mdsmap.map, session))
   return [
     '  cluster:\n',
     `    id:     ${context.fsid}\n`,

@@ -13,21 +13,24 @@ import { configFor, type EntityPlace, placeOf } from './entity-config.ts'
 export const subscribeConfig = (
   context: Context,
   session: Session,
-  { start }: Subscription,
+  { start, place: lastPlace = '' }: Subscription,
 ): SubscriptionReply | undefined => {
   const { lastCommitted, previousMap, previousVersion } = context.committed.config
   if (start > lastCommitted) return undefined
   const { entityName } = session.identity
   const place = placeOfSession(context, session)
   const config = configFor(context, entityName, place)
-  // One commit behind: the session has the options of the previous map.
+  const printedPlace = [place.deviceClass, ...place.location].join()
+  // One commit behind, and not moved since: the session has the options of the previous map.
   const isUnchanged =
+    printedPlace === lastPlace &&
     start - 1n === previousVersion &&
     previousMap !== undefined &&
     sameEntries(config, configFor(context, entityName, place, previousMap))
   return {
     messages: isUnchanged ? [] : [{ _tag: 'MConfig', config }],
     next: lastCommitted + 1n,
+    ...(printedPlace === lastPlace ? {} : { place: printedPlace }),
   }
 }
 

@@ -9,7 +9,6 @@ import { invariant } from '../../base/assert.ts'
 import { defaultCompatOf } from '../../map/fs-map/compat.ts'
 import { type Filesystem, fsMapBytes } from '../../map/fs-map/fs-map.ts'
 import type { Op } from '../../store/transaction.ts'
-import { READ_MON } from '../access.ts'
 import type { PaxosService, Context } from '../contract.ts'
 import { putHealth, putVersion } from '../encode.ts'
 import { prepareBeacon } from './beacon.ts'
@@ -90,10 +89,7 @@ export const mdsmapService: PaxosService<'mdsmap'> = {
   onCommit: tick,
   describe: ({ committed }) => `fsmap ${mdsSummary(committed.mdsmap.map)}`,
   subscriptions: new Map(
-    ['fsmap', 'fsmap.user', 'mdsmap', 'mdsmap.'].map((name) => [
-      name,
-      [READ_MON, { service: 'mds', perms: 'r' }],
-    ]),
+    ['fsmap', 'fsmap.user', 'mdsmap', 'mdsmap.'].map((name) => [name, [{ service: 'mds', perms: 'r' }]]),
   ),
   subscribe: subscribeFsMap,
   trimTo: ({ committed, options }) => {

@@ -1,5 +1,4 @@
 /** The osdmap service: pools, OSDs, CRUSH and flags. Source: ceph src/mon/OSDMonitor.cc. */
-import { READ_MON } from '../access.ts'
 import type { PaxosService } from '../contract.ts'
 import { ignored } from '../effects.ts'
 import { encodePending } from './encode.ts'
@@ -35,9 +34,10 @@ export const osdmapService: PaxosService<'osdmap'> = {
   onActive: (context, pendings) => followSites(context, pendings) ?? scalePriorities(context, pendings),
   onCommit: followSites,
   describe: ({ committed }) => `osdmap ${printOsdMapLine(committed.osdmap.map)}`,
+  // Differs (accepts): In every release, as in Ceph 20.2.4, a subscription to the osdmap or fsmap needs no access to the service `mon`.
   subscriptions: new Map([
-    ['osdmap', [READ_MON, { service: 'osd', perms: 'r' }]],
-    ['osd_pg_creates', [READ_MON, { service: 'osd', perms: 'w' }]],
+    ['osdmap', [{ service: 'osd', perms: 'r' }]],
+    ['osd_pg_creates', [{ service: 'osd', perms: 'w' }]],
   ]),
   subscribe: (context, session, subscription) =>
     subscription.what === 'osdmap'

@@ -97,6 +97,13 @@ describe('a monitor that checks capabilities', () => {
       return tell(session('client.x', cap), { _tag: 'MMonSubscribe', what: new Map(what), hostname: 'h' })
     }
 
+    it('not to a key for one service, which gets the osdmap only if that service is osd', () => {
+      assert.deepEqual(
+        ['osd', 'mon'].map((name) => subscribed(`allow service ${name} r`)),
+        [['MOSDMap'], []],
+      )
+    })
+
     it('only with config-key read; the message’s other subscriptions are served anyway', () => {
       for (const cap of ['allow r', 'allow rwx', 'profile rbd', 'profile bootstrap-osd', 'profile osd'])
         assert.deepEqual(subscribed(cap), ['MOSDMap'], cap)

@@ -8,7 +8,7 @@ import { EMPTY_PG_MAP_DIGEST } from '../../../src/map/pg-map-digest/pg-map-diges
 import { INITIAL_MGRSTAT_STATE } from '../../../src/service/mgrstat/state.ts'
 import { parsedCommand } from '../../../tools/harness/service/command-of.ts'
 import { replyOf } from '../../../tools/harness/service/completed.ts'
-import { testContext } from '../../../tools/harness/service/context.ts'
+import { testContext, testSession } from '../../../tools/harness/service/context.ts'
 
 describe('osd last-stat-seq', () => {
   const digest = { ...EMPTY_PG_MAP_DIGEST, osdLastSeq: [7n, 4_294_967_299n] }
@@ -25,7 +25,7 @@ describe('osd last-stat-seq', () => {
     assert.ok(E.isRight(command))
     return replyOf(
       testContext({}),
-      osdLastStatSeq.answer(state as never, testContext({}), command.right),
+      osdLastStatSeq.answer(state as never, testContext({}), command.right, testSession()),
     ).data.toString()
   }
 

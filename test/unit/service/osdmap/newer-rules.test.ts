@@ -112,9 +112,37 @@ describe('the usage of a pool', () => {
 })
 
 describe('an option with the mask host:h1', () => {
+  const mask = { ...NO_MASK, locationType: 'host', locationValue: 'h1' }
+  const map = configMapOf([['osd', { key: '', name: 'osd_max_backfills', value: '3', mask }]])
+
+  it('reaches an OSD that has moved there with the next version, whatever that changes', () => {
+    const harness = cluster()
+    let subscription = { what: 'config', start: 0n, onetime: false, place: '' }
+    const commit = (version: bigint) => {
+      const config = {
+        ...configService.initial,
+        map,
+        previousMap: map,
+        lastCommitted: version,
+        previousVersion: version - 1n,
+      }
+      const context = testContext({ osdmap: harness.state, config })
+      const {
+        messages,
+        next,
+        place = subscription.place,
+      } = known(subscribeConfig(context, sessionOf(0), subscription), 'a reply')
+      subscription = { ...subscription, start: next, place }
+      return messages
+    }
+    commit(1n)
+    assert.deepEqual(commit(2n), [])
+    harness.command({ prefix: 'osd crush move', name: 'osd.0', args: ['host=h1'] })
+    assert.deepEqual(commit(3n), [{ _tag: 'MConfig', config: new Map([['osd_max_backfills', '3']]) }])
+    assert.deepEqual(commit(4n), [])
+  })
+
   it('is sent to the OSDs of that host only', () => {
-    const mask = { ...NO_MASK, locationType: 'host', locationValue: 'h1' }
-    const map = configMapOf([['osd', { key: '', name: 'osd_max_backfills', value: '3', mask }]])
     const context = testContext({ osdmap: cluster().state, config: { ...configService.initial, map } })
     const sent = [0, 1].flatMap(
       (osd) =>

@@ -1,4 +1,5 @@
 /** Describes the states on which some patterns of intended.ts depend. */
+import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
 import type { CrushDump, FsDump, Model, Step } from './step.ts'
 
 const isInverted = ({ buckets }: CrushDump): boolean =>
@@ -44,6 +45,9 @@ export const circumstances = (
     : '') +
   (/^(true|1|yes)$/.test(String(writes.findLast(({ prefix }) => prefix === 'mgr set')?.['val']))
     ? ', with managers down'
+    : '') +
+  (writes.some((step) => step['state'] === MDS_STATE.DAMAGED && 'metric' in step)
+    ? ', after a damaged MDS left a warning'
     : '') +
   (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
   ([before.fsmap, fsmap].some(hasNewerStandby) || hasRemovedInline(writes) ? ', with a newer standby' : '') +

@@ -50,6 +50,11 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern:
       /^after (boot: .*recovering_stretch_mode: ours 0|(?!boot|osd force).*recovering_stretch_mode: ours 1)/,
   },
+  {
+    file: 'service/mdsmap/fs-variable.ts',
+    pattern:
+      /^fs set: code (0|-22), Ceph -1: .*health warnings are present.*, after a damaged MDS left a warning/,
+  },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
     file: 'service/osdmap/stretch/follow.ts',

@@ -156,24 +156,38 @@ const MANAGERS: readonly Step[] = [
   { prefix: 'mgr-report', objects: 0, state: 6 },
 ]
 
-/** One rank reports damaged metadata while another is damaged. This sequence needs a cluster of its own. */
-export const DAMAGE_STEPS: readonly Step[] = [
+/** One rank reports damaged metadata while another is damaged; then a restricted client asks. */
+const DAMAGE: readonly Step[] = [
   ...SNAPSHOTS.slice(0, 5),
   fsSet('max_mds', '2'),
   ...[0, 0, 1, 1].map((id) => ({ prefix: 'beacon', id })),
   { prefix: 'beacon', id: 0, metric: 8 },
   { prefix: 'beacon', id: 1, state: MDS_STATE.DAMAGED },
   fsSet('max_mds', '0'),
+  { prefix: 'fs new', fs_name: 'f1', metadata: 'p3', data: 'p3', force: true, fscid: 4 },
+  { prefix: 'fs new', fs_name: 'f2', metadata: 'p4', data: 'p4', force: true, fscid: 2 },
+  { prefix: 'beacon', id: 2 },
+  { prefix: 'status', as: 'client.fs' },
 ]
 
-export const rareSteps = (release: number): readonly Step[] => {
+/** A primary is chosen in an acting set that the rule forbids. */
+const PRIMARIES: readonly Step[] = [
+  { prefix: 'osd set-require-min-compat-client', version: 'reef', ...SURE },
+  { prefix: 'osd crush move', name: 'osd.1', args: ['host=h0'] },
+  { prefix: 'osd pg-temp', pgid: '1.0', id: [0, 1, 2] },
+  { prefix: 'osd pg-upmap-primary', pgid: '1.0', id: 2 },
+]
+
+/** Each needs a cluster of its own. */
+export const rareSequences = (release: number): readonly (readonly Step[])[] => {
   const offered = new Set([
     'pool-op',
     ...Object.keys(SENDERS),
     'node ls',
     ...commandsOf(release).map(({ prefix }) => prefix),
   ])
-  return [...SNAPSHOTS, ...FILE_SYSTEMS, ...ERASURE, ...MANAGERS, ...OTHERS].filter(({ prefix }) =>
-    offered.has(prefix),
-  )
+  return [
+    [...SNAPSHOTS, ...FILE_SYSTEMS, ...ERASURE, ...MANAGERS, ...OTHERS],
+    [...DAMAGE, ...PRIMARIES],
+  ].map((steps) => steps.filter(({ prefix }) => offered.has(prefix)))
 }

@@ -10,10 +10,13 @@ import { ruleWeights } from './rule-weight.ts'
 const CHOOSELEAF: readonly number[] = [RULE_OP.chooseleaf_firstn, RULE_OP.chooseleaf_indep]
 const CHOOSE: readonly number[] = [RULE_OP.choose_firstn, RULE_OP.choose_indep]
 
-/**
- * False when the rule does not exist, when an OSD has no weight below the buckets that the rule takes, or when more OSDs
- * share a failure domain than the rule would choose there.
- */
+/** Whether each OSD has a weight below the buckets that the rule takes. The rule must exist. */
+export const haveWeights = (map: CrushMap, ruleId: number, osds: readonly number[]): boolean => {
+  const weights = weightsOf(map, ruleId)
+  return osds.every((osd) => (weights.get(osd) ?? 0) !== 0)
+}
+
+/** False when the rule does not exist, or when the OSDs are not in the roots and failure domains that it would choose. */
 export const allowsOsds = (
   map: CrushMap,
   ruleId: number,
@@ -23,9 +26,7 @@ export const allowsOsds = (
   const steps = map.rules[ruleId]?.steps
   if (steps === undefined) return false
   const roots = steps.filter(({ op }) => op === RULE_OP.take).map(({ arg1 }) => arg1)
-  const weights = weightsOf(map, ruleId)
   return (
-    osds.every((osd) => (weights.get(osd) ?? 0) !== 0) &&
     steps.every((step) => hasDomainsFor(map, roots, step, poolSize, osds)) &&
     followsTakes(map, steps, poolSize, osds)
   )

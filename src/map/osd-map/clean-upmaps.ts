@@ -5,7 +5,7 @@
  */
 import type { Work } from '../../base/work.ts'
 import { type PgKey, pgOfKey, poolOfPgKey } from '../../codec/type/pg-key.ts'
-import { allowsOsds } from '../crush/verify-upmap.ts'
+import { allowsOsds, haveWeights } from '../crush/verify-upmap.ts'
 import { OSD_WEIGHT_OUT } from './constant.ts'
 import type { Incremental } from './incremental.ts'
 import type { OsdMap, UpmapItems } from './osd-map.ts'
@@ -96,6 +96,7 @@ const validate = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
   const { raw, mapped } = mappedOsds(map, pg)
   const isOut = (osd: number): boolean => map.osds[osd]?.weight === OSD_WEIGHT_OUT
   if (mapped.some(isOut) || !allowsOsds(map.crush, pool.crushRule, pool.size, mapped)) return 'none'
+  if (!haveWeights(map.crush, pool.crushRule, mapped)) return 'none'
   const explicit = map.pgUpmap.get(pg)
   if (explicit !== undefined && (explicit.join() === raw.join() || explicit.length !== pool.size))
     return 'none'

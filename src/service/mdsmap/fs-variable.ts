@@ -76,6 +76,7 @@ const withFeature = (map: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> 
       }
     : { flags: map.flags & ~flag }
 
+// Differs (accepts): Changing max_mds needs no confirmation for warnings of a daemon that has left. Ceph keeps those of a damaged rank.
 const isUnwell = ({ context }: VariableInput): boolean =>
   context.release >= SINCE.confirmedMaxMds &&
   [...context.committed.mdsmap.health.values()].some((metrics) => metrics.length > 0)

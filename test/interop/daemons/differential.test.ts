@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { SINCE } from '../../../src/map/release-rule.ts'
 import { OSD_STEPS, OUTAGE, STRETCH_STEPS } from '../../../tools/differential/generate.ts'
 import { DIFFERENCES, REFUSALS } from '../../../tools/differential/intended.ts'
-import { DAMAGE_STEPS, rareSteps } from '../../../tools/differential/rare.ts'
+import { rareSequences } from '../../../tools/differential/rare.ts'
 import { type Finding, runSeed, runSteps } from '../../../tools/differential/sequence.ts'
 import type { Step } from '../../../tools/differential/step.ts'
 import { NOTES } from '../../../tools/docs/divergence-page.ts'
@@ -31,7 +31,7 @@ for (const ceph of cephReleases())
     const release = Number.parseInt(ceph.version, 10)
 
     it('give the same results in rare cases', async () => {
-      for (const rare of [rareSteps(release), DAMAGE_STEPS]) {
+      for (const rare of rareSequences(release)) {
         const steps = [...OSD_STEPS, ...rare]
         let count = 0
         assert.deepEqual(texts(await runSteps(setting, steps, () => count++)), [])

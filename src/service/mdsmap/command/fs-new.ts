@@ -7,6 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../../base/assert.ts'
+import { byNumber, sortedEntries } from '../../../base/ordered.ts'
 import { utimeOfMs } from '../../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../../map/fs-map/fs-map.ts'
 import { promote, withFilesystem } from '../../../map/fs-map/fs-map-change.ts'
@@ -227,7 +228,8 @@ const withNewFilesystem = (
     mirrorInfo: NO_MIRROR,
   }
   return {
-    ...withFilesystem(map, fs),
+    ...map,
+    filesystems: new Map(sortedEntries(withFilesystem(map, fs).filesystems, byNumber)),
     nextFilesystemId: BigInt(Math.max(fscid, Number(map.nextFilesystemId)) + 1),
     // The first one is the default for clients that name none.
     legacyClientFscid: map.filesystems.size === 0 ? fscid : map.legacyClientFscid,

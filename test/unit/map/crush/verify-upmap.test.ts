@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { type CrushMap, WEIGHT_ONE } from '../../../../src/map/crush/crush-map.ts'
-import { allowsOsds } from '../../../../src/map/crush/verify-upmap.ts'
+import { haveWeights } from '../../../../src/map/crush/verify-upmap.ts'
 import { placementMap } from '../osd-map/placement-map.ts'
 
 /** osd.0 is also in the host of osd.11, with this weight. */
@@ -14,10 +14,10 @@ const linked = (weight: number): CrushMap => {
   return { ...crush, buckets }
 }
 
-describe('allowsOsds', () => {
+describe('haveWeights', () => {
   it('takes the last weight of an OSD that is in two buckets, as Ceph 20.2.4 does', () => {
     assert.deepEqual(
-      [WEIGHT_ONE, 0].map((weight) => allowsOsds(linked(weight), 0, 1, [0])),
+      [WEIGHT_ONE, 0].map((weight) => haveWeights(linked(weight), 0, [0])),
       [true, false],
     )
   })

@@ -1,114 +1,37 @@
-/** A cluster over two sites, with a tiebreaker at a third. */
 import assert from 'node:assert/strict'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { CRUSH_ITEM_NONE } from '../../../../src/map/crush/crush-map.ts'
 import { itemIdOfName } from '../../../../src/map/crush/location.ts'
 import { addMon, monInfo, replaceMon } from '../../../../src/map/mon-map/edit.ts'
-import {
-  ELECTION_STRATEGY,
-  EMPTY_MON_MAP,
-  isDisallowed,
-  type MonMap,
-} from '../../../../src/map/mon-map/mon-map.ts'
-import type { StretchMode } from '../../../../src/map/osd-map/osd-map.ts'
+import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
 import type { MMonJoin } from '../../../../src/message/mon-join.ts'
 import type { CommandReply, ServicePendings } from '../../../../src/service/contract.ts'
 import { leaderHealth } from '../../../../src/service/health/checks.ts'
+import { healthService } from '../../../../src/service/health/service.ts'
 import { preprocessJoin } from '../../../../src/service/monmap/join.ts'
 import { siteProblem } from '../../../../src/service/monmap/stretch.ts'
 import { mayServeOsd } from '../../../../src/service/osdmap/stretch/site.ts'
-import { goodCommand } from '../../../../tools/harness/service/command-of.ts'
-import { type Harness, testSession } from '../../../../tools/harness/service/context.ts'
+import { testSession } from '../../../../tools/harness/service/context.ts'
 import { bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
-
-const SITES = { a: 'east', b: 'west', c: 'third' } as const
-const EAST = 0
-const WEST = 1
-const BEFORE = 1n
-const DATACENTER = 8
-const BOTH: StretchMode = { enabled: true, bucketCount: 2, degraded: 0, recovering: 0, bucket: DATACENTER }
-
-const monMap: MonMap = Object.entries(SITES).reduce<MonMap>(
-  (map, [name, site]) => addMon(map, { ...monInfo(name, []), crushLoc: new Map([['datacenter', site]]) }),
-  { ...EMPTY_MON_MAP, epoch: 1, strategy: ELECTION_STRATEGY.connectivity },
-)
-
-/** The osdmap service together with the monmap of three monitors, which proposals can change. */
-const twoSites = (): Harness<'osdmap'> => {
-  const harness = freshOsdmap()
-  useMonMap(harness, monMap)
-  useQuorum(harness, [0, 1, 2])
-  for (const site of ['east', 'west'])
-    harness.command({
-      prefix: 'osd crush add-bucket',
-      name: site,
-      type: 'datacenter',
-      args: ['root=default'],
-    })
-  for (const [id, site] of ['east', 'west'].entries()) {
-    harness.command({ prefix: 'osd create' })
-    const args = ['root=default', `datacenter=${site}`, `host=${site}-1`]
-    harness.command({ prefix: 'osd crush add', id, weight: 1, args })
-    harness.message(bootOf(id), sessionOf(id))
-  }
-  harness.command({ prefix: 'osd pool create', pool: 'before', pg_num: 1 })
-  return harness
-}
-
-const useMonMap = (harness: Harness<'osdmap'>, map: MonMap): void => {
-  harness.context = { ...harness.context, monmap: map }
-  harness.otherPendings = { ...harness.otherPendings, monmap: { map, isChanged: false } }
-}
-
-const useQuorum = (harness: Harness<'osdmap'>, ranks: readonly number[]): void => {
-  const { context } = harness
-  harness.context = { ...context, quorum: { ...context.quorum, ranks } }
-}
-
-/** Runs a command of the monmap service, and commits its changes to both maps. */
-const stretch = (harness: Harness<'osdmap'>, words: Readonly<Record<string, unknown>>): CommandReply => {
-  const { known, command } = goodCommand(words, harness.context.release)
-  const osdmap = harness.service.createPending(harness.context)
-  const pendings = { ...harness.otherPendings, osdmap } as ServicePendings
-  const request = { session: testSession(), message: { _tag: 'MPing' } as never, tid: 1n, command }
-  const result = known.update?.(harness.context, pendings, request, command)
-  assert.ok(result?._tag === 'Prepared' || result?._tag === 'Answered')
-  if (result._tag === 'Prepared') {
-    if (result.pendings.monmap !== undefined) useMonMap(harness, result.pendings.monmap.map)
-    if (result.pendings.osdmap !== undefined) harness.propose(result.pendings.osdmap)
-  }
-  const answer = (result._tag === 'Prepared' ? result.afterCommit : result.effects).find(
-    (effect) => effect._tag === 'CommandAnswer',
-  )
-  assert.ok(answer !== undefined)
-  return answer.reply
-}
-
-const ENABLE = {
-  prefix: 'mon enable_stretch_mode',
-  tiebreaker_mon: 'c',
-  new_crush_rule: 'replicated_rule',
-  dividing_bucket: 'datacenter',
-}
-
-const DISABLE = { prefix: 'mon disable_stretch_mode', yes_i_really_mean_it: true }
-
-const stretchedSites = (): Harness<'osdmap'> => {
-  const harness = twoSites()
-  assert.deepEqual(stretch(harness, ENABLE).code, 0)
-  return harness
-}
-
-const poolOf = ({ state }: Harness<'osdmap'>, id = BEFORE) => {
-  const pool = state.map.pools.get(id)
-  assert.ok(pool !== undefined)
-  return pool
-}
-
-const goDown = (harness: Harness<'osdmap'>, osd: number): void =>
-  void harness.command({ prefix: 'osd down', ids: [String(osd)] })
+import {
+  BEFORE,
+  BOTH,
+  DATACENTER,
+  DISABLE,
+  EAST,
+  ENABLE,
+  goDown,
+  monMap,
+  poolOf,
+  SITES,
+  stretch,
+  stretchedSites,
+  twoSites,
+  useMonMap,
+  useQuorum,
+  WEST,
+} from './two-sites.ts'
 
 describe('a cluster that is stretched over two sites', () => {
   it('keeps copies of old and new pools at both sites, and its tiebreaker never leads', () => {
@@ -298,6 +221,24 @@ describe('a cluster that is stretched over two sites', () => {
       }).get('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE')?.detail
     assert.equal(detailWith('c'), undefined)
     assert.deepEqual(detailWith('a'), ['CRUSH location third does not exist'])
+  })
+
+  it('checks the locations at the election after a new monmap, also before any other health check', () => {
+    const harness = stretchedSites()
+    const monmap = { ...harness.context.monmap, epoch: 2, tiebreakerMon: 'a' }
+    const committed = {
+      ...harness.context.committed,
+      health: { ...healthService.initial, lastCommitted: 1n },
+    }
+    const context = { ...harness.context, release: RELEASE.tentacle, monmap, committed }
+    const pendings = {
+      ...harness.otherPendings,
+      health: healthService.createPending(context),
+      osdmap: harness.service.createPending(context),
+    }
+    const result = healthService.onActive?.(context, pendings as ServicePendings)
+    assert.ok(result?._tag === 'Prepared')
+    assert.ok(result.pendings.health?.leaderChecks.has('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE'))
   })
 
   it('accepts a new tiebreaker at a site without other monitors, which then never leads', () => {

@@ -3,8 +3,10 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../../../base/assert.ts'
 import { withEntry } from '../../../../base/ordered.ts'
 import { RELEASE } from '../../../../codec/type/release.ts'
+import { allowsOsds } from '../../../../map/crush/verify-upmap.ts'
 import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
@@ -29,11 +31,14 @@ export const osdPgUpmapPrimary = serviceCommand({
     if (!osdExists(map, osd)) return absentOsd(osd)
     const { acting, actingPrimary } = placementOf(map, pg.key)
     if (osd === actingPrimary) return invalidUpmap(`osd.${osd} is already primary for pg ${pg.name}`)
-    return acting.includes(osd)
+    const at = acting.indexOf(osd, 1)
+    if (at < 0) return invalidUpmap(`osd.${osd} is not in acting set for pg ${pg.name}`)
+    const swapped = acting.with(at, known(acting[0], 'the first OSD')).with(0, osd)
+    return allowsOsds(map.crush, pg.pool.crushRule, pg.pool.size, swapped)
       ? E.right({
           inc: { newPgUpmapPrimaries: withEntry(inc.newPgUpmapPrimaries, pg.key, osd) },
           text: `change primary for pg ${pg.name} to osd.${osd}`,
         })
-      : invalidUpmap(`osd.${osd} is not in acting set for pg ${pg.name}`)
+      : invalidUpmap(`can't change primary for pg ${pg.name} to osd.${osd} - illegal pg after the change`)
   }),
 })

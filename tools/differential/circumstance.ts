@@ -49,6 +49,11 @@ export const circumstances = (
   (writes.some((step) => step['state'] === MDS_STATE.DAMAGED && 'metric' in step)
     ? ', after a damaged MDS left a warning'
     : '') +
+  (writes.some(
+    ({ prefix }, at) => prefix.startsWith('mon ') && writes.slice(0, at).some((step) => 'metric' in step),
+  )
+    ? ', with an election since an MDS warning'
+    : '') +
   (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
   ([before.fsmap, fsmap].some(hasNewerStandby) || hasRemovedInline(writes) ? ', with a newer standby' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +

@@ -55,6 +55,11 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern:
       /^fs set: code (0|-22), Ceph -1: .*health warnings are present.*, after a damaged MDS left a warning/,
   },
+  {
+    file: 'service/mdsmap/reports.ts',
+    pattern:
+      /(checks.MDS_(?!ALL_DOWN|UP_LESS|INSUFF)|code .*health warnings).*, with an election since an MDS warning/,
+  },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
     file: 'service/osdmap/stretch/follow.ts',

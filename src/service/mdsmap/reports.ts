@@ -2,6 +2,7 @@
  * The health reports and metadata of MDS daemons in the store.
  *
  * Keys: mds_health/GID = MDSHealth; mds_metadata/last_metadata = map u64 gid → map string → string.
+ * Differs (safe): A new leader uses the stored health reports of MDS daemons. Ceph's uses those of its own last term, if any.
  * Source: ceph src/mon/MDSMonitor.cc encode_pending, load_health, update_metadata, remove_from_metadata.
  */
 import * as E from 'fp-ts/lib/Either.js'

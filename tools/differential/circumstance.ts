@@ -46,14 +46,17 @@ export const circumstances = (
   (/^(true|1|yes)$/.test(String(writes.findLast(({ prefix }) => prefix === 'mgr set')?.['val']))
     ? ', with managers down'
     : '') +
-  (writes.some((step) => step['state'] === MDS_STATE.DAMAGED && 'metric' in step)
-    ? ', after a damaged MDS left a warning'
+  (writes.some(
+    (step) => step.prefix === 'mds rm' || (step['state'] === MDS_STATE.DAMAGED && 'metric' in step),
+  )
+    ? ', after an MDS was removed'
     : '') +
   (writes.some(
     ({ prefix }, at) => prefix.startsWith('mon ') && writes.slice(0, at).some((step) => 'metric' in step),
   )
     ? ', with an election since an MDS warning'
     : '') +
+  (writes.some(({ prefix }) => /crush (rename|swap)-bucket/.test(prefix)) ? ', with a renamed bucket' : '') +
   (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
   ([before.fsmap, fsmap].some(hasNewerStandby) || hasRemovedInline(writes) ? ', with a newer standby' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +

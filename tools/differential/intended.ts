@@ -52,13 +52,20 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'service/mdsmap/fs-variable.ts',
-    pattern:
-      /^fs set: code (0|-22), Ceph -1: .*health warnings are present.*, after a damaged MDS left a warning/,
+    pattern: /^fs set: code (0|-22), Ceph -1: .*health warnings are present.*, after an MDS was removed/,
   },
   {
     file: 'service/mdsmap/reports.ts',
     pattern:
       /(checks.MDS_(?!ALL_DOWN|UP_LESS|INSUFF)|code .*health warnings).*, with an election since an MDS warning/,
+  },
+  {
+    file: 'service/osdmap/crush/command/crush-rule-ls-by-class.ts',
+    pattern: /^osd crush rule ls-by-class: code 0, Ceph -2: .*, with a renamed bucket/,
+  },
+  {
+    file: 'map/osd-map/clean-upmaps.ts',
+    pattern: /^after osd pg-upmap-items: osd dump .pg_upmap_items: .*"id":\[\d,(\d),\1,\d\]/,
   },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
@@ -182,7 +189,10 @@ export const DIFFERENCES: readonly Intended[] = [
       /^(after )?osd crush (rm|remove): (code -39, Ceph 0|osd crush dump).*"name":"(?!osd)\w+","ancestor"/,
   },
   { file: 'service/mdsmap/fs-variable.ts', pattern: /^fs set: code 0, Ceph 1:/ },
-  { file: 'service/mdsmap/command/mds-rm.ts', pattern: /^after mds rm: osd dump .blocklist/ },
+  {
+    file: 'service/mdsmap/command/mds-rm.ts',
+    pattern: /^after mds rm: osd dump .(blocklist|\w*full_ratio: .*Ceph 0,)/,
+  },
   {
     file: 'auth/cap/mon-cap-profile.ts',
     pattern: /^(after )?config rm: (code -?\d+, Ceph -13|config dump).*"client.as-osd"/,

@@ -101,8 +101,11 @@ const validate = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
   if (explicit !== undefined && (explicit.join() === raw.join() || explicit.length !== pool.size))
     return 'none'
   const items = map.pgUpmapItems.get(pg)
-  const kept = (items ?? []).filter(([from, to]) => raw.includes(from) && !isOut(to))
-  return items !== undefined && kept.length === 0 ? 'none' : kept
+  if (items === undefined) return []
+  const kept = items.filter(([from, to]) => raw.includes(from) && !isOut(to))
+  if (kept.length === 0) return 'none'
+  // Differs (timing): When a PG loses some of its upmap pairs, the others are checked at once; in Ceph, with the next epoch.
+  return kept.length < items.length ? validate({ ...map, pgUpmapItems: new Map([[pg, kept]]) }, pg) : kept
 }
 
 /**

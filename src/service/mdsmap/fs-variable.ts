@@ -76,7 +76,8 @@ const withFeature = (map: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> 
       }
     : { flags: map.flags & ~flag }
 
-// Differs (accepts): Changing max_mds needs no confirmation for warnings of a daemon that has left. Ceph keeps those of a damaged rank.
+// Differs (accepts): Changing max_mds needs no confirmation for warnings of a daemon that has left. Ceph keeps them
+// after damage and `mds rm`.
 const isUnwell = ({ context }: VariableInput): boolean =>
   context.release >= SINCE.confirmedMaxMds &&
   [...context.committed.mdsmap.health.values()].some((metrics) => metrics.length > 0)

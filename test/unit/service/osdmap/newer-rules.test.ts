@@ -154,3 +154,19 @@ describe('an option with the mask host:h1', () => {
     ])
   })
 })
+
+describe('upmap pairs of which one is needless', () => {
+  it('are all removed if the others put two shards on one host', () => {
+    const harness = cluster()
+    harness.command({ prefix: 'osd create' })
+    harness.message({ ...bootOf(4), osdFeatures: FEATURES_20, metadata: new Map() }, sessionOf(4))
+    harness.command({ prefix: 'osd crush add', id: 4, weight: 1, args: ['root=default', 'host=h0'] })
+    const { up } = placement(harness)
+    const spare = up.includes(4) ? 0 : 4
+    assert.equal(
+      harness.command({ prefix: 'osd pg-upmap-items', pgid: '1.0', id: [1, spare, spare, 1] }).code,
+      0,
+    )
+    assert.deepEqual(placement(harness).up, up)
+  })
+})

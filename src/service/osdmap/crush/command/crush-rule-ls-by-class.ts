@@ -5,6 +5,7 @@ import { ERRNO } from '../../../errno.ts'
 import { failed } from '../../../reply.ts'
 import { namesOutput } from '../../output.ts'
 
+// Differs (accepts): `osd crush rule ls-by-class` works after the root of a rule with a class was renamed; Ceph replies with ENOENT.
 export const crushRuleLsByClass = serviceCommand({
   service: 'osdmap',
   signature: 'osd crush rule ls-by-class name=class,type=CephString,goodchars=[A-Za-z0-9-_.]',

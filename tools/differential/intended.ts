@@ -67,6 +67,7 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'map/osd-map/clean-upmaps.ts',
     pattern: /^after osd pg-upmap-items: osd dump .pg_upmap_items: .*"id":\[\d,(\d),\1,\d\]/,
   },
+  { file: 'service/mdsmap/tick.ts', pattern: /: fs dump .*, with a follower instead of a replacement/ },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
     file: 'service/osdmap/stretch/follow.ts',

@@ -73,6 +73,10 @@ const isDerived = ({ kind }: Difference): boolean => /: (health|df|status) \.|re
 const isDegradedOnlyInCeph = ({ kind, detail }: Difference): boolean =>
   kind.endsWith('.degraded_stretch_mode') && detail === 'ours 0, Ceph 1'
 
+const hasFollowerInstead = (found: readonly Difference[]): boolean =>
+  found.some(({ kind }) => kind.endsWith('.failed')) &&
+  found.some(({ detail }) => /^ours nothing, .*standby-replay/.test(detail))
+
 export class Pair {
   /** The steps so far that may have changed something. */
   readonly writes: Step[] = []
@@ -174,9 +178,12 @@ export class Pair {
     const isCephDegraded = this.compared.get('osd dump')?.found.some(isDegradedOnlyInCeph) === true
     const omission =
       isCephDegraded && this.real.hasOmittedMonitor() ? ', after Ceph gave up a running site' : ''
+    const follower = hasFollowerInstead(this.compared.get('fs dump')?.found ?? [])
+      ? ', with a follower instead of a replacement'
+      : ''
     return {
       kind,
-      detail: `${detail}${omission}${circumstances(this.model, this.before, this.writes)}, release ${this.ours.release}`,
+      detail: `${detail}${omission}${follower}${circumstances(this.model, this.before, this.writes)}, release ${this.ours.release}`,
     }
   }
 

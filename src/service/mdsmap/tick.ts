@@ -126,4 +126,6 @@ const assignFollowers: Step = (_context, progress) =>
     }, next)
   })
 
+// Differs (safe): Failed ranks of all file systems get standbys before any becomes a standby-replay daemon. Ceph serves the file
+// systems in turn, which can leave a later one offline.
 const STEPS: readonly Step[] = [wantStandby, replaceSilent, preferWilling, resize, takeOver, assignFollowers]

@@ -156,7 +156,7 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'service/osdmap/tier/tier-propagation.ts',
     pattern:
-      /^after (?!pool-op|osd (tier|pool \S*snap))[^:]*: osd dump .pools...(snap_seq|pool_snaps).*, with a tier|^after osd pool rmsnap: osd dump .pools...pool_snaps.*, on a tier/,
+      /^after (?!pool-op|osd (tier|pool \S*snap))[^:]*: osd dump .pools...(snap_seq|pool_snaps).*, with a tier|^after osd pool rmsnap: osd dump .pools...(snap_seq|pool_snaps).*, on a tier/,
   },
   {
     file: 'service/auth/fs-caps.ts',

@@ -147,7 +147,7 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'map/osd-map/read-balance.ts',
-    pattern: /read_balance: .*, Ceph .*(PG OSD legs|"primary_affinity_weighted":null)/,
+    pattern: /read_balance: .*, Ceph .*(PG OSD legs|primary_affinity_weighted":null)/,
   },
   {
     file: 'service/osdmap/tier/tier-propagation.ts',

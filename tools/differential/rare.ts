@@ -178,6 +178,28 @@ const PRIMARIES: readonly Step[] = [
   { prefix: 'osd pg-upmap-primary', pgid: '1.0', id: 2 },
 ]
 
+const SWAP: readonly Step[] = [
+  ...['f1', 'f2'].flatMap((name) => [
+    { prefix: 'fs fail', fs_name: name, ...SURE },
+    { ...fsSet('refuse_client_session', 'true'), fs_name: name },
+  ]),
+  ...['yes', 'no'].map((ids) => ({
+    prefix: 'fs swap',
+    fs1_name: 'f1',
+    fs1_id: 4,
+    fs2_name: 'f2',
+    fs2_id: 2,
+    swap_fscids: ids,
+    ...SURE,
+  })),
+]
+
+const AVAILABILITY: readonly Step[] = [
+  { prefix: 'config set', who: 'mon', name: 'enable_availability_tracking', value: 'true' },
+  { prefix: 'osd pool availability-status' },
+  { prefix: 'osd pool clear-availability-status', pool: 'p1' },
+]
+
 /** Each needs a cluster of its own. */
 export const rareSequences = (release: number): readonly (readonly Step[])[] => {
   const offered = new Set([
@@ -188,6 +210,6 @@ export const rareSequences = (release: number): readonly (readonly Step[])[] => 
   ])
   return [
     [...SNAPSHOTS, ...FILE_SYSTEMS, ...ERASURE, ...MANAGERS, ...OTHERS],
-    [...DAMAGE, ...PRIMARIES],
+    [...DAMAGE, ...PRIMARIES, ...SWAP, ...AVAILABILITY],
   ].map((steps) => steps.filter(({ prefix }) => offered.has(prefix)))
 }

@@ -32,7 +32,8 @@ export const poolClearAvailabilityStatus = serviceCommand({
     if (E.isLeft(pool)) return answered(request, pool.left)
     const { id, name } = pool.right
     const before = mgrstat.poolAvailability
-    if (before?.has(id) !== true) return answered(request, done())
+    if (before?.has(id) !== true)
+      return answered(request, failed(ERRNO.ENOENT, `unrecognized pool '${name}'`))
     const poolAvailability = withEntry(before, id, { ...uncounted(now), name })
     return prepared(request, { mgrstat: { ...mgrstat, poolAvailability } }, done())
   },

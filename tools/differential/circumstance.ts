@@ -57,6 +57,11 @@ export const circumstances = (
     ? ', with an election since an MDS warning'
     : '') +
   (writes.some(({ prefix }) => /crush (rename|swap)-bucket/.test(prefix)) ? ', with a renamed bucket' : '') +
+  (osdmap.pools.some((pool) =>
+    crush.rules.some(({ rule_id: id, min_size: min = 0 }) => id === pool.crush_rule && pool.size < min),
+  )
+    ? ", with a pool below its rule's size"
+    : '') +
   (crush.devices[0]?.class === undefined ? '' : ', with a class for osd.0') +
   ([before.fsmap, fsmap].some(hasNewerStandby) || hasRemovedInline(writes) ? ', with a newer standby' : '') +
   (osdmap.pools.some((pool) => pool.tier_of >= 0) ? ', with a tier' : '') +

@@ -68,6 +68,10 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^after osd pg-upmap-items: osd dump .pg_upmap_items: .*"id":\[\d,(\d),\1,\d\]/,
   },
   { file: 'service/mdsmap/tick.ts', pattern: /: fs dump .*, with a follower instead of a replacement/ },
+  {
+    file: 'service/osdmap/pg/creating-pgs/update.ts',
+    pattern: /^after \S*( pool create)?: osd dump .pools...flags.*, with a pool below its rule's size/,
+  },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
     file: 'service/osdmap/stretch/follow.ts',
@@ -122,7 +126,7 @@ export const DIFFERENCES: readonly Intended[] = [
   { file: 'service/auth/fs-caps.ts', pattern: /^auth dump-keys .*access_spec: .* path=[ab]/ },
   {
     file: 'service/osdmap/health-down.ts',
-    pattern: /(checks.OSD_DOWN\.|mutes...(count|summary: .* osds down)).*, with a new OSD/,
+    pattern: /(checks.OSD_DOWN\.|mutes...(count|summary: .* osds down)|mutes: .*OSD_DOWN).*, with a new OSD/,
   },
   {
     file: 'service/osdmap/crush/command/crush-rm-device-class.ts',

@@ -39,6 +39,7 @@ export interface OsdDump {
     readonly pool_name: string
     readonly pg_num: number
     readonly size: number
+    readonly crush_rule: number
     readonly type: number
     readonly tier_of: number
     readonly flags_names: string
@@ -62,7 +63,11 @@ export interface CrushDump {
     readonly type_id: number
     readonly items: readonly { readonly id: number }[]
   }[]
-  readonly rules: readonly { readonly rule_name: string }[]
+  readonly rules: readonly {
+    readonly rule_name: string
+    readonly rule_id: number
+    readonly min_size?: number
+  }[]
 }
 
 interface MdsDump {

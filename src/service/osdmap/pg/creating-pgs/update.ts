@@ -1,6 +1,7 @@
 /**
  * Updates the list of placement groups to be created for the next epoch.
  *
+ * Differs (safe): The PGs of a pool that a lost site makes too small for its rule's size range wait to be created; Ceph 16 skips them.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_pending_pgs, scan_for_creating_pgs;
  *         src/osd/osd_types.cc PastIntervals::check_new_interval.
  */

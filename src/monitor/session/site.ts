@@ -7,6 +7,7 @@ import { trimSession } from './session.ts'
 
 export const OTHER_SITE = 'the OSD must use a monitor of its own site'
 
+// Differs (timing): An OSD that is moved to another site is disconnected at its next message; Ceph checks once for each session.
 export const isAtOtherSite = ({ state }: Turn, { peerType, num, isRouted }: Session): boolean =>
   peerType === ENTITY_TYPE.osd &&
   !isRouted &&

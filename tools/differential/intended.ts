@@ -72,6 +72,10 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'service/osdmap/pg/creating-pgs/update.ts',
     pattern: /^after \S*( pool create)?: osd dump .pools...flags.*, with a pool below its rule's size/,
   },
+  {
+    file: 'service/osdmap/pool/command/pool-clear-availability-status.ts',
+    pattern: /^osd pool clear-availability-status: code 0, Ceph -2:/,
+  },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
     file: 'service/osdmap/stretch/follow.ts',

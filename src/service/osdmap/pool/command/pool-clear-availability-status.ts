@@ -1,5 +1,6 @@
 /**
  * `osd pool clear-availability-status`: resets the counters.
+ * Differs (accepts): Clearing the availability of a pool that no manager has reported yet succeeds; Ceph calls the pool unrecognized.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -32,8 +33,7 @@ export const poolClearAvailabilityStatus = serviceCommand({
     if (E.isLeft(pool)) return answered(request, pool.left)
     const { id, name } = pool.right
     const before = mgrstat.poolAvailability
-    if (before?.has(id) !== true)
-      return answered(request, failed(ERRNO.ENOENT, `unrecognized pool '${name}'`))
+    if (before?.has(id) !== true) return answered(request, done())
     const poolAvailability = withEntry(before, id, { ...uncounted(now), name })
     return prepared(request, { mgrstat: { ...mgrstat, poolAvailability } }, done())
   },

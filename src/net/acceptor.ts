@@ -3,8 +3,9 @@
  * session by its addresses; any other peer gets a new connection.
  */
 import type { Socket } from 'node:net'
-import type { AuthReply } from '../auth/contract.ts'
+import type { AuthIdentity, AuthReply } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { Attempt, type AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
 import type { Handshakes } from './handshakes.ts'
@@ -37,6 +38,14 @@ export interface AcceptorHost {
   readonly addLossless: (id: ConnectionId, peerType: number, addrs: EntityAddrvec) => LosslessConnection
   readonly addLossy: (id: ConnectionId, peerType: number) => LossyConnection
 }
+
+/**
+ * Of the entities' keys, only `mon.` is a monitor's: `auth add mon.x` creates an ordinary key. Without an entity's key, a peer has
+ * shown a ticket that is sealed under `mon.`, or the cluster requires no keys; the name may then be the monitor's own.
+ */
+const isMonitor = (identity: AuthIdentity | undefined): boolean =>
+  identity?.entityName.type === ENTITY_TYPE.mon &&
+  (identity.entityName.id === '' || identity.proved === undefined)
 
 export class Acceptor {
   private readonly net: NetContext
@@ -100,7 +109,7 @@ export class Acceptor {
   private validate(attempt: Attempt, frame: SessionFrame, peerType: number): HandshakeEvent {
     // Differs (refuses): a peer that calls itself a monitor in HELLO must also have authenticated as one. Ceph trusts HELLO, so
     //          a client could take over a monitor's session.
-    if (this.host.isLossless(peerType) && attempt.identity?.entityName.type !== peerType)
+    if (this.host.isLossless(peerType) && !isMonitor(attempt.identity))
       return { type: 'SessionRefused', reason: 'peer says it is a monitor, but has not authenticated as one' }
     if (frame._tag !== 'CLIENT_IDENT' && frame._tag !== 'SESSION_RECONNECT')
       return { type: 'SessionRefused', reason: `unexpected ${frame._tag} from the connecting side` }

@@ -1,7 +1,13 @@
 /** Messengers on loopback for tests, with an authentication that accepts every peer. */
 import { randomBytes } from 'node:crypto'
 import * as E from 'fp-ts/lib/Either.js'
-import { AUTH_METHOD, CON_MODE, type AuthClient, type AuthReply } from '../../../src/auth/contract.ts'
+import {
+  AUTH_METHOD,
+  CON_MODE,
+  type AuthClient,
+  type AuthIdentity,
+  type AuthReply,
+} from '../../../src/auth/contract.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { entityAddr, type EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
@@ -31,7 +37,12 @@ export const testAuthClient = (mode: Mode): AuthClient => {
   return client
 }
 
-export const testAuthReply = (event: NetEvent, mode: Mode, peerType: number): AuthReply | undefined => {
+export const testAuthReply = (
+  event: NetEvent,
+  mode: Mode,
+  peerType: number,
+  identity: Partial<AuthIdentity> = {},
+): AuthReply | undefined => {
   if (event._tag === 'AuthRequestReceived')
     return { _tag: 'AuthReplyMore', payload: Buffer.from('challenge') }
   if (event._tag !== 'AuthRequestMoreReceived') return undefined
@@ -47,6 +58,7 @@ export const testAuthReply = (event: NetEvent, mode: Mode, peerType: number): Au
       globalId: 4242n,
       globalIdStatus: 'NONE',
       caps: ALLOW_ALL,
+      ...identity,
     },
   }
 }
@@ -76,6 +88,8 @@ export interface TestPeerOptions {
   readonly authClientFor?: () => AuthClient
   /** The entity type that authentication finds; by default the one that the peer claims. */
   readonly identity?: number
+  /** What else authentication finds. */
+  readonly found?: Partial<AuthIdentity>
   /** Does not answer authentication requests. */
   readonly silent?: boolean
   readonly onEvent?: (event: NetEvent, peer: Messenger) => void
@@ -107,7 +121,7 @@ export const testPeer = (options: TestPeerOptions): TestPeer => {
       if (event._tag === 'AuthRequestReceived')
         peerTypes.set(event.attempt, options.identity ?? event.peerType)
       const peerType = 'attempt' in event ? (peerTypes.get(event.attempt) ?? 0) : 0
-      const reply = options.silent === true ? undefined : testAuthReply(event, mode, peerType)
+      const reply = options.silent === true ? undefined : testAuthReply(event, mode, peerType, options.found)
       if (reply !== undefined && 'attempt' in event) messenger.authReply(event.attempt, reply)
       options.onEvent?.(event, messenger)
     },

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import fc from 'fast-check'
+import { NO_KEY } from '../../../src/auth/crypto-key.ts'
 import { known } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { entityAddr, ipOf, portOf, printAddr } from '../../../src/codec/type/entity-addr.ts'
@@ -237,6 +238,22 @@ describe('Messenger', () => {
     await until(() => mon.log.some((line) => line.includes('has not authenticated as one')), 'the log line')
     assert.equal(mon.of('ConnectionReady').length, 0)
   })
+
+  const proved = { key: NO_KEY, caps: new Map() }
+  for (const [title, id, proof, isAdmitted] of [
+    ['refuses a peer as a monitor that has the key mon.x', 'x', { proved }, false],
+    ['admits a peer as a monitor that has the key mon.', '', { proved }, true],
+    ['admits a monitor that gives its own name where no key is required', 'x', {}, true],
+  ] as const)
+    it(title, async () => {
+      const found = { entityName: { type: ENTITY_TYPE.mon, id }, ...proof }
+      const mon = await listen({ type: 'mon', num: 0n, found })
+      const other = await listen({ type: 'mon', num: 1n })
+      other.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
+      const isRefused = (): boolean => mon.log.some((line) => line.includes('has not authenticated as one'))
+      await until(() => isRefused() || mon.of('ConnectionReady').length > 0, 'the end of the handshake')
+      assert.equal(mon.of('ConnectionReady').length, isAdmitted ? 1 : 0)
+    })
 
   it('serves its peers while others send garbage', async () => {
     const mon = await listen({ type: 'mon', num: 0n })

@@ -23,6 +23,7 @@ import { monCommands } from './command/registry.ts'
 import { newConnectionTracker, withinRanks } from './quorum/connection-tracker.ts'
 import { runElection } from './quorum/election.ts'
 import { startLeases } from './lease/lease.ts'
+import { withRebuiltRelease } from './rebuilt-release.ts'
 import { ownInfo, ownRelease } from './release.ts'
 import { FAST_DISK } from './disk/state.ts'
 import { NO_LEASES } from './lease/state.ts'
@@ -63,7 +64,9 @@ export const loadMonmap = (store: StoreView): E.Either<string, MonMap> => {
     store.get('monmap', newest.toString()) ??
     store.get('mkfs', 'monmap')
   if (bytes === undefined) return E.left('there is no monmap in the store; was the monitor made with --mkfs?')
-  return E.map((map: MonMap) => newerOf(map, store))(readMonmap(bytes))
+  return E.map((map: MonMap) => newerOf(newest === 0n ? withRebuiltRelease(map, store) : map, store))(
+    readMonmap(bytes),
+  )
 }
 
 const readMonmap = (bytes: Buffer): E.Either<string, MonMap> =>

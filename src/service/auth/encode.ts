@@ -14,9 +14,10 @@ import type { Context } from '../contract.ts'
 import { putFull, putHealth, putVersion, shouldStashFull } from '../encode.ts'
 import { withFirstKeys } from './first-keys.ts'
 import { authHealth } from './health.ts'
+import { withNarrowedCaps } from './rebuilt-keys.ts'
 import type { AuthPending } from './state.ts'
 
-/** Luminous and later; older stores are not read. */
+/** That of Mimic and later. A rebuilt store has none; see rebuilt-keys.ts. */
 const FORMAT_VERSION = 3n
 
 export const trimTo = ({ self, committed, options }: Context): bigint => {
@@ -30,7 +31,7 @@ const mustStash = (context: Context): boolean =>
 
 export function* encodePending(context: Context, given: AuthPending): StoreWork<readonly Op[]> {
   const stash = yield* readLater((store) => mustStash({ ...context, store }))
-  const pending = yield* withFirstKeys(context, given)
+  const pending = yield* withNarrowedCaps(context, yield* withFirstKeys(context, given))
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
   const hasPendingKeys = context.release >= SINCE.pendingKeys
   // They came with 17.2.6. Records keep their encoding in that release, so that its older monitors can still read them.

@@ -1,0 +1,41 @@
+/**
+ * The keys in a store that `ceph-monstore-tool rebuild` has made. `ceph-objectstore-tool` gives each OSD the monitor capability
+ * `allow rwx`, with which it can read every key, and leaves it to the first monitor to narrow that.
+ *
+ * Ceph recognizes such a store by the missing auth/format_version. It also has no maximum of global ids, which the first commit of
+ * any monitor sets, and that is known without reading the store.
+ * Source: ceph src/mon/AuthMonitor.cc upgrade_format, _upgrade_format_to_dumpling. 16.2.15 and 20.2.4 make none of the later
+ *         upgrades on a rebuilt store: they add neither bootstrap keys nor manager capabilities.
+ */
+import { capsBytes, capsText, type KeyEntry } from '../../auth/entity-auth.ts'
+import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
+import type { Work } from '../../base/work.ts'
+import { ENTITY_TYPE, entityTypeName } from '../../codec/type/entity-name.ts'
+import type { Context } from '../contract.ts'
+import { type AuthPending, withChanges, withKeyChanges } from './state.ts'
+
+const BOOTSTRAP_IDS: readonly string[] = ['bootstrap-osd', 'bootstrap-mds']
+
+/** The profile that replaces an entity's monitor capability; undefined if the capability stays. */
+const profileOf = ({ name: { type, id }, auth }: KeyEntry): string | undefined => {
+  const cap = auth.caps.get('mon')
+  if (cap === undefined) return undefined
+  if (type === ENTITY_TYPE.client) return BOOTSTRAP_IDS.includes(id) ? id : undefined
+  const isDaemon = type === ENTITY_TYPE.osd || type === ENTITY_TYPE.mds
+  return isDaemon && capsText(cap) === 'allow rwx' ? entityTypeName(type) : undefined
+}
+
+/** `pending`; in the first proposal on a rebuilt store, the changes that narrow capabilities come before its own. */
+export function* withNarrowedCaps({ committed }: Context, pending: AuthPending): Work<AuthPending> {
+  const { secrets } = committed.auth.keys
+  if (committed.auth.maxGlobalId > 0n || secrets.size === 0) return pending
+  const narrowed: KeyServerIncremental[] = []
+  for (const { name, auth } of secrets.values()) {
+    yield 1
+    const profile = profileOf({ name, auth })
+    if (profile === undefined) continue
+    const caps = new Map(auth.caps).set('mon', capsBytes(`allow profile ${profile}`))
+    narrowed.push(addEntity({ name, auth: { ...auth, caps } }))
+  }
+  return withChanges(withKeyChanges({ changes: [] }, narrowed), pending.changes)
+}

@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { shellWord } from '../base/shell-word.ts'
 import { portOf } from '../codec/type/entity-addr.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
@@ -162,8 +163,8 @@ const existingCluster = async (
     return E.left(
       `the cluster in ${directory} is running already: mon.${running.name} answers.\n` +
         (runnerOf(directory) === undefined
-          ? `If it does not run in a terminal, stop it with: kill $(cat ${directory}/mon.*.pid)`
-          : `To stop it: monclave stop --dir ${directory}`),
+          ? `If it does not run in a terminal, stop it with: kill $(cat ${shellWord(directory)}/mon.*.pid)`
+          : `To stop it: monclave stop --dir ${shellWord(directory)}`),
     )
   const taken = await takenPort(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
   if (taken !== undefined) return E.left(`${taken}; ${OTHER_PORTS}`)

@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
+import { shellWord } from '../base/shell-word.ts'
 import { listOf } from '../base/text.ts'
 import { ipOf, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
 import { RELEASE, releaseName } from '../codec/type/release.ts'
@@ -190,8 +191,8 @@ const addrsRemedy = ({ options, monmap, addrs }: Omit<MonitorSetup, 'logger'>): 
   return monmap.epoch === 0 || !monmap.mons.has(name)
     ? ''
     : `\nthe monmap of epoch ${monmap.epoch} has mon.${name} at ${printAddrvec(addrs)}: make these addresses available on ` +
-        `this host, or change them with 'ceph mon set-addrs ${name} ADDRESSES'; if this monitor does not learn of the change, ` +
-        `give it the new monmap: 'ceph mon getmap -o FILE', then 'ceph-mon -i ${name} --inject-monmap FILE'` +
+        `this host, or change them with 'ceph mon set-addrs ${shellWord(name)} ADDRESSES'; if this monitor does not learn of the change, ` +
+        `give it the new monmap: 'ceph mon getmap -o FILE', then 'ceph-mon -i ${shellWord(name)} --inject-monmap FILE'` +
         `\nif this machine has moved for good, put its new address in the place of the old one in mon_host and public_addr`
 }
 
@@ -221,7 +222,7 @@ const announce = (
       'mon',
       0,
       `this machine no longer has ${printAddrvec(movedFrom)}: a quorum of Monclave's monitors changes the monmap by itself; ` +
-        `with Ceph's, run: ceph mon set-addrs ${name} '${printAddrvec(addrs)}'`,
+        `with Ceph's, run: ceph mon set-addrs ${shellWord(name)} '${printAddrvec(addrs)}'`,
     )
   for (const line of pluginLines(options.string('osd_erasure_code_plugins'))) logger.log('mon', 0, line)
   const ignored = options.changed().filter((option) => IGNORED.has(option))

@@ -1,5 +1,6 @@
 /** `monclave wait` and `monclave stop`, for a cluster that `monclave run` runs in the background or in another terminal. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { shellWord } from '../base/shell-word.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { missingIn, runnerOf } from '../client/run-file.ts'
 
@@ -30,7 +31,7 @@ export const awaitCluster = async (directory: string, seconds: number, say: Say)
       say(
         isRunning
           ? `the cluster in ${directory} is not ready after ${seconds} s; see the logs there`
-          : `no cluster is running in ${directory} after ${seconds} s; start one with: monclave run --dir ${directory}`,
+          : `no cluster is running in ${directory} after ${seconds} s; start one with: monclave run --dir ${shellWord(directory)}`,
       )
       return 1
     }

@@ -9,6 +9,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { askAdminSocket } from '../admin/client.ts'
+import { shellWord } from '../base/shell-word.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { MonCommand } from '../codec/type/mon-command.ts'
 import { RELEASE } from '../codec/type/release.ts'
@@ -139,7 +140,7 @@ const ask = async (
 const unreachable = (why: string, { conf, folder }: CephArguments): Said => {
   const place = dirname(resolve(conf ?? confIn(folder) ?? process.env['CEPH_CONF'] ?? ''))
   const remedy = isStopped(place)
-    ? `\nthe cluster in ${place} is not running; to start it: monclave run --dir ${place}`
+    ? `\nthe cluster in ${place} is not running; to start it: monclave run --dir ${shellWord(place)}`
     : ''
   return refused(`${why} (error connecting to the cluster)${remedy}`)
 }
@@ -176,7 +177,7 @@ export const askQuorum = async (
   const said = await cephCommand({ folder, help: false, words, ...options }, {}, Buffer.alloc(0))
   return said.code === 0
     ? E.right(said.out.toString())
-    : E.left(`ceph ${words.join(' ')}: ${said.err.trim()}`)
+    : E.left(`ceph ${words.map(shellWord).join(' ')}: ${said.err.trim()}`)
 }
 
 /** Sends a command to one monitor's admin socket. */

@@ -108,6 +108,17 @@ describe('monclave run for scripts', () => {
     )
   })
 
+  it('quotes the directory in each command that it prints', async () => {
+    const dir = ['--dir', join(folder, "it's here")]
+    const quoted = `--dir '${folder}/it'\\''s here'`
+    const port = String(await freePort(1))
+    const start = (): string => monclave(['run', '--detach', ...dir, ...ONE, '--port', port]).stdout
+    const texts = [start(), start()]
+    assert.equal(monclave(['stop', ...dir]).status, 0)
+    texts.push(monclave(['ceph', ...dir, '-s']).stderr, monclave(['wait', ...dir, '--timeout', '0']).stderr)
+    for (const text of texts) assert.ok(text.includes(quoted), text)
+  })
+
   it('does not start, detached or for a command, without the programs of its daemons', () => {
     const others = join(folder, 'others')
     const env = { ...process.env, PATH: folder }

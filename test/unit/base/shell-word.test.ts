@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { shellWord } from '../../../src/base/shell-word.ts'
+
+describe('a word for a shell', () => {
+  it('reaches the program unchanged', () => {
+    const words = [
+      '',
+      'a b',
+      "it's",
+      '"',
+      '$HOME',
+      '*',
+      '~',
+      '#',
+      'a\nb',
+      'ü',
+      '[v2:1.2.3.4:5]',
+      '\\',
+      '(a)&',
+    ]
+    const printed = execFileSync('/bin/sh', ['-c', `printf '%s|' ${words.map(shellWord).join(' ')}`])
+    assert.equal(printed.toString(), `${words.join('|')}|`)
+  })
+
+  it('has no quotes where none are needed', () => {
+    for (const word of ['/var/lib/ceph-a.b_c', '--size=1', 'a,b:c']) assert.equal(shellWord(word), word)
+  })
+})

@@ -19,12 +19,20 @@ const ENTITY = 'client.rgw'
 const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
 /** The gateway would create them one after another. `.rgw.root` is left to it: newer releases refuse a leading dot in the command. */
 const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.data', 'buckets.non-ec']
+/**
+ * Amazon's JavaScript client prefers a profile to the keys in the environment, and botocore takes an empty name for a missing
+ * profile. Source: @aws-sdk/credential-provider-node defaultProvider.js; botocore session.py get_scoped_config.
+ */
+const PROFILE_VARIABLES = ['AWS_PROFILE', 'AWS_DEFAULT_PROFILE']
+const PROFILE = 'monclave'
 const WAIT_MS = 180_000
 const POLL_MS = 100
 
 type Variables = Readonly<Record<string, string>>
 
 export const gatewayFile = ({ directory }: ClusterFiles): string => join(directory, 's3.env')
+
+const credentialsFile = ({ directory }: ClusterFiles): string => join(directory, 's3.credentials')
 
 /** A cluster keeps its gateway, like its other daemons. */
 export const hasGateway = (cluster: ClusterFiles): boolean => existsSync(gatewayFile(cluster))
@@ -36,11 +44,23 @@ const gatewayVariables = (cluster: ClusterFiles): Variables => {
   )
 }
 
-/** What a client of the cluster needs in its environment. */
-export const clientVariables = (cluster: ClusterFiles): Variables => ({
+/** What a client of the cluster needs in its environment; undefined for a variable that it must not inherit. */
+export const commandVariables = (cluster: ClusterFiles): Readonly<Record<string, string | undefined>> => ({
   CEPH_CONF: cluster.conf,
   ...gatewayVariables(cluster),
+  ...Object.fromEntries(hasGateway(cluster) ? PROFILE_VARIABLES.map((name) => [name, undefined]) : []),
 })
+
+/** The same for a caller that can only add variables to `inherited`: a profile named there is replaced by the gateway's. */
+export const clientVariables = (cluster: ClusterFiles, inherited = process.env): Variables => {
+  const profiles = hasGateway(cluster) ? PROFILE_VARIABLES.filter((name) => name in inherited) : []
+  return {
+    CEPH_CONF: cluster.conf,
+    ...gatewayVariables(cluster),
+    ...Object.fromEntries(profiles.map((name) => [name, PROFILE])),
+    ...(profiles.length === 0 ? {} : { AWS_SHARED_CREDENTIALS_FILE: credentialsFile(cluster) }),
+  }
+}
 
 /** The keys of an earlier start stay, and so does its port if that is free. */
 const chooseVariables = async (cluster: ClusterFiles) => {
@@ -57,7 +77,24 @@ const chooseVariables = async (cluster: ClusterFiles) => {
     AWS_SESSION_TOKEN: '',
     AWS_REGION: 'us-east-1',
     AWS_DEFAULT_REGION: 'us-east-1',
+    // By default Amazon's clients send a stream with a trailing checksum, which radosgw 16 refuses with 411.
+    AWS_REQUEST_CHECKSUM_CALCULATION: 'when_required',
   }
+}
+
+/** Writes the files from which clients get the gateway's address and keys, and gives the variables. Errors: a sentence. */
+export const writeClientFiles = async (cluster: ClusterFiles) => {
+  const variables = await chooseVariables(cluster)
+  const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables
+  const lines = Object.entries(variables).map(([name, value]) => `export ${name}=${value}\n`)
+  const written = systemError(() => {
+    const profile = `[${PROFILE}]\naws_access_key_id = ${id}\naws_secret_access_key = ${secret}\n`
+    writeFileSync(credentialsFile(cluster), profile, { mode: 0o600 })
+    writeFileSync(gatewayFile(cluster), `${lines.join('')}unset ${PROFILE_VARIABLES.join(' ')}\n`, {
+      mode: 0o600,
+    })
+  })
+  return E.isLeft(written) ? E.left(`${gatewayFile(cluster)}: ${written.left}`) : E.right(variables)
 }
 
 const serves = (url: string): Promise<boolean> =>
@@ -75,8 +112,7 @@ export const startGateway = async (
 ): Promise<E.Either<string, string>> => {
   const [data, log] = [join(cluster.directory, 'rgw'), join(cluster.directory, `${ENTITY}.log`)]
   const mayHaveUser = hasGateway(cluster)
-  const [variables, key, pools] = await Promise.all([
-    chooseVariables(cluster),
+  const [key, pools] = await Promise.all([
     askQuorum(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
     makePools(
       cluster,
@@ -89,10 +125,10 @@ export const startGateway = async (
   const written = systemError(() => {
     mkdirSync(data, { recursive: true })
     writeFileSync(join(data, 'keyring'), key.right, { mode: 0o600 })
-    const lines = Object.entries(variables).map(([name, value]) => `export ${name}=${value}\n`)
-    writeFileSync(gatewayFile(cluster), lines.join(''), { mode: 0o600 })
   })
   if (E.isLeft(written)) return E.left(`${data}: ${written.left}`)
+  const variables = await writeClientFiles(cluster)
+  if (E.isLeft(variables)) return variables
   const start = (...command: readonly string[]) => ({
     name: 'rgw',
     log,
@@ -104,7 +140,7 @@ export const startGateway = async (
   })
   const failure = () =>
     E.left([`the S3 gateway has not started; from ${log}:`, ...lastWords(log)].join('\n  '))
-  const { AWS_ENDPOINT_URL: url, AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables
+  const { AWS_ENDPOINT_URL: url, AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables.right
   const end = awakeMs() + WAIT_MS
   const user = ['--uid=test', '--display-name=test', `--access-key=${id}`, `--secret-key=${secret}`]
   const admin = (verb: string): Promise<boolean> =>

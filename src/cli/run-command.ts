@@ -3,7 +3,8 @@ import { Command, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
+import { shellWord } from '../base/shell-word.ts'
 import { CRYPTO_TYPE, cryptoTypeName, cryptoTypeOfName } from '../codec/type/crypto-type.ts'
 import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { parseSize } from '../config/parse-number.ts'
@@ -17,6 +18,7 @@ import { poolsProblem } from '../launch/pools.ts'
 import { parseSettings } from '../launch/settings.ts'
 import { runCluster } from './run-cluster.ts'
 import { screenOn } from '../launch/screen.ts'
+import { deleteIfLeft } from '../launch/watchdog.ts'
 
 const STDOUT = 1
 const STDERR = 2
@@ -106,12 +108,14 @@ export const runCommand = (finish: (code: number) => void): Command =>
 
 /** Runs the user's command with a cluster that is deleted afterwards. */
 const runTemporary = async (args: RunArguments, words: readonly string[]): Promise<number> => {
-  const dir = mkdtempSync(join(tmpdir(), 'monclave-'))
+  const dir = mkdtempSync(resolve(tmpdir(), 'monclave-'))
+  const onDeleted = deleteIfLeft(dir)
   try {
     const port = args.port ?? String(await freePort(numberOf(args.monitors) ?? MONITORS_MAX))
     return await run({ ...args, dir, port }, words, true)
   } finally {
     rmSync(dir, { recursive: true, force: true })
+    onDeleted()
   }
 }
 
@@ -147,7 +151,7 @@ const run = async (args: RunArguments, words?: readonly string[], isTemporary = 
     command: words,
     needsAll: words !== undefined || args.detached === true,
     onReady,
-    howToStop: args.detached === true ? `monclave stop --dir ${directory}` : 'Ctrl-C',
+    howToStop: args.detached === true ? `monclave stop --dir ${shellWord(directory)}` : 'Ctrl-C',
     kind: { ...kind, settings: settings.right },
     monitors: numberOf(args.monitors),
     port: numberOf(args.port),

@@ -1,15 +1,16 @@
 /**
  * Runs the monitors and daemons of one cluster in the foreground: starts, watches and stops them together. Ctrl-C and a
- * closed terminal reach only this process, which then stops the others in order.
+ * closed terminal reach only this process and the user's command; the others are stopped in order, after that command has ended.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { isatty } from 'node:tty'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { shellWord } from '../base/shell-word.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { bringUpDaemons, type DaemonPlan } from '../launch/bring-up.ts'
 import { cephCommand, type Said } from '../client/ceph-command.ts'
 import { isInstalled } from '../launch/ceph-programs.ts'
-import { clientVariables, gatewayFile, hasGateway } from '../launch/gateway.ts'
+import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway.ts'
 import { makePools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { startMonitorProcess, statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
@@ -17,13 +18,18 @@ import { waitingShellEnded } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
 import { noteEnded, noteIncomplete, noteReady, noteRunning, noteStopping } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
-import { startUserCommand } from './user-command.ts'
+import { startUserCommand, type UserCommand } from './user-command.ts'
 
 const QUORUM_WAIT_MS = 60_000
 const STATUS_WAIT_MS = 10_000
 const POLL_MS = 100
 /** Signals from the user, who may repeat them to stop waiting. */
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const
+/**
+ * Signals within this time are one request: a parent such as `npx` passes on the Ctrl-C that the terminal has sent here too.
+ * Source: npm @npmcli/run-script lib/signal-manager.js.
+ */
+const SAME_SIGNAL_MS = 500
 /** The reason that is reported when the cluster must stop before it is complete. */
 const STOPPED = 'stopped'
 /** How often to check whether the terminal still exists. */
@@ -73,11 +79,15 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   const allEnded = Promise.all(
     monitors.map((child) => new Promise<void>((resolve) => child.once('exit', () => resolve()))),
   )
+  let userCommand: UserCommand | undefined
   // A second signal kills all processes at once.
-  const signals = onSignals(() => group.killAll())
+  const signals = onSignals(() => {
+    userCommand?.kill()
+    group.killAll()
+  })
   const watch = new AbortController()
   const ends = [allEnded, signals.first, terminalClosed(watch.signal), waitingShellEnded(watch.signal)]
-  const stopped = Promise.race(ends).then(() => undefined)
+  const stopped = Promise.race(ends).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
   const missing = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
   if (missing === undefined) {
     noteReady(cluster.directory)
@@ -89,7 +99,11 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   let code: number | undefined
   if (missing !== undefined && supervision.needsAll) code = 1
   else if (command === undefined) await stopped
-  else code = await runBeside(supervision, command, group, stopped)
+  else {
+    userCommand = startUserCommand(command, commandVariables(cluster), screen.say)
+    void stopped.then(userCommand.stop)
+    code = await userCommand.ended
+  }
   watch.abort()
   noteStopping(cluster.directory)
   const isRunning = group.running('mon').length > 0
@@ -101,45 +115,29 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   return code ?? (isRunning ? 0 : 1)
 }
 
-/** Runs the user's command; if the cluster must stop before, asks the command to end first. */
-const runBeside = async (
-  { cluster, screen }: Supervision,
-  command: readonly string[],
-  group: ProcessGroup,
-  stopped: Promise<void>,
-): Promise<number> => {
-  const { child, ended } = startUserCommand(command, clientVariables(cluster), screen.say)
-  // In the group, so that a repeated signal kills it too.
-  void group.run({ name: 'command', log: '', child })
-  void stopped.then(() => child.kill('SIGTERM'))
-  return ended
-}
-
 /**
- * `first` resolves at the first signal; `again` is called for each further signal of STOP_SIGNALS. SIGHUP never counts as a
+ * `first` resolves with the first signal; `again` is called for each further signal of STOP_SIGNALS. SIGHUP never counts as a
  * repetition: a closing terminal sends it twice, once by its shell and once by the kernel.
  */
-const onSignals = (again: () => void): { readonly first: Promise<void>; readonly ignore: () => void } => {
-  let heard: () => void = () => undefined
-  let isHeard = false
-  const first = new Promise<void>((resolve) => {
+const onSignals = (
+  again: () => void,
+): { readonly first: Promise<NodeJS.Signals>; readonly ignore: () => void } => {
+  let heard: (signal: NodeJS.Signals) => void = () => undefined
+  let firstMs: number | undefined
+  const first = new Promise<NodeJS.Signals>((resolve) => {
     heard = resolve
   })
-  const hangUp = (): void => {
-    isHeard = true
-    heard()
+  const onSignal = (signal: NodeJS.Signals): void => {
+    firstMs ??= awakeMs()
+    if (signal !== 'SIGHUP' && awakeMs() - firstMs > SAME_SIGNAL_MS) again()
+    heard(signal)
   }
-  const onSignal = (): void => {
-    if (isHeard) again()
-    hangUp()
-  }
-  process.on('SIGHUP', hangUp)
-  for (const signal of STOP_SIGNALS) process.on(signal, onSignal)
+  const signals = ['SIGHUP', ...STOP_SIGNALS] as const
+  for (const signal of signals) process.on(signal, onSignal)
   return {
     first,
     ignore: () => {
-      process.off('SIGHUP', hangUp)
-      for (const signal of STOP_SIGNALS) process.off(signal, onSignal)
+      for (const signal of signals) process.off(signal, onSignal)
     },
   }
 }
@@ -187,8 +185,8 @@ ${status.trimEnd()}
 
 To use it from another terminal:
 
-  export CEPH_CONF=${quoted(cluster.conf)}${hasGateway(cluster) ? `\n  . ${quoted(gatewayFile(cluster))}` : ''}
-  ${isInstalled('ceph') ? 'ceph' : `${quoted(process.argv[1] ?? 'monclave')} ceph`} -s
+  export CEPH_CONF=${shellWord(cluster.conf)}${hasGateway(cluster) ? `\n  . ${shellWord(gatewayFile(cluster))}` : ''}
+  ${isInstalled('ceph') ? 'ceph' : `${shellWord(process.argv[1] ?? 'monclave')} ceph`} -s
 
 To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics there):
 
@@ -233,7 +231,3 @@ const statusText = async (cluster: LocalCluster): Promise<string> => {
 
 const monitorLine = ({ name, port, log }: LocalMonitor, status: MonitorStatus | undefined): string =>
   `mon.${name}  127.0.0.1:${port}  ${(status?.state ?? 'no answer').padEnd(9)}  ${log}`
-
-/** Quotes `path` for a shell. */
-const quoted = (path: string): string =>
-  /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`

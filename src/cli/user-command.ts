@@ -1,14 +1,20 @@
 /** The command that `monclave run -- COMMAND` runs beside its cluster. */
-import { spawn, type ChildProcess } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { hasEnded } from '../launch/child-process.ts'
+import { sharesGroup, signalTrees } from '../launch/process-tree.ts'
+import { killIfLeft } from '../launch/watchdog.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 
-interface UserCommand {
+export interface UserCommand {
   /** Its exit code, as a shell gives it. */
   readonly ended: Promise<number>
-  readonly child: ChildProcess
+  /** Asks it to end, unless it has received the signal too: a second one would interrupt its clean-up. */
+  readonly stop: (signal: 'SIGINT' | 'SIGTERM') => Promise<void>
+  /** Kills it and its descendants. */
+  readonly kill: () => void
 }
 
 // As in shells.
@@ -20,13 +26,31 @@ const isInPath = (program: string): boolean =>
   program.includes('/') ||
   (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
 
-/** Starts it in this terminal, with further environment variables. */
+/**
+ * Node.js does not tell whether a signal was sent to this process alone or, as a terminal sends Ctrl-C, to its process group.
+ * So an idle shell joins the group. The returned function ends the shell, and gives whether a signal had ended it before.
+ */
+const watchOwnGroup = (): (() => Promise<boolean>) => {
+  const shell = spawn('/bin/sh', ['-c', 'read -r line; exit 0'], { stdio: ['pipe', 'ignore', 'ignore'] })
+  const wasSignalled = new Promise<boolean>((resolve) => {
+    shell.once('error', () => resolve(false))
+    shell.once('exit', (code) => resolve(code !== 0))
+  })
+  return () => {
+    shell.stdin.destroy()
+    return wasSignalled
+  }
+}
+
+/** Starts it in this terminal and process group. `variables` change its environment; undefined removes one. */
 export const startUserCommand = (
   [program = '', ...args]: readonly string[],
-  variables: Readonly<Record<string, string>>,
+  variables: Readonly<Record<string, string | undefined>>,
   say: (text: string) => void,
 ): UserCommand => {
+  const endWatch = watchOwnGroup()
   const child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...variables } })
+  killIfLeft(child)
   const ended = new Promise<number>((resolve) => {
     child.once('error', (error: NodeJS.ErrnoException) => {
       // Also the error for a program that does not exist, when PATH names a directory that this user may not read.
@@ -41,5 +65,18 @@ export const startUserCommand = (
       resolve(code ?? SIGNALLED + (signal === null ? 0 : constants.signals[signal]))
     })
   })
-  return { child, ended }
+  const signalAll = (signal: NodeJS.Signals): void => {
+    if (child.pid !== undefined && !hasEnded(child)) signalTrees([child.pid], signal)
+  }
+  return {
+    ended: ended.then((code) => endWatch().then(() => code)),
+    stop: async (signal) => {
+      // A command may move to a group of its own, as `timeout` does.
+      if ((await endWatch()) && sharesGroup(child.pid ?? 0)) return
+      // A shell that gets SIGINT waits for its current command, so that one needs the signal too.
+      if (signal === 'SIGINT') signalAll(signal)
+      else child.kill(signal)
+    },
+    kill: () => signalAll('SIGKILL'),
+  }
 }

@@ -1,5 +1,6 @@
 /** Processes that must not outlive this one: started in sessions of their own, and stopped by signals. */
 import { spawn, spawnSync, type ChildProcess, type StdioOptions } from 'node:child_process'
+import { killIfLeft } from './watchdog.ts'
 
 // Part of util-linux. Other versions of the program lack the option, and systems other than Linux lack the program.
 const TIE: readonly string[] = ['setpriv', '--pdeathsig', 'KILL']
@@ -35,10 +36,12 @@ export const startApart = (command: readonly string[], stdio: StdioOptions, cwd?
   return spawn(program, args, { stdio, cwd, detached: true, env: environment() })
 }
 
-/** Like `startApart`; on Linux with util-linux, `command` is also killed when this process ends without stopping it. */
+/** Like `startApart`; `command` is also killed when this process ends without stopping it: by the kernel, or else by the watchdog. */
 export const startProcess = (command: readonly string[], stdio: StdioOptions, cwd?: string): ChildProcess => {
   canTie ??= spawnSync(TIE[0] ?? '', [...TIE.slice(1), 'true']).status === 0
-  return startApart(canTie ? [...TIE, ...command] : command, stdio, cwd)
+  const child = startApart(canTie ? [...TIE, ...command] : command, stdio, cwd)
+  if (!canTie) killIfLeft(child)
+  return child
 }
 
 export const hasEnded = (child: Child): boolean =>

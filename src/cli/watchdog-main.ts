@@ -1,0 +1,17 @@
+/** Cleans up after a launcher that was killed. The argument is the last list of launch/watchdog.ts. */
+import { rmSync } from 'node:fs'
+import { signalTrees } from '../launch/process-tree.ts'
+import { systemError } from '../node/os/system-error.ts'
+
+/** A process that was killed may still finish a write to the directory. */
+const REMOVE_TRIES = 10
+
+const list: unknown = JSON.parse(process.argv[2] ?? '[]')
+const entries: readonly unknown[] = Array.isArray(list) ? list : []
+
+signalTrees(
+  entries.filter((entry) => typeof entry === 'number'),
+  'SIGKILL',
+)
+for (const directory of entries.filter((entry) => typeof entry === 'string'))
+  systemError(() => rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES }))

@@ -1,0 +1,54 @@
+/** A process and its descendants, on this machine. */
+import * as E from 'fp-ts/lib/Either.js'
+import { spawnSync } from 'node:child_process'
+import { readdirSync, readFileSync } from 'node:fs'
+import { systemError } from '../node/os/system-error.ts'
+
+interface ProcessEntry {
+  readonly pid: number
+  readonly parent: number
+  readonly group: number
+}
+
+const entryOf = (...[pid, parent, group]: readonly string[]): ProcessEntry => ({
+  pid: Number(pid),
+  parent: Number(parent),
+  group: Number(group),
+})
+
+/** Containers often lack `ps`. Source: proc_pid_stat(5); the name in parentheses may have any character. */
+export const processesInProc = (): readonly ProcessEntry[] =>
+  E.getOrElse((): string[] => [])(systemError(() => readdirSync('/proc')))
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => {
+      const stat = systemError(() => readFileSync(`/proc/${pid}/stat`, 'latin1'))
+      if (E.isLeft(stat)) return []
+      const afterState = stat.right.slice(stat.right.lastIndexOf(')')).split(' ').slice(2)
+      return [entryOf(pid, ...afterState)]
+    })
+
+/** These options of `ps` are those of POSIX. */
+export const processesOfPs = (): readonly ProcessEntry[] => {
+  const listed = spawnSync('/bin/ps', ['-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'pgid='], {
+    encoding: 'utf8',
+  })
+  const lines = listed.status === 0 ? listed.stdout.trim().split('\n') : []
+  return lines.map((line) => entryOf(...line.trim().split(/\s+/)))
+}
+
+const processes = process.platform === 'linux' ? processesInProc : processesOfPs
+
+/** Whether `pid` is in the process group of this process. */
+export const sharesGroup = (pid: number): boolean => {
+  const groups = new Map(processes().map((one) => [one.pid, one.group]))
+  return groups.get(pid) === groups.get(process.pid)
+}
+
+/** Sends `signal` to the processes `roots` and to their descendants, parents first. */
+export const signalTrees = (roots: readonly number[], signal: NodeJS.Signals): void => {
+  const all = processes()
+  const tree = new Set(roots)
+  // The loop also visits the entries that it adds.
+  for (const pid of tree) for (const one of all) if (one.parent === pid) tree.add(one.pid)
+  for (const pid of tree) systemError(() => process.kill(pid, signal))
+}

@@ -1,0 +1,60 @@
+/**
+ * Kills processes and deletes directories that this process leaves when it ends without cleaning up, as after SIGKILL.
+ *
+ * The watchdog is a shell in a session of its own, which runs while there is something to clean up. It reads the current list
+ * as a line from a pipe. The pipe closes when this process ends; if the last list is not empty, the shell passes it to
+ * cli/watchdog-main.ts.
+ */
+import { spawn, type ChildProcess } from 'node:child_process'
+import { Socket } from 'node:net'
+import { fileURLToPath } from 'node:url'
+
+const PROGRAM = fileURLToPath(new URL('../../dist/cli/watchdog-main.cjs', import.meta.url))
+const SCRIPT = 'list=; while read -r line; do list=$line; done; [ -z "$list" ] || exec "$0" "$1" "$list"'
+
+/** Process ids, and absolute paths of directories. */
+const watched = new Set<number | string>()
+let watchdog: ChildProcess | undefined
+
+const startWatchdog = (): ChildProcess => {
+  // The environment is empty, as NODE_OPTIONS may name files that only the user's directory has.
+  const child = spawn('/bin/sh', ['-c', SCRIPT, process.execPath, PROGRAM], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    cwd: '/',
+    detached: true,
+    env: { LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] },
+  })
+  // The cluster also works without its watchdog.
+  child.on('error', () => undefined)
+  child.stdin.on('error', () => undefined)
+  child.unref()
+  if (child.stdin instanceof Socket) child.stdin.unref()
+  return child
+}
+
+const sendList = (): void => {
+  if (watched.size > 0) {
+    watchdog ??= startWatchdog()
+    watchdog.stdin?.write(`${JSON.stringify([...watched])}\n`)
+  } else {
+    watchdog?.stdin?.end('\n')
+    watchdog = undefined
+  }
+}
+
+const watch = (entry: number | string): (() => void) => {
+  watched.add(entry)
+  sendList()
+  return () => {
+    watched.delete(entry)
+    sendList()
+  }
+}
+
+/** Has `child` and its descendants killed if this process ends first. */
+export const killIfLeft = (child: ChildProcess): void => {
+  if (child.pid !== undefined) child.once('exit', watch(child.pid))
+}
+
+/** Has `directory`, an absolute path, deleted if this process ends before the returned function is called. */
+export const deleteIfLeft = (directory: string): (() => void) => watch(directory)

@@ -24,7 +24,7 @@ import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { decodeMonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
 import { systemError } from '../node/os/system-error.ts'
-import { type Settings, withSettings } from './settings.ts'
+import { type Settings, withQuotes, withSettings } from './settings.ts'
 
 export interface LocalMonitor {
   readonly name: string
@@ -72,8 +72,6 @@ const UNUSED_MODULES =
 const SECRET_MODE = 0o600
 const DIRECTORY_MODE = 0o700
 const ENTROPY_BYTES = 32
-// sockaddr_un has room for 108 bytes, the last of which is 0.
-const SOCKET_PATH_BYTES_MAX = 107
 
 /** The cluster in `directory`; undefined when there is none yet. Errors: a sentence. */
 export const findCluster = (directory: string): E.Either<string, LocalCluster | undefined> => {
@@ -157,14 +155,22 @@ export const createCluster = (
   return E.left(`cannot write the cluster's files to ${directory}: ${written.left}`)
 }
 
-const socketProblem = ({ monitors }: LocalCluster): string | undefined => {
-  const tooLong = monitors.find(({ adminSocket }) => Buffer.byteLength(adminSocket) > SOCKET_PATH_BYTES_MAX)
+/** `sun_path` in sys/un.h has 108 bytes on Linux and 104 on macOS, the last of which is 0. */
+const socketPathBytesMax = (platform: NodeJS.Platform): number => (platform === 'linux' ? 107 : 103)
+
+/** Why the monitors cannot have their admin sockets, in a sentence. */
+export const socketProblem = (
+  { monitors }: LocalCluster,
+  platform = process.platform,
+): string | undefined => {
+  const bytesMax = socketPathBytesMax(platform)
+  const tooLong = monitors.find(({ adminSocket }) => Buffer.byteLength(adminSocket) > bytesMax)
   return tooLong === undefined
     ? undefined
-    : `${tooLong.adminSocket} is too long for the path of a socket; choose a directory with a shorter path`
+    : `${tooLong.adminSocket} is too long for the path of a socket, which may have ${bytesMax} bytes; choose a directory with a shorter path (TMPDIR for a temporary cluster)`
 }
 
-const MON_DATA = /^mon data = (.+)\/mon\.\$id$/m
+const MON_DATA = /^mon data = "?(.+)\/mon\.\$id"?$/m
 
 /**
  * Updates the ceph.conf of a cluster that was moved or copied; otherwise its monitors would use the data in the former
@@ -177,15 +183,24 @@ export const settleCluster = (cluster: LocalCluster): E.Either<string, string | 
   const former = MON_DATA.exec(text.right)?.[1]
   if (former === undefined)
     return E.left(`${conf} does not belong to a cluster of 'monclave run'; choose another directory`)
-  if (former === directory) return E.right(undefined)
+  if (former === directory) {
+    // Earlier releases wrote no quotes.
+    const quoted = withQuotes(text.right)
+    return quoted === text.right
+      ? E.right(undefined)
+      : E.as(
+          systemError(() => writeFileSync(conf, quoted)),
+          undefined,
+        )
+  }
   const wrong = socketProblem(cluster)
   if (wrong !== undefined) return E.left(wrong)
   const lines = text.right.split('\n').map((line) => {
-    const [name = '', value = ''] = line.split(' = ', 2)
+    const [, name = '', , value = ''] = /^(.*?) = ("?)(.*)\2$/.exec(line) ?? []
     const isInside = value === former || value.startsWith(`${former}/`)
     return isInside ? `${name} = ${directory}${value.slice(former.length)}` : line
   })
-  return E.map(() => former)(systemError(() => writeFileSync(conf, lines.join('\n'))))
+  return E.map(() => former)(systemError(() => writeFileSync(conf, withQuotes(lines.join('\n')))))
 }
 
 const writeCluster = (cluster: LocalCluster, { release, keyType, settings }: ClusterKind): void => {

@@ -24,6 +24,8 @@ const SECRET_MODE = 0o600
 const DIRECTORY_MODE = 0o700
 /** Copies of each object, when there are enough OSDs. */
 const POOL_SIZE = 3
+/** Ceph 16 aborts with 256 MiB, as it allocates 282 MiB for BlueStore's log. */
+const BLUESTORE_BYTES_ENOUGH = 1n << 30n
 
 const CAPS: Readonly<Record<DaemonKind, readonly string[]>> = {
   mgr: ['mon', 'allow profile mgr', 'osd', 'allow *', 'mds', 'allow *'],
@@ -61,10 +63,20 @@ export const makeStore = async (
     [
       `${osd.name} could not be created; from ${osd.log}:`,
       ...lastWords(osd.log).map((line) => `  ${line}`),
-      'Its directory must be on a file system with direct and asynchronous I/O: choose another with --dir (DIR of make), or',
-      'keep the data in memory with --osd-store memstore (OSD_STORE).',
+      ...storeRemedy({ kind, bytes }),
     ].join('\n'),
   )
+}
+
+/** Lines that say what to try when such a store could not be created. */
+export const storeRemedy = ({ kind, bytes }: OsdStore): readonly string[] => {
+  if (kind === 'memstore') return []
+  return [
+    bytes < BLUESTORE_BYTES_ENOUGH
+      ? `A size of ${bytes} bytes may be too small for BlueStore: give --osd-size 1G (OSD_SIZE of make) or more, or`
+      : 'Its directory must be on a file system with direct and asynchronous I/O: choose another with --dir (DIR of make), or',
+    'keep the data in memory with --osd-store memstore (OSD_STORE).',
+  ]
 }
 
 const uuidFile = ({ directory }: LocalDaemon): string => join(directory, 'fsid')

@@ -44,15 +44,24 @@ export const parseSettings = (texts: readonly string[]): E.Either<string, Settin
   return problem === undefined ? E.right(settings) : E.left(problem)
 }
 
+/**
+ * Quotes each value of a ceph.conf that has characters outside ASCII. Without quotes, the programs and libraries of Debian's
+ * Ceph 16 abort while they read the file, with the assertion `strict_ischar` of Boost.Spirit.
+ */
+export const withQuotes = (conf: string): string =>
+  conf.replace(/^([\w .-]+ = )((?!["' ])(?:[^\n\\#;"]|\\.)+)$/gm, (line, start: string, value: string) =>
+    /\P{ASCII}/u.test(value) ? `${start}"${value.trimEnd()}"` : line,
+  )
+
 /** Puts them under [global], in place of every line that sets the same option: one in another section would win. */
 export const withSettings = (conf: string, settings: Settings): string => {
   const values = new Map(settings.map(([name, value]) => [optionNameOf(name), [name, value] as const]))
   const added = [...values.values()].map(([name, value]) => `${name} = ${value.replace(/[\\#;"']/g, '\\$&')}`)
-  return conf
+  const lines = conf
     .split('\n')
     .filter((line) => !values.has(optionNameOf(line.replace(/=.*/, '').trim())))
     .flatMap((line) => (line.trim() === '[global]' ? [line, ...added] : [line]))
-    .join('\n')
+  return withQuotes(lines.join('\n'))
 }
 
 export const saveSettings = (path: string, settings: Settings): E.Either<string, void> =>

@@ -9,10 +9,19 @@ import {
   renameSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createCluster, findCluster, settleCluster } from '../../../src/launch/local-cluster.ts'
+import { loadOptions } from '../../../src/client/load-options.ts'
+import { storeRemedy } from '../../../src/launch/make-daemons.ts'
+import { saveSettings } from '../../../src/launch/settings.ts'
+import {
+  createCluster,
+  findCluster,
+  settleCluster,
+  socketProblem,
+} from '../../../src/launch/local-cluster.ts'
 
 describe('a new cluster in a folder', () => {
   const parent = mkdtempSync(join(tmpdir(), 'cluster-'))
@@ -39,6 +48,60 @@ describe('a new cluster in a folder', () => {
     mkdirSync(join(folder, 'monmap'), { recursive: true })
     assert.ok(E.isLeft(createCluster(folder, 1, 3300)))
     assert.deepEqual(readdirSync(folder), ['monmap'])
+  })
+
+  it('quotes values outside ASCII: when new, moved, set, or written by an earlier release', () => {
+    const [former, folder] = [join(parent, 'jürgen x'), join(parent, 'ø')]
+    const conf = join(folder, 'ceph.conf')
+    const unquoted = (path: string) => readFileSync(path, 'utf8').match(/^[^"\n]*\P{ASCII}.*/gmu)
+    assert.ok(E.isRight(createCluster(former, 1, 3300)))
+    assert.equal(unquoted(join(former, 'ceph.conf')), null)
+    renameSync(former, folder)
+    const cluster = findCluster(folder)
+    assert.ok(E.isRight(cluster) && cluster.right !== undefined)
+    assert.deepEqual(settleCluster(cluster.right), E.right(former))
+    assert.equal(unquoted(conf), null)
+    const text = readFileSync(conf, 'utf8')
+    writeFileSync(conf, text.replaceAll('"', ''))
+    assert.deepEqual(settleCluster(cluster.right), E.right(undefined))
+    assert.equal(readFileSync(conf, 'utf8'), text)
+    assert.ok(E.isRight(saveSettings(conf, [['crash_dir', '/"é" #1']])))
+    assert.match(readFileSync(conf, 'utf8'), /^crash_dir = ".*"$/m)
+    const loaded = loadOptions({ conf, id: 'a', settings: [], problems: [] }, {}, 'mon')
+    assert.ok(E.isRight(loaded))
+    const { options } = loaded.right
+    assert.deepEqual(
+      [options.string('mon_data'), options.string('crash_dir')],
+      [join(folder, 'mon.a'), '/"é" #1'],
+    )
+  })
+
+  it('has paths of sockets that fit the system', () => {
+    const made = createCluster(join(parent, 'sockets'), 1, 3300)
+    assert.ok(E.isRight(made))
+    for (const [platform, bytes] of [
+      ['linux', 107],
+      ['darwin', 103],
+    ] as const) {
+      const problem = (length: number) => {
+        const monitors = [{ ...made.right.monitors[0]!, adminSocket: `ü${'x'.repeat(length - 2)}` }]
+        return socketProblem({ ...made.right, monitors }, platform)
+      }
+      assert.equal(problem(bytes), undefined)
+      assert.match(problem(bytes + 1) ?? '', new RegExp(`may have ${bytes} bytes`))
+    }
+  })
+
+  it('blames the file system for a failed OSD only if that is a BlueStore of enough bytes', () => {
+    assert.match(
+      storeRemedy({ kind: 'bluestore', bytes: 1n << 30n }).join(),
+      /^Its directory must be on a file system/,
+    )
+    assert.match(
+      storeRemedy({ kind: 'bluestore', bytes: (1n << 30n) - 1n }).join(),
+      /too small .* --osd-size 1G/,
+    )
+    assert.deepEqual(storeRemedy({ kind: 'memstore', bytes: 1n }), [])
   })
 
   it('uses the data in its new place after it was moved', () => {

@@ -5,7 +5,37 @@ on:
   pull_request:
 
 jobs:
+  # Five minutes of model checking, with Node.js and Java only.
   check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: make check
+
+  # Tests that need Linux are skipped, and listed with the reason.
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    env:
+      # In CI a skipped test would fail the run.
+      CI: 'false'
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: make test
+
+  # All tests and checks, as `make ci` runs them: about an hour.
+  ci:
     runs-on: ubuntu-latest
     container:
       image: debian:bookworm
@@ -32,7 +62,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: check
+          name: ci
           # The log of each step, and the page of a trace that does not match the specification.
           path: |
             .cache/results/*.log

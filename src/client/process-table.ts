@@ -10,7 +10,7 @@ export const commandOf = (pid: number): string | undefined => {
     process.platform === 'linux' ? systemError(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) : undefined
   const text =
     file === undefined
-      ? spawnSync('ps', ['-o', 'args=', '-p', String(pid)], { encoding: 'utf8' }).stdout
+      ? spawnSync('/bin/ps', ['-ww', '-o', 'args=', '-p', String(pid)], { encoding: 'utf8' }).stdout
       : E.isRight(file)
         ? file.right.replaceAll('\0', ' ')
         : ''

@@ -1,12 +1,23 @@
 /** Errors of the operating system, in the wording of Ceph's programs. */
 import * as E from 'fp-ts/lib/Either.js'
-import { printErrno } from '../../service/errno.ts'
+import { ERRNO, printErrno } from '../../service/errno.ts'
 
 /** The result of `run`, or the system's error as `(2) No such file or directory`. */
 export const systemError = <A>(run: () => A): E.Either<string, A> => E.tryCatch(run, describeSystemError)
 
+/** Linux and macOS number their errors alike up to ERANGE, except for Linux's EAGAIN. Source: sys/errno.h of both. */
+const isCommon = (errno: number): boolean => errno <= ERRNO.ERANGE && errno !== ERRNO.EAGAIN
+
+/** In Ceph's words, which go by Linux's numbers; else in those of Node.js. */
+export const errnoText = (
+  { errno, message }: { readonly errno: number; readonly message: string },
+  platform: NodeJS.Platform,
+): string => (platform === 'linux' || isCommon(Math.abs(errno)) ? printErrno(errno) : message)
+
 /** A thrown value as text; errors of the system by their number. */
 export const describeSystemError = (error: unknown): string => {
   if (!(error instanceof Error)) return String(error)
-  return 'errno' in error && typeof error.errno === 'number' ? printErrno(error.errno) : error.message
+  return 'errno' in error && typeof error.errno === 'number'
+    ? errnoText({ errno: error.errno, message: error.message }, process.platform)
+    : error.message
 }

@@ -98,7 +98,7 @@ describe('monclave run', () => {
     await once(other, 'listening')
     const { said, code } = await run([...dir('new'), '--port', String(port)], () => false)
     other.close()
-    assert.match(said, new RegExp(`^port ${port + 1} is not available: .*in use; choose others: --port`))
+    assert.match(said, new RegExp(`^port ${port + 1} is not available: .*in use.*; choose others: --port`))
     assert.equal(code, 1)
     assert.equal(existsSync(join(folder, 'new')), false)
   })

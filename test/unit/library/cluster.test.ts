@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { decodeCrushMap, decodeOsdMap, encodeCrushMap } from '../../../src/library/map.ts'
 import { CommandError, startCluster, type Cluster, type ClusterEvent } from '../../../src/library/monclave.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const LIBRARY = new URL('../../../dist/library/monclave.js', import.meta.url)
 
@@ -170,7 +171,7 @@ describe('a cluster with invalid settings', () => {
   })
 })
 
-describe('a program that is killed', () => {
+linuxOnly('prctl, to resume the monitor').describe('a program that is killed', () => {
   it('leaves no cluster folder behind, even if a monitor is paused', async () => {
     const script = `
       const { startCluster } = await import(${JSON.stringify(LIBRARY.href)})

@@ -6,6 +6,7 @@ import { Worker } from 'node:worker_threads'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { listeningPeer, testMessage, until } from './loopback.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 /** Listens, and then accepts nothing: when its queue is full, the system ignores further connection attempts. */
 const BUSY_SERVER = `
@@ -17,7 +18,7 @@ const BUSY_SERVER = `
   })`
 const QUEUE = 4
 
-describe('a connection attempt', () => {
+linuxOnly('a full queue that ignores connections').describe('a connection attempt', () => {
   it('is given up and repeated when the host does not answer', async () => {
     const hold = new Int32Array(new SharedArrayBuffer(4))
     const server = new Worker(BUSY_SERVER, { eval: true, workerData: hold })

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Options } from '../../../src/config/options.ts'
 import { loggerOf, logTime } from '../../../src/node/log/logger.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'logger-'))
 const path = join(folder, 'mon.log')
@@ -83,7 +84,7 @@ describe('the log', () => {
     assert.deepEqual(texts(), ['0 after'])
   })
 
-  it('loses lines when the disk is full, but does not throw', async () => {
+  linuxOnly('/dev/full').it('loses lines when the disk is full, but does not throw', async () => {
     const logger = loggerOf(optionsWith({ log_file: '/dev/full' }))
     assert.doesNotThrow(() => logger.log('mon', 0, 'lost'))
     await logger.close()

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { closeDirectory } from '../../../src/node/os/private-directory.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const modeOf = (path: string): number => statSync(path).mode & 0o7777
 
@@ -69,7 +70,7 @@ describe('a folder with keys in it', () => {
     assert.match(closeDirectory(at('nowhere')).problem ?? '', /nowhere: \(2\) No such file or directory/)
   })
 
-  it('whose mode cannot be changed is reported without throwing', function () {
+  linuxOnly('/proc').it('whose mode cannot be changed is reported without throwing', function () {
     // Not even root changes the modes of the kernel's own files.
     const kernels = '/proc/self/attr'
     if (!existsSync(kernels)) this.skip()

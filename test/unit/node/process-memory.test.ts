@@ -1,8 +1,9 @@
 import { privateBytes, startCollection, trimAllocator } from '../../../src/node/os/process-memory.ts'
 import { liveBytes } from '../../../tools/harness/live-bytes.ts'
 import { until } from '../net/loopback.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
-describe('the memory of the process', () => {
+linuxOnly('RssAnon and malloc_trim').describe('the memory of the process', () => {
   it('shrinks after a collection was started', async () => {
     const BYTES = 128 << 20
     const held = [Buffer.alloc(BYTES, 1)]

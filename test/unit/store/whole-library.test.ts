@@ -7,8 +7,9 @@ import { known } from '../../../src/base/assert.ts'
 import { cached, cacheDirectories } from '../../../src/node/cache-directory.ts'
 import { rocksdbFrom, rocksdbLibrary } from '../../../src/node/rocksdb.ts'
 import { FILES, keptNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
-describe('a RocksDB library in the cache that was cut short', () => {
+linuxOnly('a library in ELF format').describe('a RocksDB library in the cache that was cut short', () => {
   const folder = mkdtempSync(join(tmpdir(), 'whole-library-'))
   const before = process.env['XDG_CACHE_HOME']
 
@@ -19,7 +20,7 @@ describe('a RocksDB library in the cache that was cut short', () => {
   })
 
   it('is not loaded, but fetched again', async function () {
-    if (process.platform !== 'linux' || (process.env['MONCLAVE_ROCKSDB'] ?? '') !== '') this.skip()
+    if ((process.env['MONCLAVE_ROCKSDB'] ?? '') !== '') this.skip()
     await rocksdbLibrary()
     const name = keptNameOf(known(FILES[platformName()], 'a file for this platform'))
     const whole = known(cached(cacheDirectories('rocksdb'), name), 'the library in the cache')

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { awakeMs, threadMs } from '../../../src/node/os/clock.ts'
 import { GRAIN_MS, LongSteps } from '../../../src/watch/long-steps.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 describe('the long steps of a monitor', () => {
   let [clockMs, usedMs, readCount] = [0, 0, 0]
@@ -53,11 +54,14 @@ describe('the long steps of a monitor', () => {
     assert.equal(readCount, 32 / GRAIN_MS)
   })
 
-  it('are measured by a clock that stands while the thread sleeps', async () => {
-    const before = threadMs()
-    while (threadMs() === before);
-    const [used, awake] = [threadMs(), awakeMs()]
-    await sleep(300)
-    assert.ok(threadMs() - used < (awakeMs() - awake) / 2)
-  })
+  linuxOnly('its clock of a thread').it(
+    'are measured by a clock that stands while the thread sleeps',
+    async () => {
+      const before = threadMs()
+      while (threadMs() === before);
+      const [used, awake] = [threadMs(), awakeMs()]
+      await sleep(300)
+      assert.ok(threadMs() - used < (awakeMs() - awake) / 2)
+    },
+  )
 })

@@ -12,6 +12,7 @@ import { ClusterLog } from '../../../../src/node/log/cluster-log.ts'
 import { loggerOf } from '../../../../src/node/log/logger.ts'
 import { until } from '../../net/loopback.ts'
 import { UnixReceiver } from './unix-receiver.ts'
+import { linuxOnly } from '../../../../tools/harness/linux-only.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 
@@ -44,7 +45,7 @@ const fieldsOf = (message = ''): Readonly<Record<string, string>> =>
       .map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
   )
 
-describe('log destinations', () => {
+linuxOnly('its socket addresses and flags').describe('log destinations', () => {
   const folder = mkdtempSync(join(tmpdir(), 'log-'))
   const places = { syslog: join(folder, 'log'), journal: join(folder, 'journal') }
   let syslog: UnixReceiver

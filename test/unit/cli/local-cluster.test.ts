@@ -83,7 +83,7 @@ describe('a new cluster in a folder', () => {
       ['linux', 107],
       ['darwin', 103],
     ] as const) {
-      const problem = (length: number) => {
+      const problem = (length: number): string | undefined => {
         const monitors = [{ ...made.right.monitors[0]!, adminSocket: `ü${'x'.repeat(length - 2)}` }]
         return socketProblem({ ...made.right, monitors }, platform)
       }

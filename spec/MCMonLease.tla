@@ -57,7 +57,7 @@ LeaseIsBacked == \A m \in Monitors : Majority({m} \cup { n \in Monitors : Backs(
 RestartWaitsEnough ==
   \A m \in Monitors : \A n \in Monitors : mon[m].hold[n] <= Wait(mon[m].length)
 -----------------------------------------------------------------------------
-(* Where TLC stops: version 1 (MaxVersion) is committed, no election is left, and no monitor can read version 0 any more *)
+(* Where TLC stops: MaxVersion is committed, no election is left, and no monitor can read an older version any more *)
 
 HasDone(m) ==
   \/ mon[m].version = MaxVersion

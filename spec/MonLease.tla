@@ -270,11 +270,13 @@ CephLease(l) ==
 (* Values *)
 
 \* The next value is on the disk of monitor m, which is the leader l or a peon. In this model the leader is the first. When
-\* the whole quorum has the value it is committed, and from then on clients can know of it.
+\* the whole quorum has the value it is committed, and from then on clients can know of it. A peon accepts a value only when
+\* it has learned of the one before, as in HandleBegin of MonPaxos.
 Accept(l, m) ==
   /\ mon[l].leads
   /\ mon[l].version < MaxVersion
   /\ mon[m].epoch = mon[l].epoch
+  /\ mon[m].version = mon[l].version
   /\ m \notin mon[l].acceptedBy
   /\ m = l \/ l \in mon[l].acceptedBy
   /\ MayAccept(m)

@@ -35,8 +35,9 @@ import { type LeaseState, NO_LEASES } from '../../src/monitor/lease/state.ts'
 import { initialMonitor } from '../../src/monitor/start.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import { Turn } from '../../src/monitor/turn.ts'
+import { handleBegin } from '../../src/paxos/begin.ts'
 import { paxosMessage } from '../../src/paxos/message.ts'
-import { putU64, transactionOf } from '../../src/store/transaction.ts'
+import { putU64, transactionBytes, transactionOf } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
 import type { MonitorSeen } from './text.ts'
 
@@ -279,6 +280,26 @@ export const mayAccept = (monitor: LeaseMonitor): boolean => {
         toRank(Math.max(leader, 0)),
         paxosMessage(epoch, PAXOS_OP.ACCEPT, NOW_MS, {}),
       )
+}
+
+const ANY_VALUE = transactionBytes(transactionOf([putU64('any', 'key', 1n)]))
+
+/** Whether Paxos, with `own` as its last committed version, accepts a value from a leader whose last one is `ofLeader`. */
+export const takesBegin = (
+  { rest: { paxos }, epoch }: LeaseMonitor,
+  own: number,
+  ofLeader: number,
+): boolean => {
+  const message = paxosMessage(epoch, PAXOS_OP.BEGIN, NOW_MS, {
+    pn: paxos.stored.acceptedPn,
+    lastCommitted: version(BigInt(ofLeader)),
+    values: new Map([[version(BigInt(ofLeader + 1)), ANY_VALUE]]),
+  })
+  const [next] = handleBegin(
+    { ...paxos, mode: 'peon.active', stored: { ...paxos.stored, lastCommitted: version(BigInt(own)) } },
+    { _tag: 'HandleBegin', from: toRank(0), message, now: NOW_MS },
+  )
+  return next.stored.accepted !== undefined
 }
 
 /** For how long this grant would let the monitor read. */

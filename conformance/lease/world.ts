@@ -18,6 +18,7 @@ import {
   seenOf,
   startMonitor,
   takes,
+  takesBegin,
   ticks,
   unitsOf,
 } from './code.ts'
@@ -165,6 +166,7 @@ function* accept(
     version >= maxVersion ||
     at(world, m).code.epoch !== code.epoch ||
     !isTurn ||
+    !takesBegin(at(world, m).code, at(world, m).version, version) ||
     !mayAccept(at(world, m).code)
   )
     return

@@ -65,6 +65,11 @@ const MODELS: Readonly<Record<string, Model>> = {
     constants: { ...OF_LOST, MaxVersion: '1' },
     counts: [21_355, 105_159],
   },
+  'a quorum commits two versions': {
+    bounds: { ...LOST, elections: LOST.elections.slice(0, 1), maxVersion: 2 },
+    constants: { ...OF_LOST, MaxEpoch: '1', MaxVersion: '2' },
+    counts: [10_849, 55_227],
+  },
   'one clock is twice as fast as the others': {
     bounds: { ...LOST, lengths: [2], drift: 2, rates: [[1, 1, 2]] },
     constants: { ...OF_LOST, Lengths: '{2}', Drift: '2', Clocks: '"apart"' },

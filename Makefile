@@ -24,7 +24,10 @@ ONLY ?=
 # For `make spec`: a model's name, or all models up to a tier: check, everyday (default) or nightly.
 MODEL ?=
 TIER ?=
+# For `make ci` and `make check-cluster`: INSTALL=1 lets them install system packages, as they do in CI.
+INSTALL ?=
 
+export MONCLAVE_INSTALL := $(if $(filter-out 0 no false,$(INSTALL) $(CI)),yes,no)
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 TSX := node --import=tsx
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
@@ -59,7 +62,11 @@ run: build ## start a cluster: make run [N=3] [OSD=3 MGR=2 MDS=2]
 test: install ## run the tests that need only Node.js
 	@tools/ci/test
 
-check: ## run all tests and checks
+check: build ## model checking: the specifications, the code and a real trace; needs Java, about five minutes
+	@tools/ci/fetch-rocksdb
+	@$(TSX) conformance/check/main.ts
+
+ci: ## run all tests and checks, for about an hour; as root, make ci INSTALL=1 installs the programs that they need
 	@.ci/run
 
 check-cluster: build ### run the tests with Ceph's own daemons, for every available release; prints a table

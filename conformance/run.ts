@@ -185,7 +185,7 @@ const leaveReport = async ({ report }: Options, checked: readonly CheckedTrace[]
   say(`a page to look at ${trace.title}: ${page}`)
 }
 
-/** For `make check`: each outcome is a test, and so is the comparison with the model checker's graph. */
+/** For `make ci`: each outcome is a test, and so is the comparison with the model checker's graph. */
 const leaveResults = async (outcomes: readonly Outcome[], hasGraph: boolean): Promise<void> => {
   const file = process.env['RESULTS_FILE']
   if (file === undefined) return

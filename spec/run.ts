@@ -3,12 +3,13 @@
  *
  * A name with a final `*` stands for all models it begins; `MODEL/WITNESS` shows the way to a witness. Without names
  * the everyday tier and below is run.
- * Prints one line a run; the exit code is 1 when any differs from what the manifest expects.
+ * Prints one line a run, and the counterexample of a single model; the exit code is 1 when any differs from what the manifest expects.
  */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest, type Model } from './manifest.ts'
+import { stepsText } from './steps.ts'
 import { runTlc, type TlcOptions, type TlcRun } from './tlc.ts'
 
 const TIERS = ['check', 'everyday', 'nightly'] as const
@@ -25,12 +26,7 @@ export const judge = (model: Model, run: TlcRun): readonly string[] => {
       problems.push(`found no violation of ${model.expect.violates} before it was stopped`)
     return problems
   } else if (model.expect === 'ok') {
-    if (verdict._tag === 'Violated')
-      problems.push(
-        `${verdict.property} is violated:\n${verdict.trace
-          .map(({ action, state }, at) => `  ${at + 1} ${action}\n${state.replace(/^/gm, '    ')}`)
-          .join('\n')}`,
-      )
+    if (verdict._tag === 'Violated') return [`${verdict.property} is violated:\n${stepsText(verdict.trace)}`]
   } else if (verdict._tag === 'Ok')
     problems.push(`expected a violation of ${model.expect.violates}, found none`)
   else if (verdict.property !== model.expect.violates)
@@ -70,11 +66,14 @@ export const tlcOptionsOf = (model: Model): TlcOptions => ({
   ...(model.specification === undefined ? {} : { specification: model.specification }),
 })
 
-const runOnce = async (model: Model): Promise<string | undefined> => {
+/** `showsSteps`: also print a counterexample that was expected. */
+const runOnce = async (model: Model, showsSteps: boolean): Promise<string | undefined> => {
   const run = await runTlc(tlcOptionsOf(model))
-  return E.isLeft(run)
-    ? report(model.name, [run.left], 'TLC did not run')
-    : report(model.name, judge(model, run.right), summary(run.right))
+  if (E.isLeft(run)) return report(model.name, [run.left], 'TLC did not run')
+  const { verdict } = run.right
+  if (showsSteps && model.expect !== 'ok' && verdict._tag === 'Violated')
+    process.stdout.write(`${model.about}\n${stepsText(verdict.trace)}\n`)
+  return report(model.name, judge(model, run.right), summary(run.right))
 }
 
 /** The way to a witness, for who wants to see it: the run that ends in the first state of its kind. */
@@ -116,7 +115,7 @@ const main = async (args: readonly string[]): Promise<number> => {
   }
   const failures: string[] = []
   for (const model of chosen) {
-    const failure = await runOnce(model)
+    const failure = await runOnce(model, chosen.length === 1)
     if (failure !== undefined) failures.push(failure)
   }
   const passed = chosen.length - failures.length

@@ -9,6 +9,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
 import { readStateGraph, type StateGraph } from '../../spec/dot.ts'
 import { modelHash } from '../../spec/model-hash.ts'
+import { stepsText } from '../../spec/steps.ts'
 import type { TlaState } from '../../spec/tla-value.ts'
 import { runTlc } from '../../spec/tlc.ts'
 import { textGraph, type TextGraph } from './graph.ts'
@@ -70,7 +71,13 @@ export const specGraph = async (wanted: Wanted, folder = SPEC): Promise<E.Either
       isSmall: wanted.isSmall,
     })
     if (E.isLeft(run)) return run
-    if (run.right.verdict._tag !== 'Ok') return E.left(JSON.stringify(run.right.verdict))
+    const { verdict } = run.right
+    if (verdict._tag === 'Violated')
+      return E.left(`${wanted.module} violates ${verdict.property}:\n${stepsText(verdict.trace)}`)
+    if (verdict._tag !== 'Ok')
+      return E.left(
+        `TLC failed on ${wanted.module}: ${verdict._tag === 'Failed' ? verdict.message : 'stopped'}`,
+      )
     const graph = await readStateGraph(dump, wanted.textOf)
     await keep(file, graph)
     return E.right(textGraph(graph))

@@ -114,7 +114,6 @@ class Quorum {
     ]
     const child = spawn(monitorProgram(), ['-f', '-i', monitor.name, '-c', this.cluster.conf, ...trace], {
       stdio: 'ignore',
-      detached: true,
     })
     this.children.set(monitor.name, child)
   }
@@ -313,8 +312,15 @@ const recoverValue = async (
   return E.left(`no quorum has recovered an uncommitted value in ${RECOVERY_TRIES} tries`)
 }
 
+/** The whole story, or only until the killed leader has joined again. */
+export type Story = 'whole' | 'lostLeader'
+
 /** The story, step by step; the first step that fails ends it. */
-const play = async (quorum: Quorum, monitors: readonly LocalMonitor[]): Promise<E.Either<string, void>> => {
+const play = async (
+  quorum: Quorum,
+  monitors: readonly LocalMonitor[],
+  story: Story,
+): Promise<E.Either<string, void>> => {
   quorum.startAll()
   const first = await quorum.awaitQuorum(monitors)
   if (E.isLeft(first)) return first
@@ -325,18 +331,16 @@ const play = async (quorum: Quorum, monitors: readonly LocalMonitor[]): Promise<
   if (E.isLeft(forwarded)) return forwarded
   const again = await loseLeader(quorum, monitors, first.right)
   if (E.isLeft(again)) return again
+  if (story === 'lostLeader') return E.right(undefined)
   const level = await losePeon(quorum, monitors, again.right)
   if (E.isLeft(level)) return level
   const copied = await losePeonCopying(quorum, monitors, again.right)
   if (E.isLeft(copied)) return copied
-  const recovered = await recoverValue(quorum, monitors, again.right)
-  if (E.isLeft(recovered)) return recovered
-  await sleep(SETTLE_MS)
-  return E.right(undefined)
+  return recoverValue(quorum, monitors, again.right)
 }
 
 /** Runs the story. Errors: why it could not be completed, and the cluster's folder, which is then kept. */
-export const runRealQuorum = async (): Promise<E.Either<string, RealRun>> => {
+export const runRealQuorum = async (story: Story = 'whole'): Promise<E.Either<string, RealRun>> => {
   const port = await freePort()
   if (port === null) return E.left(`no ${SIZE} free ports above ${PORT_FIRST}`)
   const folder = join(await mkdtemp(join(tmpdir(), 'monclave-conformance-')), 'cluster')
@@ -346,8 +350,9 @@ export const runRealQuorum = async (): Promise<E.Either<string, RealRun>> => {
   const quorum = new Quorum(cluster.right)
   try {
     await quorum.make()
-    const played = await play(quorum, monitors)
+    const played = await play(quorum, monitors, story)
     if (E.isLeft(played)) return E.left(`${quorum.story.join('; ')}; then ${played.left} (${folder})`)
+    await sleep(SETTLE_MS)
   } catch (error) {
     return E.left(`${error instanceof Error ? error.message : String(error)} (${folder})`)
   } finally {

@@ -1,5 +1,5 @@
 /**
- * The results of the steps of `make check`, one file for each step: how many tests passed, failed and were skipped, and
+ * The results of the steps of `make ci`, one file for each step: how many tests passed, failed and were skipped, and
  * which ones failed or were skipped.
  *
  *   record FILE CODE     completes the results of a step that has ended
@@ -29,7 +29,7 @@ const tailOf = (log) => {
 }
 
 /** Steps that write their own results. One that has written none was interrupted, whatever its exit code. */
-const COUNTING = /^(unit|monitor|long|large|large-monitor|spec|conformance|package|interop|node-\d+)$/
+const COUNTING = /^(unit|monitor|long|large|large-monitor|check|spec|conformance|package|interop|node-\d+)$/
 
 const record = (file, code) => {
   const isCutShort = !existsSync(file) && COUNTING.test(basename(file, '.json'))

@@ -12,7 +12,7 @@ export interface Mutant {
   readonly isLiveness?: true
 }
 
-/** Tests of `make check`: the arguments for mocha that select them. */
+/** Tests of `make ci`: the arguments for mocha that select them. */
 export type Check = readonly string[]
 
 export interface MutantKind {

@@ -82,6 +82,13 @@ describe('a lease', () => {
     assert.deepEqual([peon.mode, isReadable(peon, NOW)], ['peon.updating', false])
   })
 
+  it('allows no reads while the leader recovers, also under the strict rule, which passes 0 as the time', () => {
+    const [leader] = steps(view, recovered(view))
+    assert.equal(isReadable(leader, 0), true)
+    for (const mode of ['leader.recovering', 'leader.updating-previous', 'leader.writing-previous'] as const)
+      assert.equal(isReadable({ ...leader, mode }, 0), false, mode)
+  })
+
   it('allows no reads before the first version', () => {
     const empty = storeWith(0n, 0n)
     assert.equal(isReadable(steps(empty, recovered(empty))[0], NOW), false)

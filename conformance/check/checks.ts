@@ -1,0 +1,24 @@
+/** What `make check` checks, and in which order. */
+import type { Check } from './contract.ts'
+import { CHART_CHECK, GRAPH_CHECKS } from './graphs.ts'
+import { MODEL_CHECKS } from './models.ts'
+import { TRACE_CHECKS } from './trace.ts'
+import { UNIT_CHECK } from './unit-tests.ts'
+
+/** In the order of the table. */
+export const CHECKS: readonly Check[] = [
+  ...MODEL_CHECKS,
+  ...GRAPH_CHECKS,
+  CHART_CHECK,
+  ...TRACE_CHECKS,
+  UNIT_CHECK,
+]
+
+/**
+ * In the order in which they are started; one process runs the checks of a job one after the other. The longest come first, so
+ * that all processes finish at about the same time, and so that the statecharts find their graphs in the cache.
+ */
+export const JOBS: readonly (readonly Check[])[] = [
+  TRACE_CHECKS,
+  ...[...GRAPH_CHECKS, ...MODEL_CHECKS, UNIT_CHECK, CHART_CHECK].map((check) => [check]),
+]

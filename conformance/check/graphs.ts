@@ -1,0 +1,84 @@
+/** The checks of `make check` that compare the production code with TLC's state graphs. */
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { stepPaxos } from '../../src/paxos/step.ts'
+import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
+import { worldText } from '../election/text.ts'
+import { type ElectionWorld, initialWorld, successors, type WorldBounds } from '../election/world.ts'
+import { chartFiles, ROOT } from '../generate/chart.ts'
+import { type Code, firstDifference } from '../graph/first-difference.ts'
+import { edgeCountOf, type TextGraph } from '../graph/graph.ts'
+import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../paxos/graph.ts'
+import { paxosWorldText } from '../paxos/text.ts'
+import { initialPaxosWorld, paxosSuccessors, type PaxosWorld } from '../paxos/world.ts'
+import type { Check, CheckResult } from './contract.ts'
+
+const group = 'The code has exactly the states and steps of the specification'
+
+/** Compares the graphs of the models, until one differs. */
+const compare = async <Model, World>(
+  models: readonly Model[],
+  graphOf: (model: Model) => Promise<E.Either<string, TextGraph>>,
+  codeOf: (model: Model) => Code<World>,
+): Promise<CheckResult> => {
+  let [states, edges] = [0, 0]
+  for (const model of models) {
+    const graph = await graphOf(model)
+    if (E.isLeft(graph)) throw new Error(graph.left)
+    states += graph.right.size
+    edges += edgeCountOf(graph.right)
+    const failure = firstDifference(codeOf(model), graph.right)
+    if (failure !== undefined) return { states, summary: 'the graphs differ', failure }
+  }
+  return { states, summary: `equal, with ${edges.toLocaleString('en')} steps` }
+}
+
+const election = (title: string, ...models: readonly WorldBounds[]): Check => ({
+  group,
+  title: `src/election: ${title}`,
+  run: () =>
+    compare(models, electionGraph, (bounds: WorldBounds) => ({
+      initial: initialWorld(bounds.size),
+      textOf: worldText,
+      successors: (world: ElectionWorld) => successors(world, bounds),
+    })),
+})
+
+const paxos = (title: string, ...models: readonly PaxosModel[]): Check => ({
+  group,
+  title: `src/paxos: ${title}`,
+  run: () =>
+    compare(models, paxosGraph, (model: PaxosModel) => ({
+      initial: initialPaxosWorld(model.size),
+      textOf: paxosWorldText,
+      successors: (world: PaxosWorld) => paxosSuccessors(world, model, stepPaxos),
+    })),
+})
+
+const checkCharts = async (): Promise<CheckResult> => {
+  const stale: string[] = []
+  for (const [path, text] of await chartFiles())
+    if ((await readFile(join(ROOT, path), 'utf8')) !== text) stale.push(path)
+  return stale.length === 0
+    ? { summary: 'up to date' }
+    : { summary: 'stale', failure: `The specifications generate another text for ${stale.join(', ')}.` }
+}
+
+const { LONG, ...SMALL_ELECTIONS } = ELECTION_MODELS
+const { one, single, overtaken, interrupted } = PAXOS_MODELS
+
+export const GRAPH_CHECKS: readonly Check[] = [
+  election('three elections, one fault', LONG),
+  election('each election strategy', ...Object.values(SMALL_ELECTIONS)),
+  paxos('two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
+  paxos('leases, timeouts, a lost message, a crash', one, single, overtaken),
+]
+
+/** It reads the graphs that GRAPH_CHECKS have left in the cache. */
+export const CHART_CHECK: Check = {
+  group,
+  title: 'The xstate statecharts are generated from these',
+  command: 'make generate',
+  run: checkCharts,
+}

@@ -1,0 +1,94 @@
+/**
+ * `make check`: model checking of the specifications, and of the code and a real trace against them, in about five minutes.
+ * The exit code is 1 when a check fails or cannot run.
+ */
+import { type ChildProcess, fork } from 'node:child_process'
+import { writeFile } from 'node:fs/promises'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { tla2toolsJar } from '../../spec/fetch-tla2tools.ts'
+import { known } from '../../src/base/assert.ts'
+import { CHECKS, JOBS } from './checks.ts'
+import type { Check, CheckResult, Row } from './contract.ts'
+import { durationText, hasFailed, reportText, resultText } from './table.ts'
+
+/** Each runs a TLC with its own heap. */
+const WORKERS_MAX = 4
+/** How long the output may be silent. */
+const PROGRESS_MS = 15_000
+
+const secondsSince = (startedMs: number): number => (performance.now() - startedMs) / 1000
+
+const say = (text: string): void => {
+  process.stdout.write(`${text}\n`)
+}
+
+const resultFrom = (worker: ChildProcess, check: Check): Promise<CheckResult> =>
+  new Promise((resolve) => {
+    const onExit = (code: number | null, signal: string | null): void => {
+      resolve({
+        summary: 'could not run',
+        failure: `Its process ended with ${signal ?? `exit code ${code}`}.`,
+      })
+    }
+    worker.once('exit', onExit)
+    worker.once('message', (result: CheckResult) => {
+      worker.off('exit', onExit)
+      resolve(result)
+    })
+    worker.send(CHECKS.indexOf(check))
+  })
+
+const runChecks = async (): Promise<readonly Row[]> => {
+  const rows = new Map<Check, Row>()
+  const running = new Set<Check>()
+  const count = (): string =>
+    `[${String(rows.size).padStart(2)}/${CHECKS.length}] ${durationText(secondsSince(0))}`
+  const progress = setInterval(() => {
+    say(`${count()}  still running: ${[...running].map(({ title }) => title).join('; ')}`)
+  }, PROGRESS_MS)
+  const jobs = JOBS.values()
+  const work = async (): Promise<void> => {
+    let worker: ChildProcess | undefined
+    for (const job of jobs)
+      for (const check of job) {
+        if (worker?.connected !== true) worker = fork(join(import.meta.dirname, 'worker.ts'))
+        const startedMs = performance.now()
+        running.add(check)
+        const row = { ...check, ...(await resultFrom(worker, check)), seconds: secondsSince(startedMs) }
+        running.delete(check)
+        rows.set(check, row)
+        say(`${count()}  ${check.title}: ${resultText(row)}`)
+        progress.refresh()
+      }
+    if (worker?.connected === true) worker.disconnect()
+  }
+  await Promise.all(Array.from({ length: Math.min(availableParallelism(), WORKERS_MAX) }, work))
+  clearInterval(progress)
+  return CHECKS.map((check) => known(rows.get(check), `the result of ${check.title}`))
+}
+
+/** For `make ci`, which counts each check as a test. */
+const writeResults = async (rows: readonly Row[]): Promise<void> => {
+  const file = process.env['RESULTS_FILE']
+  if (file === undefined) return
+  const failures = rows.filter(hasFailed).map(({ title, summary }) => `${title}: ${summary}`)
+  const counts = { passed: rows.length - failures.length, failed: failures.length, skipped: 0 }
+  await writeFile(file, JSON.stringify({ ...counts, failures, skips: [] }))
+}
+
+const main = async (): Promise<number> => {
+  const jar = await tla2toolsJar()
+  if (E.isLeft(jar)) {
+    say(`${jar.left}\nNOT CHECKED`)
+    return 1
+  }
+  say(`${CHECKS.length} checks with the model checker TLC; about five minutes on two cores.`)
+  const rows = await runChecks()
+  say(reportText(rows, secondsSince(0)))
+  await writeResults(rows)
+  return rows.some(hasFailed) ? 1 : 0
+}
+
+process.exitCode = await main()

@@ -1,0 +1,73 @@
+/** The models of `make check`: for each specification, one that must hold and one with a bug that TLC must find. */
+import * as E from 'fp-ts/lib/Either.js'
+import { readManifest } from '../../spec/manifest.ts'
+import { judge, tlcOptionsOf } from '../../spec/run.ts'
+import { runTlc } from '../../spec/tlc.ts'
+import { known } from '../../src/base/assert.ts'
+import type { Check, CheckResult } from './contract.ts'
+
+/** Names in spec/manifest.json, with their titles in the table. */
+export const MUST_HOLD = {
+  'MonElection-calm': 'Election: three monitors elect a leader',
+  'MonPaxos-rivals': 'Paxos: the leader changes twice',
+  'MonQuorum-failover': 'Both together: the leader crashes during a write',
+  'MonLease-two-versions': 'Leases: no stale read, two quorums, two versions',
+  'MonRead-lost': 'Reads without a lease: the leader is cut off',
+  MonMembership: 'Monitors are added and removed',
+  MonSync: 'A monitor copies a store',
+  'MonRequest-contract': 'A repeated request takes effect once',
+  MonRecover: '`recover` after a lost majority',
+  MonRestore: '`restore` from a backup',
+}
+
+export const MUST_FAIL = {
+  'MonElection-mutant-RestartForgetsEpoch': 'Election: a restart forgets the epoch',
+  'MonPaxos-mutant-AcceptBeforeDisk': 'Paxos: a peon accepts before its disk has synced',
+  'MonQuorum-mutant-MinorityLeads': 'Both together: a minority elects a leader',
+  'MonLease-mutant-NoWait': 'Leases: a new quorum does not wait for old leases',
+  'MonRead-mutant-AcceptedReads': 'Reads: a peon reads while a commit is unknown',
+  'MonMembership-mutant-QuorumOutlivesMonmap': 'Membership: a quorum outlives its monmap',
+  'MonSync-mutant-NotMarked': 'Store copy: half a copy is not marked',
+  'MonRequest-mutant-PendingIgnored': 'Requests: a pending write is not recognized',
+  'MonRecover-mutant-AcceptedDropped': '`recover` drops an accepted value',
+  'MonRestore-mutant-NoWait': '`restore` does not wait for the OSDs',
+}
+
+const checkModel = async (name: string): Promise<CheckResult> => {
+  const manifest = await readManifest()
+  if (E.isLeft(manifest)) throw new Error(manifest.left)
+  const model = known(
+    manifest.right.find((candidate) => candidate.name === name),
+    `the model ${name} in spec/manifest.json`,
+  )
+  // The other processor runs another check, and one worker finds a shortest counterexample.
+  const run = await runTlc({
+    ...tlcOptionsOf(model),
+    isSmall: true,
+    workerCount: 1,
+    ...(model.actions === undefined && { countsActions: false }),
+  })
+  if (E.isLeft(run)) throw new Error(run.left)
+  const { verdict, distinctCount: states } = run.right
+  const problems = judge(model, run.right)
+  const summary =
+    verdict._tag === 'Violated'
+      ? `${verdict.property} violated in ${verdict.trace.length - 1} steps`
+      : undefined
+  return problems.length === 0
+    ? { states, summary: summary ?? 'holds' }
+    : { states, summary: summary ?? 'not as in spec/manifest.json', failure: problems.join('\n') }
+}
+
+const checksOf = (group: string, titles: Readonly<Record<string, string>>): readonly Check[] =>
+  Object.entries(titles).map(([name, title]) => ({
+    group,
+    title,
+    command: `make spec MODEL=${name}`,
+    run: () => checkModel(name),
+  }))
+
+export const MODEL_CHECKS: readonly Check[] = [
+  ...checksOf('TLC finds no error in the specifications', MUST_HOLD),
+  ...checksOf('TLC finds a bug that is put into each specification', MUST_FAIL),
+]

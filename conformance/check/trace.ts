@@ -1,0 +1,93 @@
+/** The checks of `make check` with real processes: they lose their leader, and TLC reads their trace and a corrupted copy. */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../../src/base/assert.ts'
+import { readTrace } from '../../src/cli/read-trace.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+import { electionAdapter, electionLines } from '../election/adapter.ts'
+import { paxosAdapter } from '../paxos/adapter.ts'
+import { paxosOpinion, type PaxosOpinion } from '../paxos/opinion.ts'
+import { trimsOf } from '../paxos/trims.ts'
+import { runRealQuorum } from '../trace/cluster.ts'
+import { lineText, walk } from '../trace/walk.ts'
+import type { Check, CheckResult } from './contract.ts'
+
+const group = 'Three real monitors take writes, and their leader is killed'
+
+const STEPS_SHOWN_MAX = 8
+
+/** The lines of all monitors, in an order in which they can have happened. */
+interface Trace {
+  readonly lines: readonly TraceLine[]
+  readonly rankOf: ReadonlyMap<string, number>
+}
+
+const orThrow = <A>(result: E.Either<string, A>): A => {
+  if (E.isLeft(result)) throw new Error(result.left)
+  return result.right
+}
+
+/** Left: why the production handlers cannot have written the trace. Errors: rejects when the monitors do not serve. */
+const record = async (): Promise<E.Either<string, Trace>> => {
+  const { files, remove } = orThrow(await runRealQuorum('lostLeader'))
+  const perNode = await Promise.all([...files.values()].map(async (path) => orThrow(await readTrace(path))))
+  const rankOf = new Map([...files.keys()].map((name, rank) => [name, rank]))
+  const election = walk(
+    electionAdapter(rankOf),
+    perNode.map((lines) => electionLines(lines, rankOf)),
+  )
+  const paxos = walk(paxosAdapter(rankOf, trimsOf(perNode)), perNode)
+  const failed = [election, paxos].find(({ verdict }) => verdict !== 'conforms')
+  if (failed !== undefined) return E.left([...failed.explanation, ...files.values()].join('\n'))
+  await remove()
+  return E.right({ lines: paxos.taken, rankOf })
+}
+
+let recorded: ReturnType<typeof record> | undefined
+
+const withTrace = (check: (trace: Trace) => Promise<CheckResult>) => async (): Promise<CheckResult> => {
+  const trace = await (recorded ??= record())
+  return E.isLeft(trace) ? { summary: 'the trace does not conform', failure: trace.left } : check(trace.right)
+}
+
+const askTlc = async ({ lines, rankOf }: Trace): Promise<PaxosOpinion> =>
+  orThrow(await paxosOpinion(lines, rankOf))
+
+const checkTrace = async (trace: Trace): Promise<CheckResult> => {
+  const { takenCount, lineCount, beyond, refused, stateCount: states } = await askTlc(trace)
+  if (beyond.length > 0) return { states, summary: 'not checked to its end', failure: beyond.join('\n') }
+  if (takenCount === lineCount) return { states, summary: `accepted, all ${lineCount} steps` }
+  const before = trace.lines.slice(0, trace.lines.map(lineText).indexOf(refused[0] ?? ''))
+  const shown = before.filter(({ machine }) => machine === 'paxos').slice(-STEPS_SHOWN_MAX)
+  return {
+    states,
+    summary: `refused at step ${takenCount + 1}`,
+    failure: [
+      'The last steps that MonPaxos allows:',
+      ...shown.map((line) => `  ${lineText(line)}`),
+      'The step that it does not allow:',
+      ...refused.map((line) => `  ${line}`),
+    ].join('\n'),
+  }
+}
+
+/** Without the last acceptance by a peon, the leader has committed a value that is not on every disk. */
+const checkCorruptedCopy = async ({ lines, rankOf }: Trace): Promise<CheckResult> => {
+  const commit = lines.findLastIndex(({ action }) => action === 'CommitWritten')
+  const removed = known(
+    lines.slice(0, commit).findLast(({ action }) => action === 'HandleAccept'),
+    'an ACCEPT before the last commit',
+  )
+  const { takenCount, lineCount, stateCount } = await askTlc({
+    lines: lines.filter((line) => line !== removed),
+    rankOf,
+  })
+  return takenCount < lineCount
+    ? { states: stateCount, summary: `refused at step ${takenCount + 1}` }
+    : { states: stateCount, summary: 'accepted', failure: `TLC does not miss ${lineText(removed)}` }
+}
+
+/** They share one run of the monitors, if one process runs both. */
+export const TRACE_CHECKS: readonly Check[] = [
+  { group, title: 'TLC accepts their trace as a behaviour of Paxos', run: withTrace(checkTrace) },
+  { group, title: 'TLC refuses a copy with a commit that lacks a vote', run: withTrace(checkCorruptedCopy) },
+]

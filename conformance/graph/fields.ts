@@ -1,0 +1,33 @@
+/** Names the parts of a state's short text (election/text.ts, paxos/text.ts), so that a person can read a difference. */
+
+/** The values of a state, by name. */
+export type Fields = ReadonlyMap<string, string>
+
+const ELECTION_MONITOR =
+  /^(?<mode>\S+) (?<epoch>\d+)\/(?<storedEpoch>\d+)\/(?<epochOnDisk>\d+) (?<votedFor>\S+) (?<votes>\S+) (?<leader>\S+) (?<quorum>\{[\d,]*\})(?<scores> \([^|]*\))?(?: \| (?<outbox>.*))?$/
+const PAXOS_MONITOR =
+  /^(?<mode>\S+) (?<epoch>\d+) (?<leader>\S+) (?<quorum>\S+) (?<store>\[[^\]]*\]) (?<lasts>\S+) (?<peers>\S+) (?<uncommitted>\S+) (?<acceptedBy>\S+) (?<leaseAckedBy>\S+) (?<lease>\S+) \/ (?<disk>\[[^\]]*\])(?: \|(?<outbox>.*))?$/
+const STORE =
+  /^\[(?<firstCommitted>\d+)\.\.(?<lastCommitted>\d+) (?<values>\S*) pn (?<lastPn>\d+) (?<acceptedPn>\d+) accepted (?<acceptedValue>\d+)@(?<acceptedValuePn>\d+)\]$/
+const QUEUE = /^(\d+)>(\d+): (.*)$/
+
+type Entry = readonly [name: string, value: string]
+
+/** A group that has not matched is undefined, which the type of `groups` does not say. */
+const groupsOf = (path: string, groups: Readonly<Record<string, string | undefined>>): readonly Entry[] =>
+  Object.entries(groups).flatMap(([name, value = '']): readonly Entry[] => {
+    const store = STORE.exec(value)?.groups
+    if (store !== undefined) return groupsOf(`${path}.${name}`, store)
+    return value.trim() === '' ? [] : [[`${path}.${name}`, value.trim()]]
+  })
+
+/** The first lines are the monitors, by rank; then come the queues, and one line with the counters that bound the model. */
+export const fieldsOf = (text: string): Fields =>
+  new Map(
+    text.split('\n').flatMap((line, at): readonly Entry[] => {
+      const monitor = (ELECTION_MONITOR.exec(line) ?? PAXOS_MONITOR.exec(line))?.groups
+      if (monitor !== undefined) return groupsOf(`mon[${at}]`, monitor)
+      const [, from, to, messages] = QUEUE.exec(line) ?? []
+      return [messages === undefined ? ['counters', line] : [`messages from ${from} to ${to}`, messages]]
+    }),
+  )

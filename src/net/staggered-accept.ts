@@ -10,8 +10,8 @@
  * monitor's too, which cannot be told apart yet. If no client leaves in that time, these clients ask only this monitor, and
  * nobody waits for the next BACKOFF_MS.
  *
- * Differs (timing): In a connection storm, a monitor may answer one 0.3 s late, because another monitor is likely to
- * serve its client.
+ * Differs (timing): In a connection storm, a monitor may answer a new connection 0.3 s late, because another
+ * monitor is likely to serve that client.
  * Limits: ARRIVALS_MAX sockets wait. Further ones begin at once.
  * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, _finish_hunting; option mon_client_hunt_parallel.
  */

@@ -36,6 +36,28 @@ const SECONDS = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1
 const LOOP_MS = 200
 const NS_PER_MS = 1e6
 
+/** The metrics that are recorded as events occur; READINGS has the others. */
+export const RECORDED_METRICS = {
+  proposal: {
+    kind: 'histogram',
+    name: 'monclave_proposal_duration_seconds',
+    help: 'Duration of proposals by stage: queue (waiting on the leader), disk and peers (in parallel), commit (from BEGIN to commit), apply (until all services have read the value)',
+    labelNames: ['stage'],
+  },
+  loop: {
+    kind: 'gauge',
+    name: 'monclave_event_loop_delay_seconds',
+    help: 'Longest delay of the event loop since the last scrape',
+    labelNames: [],
+  },
+  step: {
+    kind: 'gauge',
+    name: 'monclave_step_processor_seconds',
+    help: `Processor time of the longest step since the last scrape, by its event; steps under ${LONG_MS} ms are left out`,
+    labelNames: ['event'],
+  },
+} as const
+
 export class Metrics {
   // The library renames counters permanently when it prints them as OpenMetrics, so each format has its own metrics.
   private readonly text = new Registry()
@@ -64,9 +86,7 @@ export class Metrics {
       this.registerLoop(registers)
       registerLongSteps(longSteps, registers)
       return new Histogram({
-        name: 'monclave_proposal_duration_seconds',
-        help: 'Duration of proposals by stage: queue (waiting on the leader), disk and peers (in parallel), commit (from BEGIN to commit), apply (until all services have read the value)',
-        labelNames: ['stage'],
+        ...RECORDED_METRICS.proposal,
         buckets: SECONDS,
         registers,
       })
@@ -93,8 +113,7 @@ export class Metrics {
   private registerLoop(registers: Registers): void {
     const { loop } = this
     new Gauge({
-      name: 'monclave_event_loop_delay_seconds',
-      help: 'Longest delay of the event loop since the last scrape',
+      ...RECORDED_METRICS.loop,
       registers,
       collect() {
         this.set(Math.max(0, loop.max / NS_PER_MS - LOOP_MS) / 1000)
@@ -106,9 +125,7 @@ export class Metrics {
 
 const registerLongSteps = (longSteps: LongSteps, registers: Registers): void => {
   new Gauge({
-    name: 'monclave_step_processor_seconds',
-    help: `Processor time of the longest step since the last scrape, by its event; steps under ${LONG_MS} ms are left out`,
-    labelNames: ['event'],
+    ...RECORDED_METRICS.step,
     registers,
     collect() {
       this.reset()

@@ -186,6 +186,14 @@ describe('the package', function () {
     assert.deepEqual(bare, [])
   })
 
+  it('the example of the README prints what its comment says', async () => {
+    writeFileSync(join(project, 'example.js'), examplesOf('README.md').join(''))
+    assert.match(
+      await inProject(process.execPath, 'example.js'),
+      /^\{ leader: 'b', members: \[ 'b', 'c' \], /,
+    )
+  })
+
   for (const [i, code] of examplesOf('docs/library.md').entries())
     it(`example ${i + 1} of docs/library.md runs as written`, async () => {
       writeFileSync(join(project, 'example.js'), code)

@@ -3,14 +3,39 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { wrapped } from './markdown.ts'
 
-/** The sections of the page, by the word that each note has in brackets, as in `Differs (timing): …`. */
+/** The headings within a subject, by the word that each note has in brackets, as in `Differs (timing): …`. */
 export const EFFECTS = new Map([
   ['refuses', 'Refuses what Ceph accepts, or lacks what Ceph has'],
   ['accepts', 'Accepts what Ceph refuses'],
-  ['safe', 'Right where Ceph crashes, hangs, or loses or damages data'],
-  ['timing', 'Same result at another time'],
   ['output', 'Other results and output'],
+  ['timing', 'Same result at another time'],
+  ['safe', 'Right where Ceph crashes, hangs, or loses or damages data'],
 ])
+
+/** The sections of the page, by paths below src/. What an operator can notice comes first; a note is in the first that matches. */
+const SUBJECTS: readonly (readonly [title: string, paths: RegExp])[] = [
+  ['Health and status', /^(service\/(health|mgrstat)|monitor\/status|map\/pg-map-digest)\//],
+  ['Pools, erasure codes and cache tiers', /^service\/osdmap\/(pool|erasure|tier)\//],
+  ['CRUSH', /^(map|service\/osdmap)\/crush\//],
+  ['Stretch mode', /stretch/],
+  ['OSDs, PGs and the osdmap', /^(service\/osdmap|map\/osd-map)\//],
+  ['File systems', /^(service\/mdsmap|map\/fs-map)\//],
+  ['Managers and gateways', /^(service\/(mgr|nvmeofgw)|monitor\/mgr-client)\//],
+  ['Keys and capabilities', /^(service\/)?auth\//],
+  ['Options and config-key', /^(config|service\/(config|kv)|monitor\/option)\//],
+  ['Logs', /^(service|monitor|node)\/log\//],
+  [
+    'Commands in general, tell and the admin socket',
+    /^(service\/[^/]+$|monitor\/(command|tell)\/|client\/|base\/|admin\/)/,
+  ],
+  ['Starting a monitor, its disk and its backups', /^(cli|node|store|backup|monitor\/(backup|disk|scrub))\//],
+  [
+    'The monmap, elections and the quorum',
+    /^(service\/monmap|map\/mon-map|election|monitor\/(quorum|sync|lease))\//,
+  ],
+  ['Sessions, requests and the network', /^(net|message|monitor\/(session|request))\//],
+  ['Paxos and other internals', /./],
+]
 
 interface Note {
   /** The path below src/. */
@@ -35,7 +60,8 @@ const textOf = (first: string, lines: readonly string[]): string => {
     words.push(text)
   }
   const text = words.join(' ').replace(/ Source: .*$| *\*\/$/, '')
-  return text.slice(0, 1).toUpperCase() + text.slice(1)
+  // A name such as pg_temp or ceph-mon keeps its case.
+  return /^[a-z]*[_.]\w|^ceph-/.test(text) ? text : text.slice(0, 1).toUpperCase() + text.slice(1)
 }
 
 const notesOf = (file: string): readonly Note[] => {
@@ -52,17 +78,22 @@ const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
 
 export const NOTES: readonly Note[] = files.flatMap(notesOf)
 
-const section = ([effect, title]: readonly [effect: string, title: string]): string => {
-  const items = NOTES.filter((note) => note.effect === effect).map(({ file, text }) =>
-    wrapped(`- ${text.replace(/\bthis monitor\b/gi, 'Monclave')} ([${file}](../src/${file}))`, '  '),
-  )
-  return `## ${title}\n\n${items.join('\n')}`
+const itemOf = ({ file, text }: Note): string =>
+  wrapped(`- ${text.replace(/\bthis monitor\b/gi, 'Monclave')} ([${file}](../src/${file}))`, '  ')
+
+const section = (title: string): string => {
+  const notes = NOTES.filter(({ file }) => SUBJECTS.find(([, paths]) => paths.test(file))?.[0] === title)
+  const lists = [...EFFECTS].flatMap(([effect, heading]) => {
+    const items = notes.filter((note) => note.effect === effect).map(itemOf)
+    return items.length === 0 ? [] : [`**${heading}**\n\n${items.join('\n')}`]
+  })
+  return [`## ${title}`, ...lists].join('\n\n')
 }
 
 export const divergencePage = (): string => `# Differences from Ceph's monitor
 
-Every intended difference, by its effect; any other is a bug. [releases.md](releases.md#differences-within-a-release) covers point releases.
-\`make pages\` generates this page from notes in the source.
+Every intended difference, by subject and by its effect; any other is a bug. What an operator can notice comes first.
+[releases.md](releases.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from notes in the source.
 
-${[...EFFECTS].map(section).join('\n\n')}
+${SUBJECTS.map(([title]) => section(title)).join('\n\n')}
 `

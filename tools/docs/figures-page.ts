@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { known } from '../../src/base/assert.ts'
 import { Figures, type Table } from '../bench/figures.ts'
 import { table, wrapped } from './markdown.ts'
-import { ratioChart } from './ratio-chart.ts'
+import { gainText, ratioChart } from './ratio-chart.ts'
 
 export const FIGURES_FILE = 'docs/figures.json'
 
@@ -39,7 +39,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'Both quorums run at the same time. Each gets 5 writes a second, to keys, options, the log, health mutes and the maps; a tenth ' +
       'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
       "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. The plot is " +
-      '`.cache/bench/soak.svg`, converted with `rsvg-convert`. `make check` ran on the same machine meanwhile.',
+      '`.cache/bench/soak.svg`, converted with `rsvg-convert`. `make ci` ran on the same machine meanwhile.',
     plot: 'soak.png',
   },
   {
@@ -75,9 +75,10 @@ const measured = ({ date, machine }: Figures): string => `Measured on ${date}: $
 const markdownOf = ([head = [], ...rows]: Table): string => {
   // A ratio needs two kinds of monitors before it.
   const columns = head.filter((title, i) => title !== 'target' && (title !== 'ratio' || i > 2)).length
+  const ratioAt = head.indexOf('ratio')
   return table(
-    head.slice(0, columns),
-    rows.map((row) => row.slice(0, columns)),
+    head.slice(0, columns).map((title, i) => (i === ratioAt ? 'Monclave is' : title)),
+    rows.map((row) => row.slice(0, columns).map((cell, i) => (i === ratioAt ? gainText(row) : cell))),
   )
 }
 
@@ -112,7 +113,8 @@ const section = ({ name, title, command, about, plot, shown }: Benchmark): strin
 export const figuresPage = (): string => `# Benchmarks
 
 Monclave's and Ceph's monitors, measured one after the other in one run on one machine, with the same options and the same clients. The
-ratio is Monclave's value divided by Ceph's. \`make pages\` updates this page from the results of the last complete runs.
+last column compares rates, times and sizes; for writes of one client, the median latency. p50 and p99 are percentiles of the latency.
+\`make pages\` updates this page from the results of the last complete runs.
 \`make bench-map\`, \`bench-store\` and \`bench-steps\` measure osdmap epochs, a store of 1 GB and the longest steps.
 
 ${BENCHMARKS.map(section).join('\n\n')}
@@ -120,12 +122,20 @@ ${BENCHMARKS.map(section).join('\n\n')}
 
 /** Rows of `make bench` and `make bench-soak` that the README shows: the table, the row's title, and its title in the README. */
 const SHOWN: readonly (readonly [heading: string, title: string, words: string])[] = [
-  ['no write is acknowledged for', 'leader killed', 'leader killed: no write for'],
-  ['a quorum of 3', 'writes, 128 clients', 'writes, 128 clients'],
-  ['one monitor', 'reads (mon stat), 1 client', 'reads, 1 client'],
-  ['one monitor', 'start until one leads all', 'start of one monitor'],
-  ['the leader and two peons', 'private memory (MiB), minutes 45 to 60', 'private MiB after an hour'],
+  ['no write is acknowledged for', 'leader killed', 'pause in writes after the leader is killed'],
+  ['a quorum of 3', 'writes, 128 clients', 'writes by 128 clients: rate and latency'],
+  ['one monitor', 'reads (mon stat), 1 client', 'reads by one client: rate and latency'],
+  ['one monitor', 'start until one leads all', 'time until a single monitor serves'],
+  [
+    'the leader and two peons',
+    'private memory (MiB), minutes 45 to 60',
+    'private memory after an hour under load',
+  ],
 ]
+
+/** A cell with the names of its figures: the benchmarks list the memory of the leader and two peons as `88, 72, 69`. */
+const explained = (cell: string): string =>
+  cell.replace(/^(\d+), (\d+), (\d+)$/, 'leader $1 MiB, the others $2 and $3').replace('p50', 'median')
 
 export const figureLines = (): string => {
   const [figures, soak] = [figuresOf('quorum'), figuresOf('soak')]
@@ -138,7 +148,7 @@ export const figureLines = (): string => {
   }
   const rows = SHOWN.map(([heading, title, words]) => {
     const [, ours = '', real = ''] = rowOf(heading, title)
-    return [words, ours, real]
+    return [words, ...[ours, real].map(explained)]
   })
-  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)} Memory: [an hour under load](docs/figures.md#an-hour-under-load);\nafter a short burst of writes, Monclave [needs more](docs/operating.md#memory-and-disk-to-plan-for) than Ceph.`
+  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)} 99 % of the requests are faster than p99.\nMemory: [an hour under load](docs/figures.md#an-hour-under-load);\nafter a short burst of writes, Monclave [needs more](docs/operating.md#memory-and-disk-to-plan-for) than Ceph.`
 }

@@ -7,16 +7,24 @@ const [WIDTH, AXIS, DECADE, LINE] = [860, 520, 130, 19]
 const gainOf = ([, ours = '', real = '', ratio = '']: readonly string[]): number => {
   if (/\/s, p50.*p99/.test(ours)) return parseFloat(ratio)
   // The printed ratio has too few digits for the gaps of a fail-over.
-  return ours.endsWith(' s') ? parseFloat(real) / parseFloat(ours) : 1 / parseFloat(ratio)
+  return parseFloat(ratio) < 0.2 && ours.endsWith(' s')
+    ? parseFloat(real) / parseFloat(ours)
+    : 1 / parseFloat(ratio)
+}
+
+/** `8.4 × better`, for rates and times alike; empty when the row has no ratio. */
+export const gainText = (row: readonly string[]): string => {
+  const gain = gainOf(row)
+  if (!Number.isFinite(Math.log(gain))) return ''
+  const factor = Math.max(gain, 1 / gain).toFixed(1)
+  return factor === '1.0' ? 'the same' : `${factor} × ${gain >= 1 ? 'better' : 'worse'}`
 }
 
 const bar = (row: readonly string[]): string => {
   const gain = gainOf(row)
   const length = Math.round(Math.abs(Math.log10(gain)) * DECADE)
   const [x, color, end] = gain >= 1 ? [AXIS, '#2a6fb0', AXIS + length] : [AXIS - length, '#c8501e', AXIS]
-  const factor = Math.max(gain, 1 / gain).toFixed(1)
-  const label = factor === '1.0' ? 'the same' : `${factor} × ${gain >= 1 ? 'better' : 'worse'}`
-  return `<text x="24">${row[0]}</text><rect x="${x}" y="-11" width="${length}" height="13" fill="${color}"/><text x="${end + 6}">${label}</text>`
+  return `<text x="24">${row[0]}</text><rect x="${x}" y="-11" width="${length}" height="13" fill="${color}"/><text x="${end + 6}">${gainText(row)}</text>`
 }
 
 export const ratioChart = (tables: readonly Table[]): string => {

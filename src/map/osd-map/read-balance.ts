@@ -7,7 +7,7 @@
  * the primary of fewer.
  *
  * Differs (output): with read_ratio, Ceph gives no read balance score unless the pool's OSDs are numbered from 0 without gaps.
- * Above GROUPS_MAX PGs there are no scores here: computing them would block. A pool whose OSDs have no weight has none either.
+ * Above 4,096 PGs Monclave gives no scores: computing them would block. A pool whose OSDs have no weight has none either.
  * Differs (safe): `osd dump` and `osd tree` work while the CRUSH map has an OSD id from max_osd on. Ceph 20 aborts.
  * Limits: GROUPS_MAX.
  * Source: ceph src/osd/OSDMap.cc OSDMap::calc_read_balance_score, dump_read_balance_score; recorded from 18.2.7 and 20.2.4.

@@ -6,10 +6,13 @@ import { divergencePage, EFFECTS, NOTES } from '../../../tools/docs/divergence-p
 import { figureLines, figuresChart, figuresPage } from '../../../tools/docs/figures-page.ts'
 import { findingsPage } from '../../../tools/docs/findings-page.ts'
 import { withParts } from '../../../tools/docs/markdown.ts'
+import { metricsTable } from '../../../tools/docs/metrics.ts'
 import { modelList, models } from '../../../tools/docs/models.ts'
 import { ownOptions } from '../../../tools/docs/own-options.ts'
 import { frames, grammars, limits, messages } from '../../../tools/docs/protocol-parts.ts'
+import { subcommandsPage } from '../../../tools/docs/subcommands-page.ts'
 import { worksTable } from '../../../tools/docs/works.ts'
+import { projectFiles } from '../../../tools/harness/project-files.ts'
 
 const README_LINES_MAX = 150
 
@@ -19,6 +22,7 @@ const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
   'docs/options.md': { options: ownOptions },
   'docs/protocol.md': { grammars, frames, messages, limits },
   'docs/verification.md': { models },
+  'docs/watching.md': { metrics: metricsTable },
   'docs/works.md': { works: worksTable },
   'spec/README.md': { models: modelList },
 }
@@ -35,6 +39,7 @@ const PAGES: Readonly<Record<string, () => string>> = {
   'docs/figures.md': figuresPage,
   'docs/figures.svg': figuresChart,
   'docs/findings.md': findingsPage,
+  'docs/subcommands.md': subcommandsPage,
   ...Object.fromEntries(
     Object.entries(PARTS).map(([path, parts]) => [path, () => withFreshParts(path, parts)]),
   ),
@@ -54,6 +59,20 @@ for (const [path, page] of Object.entries(PAGES))
 describe('README.md', () => {
   it(`has fewer than ${README_LINES_MAX} lines`, () => {
     assert.ok(readFileSync('README.md', 'utf8').split('\n').length <= README_LINES_MAX)
+  })
+})
+
+describe('the table of health checks in docs/watching.md', () => {
+  const OF_CEPH =
+    /^MON_(CLOCK_SKEW|DISK_BIG|DISK_CRIT|DISK_LOW|DOWN|LOCATION_NOT_SET|MSGR2_NOT_ENABLED|NETSPLIT)$/
+
+  it("has each check of monitors that the services raise, except Ceph's", () => {
+    const raised = projectFiles()
+      .filter((path) => path.startsWith('src/service/'))
+      .flatMap((path) => readFileSync(path, 'utf8').match(/(?<=')MON_[A-Z\d_]+(?=')/g) ?? [])
+      .filter((check) => !OF_CEPH.test(check))
+    const listed = readFileSync('docs/watching.md', 'utf8').match(/(?<=^\| `)MON_\w+/gm) ?? []
+    assert.deepEqual([...listed].sort(), [...new Set(raised)].sort())
   })
 })
 

@@ -1,0 +1,25 @@
+/** Generates the table of metrics for docs/watching.md, from the definitions that the monitor uses. */
+import { RECORDED_METRICS } from '../../src/watch/metrics.ts'
+import { READINGS } from '../../src/watch/readings.ts'
+import { code, table } from './markdown.ts'
+
+export const metricsTable = (): string => {
+  const metrics = [
+    ...READINGS.map(({ name, kind, labels = [], help }) => ({
+      name: `monclave_${name}`,
+      kind,
+      labelNames: labels,
+      help,
+    })),
+    ...Object.values(RECORDED_METRICS),
+  ].sort((a, b) => (a.name < b.name ? -1 : 1))
+  return table(
+    ['metric', 'type', 'labels', 'meaning'],
+    metrics.map(({ name, kind, labelNames, help }) => [
+      code(name),
+      kind,
+      labelNames.map(code).join(', '),
+      help,
+    ]),
+  )
+}

@@ -1,12 +1,14 @@
 # A Ceph monitor and its tools, from a checkout of Monclave:
 #
-#   docker build --tag monclave --file docs/deploy/Dockerfile .
+#   docker build --tag monclave --build-arg MONCLAVE_COMMIT=$(git rev-parse HEAD) --file docs/deploy/Dockerfile .
 
 FROM node:24-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY . .
+# For `--version`: the build does not get .git.
+ARG MONCLAVE_COMMIT
 RUN node tools/build/build.mjs && tools/package/build.sh /out && /out/monclave-*-linux-* --unpack /usr/lib/monclave
 
 FROM debian:12-slim
@@ -15,7 +17,8 @@ RUN ln --symbolic /usr/lib/monclave/bin/* /usr/local/bin/ && ceph-mon --version
 COPY docs/deploy/monitor docs/deploy/in-quorum /usr/local/bin/
 # The user has the same id as in Ceph's own images, so that data folders can be moved between the two.
 RUN useradd --system --uid 167 --home-dir /var/lib/ceph ceph \
- && install --directory --owner ceph --group ceph /etc/ceph /run/ceph /var/lib/ceph/mon /var/log/ceph /var/backups/ceph/mon
+ && install --directory --owner ceph --group ceph /etc/ceph /run/ceph /var/log/ceph /var/backups/ceph/mon \
+    /var/lib/ceph /var/lib/ceph/mon /var/lib/ceph/crash /var/lib/ceph/crash/posted
 USER ceph
 EXPOSE 3300 6789
 # The first start of a cluster has no quorum until a majority of its monitors is there.

@@ -20,6 +20,7 @@ services:
     build:
       context: ../..
       dockerfile: docs/deploy/Dockerfile
+      args: [MONCLAVE_COMMIT]
     command:
       - sh
       - -c
@@ -31,20 +32,38 @@ services:
   a:
     <<: *monitor
     command: monitor a
-    volumes: ['conf:/etc/ceph:ro', 'a:/var/lib/ceph/mon', 'backups:/var/backups/ceph/mon']
+    volumes:
+      [
+        'conf:/etc/ceph:ro',
+        'a:/var/lib/ceph/mon',
+        'backups:/var/backups/ceph/mon',
+        'crash:/var/lib/ceph/crash',
+      ]
     networks: { ceph: { ipv4_address: 172.31.33.11 } }
   b:
     <<: *monitor
     command: monitor b
-    volumes: ['conf:/etc/ceph:ro', 'b:/var/lib/ceph/mon', 'backups:/var/backups/ceph/mon']
+    volumes:
+      [
+        'conf:/etc/ceph:ro',
+        'b:/var/lib/ceph/mon',
+        'backups:/var/backups/ceph/mon',
+        'crash:/var/lib/ceph/crash',
+      ]
     networks: { ceph: { ipv4_address: 172.31.33.12 } }
   c:
     <<: *monitor
     command: monitor c
-    volumes: ['conf:/etc/ceph:ro', 'c:/var/lib/ceph/mon', 'backups:/var/backups/ceph/mon']
+    volumes:
+      [
+        'conf:/etc/ceph:ro',
+        'c:/var/lib/ceph/mon',
+        'backups:/var/backups/ceph/mon',
+        'crash:/var/lib/ceph/crash',
+      ]
     networks: { ceph: { ipv4_address: 172.31.33.13 } }
 
-volumes: { conf, a, b, c, backups }
+volumes: { conf, a, b, c, backups, crash }
 
 # The monmap contains the monitors' addresses, so they must stay the same.
 networks:

@@ -13,6 +13,7 @@ import { factsOfRelease, printVersion } from '../map/release.ts'
 import { giveBack, isBackground } from '../node/os/daemonize.ts'
 import { keepFilesPrivate } from '../node/os/file-mode.ts'
 import { loggerOf } from '../node/log/logger.ts'
+import { MONCLAVE_VERSION } from '../node/version.ts'
 import { orReadError } from '../store/unread.ts'
 import { failed, problem } from './check-directory.ts'
 import { argumentsOf, type Environment } from '../client/find-conf.ts'
@@ -42,6 +43,8 @@ export const cephMon = async (
   if (E.isLeft(args)) return refuse(args.left)
   if (args.right.help || args.right.version) {
     say(args.right.help ? CEPH_MON_USAGE.trimEnd() : printVersion(factsOfRelease(RELEASE.pacific)), STDOUT)
+    // Differs (output): `ceph-mon --version` also names Monclave's version, on stderr, so that tools parse Ceph's line alone.
+    if (!args.right.help) say(`Monclave ${MONCLAVE_VERSION}`)
     return 0
   }
   const loaded = loadOptions(args.right, env)

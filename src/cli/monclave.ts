@@ -3,11 +3,11 @@ import { Command, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
-import PACKAGE from '../../package.json' with { type: 'json' }
 import { parseCephArguments } from '../client/ceph-arguments.ts'
 import { askDaemon, cephCommand, DEFAULT_DIRECTORY, type Said } from '../client/ceph-command.ts'
 import { rocksdbFrom } from '../node/rocksdb.ts'
 import { systemError } from '../node/os/system-error.ts'
+import { MONCLAVE_VERSION } from '../node/version.ts'
 import { ERRNO } from '../service/errno.ts'
 import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
 import { argumentsOf } from '../client/find-conf.ts'
@@ -40,7 +40,7 @@ export const sayError = (text: string): void => {
 export const monclave = (finish: (code: number) => void): Command => {
   const program = new Command('monclave')
     .description('Run and inspect Ceph monitors written in TypeScript.')
-    .version(PACKAGE.version, '-v, --version')
+    .version(MONCLAVE_VERSION, '-v, --version')
     .enablePositionalOptions()
   addLifecycle(program, finish)
   program

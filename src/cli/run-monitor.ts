@@ -22,6 +22,7 @@ import type { MonitorSetup } from '../node/setup.ts'
 import { closeDirectory, isOpenToOthers } from '../node/os/private-directory.ts'
 import { handleSignals } from '../node/os/signals.ts'
 import { systemError } from '../node/os/system-error.ts'
+import { MONCLAVE_VERSION } from '../node/version.ts'
 import { parseLocation } from '../service/monmap/location.ts'
 import { describeStoreError, type StoreError } from '../store/kv.ts'
 import { erase, putU64, transactionOf } from '../store/transaction.ts'
@@ -211,6 +212,7 @@ const announce = (
   const name = options.identity.id
   const version = printVersion(factsOfRelease(offeredRelease(monmap, options)))
   logger.log('mon', 0, `${version}, process ceph-mon, pid ${process.pid}`)
+  logger.log('mon', 0, `Monclave ${MONCLAVE_VERSION}, Node.js ${process.version}`)
   logger.log(
     'mon',
     0,

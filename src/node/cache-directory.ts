@@ -1,11 +1,16 @@
-/** The cache of downloaded files: see download.ts. One for all projects of a user, and one for all users of the machine. */
+/**
+ * The cache of downloaded files (download.ts) and of compiled code (compiled-script.ts). One for all projects of a user, and one
+ * for all users of the machine. Its files are programs, so those that another user could have changed are not used.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { isAbsolute, join } from 'node:path'
+import { dirname, isAbsolute, join } from 'node:path'
+import { whyUntrusted } from './trusted-path.ts'
 
 /** Where root saves files, for all users. */
 const OF_MACHINE = '/var/cache/monclave'
+const OF_PACKAGE = join(import.meta.dirname, '..', '..', '.cache')
 const ROOT = 0
 
 interface CacheUser {
@@ -37,13 +42,31 @@ export const cacheDirectories = (
 ): readonly string[] => {
   const named = isAbsolute(xdgCacheHome) ? [join(xdgCacheHome, 'monclave')] : []
   const own = isAbsolute(home) ? [join(home, '.cache', 'monclave')] : []
-  return [
-    ...named,
-    ...(isRoot ? [OF_MACHINE, ...own] : [...own, OF_MACHINE]),
-    join(import.meta.dirname, '..', '..', '.cache', name),
-  ]
+  return [...named, ...(isRoot ? [OF_MACHINE, ...own] : [...own, OF_MACHINE]), join(OF_PACKAGE, name)]
 }
 
-/** The path of a file in the cache; undefined when it is not there. */
+/** Whoever can change the package's own cache can also change its programs. */
+const isOfPackage = (path: string): boolean => path.startsWith(`${OF_PACKAGE}/`)
+
+const whyNotUsed = (path: string): string | undefined => (isOfPackage(path) ? undefined : whyUntrusted(path))
+
+/** Why no file may be saved in `directory`, which need not exist yet; undefined when one may. */
+export const whyNotSavedIn = (directory: string): string | undefined => {
+  if (isOfPackage(directory)) return undefined
+  const parent = dirname(directory)
+  return parent === directory || existsSync(directory) ? whyUntrusted(directory) : whyNotSavedIn(parent)
+}
+
+const copiesOf = (directories: readonly string[], file: string): readonly string[] =>
+  directories.map((directory) => join(directory, file)).filter((path) => existsSync(path))
+
+/** The path of a file in the cache; undefined when it is not there, or only where another user can change it. */
 export const cached = (directories: readonly string[], file: string): string | undefined =>
-  directories.map((directory) => join(directory, file)).find((path) => existsSync(path))
+  copiesOf(directories, file).find((path) => whyNotUsed(path) === undefined)
+
+/** A sentence for each copy of a file that `cached` ignores. */
+export const ignoredCopies = (directories: readonly string[], file: string): readonly string[] =>
+  copiesOf(directories, file).flatMap((path) => {
+    const why = whyNotUsed(path)
+    return why === undefined ? [] : [`${path} is not used: ${why}`]
+  })

@@ -8,17 +8,31 @@
  *   runs                                u32; number of successive processes that have added to the code
  *   code                                as V8 writes it; at a multiple of eight, so that V8 need not copy it
  *
- * The file has code, so only users who can change the script itself may write it. A process that finds no file creates one
- * if it has permission. V8 saves the functions that have run. The first process has rarely served a client or been leader
- * when it saves them; later processes add the functions that they have run, up to RUNS_MAX processes. Node.js' own module
- * cache exists only since release 22, in a directory that all users share.
+ * The file has code, so only users who can change the script itself may write it. A process that may not write beside the script,
+ * such as a service of an installed package, has the file in its user's cache instead. V8 saves the functions that have run. The
+ * first process has rarely served a client or been leader when it saves them; later processes add the functions that they have
+ * run, up to RUNS_MAX processes. Node.js' own module cache exists only since release 22, in a directory that all users share.
  */
-import { accessSync, chmodSync, constants, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import * as E from 'fp-ts/lib/Either.js'
+import { randomUUID } from 'node:crypto'
+import {
+  accessSync,
+  chmodSync,
+  constants,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { CRC_SEED, crc32c } from '../codec/crc32c.ts'
+import { cached, cacheDirectories, whyNotSavedIn } from './cache-directory.ts'
+import { isTrustedUser } from './trusted-path.ts'
 
 const HEADER_BYTES = 8
 const RUNS_AT = 4
@@ -26,8 +40,19 @@ const RUNS_MAX = 4
 /** The compiled code is saved when the process has had little to do for this long. */
 const QUIET_MS = 1000
 const QUIET_LOAD_MAX = 0.2
+const DIRECTORY_MODE = 0o755
+const OWN_MODE = 0o600
+const WRITABLE_BY_OTHERS = constants.S_IWGRP | constants.S_IWOTH
+const ROOT = 0
 
 const codePathOf = (path: string): string => `${path}.${cachedDataVersionTag()}`
+
+/** The name in a user's cache, which serves all installations. An upgrade in the same place replaces the file. */
+const ownNameOf = (path: string): string =>
+  `${crc32c(CRC_SEED, Buffer.from(path)).toString(16)}-${basename(codePathOf(path))}`
+
+const isWritable = (directory: string): boolean =>
+  E.isRight(E.tryCatch(() => accessSync(directory, constants.W_OK), String))
 
 let pendingSave: (() => void) | undefined
 
@@ -50,19 +75,22 @@ export const keepWhenQuiet = (): void => {
 /** Runs the script at `path`; gives what it exports. */
 export const runScript = (path: string): unknown => {
   const bytes = readFileSync(path)
-  const codePath = codePathOf(path)
-  const cached = cachedCode(codePath, bytes)
+  const isBeside = isWritable(dirname(path))
+  const found = (isBeside ? undefined : ownCode(path, bytes)) ?? codeBeside(path, bytes)
   // Only comments have characters that are not ASCII, and a string with one byte per character takes half the memory.
   const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString('latin1')}\n})`
   const script = new Script(source, {
     filename: path,
-    ...(cached === undefined ? {} : { cachedData: cached.code }),
+    ...(found === undefined ? {} : { cachedData: found.code }),
   })
-  const runs = cached === undefined || script.cachedDataRejected === true ? 0 : cached.runs
-  pendingSave = runs < RUNS_MAX ? () => saveCode(codePath, path, bytes, script, runs + 1) : undefined
+  const isCompiled = found !== undefined && script.cachedDataRejected !== true
+  const runs = isCompiled ? found.runs : 0
+  pendingSave = runs < RUNS_MAX ? () => saveCode(path, isBeside, bytes, script, runs + 1) : undefined
   const run = script.runInThisContext() as (...scope: readonly unknown[]) => void
   const module: { exports: unknown } = { exports: {} }
   run(module.exports, createRequire(path), module, path, dirname(path))
+  // With `--setuser`, root is another user by the time the process is quiet, and must not run code that this user has saved.
+  if (!isCompiled && process.geteuid?.() === ROOT) saveCode(path, isBeside, bytes, script, 0)
   return module.exports
 }
 
@@ -92,6 +120,22 @@ const cachedCode = (codePath: string, script: Buffer): CachedCode | undefined =>
   }
 }
 
+const ownCode = (path: string, script: Buffer): CachedCode | undefined => {
+  const codePath = cached(cacheDirectories('code'), ownNameOf(path))
+  return codePath === undefined ? undefined : cachedCode(codePath, script)
+}
+
+/** A file of another user than the script's owner is ignored, and so is one that more users can write than the script. */
+const codeBeside = (path: string, script: Buffer): CachedCode | undefined => {
+  const codePath = codePathOf(path)
+  const [ofCode, ofScript] = [E.tryCatch(() => statSync(codePath), String), statSync(path)]
+  if (E.isLeft(ofCode)) return undefined
+  const { uid, mode } = ofCode.right
+  const isTrusted =
+    (uid === ofScript.uid || isTrustedUser(uid)) && (mode & ~ofScript.mode & WRITABLE_BY_OTHERS) === 0
+  return isTrusted ? cachedCode(codePath, script) : undefined
+}
+
 const whenQuiet = (run: () => void): void => {
   let before = performance.eventLoopUtilization()
   const timer = setInterval(() => {
@@ -104,20 +148,39 @@ const whenQuiet = (run: () => void): void => {
   }, QUIET_MS).unref()
 }
 
-const saveCode = (codePath: string, path: string, bytes: Buffer, script: Script, runs: number): void => {
+/** Errors: thrown. Once a process has become another user, it may no longer write where it could at its start. */
+const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script, runs: number): void => {
+  accessSync(dirname(codePath), constants.W_OK)
+  const code = script.createCachedData()
+  const header = Buffer.alloc(HEADER_BYTES)
+  header.writeUInt32LE(checksumOf(code, bytes))
+  header.writeUInt32LE(runs, RUNS_AT)
+  // Other processes may write the file at the same time.
+  const unfinished = `${codePath}.${randomUUID()}`
   try {
-    accessSync(dirname(path), constants.W_OK)
-    const code = script.createCachedData()
-    const header = Buffer.alloc(HEADER_BYTES)
-    header.writeUInt32LE(checksumOf(code, bytes))
-    header.writeUInt32LE(runs, RUNS_AT)
-    // Other processes may write the file at the same time.
-    const unfinished = `${codePath}.${process.pid}`
-    writeFileSync(unfinished, Buffer.concat([header, code]))
+    writeFileSync(unfinished, Buffer.concat([header, code]), { flag: 'wx', mode })
     // The monitor's umask closes new files to others, who may read the script.
-    chmodSync(unfinished, statSync(path).mode)
+    chmodSync(unfinished, mode)
     renameSync(unfinished, codePath)
-  } catch {
-    // The next start takes as long as this one.
+  } finally {
+    rmSync(unfinished, { force: true })
   }
+}
+
+/** The first directory of the user's cache that exists or can be created, and that only this user can write. */
+const ownDirectory = (): string | undefined =>
+  cacheDirectories('code').find((directory) => {
+    if (whyNotSavedIn(directory) !== undefined) return false
+    E.tryCatch(() => mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE }), String)
+    return isWritable(directory) && whyNotSavedIn(directory) === undefined
+  })
+
+/** After a failure, the next start takes as long as this one. */
+const saveCode = (path: string, isBeside: boolean, bytes: Buffer, script: Script, runs: number): void => {
+  E.tryCatch(() => {
+    const directory = isBeside ? undefined : ownDirectory()
+    if (isBeside) writeCode(codePathOf(path), statSync(path).mode, bytes, script, runs)
+    else if (directory !== undefined)
+      writeCode(join(directory, ownNameOf(path)), OWN_MODE, bytes, script, runs)
+  }, String)
 }

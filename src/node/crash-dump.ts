@@ -15,6 +15,7 @@ import { osRelease } from './metadata.ts'
 import type { MonitorSetup } from './setup.ts'
 import { describeSystemError } from './os/system-error.ts'
 import { isDoneWithin } from './timer.ts'
+import { MONCLAVE_VERSION } from './version.ts'
 
 const DIRECTORY_MODE = 0o700
 const FILE_MODE = 0o600
@@ -57,6 +58,7 @@ const metaOf = ({ error, entityName, cephVersion, timeMs }: Crash, id: string, t
     process_name: 'ceph-mon',
     entity_name: entityName,
     ceph_version: cephVersion,
+    monclave_version: MONCLAVE_VERSION,
     utsname_hostname: hostname(),
     utsname_sysname: type(),
     utsname_release: release(),
@@ -87,6 +89,13 @@ export const writeCrash = async (crashDir: string, crash: Crash): Promise<string
   return directory
 }
 
+/** Why `writeCrash` failed. Without Ceph's packages, nothing has created the directory, and its parent belongs to root. */
+const describeCrashProblem = (crashDir: string, cause: unknown): string => {
+  const isRefused = cause instanceof Error && 'code' in cause && cause.code === 'EACCES'
+  const remedy = `; for the next one, run as root: install -d -o ${process.geteuid?.() ?? ''} '${crashDir}'`
+  return `${describeSystemError(cause)}${isRefused ? remedy : ''}`
+}
+
 /** Logs an unexpected error with its stack, and the last lines of the log. */
 export const logInternalError = (logger: MonitorSetup['logger'], error: unknown): void => {
   logger.error(error instanceof Error ? (error.stack ?? error.message) : String(error))
@@ -106,7 +115,7 @@ export const reportCrash = async (
   if (crashDir === '') return
   const written = writeCrash(crashDir, crash).then(
     (path) => logger.error(`crash report: ${path}`),
-    (cause: unknown) => fail(describeSystemError(cause)),
+    (cause: unknown) => fail(describeCrashProblem(crashDir, cause)),
   )
   if (!(await isDoneWithin(written, WRITE_MS))) fail('its disk does not respond')
 }

@@ -8,13 +8,14 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { execFile } from 'node:child_process'
-import { createHash } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { chmod, mkdir, mkdtemp, open, readFile, rename, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { whyNotSavedIn } from './cache-directory.ts'
 import { httpGet } from './http-get.ts'
 
 const run = promisify(execFile)
@@ -171,8 +172,8 @@ const reason = (problem: unknown): string => {
 export const sha256Of = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
 
 /**
- * Saves a file in the first directory that can be written; gives its path. Every user can read it, whatever the umask: root may
- * download it for a monitor with a user of its own. Errors: why no directory can be written.
+ * Saves a file in the first directory that this user can write and no other can change; gives its path. Every user can read it,
+ * whatever the umask: root may download it for a monitor with a user of its own. Errors: why no directory can be used.
  */
 export const keep = async (
   directories: readonly string[],
@@ -183,10 +184,16 @@ export const keep = async (
   for (const directory of directories) {
     const path = join(directory, file)
     // Other processes may download the file at the same time, or already use it.
-    const unfinished = `${path}.${process.pid}`
+    const unfinished = `${path}.${randomUUID()}`
     try {
-      await makeDirectory(directory)
-      const written = await open(unfinished, 'w', FILE_MODE)
+      if (whyNotSavedIn(directory) === undefined) await makeDirectory(directory)
+      // Another user may have created the directory meanwhile.
+      const why = whyNotSavedIn(directory)
+      if (why !== undefined) {
+        problems.push(why)
+        continue
+      }
+      const written = await open(unfinished, 'wx', FILE_MODE)
       try {
         await written.chmod(FILE_MODE)
         await written.writeFile(bytes)

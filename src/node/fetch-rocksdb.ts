@@ -5,12 +5,14 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { inflateRawSync } from 'node:zlib'
-import { cacheDirectories } from './cache-directory.ts'
+import { cacheDirectories, ignoredCopies } from './cache-directory.ts'
 import { fetchJar, jarUrl, keep, sha256Of, type Artifact, type Progress } from './download.ts'
 import { BY_NAME, JAR, keptNameOf, platformName, VERSION, type JarFile } from './rocksdb-file.ts'
 
 /** The path of the library, which is in the cache from now on. Errors: what was tried, and what the user can do. */
 export const fetchRocksdb = async (file: JarFile): Promise<E.Either<Error, string>> => {
+  for (const line of ignoredCopies(cacheDirectories('rocksdb'), keptNameOf(file)))
+    process.stderr.write(`${line}\n`)
   process.stderr.write(`downloading RocksDB ${VERSION} for ${platformName()} (only once)\n`)
   const bytes = await fetchJarFile(JAR, file, progressOn(process.stderr))
   if (E.isLeft(bytes)) return E.left(new Error(withRemedy(bytes.left, file)))

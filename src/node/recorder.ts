@@ -6,7 +6,6 @@
  * Limits: a step is passed to the system within FLUSH_MS, so a killed process loses the steps of that time.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import PACKAGE from '../../package.json' with { type: 'json' }
 import { Writer } from '../codec/writer.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { RawMessage } from '../message/raw.ts'
@@ -20,6 +19,7 @@ import type { Disk } from '../store/disk.ts'
 import { awakeMs } from './os/clock.ts'
 import { describeSystemError, systemError } from './os/system-error.ts'
 import { RecorderFiles } from './recorder-files.ts'
+import { MONCLAVE_VERSION } from './version.ts'
 
 const FLUSH_MS = 500
 const BLOCK_BYTES_MAX = 96 << 10
@@ -122,7 +122,7 @@ export class Recorder {
     this.fileBytes = 0
     this.files.begin()
     this.files.append([
-      headBytes({ name, version: PACKAGE.version, startedMs, firstStep: this.tape.stepCount }),
+      headBytes({ name, version: MONCLAVE_VERSION, startedMs, firstStep: this.tape.stepCount }),
     ])
   }
 

@@ -153,7 +153,6 @@ describe('our ceph-mon, compared with the real one', () => {
     mkdirSync(at('empty'))
     const cases: readonly (readonly string[])[] = [
       [],
-      ['--version'],
       ['-c', conf, '-i', 'x'],
       ['-c', conf, '-i', 'x', '--mon-data', at('empty')],
       ['-c', conf, '-i', 'x', '--bogus'],
@@ -188,6 +187,12 @@ describe('our ceph-mon, compared with the real one', () => {
       // If the real one never wrote anything, there is nothing to compare.
       assert.deepEqual(ours, real.text === '' ? { ...real, text: ours.text } : real, args.join(' '))
     }
+  })
+
+  it("prints the same version, and Monclave's own on stderr", () => {
+    const { stdout, stderr } = spawnSync(OURS, ['--version'], { encoding: 'utf8' })
+    assert.equal(stdout, heard(REAL, ['--version']).text)
+    assert.match(stderr, /^Monclave \S+\n$/)
   })
 
   it('shows the same options and values, apart from its own options', () => {

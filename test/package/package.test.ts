@@ -94,6 +94,9 @@ describe('the package', function () {
     const filesOf = (place: string): readonly string[] =>
       readdirSync(join(place, 'node_modules/monclave'), { recursive: true }).map(String).sort()
     assert.deepEqual(filesOf(other), filesOf(project))
+    const commit = (await run('git', [...git, 'rev-parse', 'HEAD'])).stdout.slice(0, 12)
+    const version = await run('npx', ['--no-install', 'monclave', '--version'], { cwd: other, env })
+    assert.equal(version.stdout.split('+')[1], `commit.${commit}\n`)
     const { stdout } = await run('npx', ['monclave', 'run', '--', 'npx', 'monclave', 'ceph', '-s'], {
       cwd: other,
       env,
@@ -145,6 +148,8 @@ describe('the package', function () {
   it('has the programs monclave and ceph-mon', async () => {
     assert.match(await inProject('npx', '--no-install', 'monclave', '--help'), /Usage: monclave/)
     assert.match(await inProject('npx', '--no-install', 'ceph-mon', '--version'), /^ceph version 16/)
+    const version = await inProject('npx', '--no-install', 'monclave', '--version')
+    assert.equal(version.split('+')[1], `commit.${readFileSync('dist/commit', 'utf8')}`)
   })
 
   it('contains only the expected files, and is within the size limits', () => {
@@ -176,7 +181,7 @@ describe('the package', function () {
     assert.deepEqual(installed.sort(), ['@koromix', '@node-rs', 'koffi', 'monclave'])
     assert.match(
       readFileSync(join(project, 'node_modules/monclave/dist/licenses.txt'), 'utf8'),
-      /^fp-ts \S+ \(MIT\)$/m,
+      /^fp-ts \S+ \(MIT\)$[^]*GNU LESSER GENERAL PUBLIC LICENSE/m,
     )
   })
 

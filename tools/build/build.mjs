@@ -4,8 +4,10 @@
  */
 import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { build } from 'esbuild'
+import { writeCommit } from './commit.mjs'
 
 const OUT = 'dist'
+const LICENSES = 'tools/package/licenses'
 
 /** Tables are parsed from JSON text. As JavaScript, each would take V8 several times as long at every start. */
 const jsonText = {
@@ -98,9 +100,13 @@ const bundled = [parts, scripts]
 const licenseOf = (folder) => {
   const { name, version, license } = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8'))
   const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one))
-  return `${name} ${version} (${license})\n\n${file === undefined ? '' : readFileSync(`${folder}/${file}`, 'utf8')}`
+  // Some packages only name their license.
+  const path = file === undefined ? `${LICENSES}/${license}` : `${folder}/${file}`
+  return `${name} ${version} (${license})\n\n${readFileSync(path, 'utf8')}`
 }
-writeFileSync(`${OUT}/licenses.txt`, [...new Set(bundled)].sort().map(licenseOf).join('\n\n'))
+const ofCeph = `Ceph's tables of commands and options (LGPL-2.1; see NOTICE)\n\n${readFileSync(`${LICENSES}/LGPL-2.1`, 'utf8')}`
+writeFileSync(`${OUT}/licenses.txt`, [...[...new Set(bundled)].sort().map(licenseOf), ofCeph].join('\n\n'))
+writeCommit()
 // The live page, which the monitor reads and serves.
 cpSync('src/watch/page.html', `${OUT}/watch/page.html`)
 

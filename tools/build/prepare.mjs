@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { writeCommit } from './commit.mjs'
 
 /** What a result is made of, the script that makes it, and the file that tells when it was made. */
 const PROGRAMS = {
@@ -43,3 +44,5 @@ for (const part of [PROGRAMS, TYPES])
     execFileSync(process.execPath, [part.script], { stdio: 'inherit' })
     writeFileSync(part.stamp, '')
   }
+// A commit changes no file, so the programs may be older than it.
+writeCommit()

@@ -16,7 +16,12 @@ bin/monclave fetch
 rocksdb=$(node --import=tsx --input-type=module -e "
   import { cached, cacheDirectories } from './src/node/cache-directory.ts'
   import { FILES, keptNameOf, platformName } from './src/node/rocksdb-file.ts'
-  console.log(cached(cacheDirectories('rocksdb'), keptNameOf(FILES[platformName()])))")
+  import { sha256Of } from './src/node/download.ts'
+  import { readFileSync } from 'node:fs'
+  const file = FILES[platformName()]
+  const path = cached(cacheDirectories('rocksdb'), keptNameOf(file))
+  if (sha256Of(readFileSync(path)) !== file.sha256) throw new Error(path + ' has not the pinned hash: remove it')
+  console.log(path)")
 
 umask 022
 work=$(mktemp -d)
@@ -24,20 +29,29 @@ trap 'rm -rf "$work"' EXIT
 root=$work/root
 tree=$root/usr/lib/monclave
 mkdir -p "$out" "$tree"/{bin,.cache/rocksdb} "$root"/{DEBIAN,usr/bin}
-tar -c --exclude='*.cjs.[0-9]*' --exclude='musl_*' package.json LICENSE NOTICE dist/{cli,report,watch,licenses.txt} \
+tar -c --exclude='*.cjs.[0-9]*' --exclude='musl_*' package.json LICENSE NOTICE dist/{cli,report,watch,commit,licenses.txt} \
   docs/*.md docs/deploy/*.{service,target} node_modules/{koffi/LICENSE.txt,@node-rs/crc32/LICENSE} \
-  "node_modules/@koromix/koffi-linux-$arch" "node_modules/@node-rs/crc32-linux-$arch-gnu" | tar -x -C "$tree"
+  node_modules/koffi/vendor/*/LICENSE* "node_modules/@koromix/koffi-linux-$arch" "node_modules/@node-rs/crc32-linux-$arch-gnu" | tar -x -C "$tree"
 cp "$node" "$tree"
 cp "${node%/bin/node}/LICENSE" "$tree/LICENSE.node"
 cp "$rocksdb" "$tree/.cache/rocksdb"
+cp tools/package/licenses/rocksdb "$tree/LICENSE.rocksdb"
+cp tools/package/licenses/Apache-2.0 "$tree/LICENSE.Apache-2.0"
+cp tools/package/start-node.sh "$tree/start-node"
 # shellcheck disable=SC2016
-sed 's|${MONCLAVE_NODE:-node}|${MONCLAVE_NODE:-${program%/dist/*}/node}|' bin/ceph-mon >"$tree/bin/ceph-mon"
+sed 's|${MONCLAVE_NODE:-node}|${MONCLAVE_NODE:-${program%/dist/*}/start-node}|' bin/ceph-mon >"$tree/bin/ceph-mon"
 # Both a shell script and a module: `run --detach` gives this file to Node.js.
 cat - <(tail -n +2 bin/monclave) >"$tree/bin/monclave" <<'END'
 #!/bin/sh
-':' //; self=$(readlink -f "$0"); exec "${self%/bin/*}/node" "$0" "$@"
+':' //; self=$(readlink -f "$0"); exec "${self%/bin/*}/start-node" "$0" "$@"
+// The command of `monclave run` gets the user's NODE_OPTIONS back. Further processes of Monclave go through start-node again.
+if (process.env.MONCLAVE_USER_NODE_OPTIONS !== undefined) {
+  process.env.NODE_OPTIONS = process.env.MONCLAVE_USER_NODE_OPTIONS
+  delete process.env.MONCLAVE_USER_NODE_OPTIONS
+  process.execPath = process.execPath.replace(/node$/, 'start-node')
+}
 END
-chmod +x "$tree"/bin/*
+chmod +x "$tree"/bin/* "$tree/start-node"
 chmod -R a+rX,go-w "$tree"
 
 tar -cz --owner=0 --group=0 -f "$work/archive" -C "$tree" .
@@ -53,23 +67,42 @@ if ! command -v dpkg-deb >/dev/null; then
 fi
 # Unpacked, so that services need no writable cache. /usr/bin/ceph-mon and the units belong to Ceph's packages.
 ln -s ../lib/monclave/bin/monclave "$root/usr/bin/monclave"
+# The variables are those of Debian's own tools. `.invalid` is reserved for addresses that do not exist (RFC 2606).
+maintainer="${DEBFULLNAME:-The Monclave authors} <${DEBEMAIL:-monclave@monclave.invalid}>"
+doc=$root/usr/share/doc/monclave
+mkdir -p "$doc"
+for file in LICENSE NOTICE; do cat "$file" && echo; done >"$doc/copyright"
+cat - tools/package/licenses/rocksdb >>"$doc/copyright" <<'END'
+These files are in /usr/lib/monclave. On Debian, /usr/share/common-licenses also has Apache-2.0, LGPL-2.1 and LGPL-3.
+
+END
+gzip -9n >"$doc/changelog.gz" <<END
+monclave ($version) unstable; urgency=medium
+
+  * Built from commit $(cat dist/commit).
+  * The changes are in /usr/lib/monclave/docs/changes.md.
+
+ -- $maintainer  $(date -Ru -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}")
+END
 cat >"$root/DEBIAN/control" <<END
 Package: monclave
 Version: $version
 Architecture: $(dpkg --print-architecture)
-Maintainer: The Monclave authors
-Installed-Size: $(du -sk "$tree" | cut -f1)
+Maintainer: $maintainer
+Installed-Size: $(du -sk "$root/usr" | cut -f1)
 Depends: libc6 (>= 2.28), libstdc++6
 Suggests: ceph-osd, ceph-mgr, ceph-mds, radosgw
 Section: admin
 Priority: optional
 Description: Ceph monitor, and Ceph clusters for tests
+ Monclave is a monitor for Ceph clusters, written in TypeScript and checked
+ against a specification in TLA+. The program monclave starts local clusters
+ for tests, and restores and recovers monitors.
+ .
+ The package contains Node.js and RocksDB. It changes no file of Ceph's
+ packages and starts no service.
 END
-install /dev/stdin "$root/DEBIAN/prerm" <<'END'
-#!/bin/sh
-# The code cache of monitors that root has run.
-rm -f "${DPKG_ROOT-}"/usr/lib/monclave/dist/cli/*.cjs.[0-9]*
-END
+install tools/package/debian/{postinst,prerm,postrm} "$root/DEBIAN"
 deb=$out/monclave_${version}_$(dpkg --print-architecture).deb
 dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$deb" >/dev/null
 echo "For Debian and Ubuntu: $deb"

@@ -8,10 +8,10 @@ import { wholeProgram } from '../../../conformance/cli/program.ts'
 const SUMMARY_CHARACTERS_MAX = 100
 
 describe('monclave', () => {
-  it('says the version of its package', () => {
+  it('says the version of its package, and the commit of its build', () => {
     const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string }
     const { stdout } = spawnSync(process.execPath, ['bin/monclave', '--version'], { encoding: 'utf8' })
-    assert.equal(stdout, `${version}\n`)
+    assert.equal(stdout, `${version}+commit.${readFileSync('dist/commit', 'utf8')}`)
   })
   it('lists each command in one sentence', () => {
     const texts = wholeProgram(() => undefined).commands.map((one) => one.summary() || one.description())

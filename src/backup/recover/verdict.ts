@@ -37,6 +37,8 @@ const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: Facts): string | 
     return `mon.${name} did not see its last quorum end: the others may have gone on without it`
   if (left.confirmedMs === 0)
     return `mon.${name} did not record when its quorum last answered: the others may have gone on without it`
+  if (left.mayHaveWithdrawn)
+    return `mon.${name} ran an earlier version, which did not record why it left its quorum: if its disk was slow, the others went on without it`
   return Math.abs(left.atMs - left.confirmedMs) > UNHEARD_MS_MAX
     ? `mon.${name} had no answer of its quorum from ${timeOf(left.confirmedMs)} to ${timeOf(left.atMs)}: if it was paused or cut off, the others went on without it`
     : undefined

@@ -18,6 +18,7 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import { erase, type Op, put, putU64 } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
+import { isWithdrawn } from '../disk/state.ts'
 import type { Turn } from '../turn.ts'
 import { rankOfConnection, sendToAddrs } from './peer.ts'
 import { probeMessage } from './probe.ts'
@@ -25,6 +26,8 @@ import { probeMessage } from './probe.ts'
 const LEFT_MS = 'left_quorum_at'
 const LEFT_VERSION = 'left_quorum_version'
 const CONFIRMED_MS = 'left_quorum_confirmed_at'
+/** Repeats LEFT_MS. Earlier versions lack it, and wrote the other keys at a withdrawal too. */
+const INVOLUNTARY_MS = 'left_quorum_involuntarily_at'
 
 /** The time of day of an instant of the steady clock. */
 const timeOfDay = (turn: Turn, steadyMs: number): number =>
@@ -46,11 +49,18 @@ export const noteAnswer = (turn: Turn<'backup'>, connection: number, m: MMonPing
   turn.update({ backup: { ...backup, answeredMs } })
 }
 
-/** Source: spec IsUpToDate. */
+const eraseRecord = (turn: Turn): void => {
+  if (turn.state.store.has('monitor', LEFT_MS)) turn.write([erase('monitor', LEFT_MS)], false)
+}
+
+/** Also called without a quorum, at each bootstrap and election. Source: spec IsUpToDate. */
 export const noteLeaving = (turn: Turn): void => {
   const { quorum, paxos, store, participation, backup, rank } = turn.state
-  // After `quorum exit` the others go on.
-  if (participation !== 'full') return
+  // The others go on after `quorum exit` or a withdrawal, also if it comes during an election, which has left a record.
+  if (participation !== 'full' || isWithdrawn(turn.state)) {
+    eraseRecord(turn)
+    return
+  }
   if (quorum.ranks.length < 2 || paxos.mode === 'electing' || paxos.mode.endsWith('.recovering')) return
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
   // A new member has answered no ping yet, but it has voted.
@@ -63,6 +73,7 @@ export const noteLeaving = (turn: Turn): void => {
     [
       putU64('monitor', CONFIRMED_MS, BigInt(Math.floor(confirmedMs))),
       putU64('monitor', LEFT_MS, BigInt(Math.floor(turn.now))),
+      putU64('monitor', INVOLUNTARY_MS, BigInt(Math.floor(turn.now))),
       putU64('monitor', LEFT_VERSION, version),
     ],
     false,
@@ -71,9 +82,7 @@ export const noteLeaving = (turn: Turn): void => {
 
 /** A peer has answered from a quorum that this monitor is not in: the others have gone on, and it is no survivor of the last one. */
 export const noteLeftBehind = (turn: Turn, m: MMonProbe): void => {
-  const { store, rank } = turn.state
-  if (m.quorum.size > 0 && !m.quorum.has(rank) && store.has('monitor', LEFT_MS))
-    turn.write([erase('monitor', LEFT_MS)], false)
+  if (m.quorum.size > 0 && !m.quorum.has(turn.state.rank)) eraseRecord(turn)
 }
 
 export interface LeftQuorum {
@@ -81,13 +90,19 @@ export interface LeftQuorum {
   readonly atMs: number
   /** It has all that was acknowledged before this time; 0 in the store of an older version. */
   readonly confirmedMs: number
+  /** The record is of an older version, which may have written it when it withdrew because of its disk. */
+  readonly mayHaveWithdrawn: boolean
 }
 
-/** Undefined if the monitor was stopped or killed as a member. Each quorum commits at once. */
+/** Undefined if the monitor was stopped or killed as a member, or left a quorum that went on. Each quorum commits at once. */
 export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
   store.has('monitor', LEFT_MS) &&
   store.u64('monitor', LEFT_VERSION) === store.u64(PAXOS_PREFIX, 'last_committed')
-    ? { atMs: Number(store.u64('monitor', LEFT_MS)), confirmedMs: Number(store.u64('monitor', CONFIRMED_MS)) }
+    ? {
+        atMs: Number(store.u64('monitor', LEFT_MS)),
+        confirmedMs: Number(store.u64('monitor', CONFIRMED_MS)),
+        mayHaveWithdrawn: store.u64('monitor', INVOLUNTARY_MS) !== store.u64('monitor', LEFT_MS),
+      }
     : undefined
 
 /** A config-key: until when to ask, then the addresses of each monitor, one a line. */

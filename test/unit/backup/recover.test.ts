@@ -7,7 +7,7 @@ const DEAD: readonly Fate[] = ['a', 'b', 'c'].map((name) => ({ name, is: 'not ru
 const ALL = ['a', 'b', 'c', 'd']
 
 const refusal = (d: Fate, consent: Partial<Consent> = {}, epoch = 7): string => {
-  const left = { atMs: 2, confirmedMs: 1 }
+  const left = { atMs: 2, confirmedMs: 1, mayHaveWithdrawn: false }
   const facts: Facts = {
     name: 'e',
     version: 50n,

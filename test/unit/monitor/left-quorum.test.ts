@@ -3,6 +3,9 @@ import assert from 'node:assert/strict'
 import { acceptedOps } from '../../../src/backup/recover/recover.ts'
 import { type Fate, whyNot } from '../../../src/backup/recover/verdict.ts'
 import { leftQuorum } from '../../../src/monitor/quorum/lost-majority.ts'
+import { isWithdrawn } from '../../../src/monitor/disk/state.ts'
+import { erase, transactionOf } from '../../../src/store/transaction.ts'
+import type { StoreView } from '../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe('a monitor that has lost its quorum', () => {
@@ -28,9 +31,9 @@ describe('the survivor of three monitors', () => {
   const others: readonly Fate[] = ['x', 'y'].map((name) => ({ name, is: 'not running' }))
   const loseAllBut = (index: number): void =>
     [0, 1, 2].filter((other) => other !== index).forEach((other) => quorum.crash(other))
-  const verdictOf = (index: number) => {
+  const verdictOf = (index: number, change = (store: StoreView) => store) => {
     quorum.wait(30_000)
-    const left = leftQuorum(quorum.mon(index).state.store)
+    const left = leftQuorum(change(quorum.mon(index).state.store))
     const facts = { name: 'z', version: 1n, osdmapEpoch: 1, osdsEpoch: 0, left, others }
     return {
       confirmedMs: left?.confirmedMs ?? 0,
@@ -54,6 +57,15 @@ describe('the survivor of three monitors', () => {
       assert.equal(verdictOf(index).refusal, 'none')
     })
 
+    it(`needs consent if it had withdrawn as a ${role} because of its disk`, () => {
+      quorum.mon(index).disk.syncMs = 3000
+      assert.equal(quorum.ask(1, { prefix: 'config-key set', key: 'k', val: 'v' }).code, 0)
+      assert.ok(isWithdrawn(quorum.mon(index).state))
+      quorum.wait(20_000)
+      loseAllBut(index)
+      assert.match(verdictOf(index).refusal, /did not see its last quorum end.*--accept-loss/)
+    })
+
     it(`claims nothing of the time in which it was paused as a ${role} (LeftEarlier)`, () => {
       const pausedMs = quorum.stampOf(quorum.mon(index)).now
       quorum.suspend(index)
@@ -66,6 +78,23 @@ describe('the survivor of three monitors', () => {
       assert.ok(confirmedMs <= pausedMs)
     })
   }
+
+  it('needs consent if it withdrew during an election', () => {
+    const { disk } = quorum.mon(2)
+    disk.syncMs = 3000
+    quorum.crash(0)
+    quorum.until(() => leftQuorum(quorum.mon(2).state.store) !== undefined)
+    quorum.start(0)
+    quorum.until(() => isWithdrawn(quorum.mon(2).state) && quorum.isQuorum(0, 1))
+    loseAllBut(2)
+    assert.match(verdictOf(2).refusal, /did not see its last quorum end/)
+  })
+
+  it('needs consent with the record of a version that wrote one at a withdrawal too', () => {
+    loseAllBut(2)
+    const older = transactionOf([erase('monitor', 'left_quorum_involuntarily_at')])
+    assert.match(verdictOf(2, (store) => store.apply(older)).refusal, /ran an earlier version.*--accept-loss/)
+  })
 
   it('needs consent if its quorum ended before it was brought up to date (NotUpToDate)', () => {
     quorum.crash(2)

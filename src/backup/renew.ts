@@ -16,7 +16,7 @@ import { encoded } from '../codec/writer.ts'
 import { authIncrementalsWork } from '../auth/auth-version.ts'
 import { type FsMap, fsMapBytes } from '../map/fs-map/fs-map.ts'
 import { decodeMgrMap, mgrMapBytes } from '../map/mgr-map/mgr-map.ts'
-import { removeMon } from '../map/mon-map/edit.ts'
+import { withOnlyMons } from '../map/mon-map/edit.ts'
 import type { MonInfo, MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { lostMonitorsOp } from '../monitor/quorum/lost-majority.ts'
@@ -149,14 +149,8 @@ const paxosAhead = (ahead: Ahead): readonly Op[] => [
 ]
 
 const monmapAlone = (monmap: MonMap, { names, further, nowMs }: Renewal, ahead: Ahead): readonly Op[] => {
-  const others = monmap.ranks.filter((other) => !names.includes(other))
-  // There are no other monitors that could still know a removed rank.
-  const alone = {
-    ...others.reduce(removeMon, monmap),
-    removedRanks: new Set<number>(),
-    lastChanged: utimeOfMs(nowMs),
-  }
-  const lost = [...monmap.mons.values()].filter(({ name }) => others.includes(name)).concat(further)
+  const alone = { ...withOnlyMons(monmap, names), lastChanged: utimeOfMs(nowMs) }
+  const lost = [...monmap.mons.values()].filter(({ name }) => !names.includes(name)).concat(further)
   return [
     ...newMonMapOps(alone, ahead('monmap')),
     ...(lost.length === 0 ? [] : [lostMonitorsOp(lost, nowMs)]),

@@ -30,6 +30,7 @@ import { asideName, giveTo, sync, syncTree } from '../files.ts'
 import { checkCluster, examine, type CommonOptions, type Setting, settingOf } from '../preflight.ts'
 import { renew } from '../renew.ts'
 import { inScope } from '../scope.ts'
+import { stretchRows } from '../stretch.ts'
 import { NOT_AGREED, printRows } from '../text.ts'
 import { type Consent, factRows, type Fate, whyNot } from './verdict.ts'
 
@@ -98,6 +99,8 @@ const withStore = async (kv: Kv, setting: Setting, request: RecoverOptions): Pro
   const refusal = whyNot(facts, request)
   if (refusal !== undefined) throw new Error(refusal)
   const names = [name, ...others.flatMap((one) => (one.is === 'alive' ? [one.name] : []))]
+  const stretch = stretchRows(monmap, findings.history.newest, names)
+  if (stretch.length > 0) say(printRows(stretch))
   const copy = asideName(join(options.string('mon_data'), STORE))
   say(
     `The monmap will have only mon.${names.join(', mon.')}. The others must never run again with their directories.\nThe present store is kept as ${copy}.`,

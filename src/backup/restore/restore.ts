@@ -37,6 +37,7 @@ import {
 } from '../preflight.ts'
 import { renew, type Renewal } from '../renew.ts'
 import { inScope } from '../scope.ts'
+import { stretchRows } from '../stretch.ts'
 import { NOT_AGREED, printRows, timeOf } from '../text.ts'
 import { lineageOf } from '../timeline.ts'
 import { extractBackup, isOfEngine } from './engine-backup.ts'
@@ -82,6 +83,7 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
         ['lost', `changes to keys, settings and file systems since ${timeOf(source.madeMs)}`],
         ...(newer === undefined ? [] : [['WARNING', newer] as const]),
         ['monitors', monitorsText(request.id, monmap)],
+        ...stretchRows(monmap, findings.history.newest, [request.id]),
         [
           'directory',
           aside === undefined ? `${target} is made` : `${target} is replaced, and kept as ${aside}`,

@@ -9,7 +9,7 @@ import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { UTIME_ZERO, type Utime } from '../../codec/type/utime.ts'
 import { UPGRADED_CIPHERS } from './cipher-policy.ts'
 import { MON_FEATURE } from './mon-feature.ts'
-import { EMPTY_MON_MAP, type MonInfo, type MonMap } from './mon-map.ts'
+import { EMPTY_MON_MAP, isDisallowed, type MonInfo, type MonMap } from './mon-map.ts'
 import { monOfAddrs, rankOfName, ranksByAddr } from './rank.ts'
 
 /** A monitor at `publicAddrs` with defaults for all other fields. */
@@ -44,7 +44,7 @@ export const raisedTo = (map: MonMap, release: number, monFeatures: bigint): Mon
 const datesMembers = ({ ciphers, mons }: MonMap): boolean =>
   ciphers !== undefined || [...mons.values()].some(({ timeAdded }) => timeAdded !== undefined)
 
-/** Adds `mon`, which joins at `now`. Its name and addresses must be new; asserts otherwise. */
+/** Adds `mon`, which joins at `now`. Its name and addresses must be new; asserts otherwise. A tiebreaker that returns does not lead. */
 export const addMon = (map: MonMap, mon: MonInfo, now = UTIME_ZERO): MonMap => {
   invariant(!map.mons.has(mon.name), `mon.${mon.name} is already in the monmap`)
   invariant(
@@ -53,7 +53,13 @@ export const addMon = (map: MonMap, mon: MonInfo, now = UTIME_ZERO): MonMap => {
   )
   const dated = datesMembers(map) ? { timeAdded: now, ...mon } : mon
   const mons = withEntry(map.mons, mon.name, dated)
-  return { ...map, mons, ranks: ranksAreExplicit(map) ? [...map.ranks, mon.name] : ranksByAddr(mons) }
+  const isTiebreaker = map.stretchModeEnabled && mon.name === map.tiebreakerMon
+  return {
+    ...map,
+    mons,
+    ranks: ranksAreExplicit(map) ? [...map.ranks, mon.name] : ranksByAddr(mons),
+    disallowedLeaders: isTiebreaker ? new Set(map.disallowedLeaders).add(mon.name) : map.disallowedLeaders,
+  }
 }
 
 /** Removes monitor `name` and adds its rank to the removed ranks; asserts when it is not in the map. */
@@ -68,6 +74,26 @@ export const removeMon = (map: MonMap, name: string): MonMap => {
     removedRanks: rank < 0 ? map.removedRanks : new Set(map.removedRanks).add(rank),
     disallowedLeaders: new Set([...map.disallowedLeaders].filter((other) => other !== name)),
   }
+}
+
+/**
+ * The map with only the monitors `names`, for when the others are lost. If none of them may lead, all but the tiebreaker may again:
+ * there would be no quorum to allow it.
+ */
+export const withOnlyMons = (map: MonMap, names: readonly string[]): MonMap => {
+  const left = {
+    ...map.ranks.filter((name) => !names.includes(name)).reduce(removeMon, map),
+    // There are no other monitors that could still know a removed rank.
+    removedRanks: new Set<number>(),
+    stretchMarkedDownMons: new Set(names.filter((name) => map.stretchMarkedDownMons.has(name))),
+  }
+  return names.some((name) => !isDisallowed(left, name))
+    ? left
+    : {
+        ...left,
+        stretchMarkedDownMons: new Set(),
+        disallowedLeaders: new Set(names.filter((name) => name === map.tiebreakerMon)),
+      }
 }
 
 /** Renames monitor `from` to `to`. In a map with explicit ranks, it keeps its rank. */

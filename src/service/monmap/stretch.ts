@@ -46,11 +46,16 @@ export const siteProblem = (map: MonMap, tiebreaker: string, divider: string): C
  * election or site loss.
  * Source: ceph src/mon/Monitor.cc Monitor::do_stretch_mode_election_work, trigger_degraded_stretch_mode.
  */
-export const memberProblem = ({ committed }: Context, map: MonMap, name: string): string | undefined => {
+export const memberProblem = (
+  { committed, monmap }: Context,
+  map: MonMap,
+  name: string,
+): string | undefined => {
   if (!map.stretchModeEnabled) return undefined
   const divider = dividerOf(committed.osdmap.map)
   const siteOf = (mon: string): string | undefined => map.mons.get(mon)?.crushLoc.get(divider)
-  if (!map.mons.has(map.tiebreakerMon))
+  // After `monclave recover` or `restore`, the tiebreaker may be missing already.
+  if (monmap.mons.has(map.tiebreakerMon) && !map.mons.has(map.tiebreakerMon))
     return `mon.${name} would replace the tiebreaker mon.${map.tiebreakerMon}`
   const site = siteOf(name)
   if (site === undefined)

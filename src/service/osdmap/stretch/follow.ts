@@ -4,13 +4,14 @@
  *
  * Differs (timing): stretch sites are checked after each osdmap, election and tick; in Ceph, on certain events.
  * Differs (safe): A site that the CRUSH map lacks is neither lost nor left to continue alone. Ceph's leader can abort there.
+ * Differs (safe): A site without a monitor in the monmap is lost when its OSDs are down. In Ceph it never is, and PGs stay inactive.
  * Source: ceph src/mon/Monitor.cc Monitor::maybe_go_degraded_stretch_mode, src/mon/OSDMonitor.cc
  * OSDMonitor::update_from_paxos, try_end_recovery_stretch_mode.
  */
 import { devicesUnder, itemIdOfName } from '../../../map/crush/location.ts'
 import { osdIds, osdIsDown, osdIsUp } from '../../../map/osd-map/osd-map.ts'
 import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
-import { deadSites, liveSites, siteOfMon, siteOfOsd } from './site.ts'
+import { deadSites, liveSites, siteOfMon, siteOfOsd, sitesWithoutMons } from './site.ts'
 import { loseSite, needBothSites, recoverSite, type Transition } from './transition.ts'
 
 /** Moves a stretched cluster to its next state when the conditions for it are met. */
@@ -35,7 +36,8 @@ const lostSite = (context: Context, pendings: ServicePendings): Transition => {
   const { committed, monmap } = context
   const { map } = committed.osdmap
   const tiebreaker = siteOfMon(map, monmap, monmap.tiebreakerMon)
-  const lost = [...deadSites(context)].filter(([site]) => {
+  const dead = deadSites(context)
+  const lost = [...dead.keys(), ...sitesWithoutMons(context)].filter((site) => {
     const bucket = itemIdOfName(map.crush, site)
     return (
       site !== tiebreaker &&
@@ -51,7 +53,7 @@ const lostSite = (context: Context, pendings: ServicePendings): Transition => {
         context,
         pendings,
         bucket,
-        lost.flatMap(([, mons]) => mons),
+        lost.flatMap((site) => dead.get(site) ?? []),
       )
 }
 

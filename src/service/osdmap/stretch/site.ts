@@ -1,5 +1,11 @@
 /** Sites of a stretched cluster: buckets of one CRUSH type, each with monitors and OSDs. */
-import { itemIdOfName, parentOf } from '../../../map/crush/location.ts'
+import {
+  devicesUnder,
+  isShadowItem,
+  itemIdOfName,
+  parentOf,
+  typeOfItem,
+} from '../../../map/crush/location.ts'
 import type { MonMap } from '../../../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { Context } from '../../contract.ts'
@@ -17,6 +23,31 @@ export const siteOfOsd = ({ crush, stretchMode }: OsdMap, osd: number): number |
   let bucket = parentOf(crush, osd)
   while (bucket !== undefined && bucket.type !== stretchMode.bucket) bucket = parentOf(crush, bucket.id)
   return bucket?.id
+}
+
+/** Names of the buckets of the dividing type that have OSDs. */
+export const dataSites = ({ crush, stretchMode }: OsdMap): readonly string[] =>
+  [...crush.itemNames]
+    .filter(([id]) => id < 0 && typeOfItem(crush, id) === stretchMode.bucket && !isShadowItem(crush, id))
+    .filter(([id]) => devicesUnder(crush, id).length > 0)
+    .map(([, name]) => name)
+
+/**
+ * Sites with OSDs whose monitors were all removed, by `mon rm`, `monclave recover` or `restore`. While both sites have monitors there
+ * are none: a further bucket is no site.
+ */
+export const sitesWithoutMons = ({
+  committed: {
+    osdmap: { map },
+  },
+  monmap,
+}: Context): readonly string[] => {
+  const located = new Set(
+    monmap.ranks.filter((name) => name !== monmap.tiebreakerMon).map((name) => siteOfMon(map, monmap, name)),
+  )
+  return located.size >= map.stretchMode.bucketCount
+    ? []
+    : dataSites(map).filter((site) => !located.has(site))
 }
 
 /** In stretch mode, the monitors whose site is `site`. */
@@ -50,10 +81,15 @@ export const deadSites = (context: Context): ReadonlyMap<string, readonly string
  * Whether monitor `name` may serve an OSD. Only monitors of the OSD's own site may, so that it gets the decisions of that
  * site. An OSD without a site is served by monitors whose site is not in the CRUSH map.
  *
+ * Differs (accepts): An OSD whose site has no monitor in the monmap is served by every monitor. Ceph's all disconnect it.
  * Source: ceph src/mon/Monitor.cc Monitor::session_stretch_allowed.
  */
 export const mayServeOsd = (osdMap: OsdMap, monMap: MonMap, name: string, osd: number): boolean => {
   if (!osdMap.stretchMode.enabled || !monMap.stretchModeEnabled) return true
-  const site = siteOfMon(osdMap, monMap, name)
-  return site === undefined || siteOfOsd(osdMap, osd) === itemIdOfName(osdMap.crush, site)
+  const bucket = siteOfOsd(osdMap, osd)
+  const isAtSite = (mon: string): boolean => {
+    const site = siteOfMon(osdMap, monMap, mon)
+    return site !== undefined && itemIdOfName(osdMap.crush, site) === bucket
+  }
+  return siteOfMon(osdMap, monMap, name) === undefined || isAtSite(name) || !monMap.ranks.some(isAtSite)
 }

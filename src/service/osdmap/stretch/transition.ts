@@ -34,7 +34,9 @@ export const loseSite = (
       peeringCrushMandatoryMember: remaining,
       minSize: Math.trunc(minSize / 2),
     })),
-    monmap: withMarkedDown(monmap, (map) => new Set([...map.stretchMarkedDownMons, ...lost])),
+    ...(lost.length === 0
+      ? {}
+      : { monmap: withMarkedDown(monmap, (map) => new Set([...map.stretchMarkedDownMons, ...lost])) }),
   }
 }
 

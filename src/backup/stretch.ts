@@ -1,0 +1,55 @@
+/** What `restore` and `recover` tell the operator of a cluster in stretch mode. */
+import { itemIdOfName } from '../map/crush/location.ts'
+import type { MonMap } from '../map/mon-map/mon-map.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { dataSites, dividerOf, siteOfMon } from '../service/osdmap/stretch/site.ts'
+import type { Row } from './text.ts'
+
+/** `names`: the monitors of `monmap` that go on. `osdmap` may be newer than `monmap`. */
+export const stretchRows = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly Row[] => {
+  if (monmap.stretchModeEnabled !== osdmap.stretchMode.enabled) {
+    const change = osdmap.stretchMode.enabled ? 'enabled' : 'disabled'
+    return [
+      ['WARNING', `stretch mode was ${change} after this monmap was made. Use a newer store if there is one`],
+    ]
+  }
+  if (!monmap.stretchModeEnabled) return []
+  const texts = [...siteTexts(monmap, osdmap, names), ...tiebreakerTexts(monmap, osdmap, names)]
+  return [...texts.map((text): Row => ['stretch', text]), ...degradedRows(osdmap)]
+}
+
+const siteTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly string[] => {
+  const divider = dividerOf(osdmap)
+  const sites = dataSites(osdmap)
+  const bare = sites.filter((site) => !names.some((name) => siteOfMon(osdmap, monmap, name) === site))
+  if (bare.length === sites.length)
+    return [
+      `no ${divider} with OSDs keeps a monitor. Add one with --set-crush-location ${divider}=NAME where OSDs are left: only then can that site go on alone`,
+    ]
+  return bare.map(
+    (site) =>
+      `${divider} ${site} keeps no monitor. If all its OSDs are down, the other site goes on alone. Add its monitors with --set-crush-location ${divider}=${site}`,
+  )
+}
+
+const tiebreakerTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly string[] => {
+  const { tiebreakerMon: name } = monmap
+  if (names.includes(name)) return []
+  const location = `${dividerOf(osdmap)}=${siteOfMon(osdmap, monmap, name) ?? 'NAME'}`
+  return [
+    `the tiebreaker mon.${name} is removed. Add it with --set-crush-location ${location}, or add another and run ceph mon set_new_tiebreaker NAME`,
+  ]
+}
+
+const degradedRows = (osdmap: OsdMap): readonly Row[] => {
+  if (osdmap.stretchMode.degraded === 0) return []
+  const needed = new Set<number | undefined>(
+    [...osdmap.pools.values()].map((pool) => pool.peeringCrushMandatoryMember),
+  )
+  return dataSites(osdmap)
+    .filter((site) => needed.has(itemIdOfName(osdmap.crush, site)))
+    .map((site) => [
+      'stretch',
+      `${dividerOf(osdmap)} ${site} has gone on alone and has the newest data: no PG is active without its OSDs`,
+    ])
+}

@@ -131,6 +131,7 @@ const PLAIN_TASKS = {
   Active: becomeActive,
   Scrub: startScrub,
   LeaseWanted: leaseWanted,
+  LoggedIn: noteLogin,
   AskConfirmation: askConfirmation,
   QuorumEnded: quorumEnded,
   LogOverallHealth: logOverallHealth,
@@ -200,7 +201,6 @@ const take = (turn: Whole, request: Request): void => contained(turn, request, (
 
 const handleEvent = (turn: Whole, event: MonitorEvent): void => {
   if (turn.state.phase === 'shutdown') return
-  noteLogin(turn, event)
   switch (event._tag) {
     case 'Started':
       start(turn)

@@ -35,6 +35,8 @@ export type Task =
   | { readonly _tag: 'Scrub' }
   /** A client wants to read, and this monitor may not, or did not know that leases are still wanted. */
   | { readonly _tag: 'LeaseWanted' }
+  /** A client or daemon has authenticated. */
+  | { readonly _tag: 'LoggedIn' }
   /** A request waits for a confirmation of the quorum. */
   | { readonly _tag: 'AskConfirmation' }
   /** The store was changed by something other than Paxos. */

@@ -6,13 +6,14 @@
  * A request counts whenever a monitor works on it: when it arrives, when it has waited, and when a peon gets its reply. So
  * overload lasts as long as the backlog, also on a monitor whose own OSDs have been served.
  *
+ * Overload delays a fail-over, so only logins that succeed count, and only OSDs that have their own key.
+ *
  * It is a leaky bucket: each event adds EVENT_MS, time drains it, and overload is a level above OVERLOAD_MS. A backlog of
  * more than WAITING_MAX requests of any kind is overload too.
  */
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { Request } from '../../service/contract.ts'
 import { WAITING_MAX } from '../../service/grace.ts'
-import type { MonitorEvent } from '../event.ts'
+import { isSender } from '../../service/message-access.ts'
 import type { Turn } from '../turn.ts'
 
 /** So twenty events a second never are overload, and 200 at once are. */
@@ -30,14 +31,11 @@ const countEvent = (turn: Turn<'lease'>): void => {
   if (rushPaidMs !== state.lease.rushPaidMs) turn.update({ lease: { ...state.lease, rushPaidMs } })
 }
 
-export const noteLogin = (turn: Turn<'lease'>, event: MonitorEvent): void => {
-  const isAuth = event._tag === 'AuthRequestReceived' && event.peerType !== ENTITY_TYPE.mon
-  if (isAuth || event._tag === 'LoginMessageReceived') countEvent(turn)
-}
+export const noteLogin = countEvent
 
 /** Beacons are left out: a large cluster sends them all the time. */
 export const noteRequest = (turn: Turn<'lease'>, { session, message }: Request): void => {
-  if (session.peerType === ENTITY_TYPE.osd && message._tag !== 'MOSDBeacon') countEvent(turn)
+  if (message._tag !== 'MOSDBeacon' && isSender('osd', session)) countEvent(turn)
 }
 
 /**

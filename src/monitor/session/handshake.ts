@@ -65,6 +65,8 @@ const finish = (
   step: AuthStep,
 ): void => {
   keepStep(turn, event, step)
+  if (step.reply._tag === 'AuthDone' && step.reply.identity.entityName.type !== ENTITY_TYPE.mon)
+    turn.defer({ _tag: 'LoggedIn' })
   turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply: step.reply })
 }
 

@@ -51,6 +51,7 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
   }
   turn.send(connection, { _tag: 'MAuthReply', ...step.answer, text: '' }, tid)
   if (step.identity === undefined) return
+  turn.defer({ _tag: 'LoggedIn' })
   turn.emit({ _tag: 'Admit', attempt: connection, identity: step.identity })
   // Clients of this protocol wait for the map without asking for it.
   if (message.monmapEpoch < monmap.epoch)

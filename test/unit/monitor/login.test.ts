@@ -101,6 +101,14 @@ describe('a login over the legacy protocol', () => {
     return reply
   }
 
+  it('counts towards overload only once the key is proved', () => {
+    const { rushPaidMs } = monitor.state.lease
+    ask(2, proof(ask(0, hello()).payload, { ...KEY, secret: Buffer.alloc(16, 1) }))
+    assert.equal(monitor.state.lease.rushPaidMs, rushPaidMs)
+    assert.equal(ask(2, proof(ask(0, hello()).payload)).result, 0)
+    assert.ok(monitor.state.lease.rushPaidMs > rushPaidMs)
+  })
+
   for (const name of ['kernel-client', 'kernel-client-old'] as const)
     it(`of a recorded Linux client succeeds, and its requests get the recorded types of answers: ${name}`, () => {
       const { state, rest } = open(recorded(name, 'c2s'), serverOf())

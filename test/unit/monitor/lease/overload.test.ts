@@ -1,0 +1,71 @@
+/** Overload delays a fail-over, so only peers that have proved who they are can cause it. */
+import assert from 'node:assert/strict'
+import { entityClient } from '../../../../src/auth/cephx/client.ts'
+import { CON_MODE } from '../../../../src/auth/contract.ts'
+import { type CryptoKey, generateKey } from '../../../../src/auth/crypto-key.ts'
+import { entryOf } from '../../../../src/auth/entity-auth.ts'
+import { known } from '../../../../src/base/assert.ts'
+import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
+import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
+import { encodeMessage } from '../../../../src/message/message.ts'
+import { step } from '../../../../src/monitor/step.ts'
+import type { Peer } from '../../../../src/net/contract.ts'
+import { osdPeer } from '../../../../tools/harness/simulated/large-cluster.ts'
+import { adminPeer } from '../../../../tools/harness/simulated/simulated-peer.ts'
+import { stampAt } from '../../../../tools/harness/simulated/stamp.ts'
+import { LoneMonitor, type UnstampedEvent } from '../../fuzz/lone-monitor.ts'
+
+const ENTROPY = Buffer.alloc(32, 9)
+const ADMIN = { type: ENTITY_TYPE.client, id: 'admin' }
+
+describe('towards overload', () => {
+  let monitor: LoneMonitor
+  let attempt = 0
+  before(() => {
+    monitor = new LoneMonitor()
+  })
+
+  const isCounted = (act: () => void): boolean => {
+    const before = monitor.state.lease.rushPaidMs
+    act()
+    return monitor.state.lease.rushPaidMs > before
+  }
+
+  const replyTo = (event: UnstampedEvent) => {
+    const [state, effects] = step(monitor.state, { ...event, ...stampAt(monitor.now), entropy: ENTROPY })
+    monitor.state = state
+    return effects.find((effect) => effect._tag === 'AuthReplyReady')?.reply
+  }
+
+  const logIn = (key: CryptoKey, expected: 'AuthDone' | 'AuthBadMethod') => (): void => {
+    const credentials = { entityName: ADMIN, key, globalId: 0n, oldTicket: undefined, wantedServices: 0x20 }
+    const client = entityClient(credentials, [CON_MODE.crc], ENTROPY)
+    const of = { attempt: ++attempt, socketAddr: entityAddr('msgr2', '127.0.0.1', 4711) }
+    const challenge = replyTo({ _tag: 'AuthRequestReceived', ...of, peerType: ADMIN.type, ...client.request })
+    assert.ok(challenge?._tag === 'AuthReplyMore')
+    const more = client.more(challenge.payload)
+    assert.ok(more._tag === 'Right')
+    assert.equal(
+      replyTo({ _tag: 'AuthRequestMoreReceived', ...of, payload: more.right.payload })?._tag,
+      expected,
+    )
+  }
+
+  const ask = (peer: Peer) => (): void => {
+    const raw = encodeMessage({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' }, { tid: 1n })
+    assert.ok(monitor.receive(monitor.connect(peer), raw))
+  }
+
+  it('a login counts with the right key, and not with a wrong one', () => {
+    const { key } = known(entryOf(monitor.state.services.auth.keys.secrets, ADMIN), 'client.admin')
+    assert.equal(isCounted(logIn(key, 'AuthDone')), true)
+    assert.equal(isCounted(logIn(generateKey(ENTROPY, 'another', UTIME_ZERO), 'AuthBadMethod')), false)
+  })
+
+  it('a message of an OSD counts only with the key of that OSD', () => {
+    assert.equal(isCounted(ask(osdPeer(1))), true)
+    assert.equal(isCounted(ask({ ...osdPeer(1), identity: adminPeer(1).identity })), false)
+    assert.equal(isCounted(ask({ ...osdPeer(1), num: 2n })), false)
+  })
+})

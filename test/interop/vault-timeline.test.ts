@@ -1,6 +1,6 @@
-/** A vault that runs through a mistaken restore, and meets the monitor from before it again. */
+/** A vault that fails from its start; and one that runs through a mistaken restore, and meets the monitor from before it again. */
 import assert from 'node:assert/strict'
-import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { until } from '../../tools/harness/real/daemons.ts'
 import { monclave, startVault, type Vault } from './disaster-tools.ts'
@@ -13,6 +13,34 @@ const SETTINGS = [
   'mon backup min avail = 0',
   'paxos propose interval = 0.05',
 ]
+
+describe('a vault that cannot write its first base', () => {
+  let cluster: QuorumCluster
+  let vault: Vault
+  let obstacle: string
+
+  before(async function () {
+    if (!haveCeph()) this.skip()
+    cluster = startQuorum(firstPort(import.meta.filename) + 50, ['ours'], SETTINGS)
+    await waitForQuorum(cluster)
+    const place = join(cluster.folder, 'vault')
+    obstacle = join(place, '.unfinished')
+    mkdirSync(obstacle, { recursive: true })
+    vault = startVault(cluster, place)
+  })
+  after(() => {
+    vault.kill()
+    cluster.stop()
+  })
+
+  it('tells the cluster that it has started, and that it is up to date only once it is', async () => {
+    const reports = (): string => cluster.ok(['config-key', 'dump', 'monclave/vault/'])
+    await until('the failure', () => vault.said().includes('cannot be written'), vault.said, 40_000)
+    await until('the report of its start', () => /: "started \d{4}-/.test(reports()), reports, 40_000)
+    rmSync(obstacle, { recursive: true })
+    await until('the report of its base', () => /: "\d{4}-/.test(reports()), vault.said, 40_000)
+  })
+})
 
 describe('a vault of a cluster that is set back by a restore', () => {
   let cluster: QuorumCluster

@@ -93,6 +93,9 @@ const clientOf = ({ endpoint, forcePathStyle }: ReturnType<typeof addressOf>, en
     // Not every server knows Amazon's newer checksums.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
+    // From 2 MiB on, the client would send `Expect: 100-continue`. http-proxy-agent 9.1.1 then writes the header twice, and radosgw
+    // with rgw_print_continue = false does not answer it.
+    expectContinueHeader: false,
     requestHandler: {
       requestTimeout: REQUEST_MS_MAX,
       throwOnRequestTimeout: true,

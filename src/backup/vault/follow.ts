@@ -3,7 +3,8 @@
  * writes a filtered replica to its directory or bucket.
  *
  * Once a minute it sets a config-key, but only when the last one has come back through the quorum and is stored. So the key's age,
- * which the leader watches (service/health/vault.ts), covers the whole way.
+ * which the leader watches (service/health/vault.ts), covers the whole way. A new vault sets the key before its first base too, so that
+ * the leader notices if that is never written.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -23,7 +24,7 @@ import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../../monitor/start.ts'
 import { awakeMs, now } from '../../node/os/clock.ts'
-import { VAULT_BEAT_MS, VAULT_KEYS } from '../../service/health/vault.ts'
+import { VAULT_BEAT_MS, VAULT_KEYS, VAULT_STARTED } from '../../service/health/vault.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import type { Op } from '../../store/transaction.ts'
 import { messageOf, rightOf } from '../errors.ts'
@@ -63,6 +64,8 @@ export class Follower {
   private stamp = ''
   private readonly abandoned = new Map<string, Abandoned>()
   private beat: { readonly atMs: number; text?: string } = { atMs: -Infinity }
+  /** The first report of a new vault. Beats wait for it, so that it does not replace one. */
+  private announcement: Promise<void> | undefined
   private readonly said = new Map<string, string>()
 
   constructor(request: Following) {
@@ -93,6 +96,7 @@ export class Follower {
       this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
       const copy = await this.read(link)
       const monmap = rightOf(loadMonmap(copy.replica.store))
+      this.announceIfNew(copy, addrs, monmap.fsid)
       const failure = await this.write(copy, monmap.fsid).catch((error: unknown) => {
         if (!(error instanceof Abandoned)) return messageOf(error)
         this.abandoned.set(this.stamp, error)
@@ -169,16 +173,34 @@ export class Follower {
     }
     const beat: typeof this.beat = (this.beat = { atMs: awakeMs() })
     const val = new Date(now()).toISOString()
+    void Promise.resolve(this.announcement).then(async () => {
+      if (await this.report(val, addrs, fsid)) beat.text = val
+    })
+  }
+
+  private announceIfNew({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
+    if (this.announcement !== undefined || this.beat.atMs !== -Infinity) return
+    if (replica.store.has(KV_PREFIX, VAULT_KEYS + this.request.name)) return
+    this.announcement = this.report(VAULT_STARTED + new Date(now()).toISOString(), addrs, fsid).then(
+      (isSet) => {
+        if (!isSet) this.announcement = undefined
+      },
+    )
+  }
+
+  /** Sets this vault's config-key; false if that has failed. */
+  private async report(val: string, addrs: EntityAddrvec, fsid: string): Promise<boolean> {
+    const key = VAULT_KEYS + this.request.name
     const target = { addrs, entityName: MON_ENTITY, key: this.request.key, timeoutMs: VAULT_BEAT_MS / 2 }
-    void askMonitor(target, {
+    const answer = await askMonitor(target, {
       fsid,
       command: { prefix: 'config-key set', key, val },
       input: Buffer.alloc(0),
       isTell: false,
-    })().then((answer) => {
-      if (E.isRight(answer) && answer.right.code === 0) beat.text = val
-      else this.sayOnce('beat', `${key} cannot be set: ${E.isLeft(answer) ? answer.left : answer.right.text}`)
-    })
+    })()
+    if (E.isRight(answer) && answer.right.code === 0) return true
+    this.sayOnce('beat', `${key} cannot be set: ${E.isLeft(answer) ? answer.left : answer.right.text}`)
+    return false
   }
 
   private sayOnce(subject: string, text: string): void {

@@ -4,8 +4,9 @@ import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 import { KV_PREFIX } from '../kv/state.ts'
 
-/** Config-keys with a vault's name after this; the value is a time in ISO 8601. */
+/** Config-keys with a vault's name after this; the value is a time in ISO 8601, before its first base with VAULT_STARTED. */
 export const VAULT_KEYS = 'monclave/vault/'
+export const VAULT_STARTED = 'started '
 const AFTER_VAULT_KEYS = 'monclave/vault0'
 export const VAULT_BEAT_MS = 60_000
 const LATE_MS = 2.5 * VAULT_BEAT_MS
@@ -20,11 +21,14 @@ export const vaultHealth = ({
   let count = 0
   for (const [key, value] of store.range(KV_PREFIX, VAULT_KEYS, AFTER_VAULT_KEYS)) {
     if (++count > VAULTS_MAX) break
-    const time = oneLine(value.toString(), CHARS_MAX)
+    const text = oneLine(value.toString(), CHARS_MAX)
+    const isNew = text.startsWith(VAULT_STARTED)
+    const time = isNew ? text.slice(VAULT_STARTED.length) : text
     if (now - Date.parse(time) <= LATE_MS) continue
     const name = oneLine(key.slice(VAULT_KEYS.length), CHARS_MAX)
+    const what = isNew ? 'has not been up to date since it started' : 'was last up to date'
     detail.push(
-      `vault ${name} was last up to date at ${time}: see its log; if it is gone for good: ceph config-key rm ${VAULT_KEYS}${name}`,
+      `vault ${name} ${what} at ${time}: see its log; if it is gone for good: ceph config-key rm ${VAULT_KEYS}${name}`,
     )
   }
   const summary = `${detail.length} ${detail.length === 1 ? 'vault is' : 'vaults are'} not up to date`

@@ -72,6 +72,14 @@ describe('the place of a vault', () => {
     assert.equal(requests[0].headers['x-amz-security-token'], 'token')
   })
 
+  it('gets a large object without Expect, which proxies and some gateways do not answer', async () => {
+    await (await bucket()).write('o', Buffer.alloc(3 * 2 ** 20))
+    assert.deepEqual(
+      requests.map(({ headers }) => headers.expect),
+      [undefined],
+    )
+  })
+
   it('may have the bucket in its host name, and be behind a proxy', async () => {
     const env = {
       AWS_ENDPOINT_URL: `http://localhost:${port}`,

@@ -1,7 +1,9 @@
 /** What the messenger accepts from a peer, and what it keeps for one. Each limit is enforced where its constant is used. */
 
-/** All segments of one frame once the peer is authenticated. Ceph has no such limit; a full map is far below it. */
+/** All segments of one frame of a client or daemon. Ceph has no such limit; a full map is far below it. */
 export const FRAME_BYTES_MAX = 64 * 1024 * 1024
+/** All segments of one frame of a monitor. Ceph's monitors send all values that a peer lacks in one message. */
+export const MON_FRAME_BYTES_MAX = 1024 * 1024 * 1024
 /** All segments of one frame until the connection is established: a ticket blob is below 1 KiB, so is an IDENT frame. */
 export const FRAME_BYTES_MAX_BEFORE_READY = 64 * 1024
 /** All bytes that a peer may send until AUTH_DONE; they are kept for AUTH_SIGNATURE. */
@@ -58,6 +60,8 @@ export const QUEUE_BYTES_MAX = 256 * 1024 * 1024
 /** With nothing else to send, an ACK frame follows after this time, or after 32 messages. */
 export const ACK_DELAY_MS = 4000
 export const ACK_MESSAGES_MAX = 32
+/** Received bytes after which an ACK frame follows at once: until then they count towards the sender's queue. */
+export const ACK_BYTES_MAX = 8 * 1024 * 1024
 /** How long a message that can wait is held back, to be sent in one write with the next message to the same peer. */
 export const LATE_MS = 5
 /** Unsent bytes for a client or daemon. At an eighth it is paused, at the limit closed. `report` of 10,000 OSDs has 60 MB. */

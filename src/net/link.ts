@@ -32,9 +32,9 @@ export class Link extends SocketLink<LinkHandler> {
   }
 
   /** The connection is established: `handler` takes over, and messages are accepted. */
-  handOver(handler: LinkHandler): void {
+  handOver(handler: LinkHandler, frameBytesMax?: number): void {
     this.handler = handler
-    this.reader.acceptMessages()
+    this.reader.acceptMessages(frameBytesMax)
   }
 
   sendBanner(): void {
@@ -95,7 +95,7 @@ export class Link extends SocketLink<LinkHandler> {
       return true
     }
     const frame = this.reader.next()
-    if (E.isLeft(frame)) this.lose(describeFrameError(frame.left))
+    if (E.isLeft(frame)) this.lose(describeFrameError(frame.left), frame.left._tag === 'FrameTooLarge')
     if (E.isLeft(frame) || frame.right === undefined) return false
     this.handler.frameReceived(frame.right)
     return true

@@ -12,13 +12,20 @@ import type { Link, LinkHandler } from './link.ts'
 import { itemsOf } from '../base/fifo.ts'
 import type { Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
-import { ACK_DELAY_MS, ACK_MESSAGES_MAX, KEEPALIVES_MAX } from './limit.ts'
+import {
+  ACK_BYTES_MAX,
+  ACK_DELAY_MS,
+  ACK_MESSAGES_MAX,
+  KEEPALIVES_MAX,
+  MON_FRAME_BYTES_MAX,
+} from './limit.ts'
 import { ask, applyReply, type Outcome, type Opening } from './msgr2/session-opening.ts'
 import {
   acknowledged,
   connecting,
   enqueue,
   leaveStandby,
+  messageBytes,
   newSession,
   received,
   socketLost,
@@ -54,6 +61,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   private identified: Identified = { num: -1n, features: 0n }
   /** Messages received and not yet acknowledged. */
   private unacknowledged = 0
+  private unacknowledgedBytes = 0
   /** When the peer was last heard, at the last check for silence. */
   private checkedMs: number | undefined
   /** Keepalives since then. */
@@ -81,8 +89,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   send(message: RawMessage, canWait = false): void {
     const queued = enqueue(this.session, message)
     if (E.isLeft(queued)) {
-      this.end()
-      this.net.forget(this, queued.left)
+      this.giveUp(queued.left)
       return
     }
     this.session = queued.right
@@ -129,7 +136,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   private ignore(link: Link): void {
-    link.handOver(DEAF)
+    link.handOver(DEAF, MON_FRAME_BYTES_MAX)
     this.deafLink = link
   }
 
@@ -200,7 +207,8 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   chunkDone(): void {
-    if (this.unacknowledged >= ACK_MESSAGES_MAX) this.acknowledge()
+    if (this.unacknowledged >= ACK_MESSAGES_MAX || this.unacknowledgedBytes >= ACK_BYTES_MAX)
+      this.acknowledge()
     else if (this.unacknowledged > 0)
       this.ackTimer ??= setTimeout(() => {
         this.ackTimer = undefined
@@ -208,13 +216,23 @@ export class LosslessConnection implements Connection, LinkHandler {
       }, ACK_DELAY_MS)
   }
 
-  linkLost(reason: string): void {
+  linkLost(reason: string, isTooLarge = false): void {
     this.link = undefined
-    this.lost(reason)
+    if (isTooLarge) this.giveUp(reason)
+    else this.lost(reason)
+  }
+
+  /** A session cannot skip a message, so it ends. When the peer reconnects, it is told to drop its queue. */
+  private giveUp(reason: string): void {
+    const peer = printAddrvec(this.session.peerAddrs)
+    this.net.log.warn('the session with a monitor is reset', { connection: this.id, peer, reason })
+    this.end()
+    this.net.forget(this, reason)
   }
 
   private messageReceived(message: RawMessage, ackSeq: bigint): void {
     this.session = acknowledged(this.session, ackSeq)
+    this.unacknowledgedBytes += messageBytes(message)
     this.unacknowledged += 1
     const next = received(this.session, message.seq)
     if (next === undefined) {
@@ -227,7 +245,7 @@ export class LosslessConnection implements Connection, LinkHandler {
 
   private acknowledge(): void {
     if (this.unacknowledged > 0) this.link?.send({ _tag: 'ACK', seq: this.session.inSeq })
-    this.unacknowledged = 0
+    this.unacknowledged = this.unacknowledgedBytes = 0
   }
 
   private sendWaiting(canWait = false): void {
@@ -239,12 +257,12 @@ export class LosslessConnection implements Connection, LinkHandler {
   private sendNumbered(messages: readonly RawMessage[], canWait = false): void {
     for (const message of messages) this.link?.send(messageFrame(message, this.session.inSeq), canWait)
     // Each message also acknowledges the last one received.
-    if (messages.length > 0) this.unacknowledged = 0
+    if (messages.length > 0) this.unacknowledged = this.unacknowledgedBytes = 0
   }
 
   private establish(link: Link, how: Pick<Peer, 'incoming' | 'identity'>): void {
     this.link = link
-    link.handOver(this)
+    link.handOver(this, MON_FRAME_BYTES_MAX)
     link.trust()
     const { session, id, peerType } = this
     this.net.register(this, session.peerAddrs)
@@ -305,7 +323,7 @@ export class LosslessConnection implements Connection, LinkHandler {
 
   private lost(reason: string): void {
     if (this.ended) return
-    this.unacknowledged = 0
+    this.unacknowledged = this.unacknowledgedBytes = 0
     if (this.session.lossy && this.session.phase === 'READY') {
       this.end()
       this.net.forget(this, reason)
@@ -336,6 +354,6 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.link = undefined
     this.deafLink?.abandon()
     this.deafLink = undefined
-    this.unacknowledged = 0
+    this.unacknowledged = this.unacknowledgedBytes = 0
   }
 }

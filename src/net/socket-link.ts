@@ -23,8 +23,11 @@ import type { Throttle } from './throttle.ts'
 export interface ChunkHandler {
   /** Of a peer monitor: all frames that have arrived have been handed over. */
   readonly chunkDone?: () => void
-  /** The socket is closed, or its stream is invalid. Called once, unless `close` or `abandon` was called first. */
-  readonly linkLost: (reason: string) => void
+  /**
+   * The socket is closed, or its stream is invalid. Called once, unless `close` or `abandon` was called first. `isTooLarge`: a frame
+   * exceeds its limit, and would do so again on another socket.
+   */
+  readonly linkLost: (reason: string, isTooLarge?: boolean) => void
 }
 
 /** What the sockets of a messenger share. */
@@ -192,10 +195,10 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.socket.destroy()
   }
 
-  protected lose(reason: string): void {
+  protected lose(reason: string, isTooLarge = false): void {
     if (this.closed) return
     this.abandon()
-    this.handler.linkLost(reason)
+    this.handler.linkLost(reason, isTooLarge)
   }
 
   protected scheduleFlush(): void {

@@ -91,7 +91,7 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
 
   private readUnit(): boolean {
     const unit = this.nextUnit(this.bytes, this.messageBytesMax)
-    if (E.isLeft(unit)) this.lose(describeStreamError(unit.left))
+    if (E.isLeft(unit)) this.lose(describeStreamError(unit.left), unit.left._tag === 'MessageTooLarge')
     if (E.isLeft(unit) || unit.right === undefined) return false
     this.handler.frameReceived(unit.right)
     return true

@@ -74,7 +74,7 @@ export class FrameReader {
   }
 
   /** The connection is established: larger frames are accepted. */
-  acceptMessages(): void {
-    this.frameBytesMax = FRAME_BYTES_MAX
+  acceptMessages(frameBytesMax = FRAME_BYTES_MAX): void {
+    this.frameBytesMax = frameBytesMax
   }
 }

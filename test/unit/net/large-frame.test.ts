@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict'
+import { known } from '../../../src/base/assert.ts'
+import { crc32c } from '../../../src/codec/crc32c.ts'
+import { portOf } from '../../../src/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import type { RawMessage } from '../../../src/message/raw.ts'
+import { FRAME_BYTES_MAX, MON_FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
+import { PREAMBLE_BYTES } from '../../../src/net/msgr2/preamble.ts'
+import {
+  listeningPeer,
+  testAuthClient,
+  testMessage,
+  type TestPeer,
+  type TestPeerOptions,
+  until,
+} from './loopback.ts'
+import { closedByPeer, messageBytesOf, openRawSession } from './raw-session.ts'
+
+const withData = (bytes: number): RawMessage => ({ ...testMessage('x'), data: Buffer.alloc(bytes) })
+
+/** The preamble of a message with `bytes` of data. */
+const announcing = (bytes: number): Buffer => {
+  const preamble = messageBytesOf(withData(1)).subarray(0, PREAMBLE_BYTES)
+  preamble.writeUInt32LE(bytes, 20)
+  preamble.writeUInt32LE(crc32c(0, preamble.subarray(0, 28)), 28)
+  return preamble
+}
+
+describe('a large frame', () => {
+  const peers: TestPeer[] = []
+  const listen = async (options: Partial<TestPeerOptions> = {}): Promise<TestPeer> => {
+    const peer = await listeningPeer({ type: 'mon', num: BigInt(peers.length), ...options })
+    peers.push(peer)
+    return peer
+  }
+  const portOfPeer = ({ messenger }: TestPeer): number => portOf(known(messenger.addrs[0], 'an address'))
+  afterEach(() => Promise.all(peers.splice(0).map(({ messenger }) => messenger.shutdown()())))
+
+  it("of a monitor is accepted beyond a client's limit", async () => {
+    const [from, to] = [await listen(), await listen()]
+    const connection = from.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: to.messenger.addrs })
+    from.messenger.send(connection, withData(FRAME_BYTES_MAX + 1))
+    await until(() => to.messages().length + to.of('PeerLost').length > 0, 'the message')
+    assert.equal(to.messages()[0]?.data.length, FRAME_BYTES_MAX + 1)
+  })
+
+  it('of a monitor ends its session when it can never be accepted, so that it is not sent again', async () => {
+    const mon = await listen()
+    const socket = await openRawSession(portOfPeer(mon), testAuthClient('crc'), 10_000, ENTITY_TYPE.mon)
+    socket.write(announcing(MON_FRAME_BYTES_MAX))
+    await closedByPeer(socket)
+    await until(() => mon.of('ConnectionClosed').length + mon.of('PeerLost').length > 0, 'the end')
+    assert.equal(mon.of('ConnectionClosed').length, 1)
+    assert.match(mon.log.join('\n'), /session with a monitor is reset "frame of \d+ bytes exceeds/)
+  })
+})

@@ -51,6 +51,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   lateTick: s.lateTick,
   isAwaited: s.isAwaited,
   locks: s.locks,
+  batchBytes: s.batchBytes,
   proposeDueMs: s.proposeDueMs,
   lastCommitMs: s.lastCommitMs,
   areServicesActive: s.areServicesActive,

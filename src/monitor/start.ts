@@ -119,6 +119,7 @@ const NO_PROPOSALS: Pick<
   | 'encodingJob'
   | 'lateTick'
   | 'isAwaited'
+  | 'batchBytes'
   | 'locks'
   | 'proposeDueMs'
 > = {
@@ -134,6 +135,7 @@ const NO_PROPOSALS: Pick<
   encodingJob: undefined,
   lateTick: 'none',
   isAwaited: false,
+  batchBytes: 0,
   locks: NO_LOCKS,
   proposeDueMs: undefined,
 }

@@ -13,6 +13,9 @@ import type { LogLevel, Request, ServiceEffect, ServiceName, ServiceStates } fro
 import type { Changes } from '../store/changes.ts'
 import type { Op } from '../store/transaction.ts'
 
+/** The encoding has thrown an error, or its result exceeds VALUE_BYTES_MAX. */
+export type ProposalFailure = { readonly error: unknown } | { readonly valueBytes: number }
+
 export type Task =
   // ── agreement ──
   | { readonly _tag: 'Election'; readonly event: ElectionEvent }
@@ -23,7 +26,7 @@ export type Task =
   | {
       readonly _tag: 'ProposalFailed'
       readonly what: string
-      readonly error: unknown
+      readonly why: ProposalFailure
       readonly effects: readonly ServiceEffect[]
     }
   | Refresh

@@ -13,6 +13,7 @@ import type { Membership } from '../net/staggered-accept.ts'
 import { clientThrottle } from '../net/throttle.ts'
 import { isAnyLowOnMemory } from '../service/health/memory.ts'
 import type { EntropyPool } from './entropy-pool.ts'
+import { assertLimitRelations, BYTE_LIMITS } from './limit-relations.ts'
 import { printFields } from './log/logger.ts'
 import { awakeMs, now } from './os/clock.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
@@ -39,6 +40,7 @@ export const monMessenger = (
     (message: string, fields: Readonly<Record<string, unknown>> = {}) => {
       if (logger.takes('ms', level)) logger.log('ms', level, `${message} ${printFields(fields)}`.trimEnd())
     }
+  assertLimitRelations(BYTE_LIMITS)
   const { options } = state().config
   return new Messenger({
     entityType: ENTITY_TYPE.mon,

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { known } from '../../src/base/assert.ts'
 import { MESSAGE_TABLE } from '../../src/message/table.ts'
+import * as PAXOS_LIMITS from '../../src/monitor/commit/limit.ts'
 import * as LIMITS from '../../src/net/limit.ts'
 import { TAG } from '../../src/net/msgr2/frame.ts'
 import { code, table } from './markdown.ts'
@@ -119,8 +120,10 @@ const amount = (name: string, value: number): string => {
 }
 
 export const limits = (): string => {
-  const text = readFileSync('src/net/limit.ts', 'utf8')
-  const rows = Object.entries(LIMITS).map(([name, value]) => {
+  const text = ['src/net/limit.ts', 'src/monitor/commit/limit.ts']
+    .map((path) => readFileSync(path, 'utf8'))
+    .join('')
+  const rows = Object.entries({ ...LIMITS, ...PAXOS_LIMITS }).map(([name, value]) => {
     const index = text.indexOf(`export const ${name} `)
     const above = text.slice(0, index).trimEnd()
     const comment = above.endsWith('*/') ? above.slice(above.lastIndexOf('/**') + 3, -2) : ''

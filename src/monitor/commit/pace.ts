@@ -7,7 +7,7 @@
  * Every OSD and client has to fetch and apply every osdmap epoch. So when many OSDs boot or fail, their changes are gathered:
  * epochs that only OSDs wait for are EPOCH_MS_PER_OSD apart for each OSD of the cluster, and at most paxos_propose_interval.
  * The first change after a quiet time is proposed at once, and so is everything that a client waits for, and
- * an epoch that is full.
+ * an epoch or a batch of requests that is full.
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::should_propose.
  */
@@ -17,6 +17,7 @@ import type { Request, ServiceName } from '../../service/contract.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { backPressureMs } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
+import { BATCH_BYTES_MAX } from './limit.ts'
 
 const EPOCH_MS_PER_OSD = 0.5
 
@@ -53,6 +54,7 @@ export const proposeDelayMs = (turn: Turn): number => {
   const young = [...state.dirty].some((service) => state.services[service].lastCommitted <= 1n)
   // A trim is proposed without delay.
   if (young || state.mustPropose || state.dirty.has('monmap')) return 0
+  if (state.batchBytes >= BATCH_BYTES_MAX) return backPressureMs(turn)
   if (options.bool('monclave_propose_when_idle')) return Math.max(gatheringMs(turn), backPressureMs(turn))
   const sinceMs = turn.steadyMs - state.lastCommitMs
   const intervalMs = options.ms('paxos_propose_interval')

@@ -4,6 +4,7 @@
  * Updates are prepared only while nothing is being proposed, so every proposal is based on the committed state. Updates that
  * arrive meanwhile wait and go into the next proposal together. pace.ts says when it is made.
  *
+ * Differs (refuses): A command whose changes need a Paxos value of more than 60 MiB fails with `EFBIG`; Ceph has no such limit.
  * Source: ceph src/mon/PaxosService.cc PaxosService::propose_pending.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -29,10 +30,12 @@ import { transactionBytes, transactionOf, type Op } from '../../store/transactio
 import { passMiss } from '../../store/unread.ts'
 import type { JobOutcome } from '../event.ts'
 import { writeClockMs } from '../lease/lease.ts'
+import { BATCH_BYTES_MAX, VALUE_BYTES_MAX } from './limit.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { needsPromptCommit, proposeDelayMs } from './pace.ts'
 import { NO_LOCKS } from './conflict.ts'
 import { answerOps } from './reply-memory.ts'
+import type { ProposalFailure } from '../task.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
@@ -43,6 +46,19 @@ export const isWriteable = (turn: Turn): boolean =>
   turn.state.encodingJob === undefined &&
   turn.state.pendings !== undefined &&
   paxosWriteable(turn.state.paxos, writeClockMs(turn))
+
+const isEmpty = ({ state }: Turn): boolean =>
+  state.dirty.size === 0 && state.afterCommit.length === 0 && !state.mustPropose
+
+/** Whether requests may join the next proposal. One that is full is not empty, so it will be made. */
+export const takesRequests = (turn: Turn): boolean =>
+  isWriteable(turn) && (turn.state.batchBytes < BATCH_BYTES_MAX || isEmpty(turn))
+
+/** Takes no further request if one of `bytes` does not fit, so that smaller ones do not overtake it. */
+export const closeBatchUnlessFits = (turn: Turn<'commit'>, bytes: number): void => {
+  const { batchBytes } = turn.state
+  if (batchBytes > 0 && batchBytes + bytes > BATCH_BYTES_MAX) turn.update({ batchBytes: BATCH_BYTES_MAX })
+}
 
 export const markDirty = (
   turn: Turn<'commit'>,
@@ -75,8 +91,7 @@ const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.late
  */
 export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
-  const isEmpty = state.dirty.size === 0 && state.afterCommit.length === 0 && !state.mustPropose
-  if (isEmpty || !mayPropose(turn) || !isProposable(state.paxos)) return
+  if (isEmpty(turn) || !mayPropose(turn) || !isProposable(state.paxos)) return
   if (state.proposeDueMs !== undefined && state.proposeDueMs <= turn.awakeMs) return
   const delayMs = proposeDelayMs(turn)
   if (delayMs <= 0) propose(turn)
@@ -133,30 +148,33 @@ export const encodingDone = (turn: Turn<'commit'>, outcome: JobOutcome): void =>
 
 /**
  * Hands the transaction to Paxos. Pending values that cannot be encoded are a bug in this program. They are dropped, and their
- * requests fail; otherwise they would crash every leader in turn.
+ * requests fail; otherwise they would crash every leader in turn. A value that is too large is dropped too.
  */
 const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded>): void => {
   const { state } = turn
   const services = changedServices(turn)
   if (E.isLeft(outcome)) {
-    turn.update({ dirty: new Set(), locks: NO_LOCKS, afterCommit: EMPTY_FIFO, prepared: Table.empty() })
-    createPendings(turn)
-    const what = `encoding pending ${services.join(',')}`
-    turn.defer({ _tag: 'ProposalFailed', what, error: outcome.left, effects: itemsOf(state.afterCommit) })
+    dropPendings(turn, { error: outcome.left })
     return
   }
   const encodedOps = outcome.right.flatMap(([service, serviceOps]) => {
     turn.log(10, () => `encode ${service}: ${serviceOps.length} operations`)
     return serviceOps
   })
-  turn.defer({ _tag: 'HealthProposed', ops: encodedOps })
   const ops = [
     ...state.extraOps,
     ...encodedOps,
     ...answerOps(state.answers, state.paxos.stored.lastCommitted + 1n, [...state.prepared.values()]),
     ...paxosTrimOps(state.paxos, paxosOptions(state.config.options)),
   ]
+  const value = transactionBytes(transactionOf(ops))
+  if (value.length > VALUE_BYTES_MAX) {
+    dropPendings(turn, { valueBytes: value.length })
+    return
+  }
+  turn.defer({ _tag: 'HealthProposed', ops: encodedOps })
   turn.update({
+    batchBytes: 0,
     proposal: { services: new Set(services), afterCommit: itemsOf(state.afterCommit) },
     dirty: new Set(),
     locks: NO_LOCKS,
@@ -167,8 +185,20 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
     proposeDueMs: undefined,
   })
   if (state.proposeDueMs !== undefined) turn.emit({ _tag: 'StopTimer', timer: 'propose' })
-  const value = transactionBytes(transactionOf(ops))
   turn.defer({ _tag: 'Paxos', event: { _tag: 'Propose', value, now: turn.now } })
+}
+
+const dropPendings = (turn: Turn<'commit'>, why: ProposalFailure): void => {
+  const what = `encoding pending ${changedServices(turn).join(',')}`
+  turn.defer({ _tag: 'ProposalFailed', what, why, effects: itemsOf(turn.state.afterCommit) })
+  turn.update({
+    dirty: new Set(),
+    locks: NO_LOCKS,
+    batchBytes: 0,
+    afterCommit: EMPTY_FIFO,
+    prepared: Table.empty(),
+  })
+  createPendings(turn)
 }
 
 type Encoded = (readonly [ServiceName, readonly Op[]])[]
@@ -200,6 +230,7 @@ export const endProposals = (turn: Turn<'commit'>): void => {
     prepared: Table.empty(),
     dirty: new Set(),
     locks: NO_LOCKS,
+    batchBytes: 0,
     extraOps: [],
     mustPropose: false,
     pendings: undefined,

@@ -30,6 +30,8 @@ export interface CommitState {
   readonly dirty: ReadonlySet<ServiceName>
   readonly afterCommit: Fifo<ServiceEffect>
   readonly locks: Locks
+  /** The size of the requests in the next proposal; BATCH_BYTES_MAX or more when it takes no further one. */
+  readonly batchBytes: number
   /** Answers to clients' writes that are prepared or being proposed, by the identity of the request; see request/once.ts. */
   readonly prepared: Table<bigint, RememberedReply>
   /** Those of committed writes. */

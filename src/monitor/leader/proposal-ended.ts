@@ -1,6 +1,9 @@
 /** The end of a proposal on the leader: clients get their answers, and the next proposal can be prepared. */
 import { Table } from '../../base/table.ts'
+import { ERRNO } from '../../service/errno.ts'
 import { SERVICES } from '../../service/registry.ts'
+import { failed } from '../../service/reply.ts'
+import { VALUE_BYTES_MAX } from '../commit/limit.ts'
 import { logMaps } from '../log/map-log.ts'
 import { renewProposed } from '../commit/proposal.ts'
 import { applyUpdate } from '../request/update.ts'
@@ -30,11 +33,24 @@ export const proposalCommitted = (turn: Turn<'commit' | 'request'>): void => {
   }
 }
 
-/** The proposal could not be encoded: its requests fail. */
+/** The proposal could not be encoded, or is too large: its requests fail. */
 export const proposalFailed = (
   turn: Turn<'request'>,
-  { what, error, effects }: Extract<Task, { _tag: 'ProposalFailed' }>,
+  { what, why, effects }: Extract<Task, { _tag: 'ProposalFailed' }>,
 ): void => {
-  logInternalError(turn, what, error)
-  afterCommit(turn, requestsIn(effects).map(excuse))
+  if ('error' in why) {
+    logInternalError(turn, what, why.error)
+    afterCommit(
+      turn,
+      requestsIn(effects).map((request) => excuse(request)),
+    )
+    return
+  }
+  const text = `the change needs ${why.valueBytes} bytes, and at most ${VALUE_BYTES_MAX} can be committed at once`
+  turn.log(0, `${what} has failed: ${text}`)
+  const reply = failed(ERRNO.EFBIG, `${text}: split it`)
+  afterCommit(
+    turn,
+    requestsIn(effects).map((request) => excuse(request, reply)),
+  )
 }

@@ -20,6 +20,7 @@ import { put } from '../../store/transaction.ts'
 import { isWithdrawn } from '../disk/state.ts'
 import { isHasty } from '../lease/presence.ts'
 import { isCephs, ownInfo, ownRelease } from '../release.ts'
+import { lackingNote, lacksTooManyBytes } from '../sync/lacking.ts'
 import { startElection } from './election.ts'
 import { noteLeftBehind, noteLostAnswer } from './lost-majority.ts'
 import { isMoving, noteMove, reachedMap, settleMoves } from './move.ts'
@@ -186,6 +187,7 @@ const handleProbeProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
       monmapBytes: monMapBytes(state.monmap),
       paxosFirstVersion: firstCommitted,
       paxosLastVersion: lastCommitted,
+      requiredFeatures: lackingNote(turn, m),
     }),
   )
   const addrs = state.monConnections.get(connection)?.addrs ?? []
@@ -260,7 +262,7 @@ const mustSync = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boo
   if (m.paxosLastVersion < sync.lastCommittedFloor) return false
   const drift = BigInt(config.options.int('paxos_max_join_drift'))
   const full = last < m.paxosFirstVersion && m.paxosFirstVersion > 1n
-  if (!full && last + drift >= m.paxosLastVersion) return false
+  if (!full && last + drift >= m.paxosLastVersion && !lacksTooManyBytes(turn, m)) return false
   turn.emit({ _tag: 'StopTimer', timer: 'probe' })
   enterPhase(turn, 'SyncStart')
   turn.defer({ _tag: 'SyncStart', provider: addrs, full })

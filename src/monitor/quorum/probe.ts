@@ -32,6 +32,8 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
   ...probeOf(state.config.fsid, state.config.name, ownRelease(state).release),
   op,
   hasEverJoined: state.hasEverJoined,
+  // For sync/lacking.ts.
+  ...(op === PROBE_OP.PROBE ? { paxosLastVersion: state.paxos.stored.lastCommitted } : {}),
   ...(op === PROBE_OP.PROBE && isMoving(state) ? { monmapBytes: MOVED_NOTE } : {}),
   ...fields,
 })

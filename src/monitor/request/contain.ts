@@ -32,10 +32,12 @@ export const contained = (turn: Turn<'request'>, request: Request, handle: () =>
   }
 }
 
-/** The answer to a request that failed with an internal error. */
-export const excuse = (request: Request): ServiceEffect =>
+const INTERNAL_ERROR = failed(ERRNO.EIO, 'internal error; see the log of the monitor')
+
+/** The answer to a request that has failed. Only commands have a reply for that. */
+export const excuse = (request: Request, reply = INTERNAL_ERROR): ServiceEffect =>
   request.message._tag === 'MMonCommand' || request.message._tag === 'MCommand'
-    ? answer(request, failed(ERRNO.EIO, 'internal error; see the log of the monitor'))
+    ? answer(request, reply)
     : { _tag: 'NoReply', request }
 
 /** Logs that the operation `what` has failed, with the details of the internal error or of the unreadable store. */

@@ -59,7 +59,10 @@ export const requestJobDone = (turn: Turn<'request'>, id: number, outcome: JobOu
   turn.update({ jobs: withoutEntry(turn.state.jobs, id) })
   if (E.isLeft(outcome)) {
     logInternalError(turn, `a command's ${job.of}`, outcome.left)
-    enqueueReplies(turn, requests.map(excuse))
+    enqueueReplies(
+      turn,
+      requests.map((request) => excuse(request)),
+    )
   } else if (job.of === 'input') {
     for (const request of requests)
       wait(turn, { _tag: 'Quorum' }, { ...request, loaded: { value: outcome.right } })

@@ -24,7 +24,8 @@ import { forwardToLeader } from './forward.ts'
 import { confirmationIn, noteNewerMap } from '../osds-ahead.ts'
 import { isLockedByClient, unlessConflicting, withBlocked } from '../commit/conflict.ts'
 import { earlierOutcome, isDenial, isRemembered, isWrite } from './once.ts'
-import { awaitProposal, isWriteable, markDirty } from '../commit/proposal.ts'
+import { awaitProposal, closeBatchUnlessFits, markDirty, takesRequests } from '../commit/proposal.ts'
+import { bytesOf } from './request-table.ts'
 import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
@@ -102,7 +103,7 @@ export const dispatchToService = (
   // Forwarded requests keep their order, for their peon's barrier. They must not wait for the disk in its connection, which also
   // carries the next ACCEPT.
   if (!request.session.isRouted || turn.woken !== undefined) execute(turn, request, readable)
-  else if (mustQueue(turn) || !isWriteable(turn)) wait(turn, { _tag: 'Writeable' }, request)
+  else if (mustQueue(turn) || !takesRequests(turn)) wait(turn, { _tag: 'Writeable' }, request)
   else if (!turn.tryFromMemory(() => execute(turn, request, readable))) {
     wait(turn, { _tag: 'Writeable' }, request)
     scheduleWaiters(turn)
@@ -156,7 +157,8 @@ const prepare = (
   const { service } = readable
   const { pendings, locks, lateTick } = turn.state
   const mustWait = isWrite(request) ? lateTick === 'next' : isLockedByClient(locks, service)
-  if (pendings === undefined || !isWriteable(turn) || mustQueue(turn) || mustWait) {
+  if (takesRequests(turn) && !mustQueue(turn) && !mustWait) closeBatchUnlessFits(turn, bytesOf(request))
+  if (pendings === undefined || !takesRequests(turn) || mustQueue(turn) || mustWait) {
     wait(turn, { _tag: isWrite(request) ? 'Unblocked' : 'Unlocked', service }, request)
     return
   }

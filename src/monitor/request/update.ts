@@ -9,6 +9,7 @@ import { ENDING } from './reply-queue.ts'
 import { awaitJob } from './job.ts'
 import { answersIn, isRemembered, isWrite } from './once.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
+import { bytesOf } from './request-table.ts'
 import { runServiceEffects } from './service-effect.ts'
 import { wait } from './waiter.ts'
 import type { Turn } from '../turn.ts'
@@ -42,7 +43,10 @@ export const applyUpdate = (
     holdBack(turn, request, held)
     return
   }
-  if (needsProposal(result) && request !== undefined) awaitProposal(turn, request)
+  if (needsProposal(result) && request !== undefined) {
+    awaitProposal(turn, request)
+    turn.update({ batchBytes: turn.state.batchBytes + bytesOf(request) })
+  }
   if (needsProposal(result) && result.pendings !== undefined) {
     const by = request !== undefined && isWrite(request) ? shareOf(request) : 'daemon'
     turn.update({ locks: withLocks(turn.state.locks, result.pendings, by) })

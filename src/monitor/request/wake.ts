@@ -1,6 +1,6 @@
 /** The queue `requests`: waiters whose condition holds are dispatched again, oldest first. Each has a step of its own. */
 import { isLockedByClient } from '../commit/conflict.ts'
-import { isWriteable } from '../commit/proposal.ts'
+import { isWriteable, takesRequests } from '../commit/proposal.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
 import type { Turn } from '../turn.ts'
 import { mayStartJob } from './job.ts'
@@ -8,7 +8,10 @@ import { isReadable } from './may-read.ts'
 import type { Condition } from './state.ts'
 import { scheduleWaiters } from './waiter.ts'
 
-/** The leader proposes after so many in a row, or after this time, even if more are waiting: a value is applied in one step. */
+/**
+ * The leader proposes after so many in a row, or after this time, even if more are waiting: a value is applied in one step.
+ * BATCH_BYTES_MAX ends a batch too, because then no waiter's condition holds.
+ */
 const BATCH_MAX = 1500
 const BATCH_MS = 1000
 
@@ -17,7 +20,7 @@ const holds = (turn: Turn, until: Condition): boolean => {
   if (until._tag === 'Quorum') return true
   if (until._tag === 'JobFree') return mayStartJob(turn, until.of)
   if (until._tag === 'Readable') return isReadable(turn, until)
-  if (!isWriteable(turn)) return false
+  if (!takesRequests(turn)) return false
   switch (until._tag) {
     case 'Writeable':
       return true

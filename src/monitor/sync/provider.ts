@@ -16,6 +16,7 @@ import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { put, transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
+import { NEWS_BYTES_MAX } from '../commit/limit.ts'
 import { REQUEST_PREFIX } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
 import { reportChunkAsked } from './back-pressure.ts'
@@ -23,8 +24,6 @@ import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
 import { paxosValues } from './values.ts'
 
 const PROVIDERS_MAX = 16
-/** A few epochs of 10,000 OSDs. With the chunk itself and one more value, this is well below FRAME_BYTES_MAX. */
-const NEWS_BYTES_MAX = 16 << 20
 /** Chunks of values differ in size, and a step that finds only a part of one in memory is repeated. */
 const AHEAD_CHUNKS = 3
 const COOKIE_EPOCH_SHIFT = 24n

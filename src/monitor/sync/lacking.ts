@@ -1,0 +1,37 @@
+/**
+ * After an election, a monitor gets all values that it lacks in one message, and stores them in one step. Only a peer that has
+ * them knows their size. So a probe names its sender's last version, and the reply says whether it must copy the values first.
+ * Both use fields that Ceph's monitors leave 0 and do not read there.
+ *
+ * Differs (timing): A monitor that lacks more than 16 MiB of values copies them in chunks before it joins. Ceph's monitor does
+ *          so only when it lacks more than paxos_max_join_drift versions.
+ * Source: spec/MonSync.tla SyncStart, which any lacking version enables; ceph src/mon/Monitor.cc handle_probe.
+ */
+import type { MMonProbe } from '../../message/mon-probe.ts'
+import { SHARE_BYTES_MAX } from '../commit/limit.ts'
+import type { Turn } from '../turn.ts'
+import { paxosValues } from './values.ts'
+
+/** In `requiredFeatures` of a reply. */
+const MUST_COPY = 1n << 63n
+
+/** A single value is no smaller in a chunk. */
+const lacksSeveral = (own: bigint, peers: bigint): boolean => own + 1n < peers
+
+/** `requiredFeatures` for the reply to `probe`. It reads at most SHARE_BYTES_MAX and one more value. */
+export const lackingNote = ({ state }: Turn, { paxosLastVersion: last }: MMonProbe): bigint => {
+  const { lastCommitted } = state.paxos.stored
+  const drift = BigInt(state.config.options.int('paxos_max_join_drift'))
+  if (last === 0n || !lacksSeveral(last, lastCommitted) || last + drift < lastCommitted) return 0n
+  let bytes = 0
+  for (const [, value] of paxosValues(state.store, last + 1n, lastCommitted)) {
+    bytes += value.length
+    if (bytes > SHARE_BYTES_MAX) return MUST_COPY
+  }
+  return 0n
+}
+
+/** Whether the sender of `reply` has more bytes for this monitor than one message should carry. */
+export const lacksTooManyBytes = ({ state }: Turn, reply: MMonProbe): boolean =>
+  reply.requiredFeatures === MUST_COPY &&
+  lacksSeveral(state.paxos.stored.lastCommitted, reply.paxosLastVersion)

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict'
+import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
+import { BATCH_BYTES_MAX, SHARE_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/monitor/commit/limit.ts'
+import { ERRNO } from '../../../src/service/errno.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+
+const MIB = 1 << 20
+
+const formed = (size: number): SimulatedQuorum => {
+  const quorum = new SimulatedQuorum({ size, seed: 1, options: { mon_config_key_max_entry_size: '64M' } })
+  quorum.startAll()
+  quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
+  quorum.wait(5000)
+  return quorum
+}
+
+/** Sends all writes at once; returns their results. Each is in its Paxos value twice. */
+const write = (quorum: SimulatedQuorum, index: number, sizes: readonly number[]): readonly number[] => {
+  const client = quorum.client(index)
+  const tids = sizes.map((bytes, i) =>
+    client.commandText(JSON.stringify({ prefix: 'config-key set', key: `k${i}` }), Buffer.alloc(bytes, 120)),
+  )
+  quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
+  return tids.flatMap((tid) => client.answers(tid).map(({ result }) => result))
+}
+
+/** From now on: the bytes of values in each message of Paxos of this kind. */
+const watchValues = (quorum: SimulatedQuorum, ...ops: readonly number[]): readonly number[] => {
+  const sizes: number[] = []
+  quorum.onEffect = (_mon, effect) => {
+    if (effect._tag === 'SendToMon' && effect.message._tag === 'MMonPaxos' && ops.includes(effect.message.op))
+      sizes.push([...effect.message.values.values()].reduce((sum, { length }) => sum + length, 0))
+  }
+  return sizes
+}
+
+describe('a proposal', () => {
+  for (const [index, role] of ['leader', 'peon'].entries())
+    it(`is closed by the bytes of the requests that the ${role} has received`, () => {
+      const quorum = formed(2)
+      const sizes = watchValues(quorum, PAXOS_OP.BEGIN)
+      const writes = Array.from({ length: 20 }, () => 0.75 * MIB)
+      assert.deepEqual(
+        write(quorum, index, writes),
+        writes.map(() => 0),
+      )
+      const largest = Math.max(...sizes)
+      assert.ok(largest > BATCH_BYTES_MAX && largest <= 2 * BATCH_BYTES_MAX, sizes.join())
+    })
+
+  it('takes a write just below the limit of a value', () => {
+    assert.deepEqual(write(formed(1), 0, [VALUE_BYTES_MAX / 2 - MIB / 16]), [0])
+  })
+
+  it('refuses a write that fits no value with EFBIG, but not the writes before and after it', () => {
+    const quorum = formed(1)
+    assert.deepEqual(write(quorum, 0, [1, 1, VALUE_BYTES_MAX / 2, 1]), [0, 0, -ERRNO.EFBIG, 0])
+    assert.equal(quorum.ask(0, { prefix: 'config-key ls' }).data.match(/k\d/g)?.join(), 'k0,k1,k3')
+    assert.ok(quorum.log.some((line) => line.includes('can be committed at once')))
+  })
+})
+
+describe('a monitor that lacks only a few versions', () => {
+  const rejoin = (index: number, writes: readonly number[]): { copies: number; sharedBytes: number } => {
+    const quorum = formed(3)
+    quorum.crash(index)
+    quorum.until(() => quorum.isQuorum(...[0, 1, 2].filter((other) => other !== index)))
+    for (const bytes of writes) write(quorum, 1, [bytes])
+    quorum.wait(500)
+    const sizes = watchValues(quorum, PAXOS_OP.LAST, PAXOS_OP.COMMIT)
+    quorum.start(index)
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    assert.equal(quorum.mon(index).state.store.get('mon_config_key', 'k0')?.length, writes.at(-1))
+    const copies = quorum.log.filter((line) => line.includes('store sync (recent)')).length
+    return { copies, sharedBytes: Math.max(...sizes) }
+  }
+
+  for (const [index, role] of [
+    [0, 'leader'],
+    [2, 'peon'],
+  ] as const)
+    it(`copies them in chunks before it becomes a ${role} if they are too large for one message`, () => {
+      const { copies, sharedBytes } = rejoin(index, [SHARE_BYTES_MAX / 4, SHARE_BYTES_MAX / 4 + 1])
+      assert.equal(copies, 1)
+      assert.ok(sharedBytes < MIB, `${sharedBytes}`)
+    })
+
+  it('gets them in one message if they are just below that limit', () => {
+    const { copies, sharedBytes } = rejoin(2, [SHARE_BYTES_MAX / 4, SHARE_BYTES_MAX / 4 - MIB / 8])
+    assert.equal(copies, 0)
+    assert.ok(sharedBytes > SHARE_BYTES_MAX - MIB, `${sharedBytes}`)
+  })
+})

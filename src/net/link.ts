@@ -32,7 +32,7 @@ export class Link extends SocketLink<LinkHandler> {
   }
 
   /** The connection is established: `handler` takes over, and messages are accepted. */
-  handOver(handler: LinkHandler, frameBytesMax?: number): void {
+  handOver(handler: LinkHandler, frameBytesMax: number): void {
     this.handler = handler
     this.reader.acceptMessages(frameBytesMax)
   }

@@ -14,7 +14,8 @@ import type { LegacyLink } from './msgr1/legacy-link.ts'
 import type { Link, LinkHandler } from './link.ts'
 import { FLAG_LOSSY, type Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
-import { FRONT_BYTES_MAX } from './limit.ts'
+import { FRAME_BYTES_MAX, FRONT_BYTES_MAX, MON_FRAME_BYTES_MAX } from './limit.ts'
+import type { MessageFrame } from './msgr2/message-frame.ts'
 import { messageBytes, connecting, newSession } from './msgr2/session.ts'
 import { ask, applyReply, type Opening } from './msgr2/session-opening.ts'
 import { openingOf, type Connection, type NetContext } from './net-context.ts'
@@ -46,6 +47,11 @@ export class LossyConnection implements Connection, LinkHandler {
 
   get queuedCount(): number {
     return this.waiting.length
+  }
+
+  /** A monitor sends whole maps and long outputs. */
+  private get isMonitorsClient(): boolean {
+    return !this.incoming && this.peerType === ENTITY_TYPE.mon
   }
 
   send(message: RawMessage): void {
@@ -97,7 +103,7 @@ export class LossyConnection implements Connection, LinkHandler {
     this.inSeq = numbering?.inSeq ?? 0n
     this.outSeq = numbering?.outSeq ?? 0n
     this.incoming = peer.incoming
-    link.handOver(this)
+    link.handOver(this, this.isMonitorsClient ? MON_FRAME_BYTES_MAX : FRAME_BYTES_MAX)
     const type = provenType(this.peerType, peer.identity)
     // Only the accepting side pauses: if both did, each could wait for the other.
     if (peer.incoming)
@@ -127,17 +133,7 @@ export class LossyConnection implements Connection, LinkHandler {
     if (!isReadyFrame(frame)) return void this.breakSocket(`unexpected ${frame._tag} on an open connection`)
     switch (frame._tag) {
       case 'MESSAGE':
-        // No limit when we are a client of a monitor: it sends whole maps.
-        if (
-          (this.incoming || this.peerType !== ENTITY_TYPE.mon) &&
-          frame.message.front.length > FRONT_BYTES_MAX
-        )
-          return void this.breakSocket(`message front of ${frame.message.front.length} bytes is too large`)
-        if (frame.message.seq <= this.inSeq) return undefined
-        this.inSeq = frame.message.seq
-        return void this.link?.enqueue(messageBytes(frame.message), () =>
-          this.net.emit({ _tag: 'MessageReceived', connection: this.id, message: frame.message }),
-        )
+        return void this.messageReceived(frame)
       case 'KEEPALIVE2':
         this.link?.send({ _tag: 'KEEPALIVE2_ACK', stamp: frame.stamp })
         return void this.net.emit({ _tag: 'KeepaliveReceived', connection: this.id })
@@ -147,8 +143,41 @@ export class LossyConnection implements Connection, LinkHandler {
     }
   }
 
-  linkLost(reason: string): void {
+  private messageReceived({ message, skippedBytes }: MessageFrame): void {
+    const { length } = message.front
+    if (skippedBytes !== undefined)
+      this.refuse(message, `message of ${skippedBytes} bytes exceeds ${FRAME_BYTES_MAX}`)
+    else if (length > FRONT_BYTES_MAX && !this.isMonitorsClient)
+      this.refuse(message, `message front of ${length} bytes exceeds ${FRONT_BYTES_MAX}`)
+    else if (message.seq > this.inSeq) {
+      this.inSeq = message.seq
+      this.link?.enqueue(messageBytes(message), () =>
+        this.net.emit({ _tag: 'MessageReceived', connection: this.id, message }),
+      )
+    }
+  }
+
+  /** Closes the connection only if the message has no reply for a refusal. */
+  private refuse(message: RawMessage, why: string): void {
+    const reply = this.incoming ? this.net.tooLargeReply?.(message, why) : undefined
+    if (reply === undefined) {
+      this.link?.abandon()
+      this.linkLost(why, true)
+      return
+    }
+    this.warnOfRefusal(why)
+    if (message.seq > this.inSeq) this.inSeq = message.seq
+    this.link?.enqueue(0, () => this.send(reply))
+  }
+
+  private warnOfRefusal(reason: string): void {
+    const peer = this.link === undefined ? undefined : printAddrvec([this.link.peerAddr])
+    this.net.log.warn('a message is too large', { connection: this.id, peer, reason })
+  }
+
+  linkLost(reason: string, isTooLarge = false): void {
     if (this.ended) return
+    if (isTooLarge) this.warnOfRefusal(reason)
     this.end()
     this.net.forget(this, reason)
   }

@@ -279,6 +279,7 @@ export class Messenger {
         this.pump.add(isUrgent ? 'peerEvent' : 'event', () => this.deliver(event)),
       throttle: this.options.throttle,
       mustWait: this.options.mustWait,
+      tooLargeReply: this.options.tooLargeReply,
       nextGlobalSeq: (above = 0n) => {
         this.globalSeq = (above > this.globalSeq ? above : this.globalSeq) + 1n
         return this.globalSeq

@@ -72,6 +72,8 @@ export interface MessengerOptions {
   readonly limits?: Partial<NetLimits>
   /** Back pressure: whether the node takes no message of this client or daemon now. */
   readonly mustWait?: (connection: ConnectionId) => boolean
+  /** The reply to a message beyond a limit, of which only the header may have been read. Without one, its connection is closed. */
+  readonly tooLargeReply?: (message: RawMessage, why: string) => RawMessage | undefined
   /** For clients; daemons are never throttled. */
   readonly throttle?: Throttle
   /** Called with the socket of each client or daemon that has logged in. */
@@ -97,6 +99,7 @@ export interface NetContext {
   readonly emit: (event: NetEvent, isUrgent?: boolean) => void
   readonly throttle: Throttle | undefined
   readonly mustWait: MessengerOptions['mustWait']
+  readonly tooLargeReply: MessengerOptions['tooLargeReply']
   /** Greater than every earlier one and than `above`. */
   readonly nextGlobalSeq: (above?: bigint) => bigint
   /** Random, not 0. */

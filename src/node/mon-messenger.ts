@@ -19,6 +19,7 @@ import { awakeMs, now } from './os/clock.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
 import { limitSendQueue } from './os/send-queue.ts'
 import type { MonitorSetup } from './setup.ts'
+import { tooLargeReply } from './too-large.ts'
 
 const isLowOnMemory = ({ memoryShortage, services, quorum }: MonitorState): boolean =>
   memoryShortage !== undefined || isAnyLowOnMemory(services.health, quorum.ranks)
@@ -56,6 +57,7 @@ export const monMessenger = (
     membership: () => membershipOf(state()),
     gcm: fastestGcm(),
     limitSendQueue,
+    tooLargeReply,
     throttle: clientThrottle(() => isLowOnMemory(state()), awakeMs),
     mustWait: (connection) => mustWait(state(), connection),
     limits: {

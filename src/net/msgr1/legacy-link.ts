@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
 import type { EntityNumber } from '../../codec/type/entity-name.ts'
 import { ByteQueue } from '../byte-queue.ts'
-import { FRAME_BYTES_MAX, FRAME_BYTES_MAX_BEFORE_READY } from '../limit.ts'
+import { FRAME_BYTES_MAX_BEFORE_READY } from '../limit.ts'
 import { accept, serverBanner, type Accepting, type LegacyPeer, type LegacyServer } from './accept.ts'
 import { describeStreamError } from './stream-error.ts'
 import { unitReader, writeUnit, type Unit } from './unit.ts'
@@ -48,9 +48,9 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
   }
 
   /** The peer has logged in: `handler` takes over, and large messages are accepted. */
-  handOver(handler: LegacyHandler): void {
+  handOver(handler: LegacyHandler, messageBytesMax: number): void {
     this.handler = handler
-    this.messageBytesMax = FRAME_BYTES_MAX
+    this.messageBytesMax = messageBytesMax
   }
 
   send(frame: ReadyFrame): void {

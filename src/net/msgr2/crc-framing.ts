@@ -12,6 +12,7 @@ import { CRC_SEED, crc32c } from '../../codec/crc32c.ts'
 import type { ByteQueue } from '../byte-queue.ts'
 import type { Outgoing } from '../outgoing.ts'
 import type { FrameError } from './frame-error.ts'
+import { HEADER_BYTES } from './message-frame.ts'
 import {
   PREAMBLE_BYTES,
   readPreamble,
@@ -43,11 +44,15 @@ export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer
   const fits: CrcCheck = (crc, segment) => (isCrcOptional && crc === 0) || crc === segmentCrc(segment)
   let preamble: Preamble | undefined
   const layout = revision === 1 ? revision1 : revision0
-  return (bytes, frameBytesMax) => {
+  return (bytes, frameBytesMax, skippedBytesMax) => {
     for (;;) {
       if (preamble === undefined) {
         if (bytes.length < PREAMBLE_BYTES) return E.right(undefined)
-        const read = readPreamble(bytes.take(PREAMBLE_BYTES), frameBytesMax)
+        const read = readPreamble(
+          bytes.take(PREAMBLE_BYTES),
+          frameBytesMax,
+          revision === 1 ? skippedBytesMax : 0,
+        )
         if (E.isLeft(read)) return read
         preamble = read.right
       }
@@ -76,15 +81,21 @@ const RIGHT_VOID: E.Either<never, void> = E.right(undefined)
 const SKIPPED: E.Either<never, undefined> = E.right(undefined)
 
 const revision1: Layout = {
-  bodyBytes: ({ segmentBytes }) =>
-    sum(segmentBytes) +
-    (segmentBytes[0] === 0 ? 0 : CRC_BYTES) +
-    (segmentBytes.length > 1 ? EPILOGUE_BYTES : 0),
-  readBody: (bytes, { tag, segmentBytes }, fits) => {
+  bodyBytes: ({ segmentBytes, skippedBytes }) =>
+    skippedBytes !== undefined
+      ? HEADER_BYTES + CRC_BYTES
+      : sum(segmentBytes) +
+        (segmentBytes[0] === 0 ? 0 : CRC_BYTES) +
+        (segmentBytes.length > 1 ? EPILOGUE_BYTES : 0),
+  readBody: (bytes, { tag, segmentBytes, skippedBytes }, fits) => {
     const segments = [bytes.take(segmentBytes[0] ?? 0)]
     if (segmentBytes[0] !== 0 && !fits(bytes.take(CRC_BYTES).readUInt32LE(0), segments[0]))
       return E.left({ _tag: 'BadSegmentCrc', segment: 0 })
     if (segmentBytes.length === 1) return E.right({ tag, segments })
+    if (skippedBytes !== undefined) {
+      const restBytes = skippedBytes - HEADER_BYTES + EPILOGUE_BYTES
+      return E.right({ tag, segments, skipped: { frameBytes: skippedBytes, restBytes } })
+    }
     for (const length of segmentBytes.slice(1)) segments.push(bytes.take(length))
     const epilogue = bytes.take(EPILOGUE_BYTES)
     const status = epilogue.readUInt8(0)

@@ -8,7 +8,12 @@ import { ByteQueue } from '../byte-queue.ts'
 import { crcDeframer } from './crc-framing.ts'
 import { decodeFrame, type Frame } from './frame.ts'
 import type { FrameError } from './frame-error.ts'
-import { FRAME_BYTES_MAX, FRAME_BYTES_MAX_BEFORE_READY, TRANSCRIPT_BYTES_MAX } from '../limit.ts'
+import {
+  FRAME_BYTES_MAX,
+  FRAME_BYTES_MAX_BEFORE_READY,
+  MON_FRAME_BYTES_MAX,
+  TRANSCRIPT_BYTES_MAX,
+} from '../limit.ts'
 import type { Gcm } from './gcm.ts'
 import { secureDeframer, type StreamKey } from './secure.ts'
 import type { Deframer, Revision, WireFrame } from './wire-frame.ts'
@@ -17,6 +22,9 @@ export class FrameReader {
   private readonly bytes = new ByteQueue()
   private deframe: Deframer = crcDeframer(1)
   private frameBytesMax = FRAME_BYTES_MAX_BEFORE_READY
+  private skippedBytesMax = 0
+  /** The rest of a skipped message, which is discarded as it arrives. */
+  private restBytes = 0
 
   private readonly isCrcOptional: boolean
 
@@ -50,7 +58,15 @@ export class FrameReader {
   nextWire(): E.Either<FrameError, WireFrame | undefined> {
     if (this.bytes.recordedBytes > TRANSCRIPT_BYTES_MAX)
       return E.left({ _tag: 'TranscriptTooLong', bytesMax: TRANSCRIPT_BYTES_MAX })
-    return this.deframe(this.bytes, this.frameBytesMax)
+    if (this.restBytes > 0) {
+      const count = Math.min(this.restBytes, this.bytes.length)
+      this.bytes.takeParts(count)
+      this.restBytes -= count
+      if (this.restBytes > 0) return E.right(undefined)
+    }
+    const wire = this.deframe(this.bytes, this.frameBytesMax, this.skippedBytesMax)
+    if (E.isRight(wire)) this.restBytes = wire.right?.skipped?.restBytes ?? 0
+    return wire
   }
 
   /** Sets the layout of frames. Must be called between the banner and the first frame. */
@@ -73,8 +89,9 @@ export class FrameReader {
     this.bytes.stopRecord()
   }
 
-  /** The connection is established: larger frames are accepted. */
+  /** The connection is established: larger frames are accepted, and still larger messages are skipped. */
   acceptMessages(frameBytesMax = FRAME_BYTES_MAX): void {
     this.frameBytesMax = frameBytesMax
+    this.skippedBytesMax = MON_FRAME_BYTES_MAX
   }
 }

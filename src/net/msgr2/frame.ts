@@ -19,7 +19,7 @@ import { decodeUtime, encodeUtime, type Utime } from '../../codec/type/utime.ts'
 import { encoded, type Writer } from '../../codec/writer.ts'
 import type { FrameError } from './frame-error.ts'
 import { ADDRS_MAX, AUTH_CHOICES_MAX } from '../limit.ts'
-import { decodeMessageFrame, messageSegments, type MessageFrame } from './message-frame.ts'
+import { decodeMessageFrame, MESSAGE_TAG, messageSegments, type MessageFrame } from './message-frame.ts'
 import { SIGNATURE_BYTES } from './secure.ts'
 import type { WireFrame } from './wire-frame.ts'
 
@@ -40,7 +40,7 @@ export const TAG = {
   SESSION_RETRY_GLOBAL: 14,
   SESSION_RECONNECT_OK: 15,
   WAIT: 16,
-  MESSAGE: 17,
+  MESSAGE: MESSAGE_TAG,
   KEEPALIVE2: 18,
   KEEPALIVE2_ACK: 19,
   ACK: 20,
@@ -129,7 +129,11 @@ export type Frame = ControlFrame | MessageFrame
 
 /** The frame that `wire` carries. Errors: UnknownTag, BadPayload. Buffers of control frames are copies. */
 export const decodeFrame = (wire: WireFrame): E.Either<FrameError, Frame> => {
-  if (wire.tag === TAG.MESSAGE) return badPayload(TAG.MESSAGE, decodeMessageFrame(wire.segments))
+  if (wire.tag === TAG.MESSAGE) {
+    const frame = badPayload(TAG.MESSAGE, decodeMessageFrame(wire.segments))
+    if (wire.skipped === undefined || E.isLeft(frame)) return frame
+    return E.right({ ...frame.right, skippedBytes: wire.skipped.frameBytes })
+  }
   const decode = DECODERS.get(wire.tag)
   if (decode === undefined) return E.left({ _tag: 'UnknownTag', tag: wire.tag })
   const [payload, ...others] = wire.segments

@@ -11,7 +11,8 @@ import type { DecodeError } from '../../codec/error.ts'
 import { readU64, writeU64 } from '../../codec/int64.ts'
 import type { RawMessage } from '../../message/raw.ts'
 
-const HEADER_BYTES = 41
+export const MESSAGE_TAG = 17
+export const HEADER_BYTES = 41
 const EMPTY = Buffer.alloc(0)
 
 /** Complete, and without crcs of its own: what every sender writes. Source: ceph CEPH_MSG_FOOTER_COMPLETE, _NOCRC. */
@@ -23,6 +24,8 @@ export interface MessageFrame {
   /** The last message that the sender has received on this connection. */
   readonly ackSeq: bigint
   readonly flags: number
+  /** The size of a frame that was too large: `message` has only its header. */
+  readonly skippedBytes?: number
 }
 
 /** Errors: Truncated when the header segment is short. The payload segments are views of the input. */

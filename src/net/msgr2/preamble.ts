@@ -8,6 +8,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { crc32c } from '../../codec/crc32c.ts'
 import type { FrameError } from './frame-error.ts'
+import { HEADER_BYTES, MESSAGE_TAG } from './message-frame.ts'
 
 export const PREAMBLE_BYTES = 32
 export const SEGMENTS_MAX = 4
@@ -22,6 +23,8 @@ export interface Preamble {
   readonly tag: number
   /** One to four, in bytes. */
   readonly segmentBytes: readonly number[]
+  /** The size of a message that is too large to be kept, and whose header is read for the refusal. */
+  readonly skippedBytes?: number
 }
 
 /** Segments as they are sent: without empty ones at the end, but at least one. */
@@ -45,11 +48,16 @@ export const writePreamble = (out: Buffer, tag: number, segments: readonly Buffe
 }
 
 /**
- * Reads and validates a preamble of 32 bytes. After it the frame's size is known and within `frameBytesMax`.
+ * Reads and validates a preamble of 32 bytes. After it the frame's size is known and within `frameBytesMax`, or it is a
+ * message within `skippedBytesMax`.
  *
  * Errors: BadPreambleCrc, BadSegmentCount, EmptyLastSegment, FrameTooLarge.
  */
-export const readPreamble = (bytes: Buffer, frameBytesMax: number): E.Either<FrameError, Preamble> => {
+export const readPreamble = (
+  bytes: Buffer,
+  frameBytesMax: number,
+  skippedBytesMax = 0,
+): E.Either<FrameError, Preamble> => {
   const expected = crc32c(0, bytes.subarray(0, CRC_AT))
   const found = bytes.readUInt32LE(CRC_AT)
   if (expected !== found) return E.left({ _tag: 'BadPreambleCrc', expected, found })
@@ -63,6 +71,9 @@ export const readPreamble = (bytes: Buffer, frameBytesMax: number): E.Either<Fra
     frameBytes += length
   }
   if (count > 1 && segmentBytes[count - 1] === 0) return E.left({ _tag: 'EmptyLastSegment' })
-  if (frameBytes > frameBytesMax) return E.left({ _tag: 'FrameTooLarge', frameBytes, frameBytesMax })
-  return E.right({ tag: bytes.readUInt8(0), segmentBytes })
+  const tag = bytes.readUInt8(0)
+  if (frameBytes <= frameBytesMax) return E.right({ tag, segmentBytes })
+  return tag === MESSAGE_TAG && segmentBytes[0] === HEADER_BYTES && frameBytes <= skippedBytesMax
+    ? E.right({ tag, segmentBytes, skippedBytes: frameBytes })
+    : E.left({ _tag: 'FrameTooLarge', frameBytes, frameBytesMax })
 }

@@ -215,10 +215,14 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     return run.end(bytes.take(TAG_BYTES)) ? E.right(plain) : BAD_TAG
   }
 
-  const readHead = (bytes: ByteQueue, frameBytesMax: number): E.Either<FrameError, Head> => {
+  const readHead = (
+    bytes: ByteQueue,
+    frameBytesMax: number,
+    skippedBytesMax = 0,
+  ): E.Either<FrameError, Head> => {
     const plain = open(bytes, HEAD_BYTES + TAG_BYTES)
     if (E.isLeft(plain)) return plain
-    const preamble = readPreamble(plain.right.subarray(0, PREAMBLE_BYTES), frameBytesMax)
+    const preamble = readPreamble(plain.right.subarray(0, PREAMBLE_BYTES), frameBytesMax, skippedBytesMax)
     if (E.isLeft(preamble)) return preamble
     return E.right({ preamble: preamble.right, inline: plain.right.subarray(PREAMBLE_BYTES) })
   }
@@ -247,12 +251,14 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     return E.right({ tag, segments: [first, ...unpadded(plain.right, others)] })
   }
 
-  return (bytes, frameBytesMax) => {
+  return (bytes, frameBytesMax, skippedBytesMax) => {
     for (;;) {
       if (head === undefined) {
         if (bytes.length < HEAD_BYTES + TAG_BYTES) return E.right(undefined)
-        const read = readHead(bytes, frameBytesMax)
+        const read = readHead(bytes, frameBytesMax, skippedBytesMax)
         if (E.isLeft(read)) return read
+        const { skippedBytes } = read.right.preamble
+        if (skippedBytes !== undefined) return skippedFrame(read.right, skippedBytes, nonces)
         head = read.right
       }
       if (bytes.length < restBytesRevision1(head.preamble)) return E.right(undefined)
@@ -261,6 +267,21 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
       if (E.isLeft(body) || body.right !== undefined) return body
     }
   }
+}
+
+/** A message's header is in the head. The other segments are one seal, whose nonce is left out. */
+const skippedFrame = (
+  { preamble, inline }: Head,
+  frameBytes: number,
+  nonces: NonceSequence,
+): E.Either<FrameError, WireFrame> => {
+  if (nonces.next() === undefined) return E.left({ _tag: 'NonceExhausted' })
+  const segments = [inline.subarray(0, preamble.segmentBytes[0])]
+  return E.right({
+    tag: preamble.tag,
+    segments,
+    skipped: { frameBytes, restBytes: restBytesRevision1(preamble) },
+  })
 }
 
 const restBytesRevision1 = ({ segmentBytes }: Preamble): number => {

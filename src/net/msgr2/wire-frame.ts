@@ -11,6 +11,8 @@ export interface WireFrame {
   readonly tag: number
   /** One to four; the last of several is not empty. */
   readonly segments: readonly Buffer[]
+  /** Of a message of which only the header was read: the size of all segments, and the bytes of the stream to discard. */
+  readonly skipped?: { readonly frameBytes: number; readonly restBytes: number }
 }
 
 /** msgr v2.0 is revision 0, msgr v2.1 revision 1. */
@@ -21,11 +23,12 @@ export type Framer = (frame: WireFrame, out: Outgoing[]) => E.Either<FrameError,
 
 /**
  * The next frame of `bytes`; undefined while it is incomplete. A frame that its sender aborted is skipped. Remembers what it
- * has read of an incomplete frame.
+ * has read of an incomplete frame. In revision 1, a message between the two limits is `skipped`.
  */
 export type Deframer = (
   bytes: ByteQueue,
   frameBytesMax: number,
+  skippedBytesMax?: number,
 ) => E.Either<FrameError, WireFrame | undefined>
 
 const LATE_STATUS_MASK = 0x0f

@@ -1,15 +1,21 @@
 import assert from 'node:assert/strict'
+import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../../src/base/assert.ts'
 import { crc32c } from '../../../src/codec/crc32c.ts'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import { decodeMessage } from '../../../src/message/message.ts'
+import { MMonCommand } from '../../../src/message/mon-command.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
-import { FRAME_BYTES_MAX, MON_FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
+import { FRAME_BYTES_MAX, FRONT_BYTES_MAX, MON_FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
 import { PREAMBLE_BYTES } from '../../../src/net/msgr2/preamble.ts'
+import { tooLargeReply } from '../../../src/node/too-large.ts'
+import { ERRNO } from '../../../src/service/errno.ts'
 import {
   listeningPeer,
   testAuthClient,
   testMessage,
+  testPeer,
   type TestPeer,
   type TestPeerOptions,
   until,
@@ -43,6 +49,32 @@ describe('a large frame', () => {
     await until(() => to.messages().length + to.of('PeerLost').length > 0, 'the message')
     assert.equal(to.messages()[0]?.data.length, FRAME_BYTES_MAX + 1)
   })
+
+  for (const mode of ['crc', 'secure'] as const)
+    it(`with a command gets EFBIG and a line in the log, and the client's next message is read, ${mode}`, async () => {
+      const [mon, client] = [await listen({ mode, tooLargeReply }), testPeer({ type: 'client', mode })]
+      peers.push(client)
+      const connection = client.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
+      const messages = [
+        withData(FRAME_BYTES_MAX),
+        testMessage(Buffer.alloc(FRONT_BYTES_MAX + 1)),
+        testMessage(Buffer.alloc(FRONT_BYTES_MAX)),
+      ]
+      for (const [i, message] of messages.entries())
+        client.messenger.send(connection, { ...message, type: MMonCommand.type, tid: BigInt(i + 1) })
+      const isDone = (): boolean => mon.messages().length === 1 && client.messages().length === 2
+      await until(() => isDone() || client.of('ConnectionClosed').length > 0, 'the replies')
+      const results = client.messages().map((raw) => {
+        const reply = decodeMessage(raw)
+        return [raw.tid, E.isRight(reply) && reply.right._tag === 'MMonCommandAck' && reply.right.result]
+      })
+      assert.deepEqual(results, [
+        [1n, -ERRNO.EFBIG],
+        [2n, -ERRNO.EFBIG],
+      ])
+      assert.equal(mon.messages()[0]?.tid, 3n)
+      assert.equal(mon.log.filter((line) => line.startsWith('a message is too large')).length, 2)
+    })
 
   it('of a monitor ends its session when it can never be accepted, so that it is not sent again', async () => {
     const mon = await listen()

@@ -84,6 +84,7 @@ export interface TestPeerOptions {
   readonly mustWait?: (connection: ConnectionId) => boolean
   readonly throttle?: Throttle
   readonly limitSendQueue?: MessengerOptions['limitSendQueue']
+  readonly tooLargeReply?: MessengerOptions['tooLargeReply']
   /** Replaces the test's own authentication. */
   readonly authClientFor?: () => AuthClient
   /** The entity type that authentication finds; by default the one that the peer claims. */
@@ -115,6 +116,7 @@ export const testPeer = (options: TestPeerOptions): TestPeer => {
     ...(options.limits === undefined ? {} : { limits: options.limits }),
     ...(options.throttle === undefined ? {} : { throttle: options.throttle }),
     limitSendQueue: options.limitSendQueue,
+    tooLargeReply: (message, why) => options.tooLargeReply?.(message, why),
     mustWait: options.mustWait ?? (() => false),
     onEvent: (event) => {
       events.push(event)

@@ -43,6 +43,18 @@ export interface MemorySample {
   /** Infinity without such a limit. */
   readonly optionBytes: number
   readonly cgroupBytes: number
+  /** V8's heap, which has a limit of its own. */
+  readonly heapBytes: number
+  readonly heapLimitBytes: number
+}
+
+/** The limit of which the largest share is used. */
+const nearestLimit = (sample: MemorySample): MemoryShortage => {
+  const { bytes, optionBytes, cgroupBytes, heapBytes, heapLimitBytes } = sample
+  const limitBytes = Math.min(optionBytes, cgroupBytes)
+  return heapBytes / heapLimitBytes > bytes / limitBytes
+    ? { bytes: heapBytes, limitBytes: heapLimitBytes, limit: 'heap' }
+    : { bytes, limitBytes, limit: optionBytes <= cgroupBytes ? 'option' : 'cgroup' }
 }
 
 export class MemoryPolicy {
@@ -55,19 +67,19 @@ export class MemoryPolicy {
   private releasesAbove = 0
 
   check(sample: MemorySample): readonly MemoryAction[] {
-    const { bytes, load, optionBytes, cgroupBytes } = sample
-    const limitBytes = Math.min(optionBytes, cgroupBytes)
+    const { bytes, load, optionBytes } = sample
+    const nearest = nearestLimit(sample)
+    const share = nearest.bytes / nearest.limitBytes
     this.idleChecks = load <= IDLE_LOAD_MAX ? this.idleChecks + 1 : 0
     this.leastBytes = Math.min(this.leastBytes, bytes)
-    if (bytes < RELIEVED * limitBytes) this.shortage = undefined
+    if (share < RELIEVED) this.shortage = undefined
     if (bytes <= optionBytes) this.releasesAbove = 0
     if (++this.checksSinceRelease === RELEASE.length) {
       this.leastBytes = bytes
-      if (bytes >= NEAR * limitBytes || this.shortage !== undefined)
-        this.shortage = { bytes, limitBytes, limit: optionBytes <= cgroupBytes ? 'option' : 'cgroup' }
+      if (share >= NEAR || this.shortage !== undefined) this.shortage = nearest
       if (bytes > optionBytes && ++this.releasesAbove >= RELEASES_ABOVE_MAX) return ['Exit']
     }
-    if (this.checksSinceRelease >= RELEASE.length && this.isReleaseDue(sample, limitBytes))
+    if (this.checksSinceRelease >= RELEASE.length && this.isReleaseDue(sample, share))
       this.checksSinceRelease = 0
     return RELEASE[this.checksSinceRelease] ?? this.periodicActions()
   }
@@ -80,11 +92,11 @@ export class MemoryPolicy {
     return isCacheOld && (this.checks + 1) % CACHE_CHECKS === 0 ? ['DropCaches'] : trim
   }
 
-  private isReleaseDue({ bytes, optionBytes }: MemorySample, limitBytes: number): boolean {
+  private isReleaseDue({ bytes, optionBytes }: MemorySample, share: number): boolean {
     const hasPaused = this.checksSinceRelease >= PAUSE_CHECKS
     if (this.shortage !== undefined)
       return hasPaused || bytes > Math.min(NEAR_GROWTH * this.leastBytes, optionBytes)
-    if (bytes >= NEAR * limitBytes) return true
+    if (share >= NEAR) return true
     return hasPaused && this.idleChecks >= IDLE_CHECKS && bytes > IDLE_GROWTH * this.leastBytes
   }
 }

@@ -1,13 +1,23 @@
 /** Measures the process for memory-policy.ts, and runs its actions. */
+import { getHeapStatistics } from 'node:v8'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
 import type { UnstampedEvent } from './event-queue.ts'
-import { CHECK_MS, exitReason, MemoryPolicy } from './memory-policy.ts'
+import { CHECK_MS, exitReason, MemoryPolicy, type MemorySample } from './memory-policy.ts'
+import { cgroupLimitBytes } from './os/cgroup-limit.ts'
 import { privateBytes, startCollection, trimAllocator } from './os/process-memory.ts'
 import type { MonitorSetup } from './setup.ts'
 
 /** The limit of a cgroup rarely changes, and takes several files to read. */
 const CGROUP_CHECKS = 10
+
+/** V8 aborts the process when its old objects reach their limit, and the limit that it reports includes the space for young ones. */
+const HEAP_USABLE = 0.75
+
+const heapUse = (): Pick<MemorySample, 'heapBytes' | 'heapLimitBytes'> => {
+  const heap = getHeapStatistics()
+  return { heapBytes: heap.used_heap_size, heapLimitBytes: Math.floor(HEAP_USABLE * heap.heap_size_limit) }
+}
 
 const limitOf = (bytes: number): number => (bytes > 0 ? bytes : Infinity)
 
@@ -34,10 +44,11 @@ export const watchMemory = (
   const running = new Set<keyof typeof tasks>()
   let [checks, cgroupBytes, usedMs] = [0, Infinity, processorMs()]
   const timer = setInterval(() => {
-    if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOf(process.constrainedMemory())
+    if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOf(cgroupLimitBytes())
     const [beforeMs, { shortage }] = [usedMs, policy]
     usedMs = processorMs()
-    const sample = { bytes: privateBytes(), load: (usedMs - beforeMs) / CHECK_MS, optionBytes, cgroupBytes }
+    const load = (usedMs - beforeMs) / CHECK_MS
+    const sample = { bytes: privateBytes(), load, optionBytes, cgroupBytes, ...heapUse() }
     for (const action of policy.check(sample))
       if (action === 'Exit') exit(exitReason(sample))
       else if (!running.has(action)) {

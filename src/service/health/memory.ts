@@ -10,14 +10,18 @@ import type { Context } from '../contract.ts'
 import type { HealthState } from './state.ts'
 
 export interface MemoryShortage {
-  /** Private memory after caches were dropped and garbage was collected. */
+  /** Private memory, or the used heap, after caches were dropped and garbage was collected. */
   readonly bytes: number
   readonly limitBytes: number
-  readonly limit: 'option' | 'cgroup'
+  readonly limit: 'option' | 'cgroup' | 'heap'
 }
 
 const CODE = 'MON_MEMORY_LOW'
-const LIMIT_NAMES = { option: 'monclave_memory_limit', cgroup: 'the memory limit of its cgroup' } as const
+const LIMIT_NAMES = {
+  option: 'monclave_memory_limit',
+  cgroup: 'the memory limit of its cgroup',
+  heap: 'the limit of its heap, --max-old-space-size in NODE_OPTIONS',
+} as const
 
 export const memoryHealth = ({
   memoryShortage,

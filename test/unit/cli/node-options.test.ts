@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { nodeOptions } from '../../../src/launch/reused-process.ts'
 
 const TRIED = [20, 22, 24, 26]
@@ -14,9 +14,15 @@ describe('the options with which Node.js is started', () => {
 
   before(() => {
     mkdirSync(join(folder, 'bin'))
-    cpSync('bin/ceph-mon', join(folder, 'bin/ceph-mon'))
+    // The script reads the test's files instead of the kernel's.
+    const script = readFileSync('bin/ceph-mon', 'utf8').replace(/\/(proc|sys)\//g, `${folder}$&`)
+    writeFileSync(join(folder, 'bin/ceph-mon'), script, { mode: 0o755 })
     mkdirSync(join(folder, 'dist/cli'), { recursive: true })
     writeFileSync(join(folder, 'dist/cli/ceph-mon-main.cjs'), '')
+  })
+
+  afterEach(() => {
+    for (const name of ['proc', 'sys']) rmSync(join(folder, name), { recursive: true, force: true })
   })
 
   after(() => {
@@ -24,10 +30,10 @@ describe('the options with which Node.js is started', () => {
   })
 
   /** What `bin/ceph-mon` passes to a Node.js of this release, before the program. */
-  const optionsOf = (major: number, heap = 'normal'): readonly string[] => {
+  const optionsOf = (major: number, heap = 'normal', NODE_OPTIONS = ''): readonly string[] => {
     const script = `#!/bin/sh\nif [ "$1" = --version ]; then echo v${major}.1.0; else echo "$@"; fi\n`
     writeFileSync(node, script, { mode: 0o755 })
-    const env = { ...process.env, MONCLAVE_NODE: node, MONCLAVE_HEAP: heap }
+    const env = { ...process.env, MONCLAVE_NODE: node, MONCLAVE_HEAP: heap, NODE_OPTIONS }
     const { stdout } = spawnSync(join(folder, 'bin/ceph-mon'), ['--help'], { env, encoding: 'utf8' })
     const words = stdout.trim().split(' ')
     assert.equal(words.at(-1), '--help')
@@ -41,6 +47,41 @@ describe('the options with which Node.js is started', () => {
       assert.ok(!optionsOf(major).includes('--optimize-for-size'))
     }
   })
+
+  const GIB = 2 ** 30
+  for (const [version, line, hardFile, softFile, none] of [
+    [
+      1,
+      '4:memory:/mon\n0::/',
+      'memory/mon/memory.limit_in_bytes',
+      'memory/mon/memory.soft_limit_in_bytes',
+      '9223372036854771712',
+    ],
+    [2, '0::/mon', 'mon/memory.max', 'mon/memory.high', 'max'],
+  ] as const)
+    it(`let the heap take the hard limit of a cgroup of version ${version}, unless NODE_OPTIONS has a size`, () => {
+      const heapWith = (hard: string | number, soft: string | number, given = ''): string | undefined => {
+        for (const [path, text] of [
+          ['proc/meminfo', 'MemTotal:  8388608 kB'],
+          ['proc/self/cgroup', line],
+          [`sys/fs/cgroup/${hardFile}`, hard],
+          [`sys/fs/cgroup/${softFile}`, soft],
+        ] as const) {
+          mkdirSync(dirname(join(folder, path)), { recursive: true })
+          writeFileSync(join(folder, path), `${text}\n`)
+        }
+        return /--max-old-space-size=(\d+)/.exec(optionsOf(24, 'normal', given).join(' '))?.[1]
+      }
+      assert.deepEqual(
+        [
+          heapWith(GIB, GIB / 4),
+          heapWith(none, GIB / 4),
+          heapWith(none, none),
+          heapWith(GIB, none, '--max-old-space-size=99'),
+        ],
+        ['1024', '8192', undefined, undefined],
+      )
+    })
 
   it('are known to every release that gets them', () => {
     for (const major of TRIED) {

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict'
 import { type MemoryAction, MemoryPolicy, type MemorySample } from '../../../src/node/memory-policy.ts'
 
-const BUSY: MemorySample = { bytes: 100, load: 0.5, optionBytes: Infinity, cgroupBytes: Infinity }
+const BUSY: MemorySample = {
+  bytes: 100,
+  load: 0.5,
+  optionBytes: Infinity,
+  cgroupBytes: Infinity,
+  heapBytes: 10,
+  heapLimitBytes: 1000,
+}
 
 describe('the memory policy', () => {
   let policy: MemoryPolicy
@@ -35,6 +42,13 @@ describe('the memory policy', () => {
     assert.equal(policy.shortage.bytes, 71)
     count('Exit', 1, { ...limits, bytes: 69 })
     assert.equal(policy.shortage, undefined)
+  })
+
+  it('has a shortage from 80 % of the limit of the heap, although the cgroup has room', () => {
+    count('Exit', 100, { cgroupBytes: 1000, heapBytes: 39, heapLimitBytes: 50 })
+    const below = policy.shortage
+    assert.equal(count('Exit', 100, { cgroupBytes: 1000, heapBytes: 40, heapLimitBytes: 50 }), 0)
+    assert.deepEqual([below, policy.shortage], [undefined, { bytes: 40, limitBytes: 50, limit: 'heap' }])
   })
 
   it('exits above monclave_memory_limit only when throttling has not helped either', () => {

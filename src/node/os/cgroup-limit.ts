@@ -1,0 +1,20 @@
+/** The memory limit of this process's cgroup. bin/ceph-mon reads the same files for the limit of the heap. */
+import { readFileSync } from 'node:fs'
+import * as O from 'fp-ts/lib/Option.js'
+
+const readText = (path: string): string | undefined =>
+  O.toUndefined(O.tryCatch(() => readFileSync(path, 'latin1')))
+
+/**
+ * In bytes; 0 or a number beyond any memory without a limit. With cgroup v1, `process.constrainedMemory()` also takes the soft
+ * limit, which a process may exceed. A container sees its own cgroup at the root.
+ *
+ * Source: Linux Documentation/admin-guide/cgroup-v1/memory.rst, "Soft limits".
+ */
+export const cgroupLimitBytes = (read = readText): number => {
+  const path = /^\d+:memory:(.*)$/m.exec(read('/proc/self/cgroup') ?? '')?.[1]
+  if (path === undefined) return process.constrainedMemory()
+  const limitIn = (cgroup: string): string | undefined =>
+    read(`/sys/fs/cgroup/memory${cgroup}/memory.limit_in_bytes`)
+  return Number(limitIn(path) ?? limitIn('') ?? 0)
+}

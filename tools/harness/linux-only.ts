@@ -3,7 +3,7 @@ export const linuxOnly = (need: string) => {
   const isLinux = process.platform === 'linux'
   const skipped = (title: string): string => `${title} (needs Linux: ${need})`
   return {
-    it: (title: string, test: Mocha.Func): void => {
+    it: (title: string, test: (this: Mocha.Context) => void | Promise<void>): void => {
       if (isLinux) it(title, test)
       else it.skip(skipped(title), test)
     },

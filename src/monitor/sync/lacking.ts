@@ -1,11 +1,13 @@
 /**
  * After an election, a monitor gets all values that it lacks in one message, and stores them in one step. Only a peer that has
  * them knows their size. So a probe names its sender's last version, and the reply says whether it must copy the values first.
- * Both use fields that Ceph's monitors leave 0 and do not read there.
+ * Both use fields that Ceph's monitors leave 0 and do not read there: of a probe's versions, handle_probe_probe reads only
+ * paxos_first_version, and required_features is read only in OP_MISSING_FEATURES, never by handle_probe_reply.
  *
  * Differs (timing): A monitor that lacks more than 16 MiB of values copies them in chunks before it joins. Ceph's monitor does
  *          so only when it lacks more than paxos_max_join_drift versions.
- * Source: spec/MonSync.tla SyncStart, which any lacking version enables; ceph src/mon/Monitor.cc handle_probe.
+ * Source: spec/MonSync.tla SyncStart, which any lacking version enables; ceph src/mon/Monitor.cc handle_probe,
+ *         handle_probe_probe, handle_probe_reply; src/messages/MMonProbe.h.
  */
 import type { MMonProbe } from '../../message/mon-probe.ts'
 import { SHARE_BYTES_MAX } from '../commit/limit.ts'

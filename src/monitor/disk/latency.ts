@@ -83,14 +83,19 @@ const hasFastMajority = ({ state: { monmap, diskLatency }, awakeMs }: Turn, with
 const isFutile = ({ state, awakeMs }: Turn): boolean =>
   awakeMs - state.diskLatency.quorumSeenMs > NO_QUORUM_MS
 
-/** A monitor that probes or copies a store delays nobody, and the writes of a copy are large. */
+/**
+ * The last sync of a full copy is long on any disk, and the monitor probes meanwhile. A copy of recent values writes what the
+ * members have written, and slows the leader (sync/back-pressure.ts); nothing is lost when it ends early.
+ */
+const isJudged = ({ state: { phase, sync } }: Turn): boolean =>
+  phase !== 'probing' && sync.requester?.full !== true
+
 const mustWithdraw = (turn: Turn): boolean => {
-  const { phase, config, diskLatency, lease } = turn.state
+  const { config, diskLatency, lease } = turn.state
   const factor = WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual']
   const limitMs = Math.max(factor * config.options.ms('monclave_silence'), busyMs(turn) / 2)
   return (
-    phase !== 'probing' &&
-    phase !== 'synchronizing' &&
+    isJudged(turn) &&
     diskLatency.waitedMs >= SLOW_MS &&
     diskLatency.delayMs >= limitMs &&
     turn.awakeMs >= diskLatency.neededUntilMs &&

@@ -25,6 +25,11 @@ export const testDisk = (turn: Turn): void => {
   if (!turn.state.writes.some(({ durable }) => durable)) turn.write([erase('monitor', 'disk_test')], true)
 }
 
+/** A copy of recent values waits for this test, so that a monitor whose disk is still slow withdraws instead. */
+export const testDiskBeforeCopy = (turn: Turn): void => {
+  if (turn.state.diskLatency.status !== 'well') testDisk(turn)
+}
+
 export const tellStatus = (turn: Turn<'disk'>): void => {
   const { monmap, config, rank: own, diskLatency } = turn.state
   const { status } = diskLatency

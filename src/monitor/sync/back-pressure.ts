@@ -56,10 +56,16 @@ export const endBackPressure = (turn: Turn<'sync'>): void => {
     turn.update({ sync: { ...sync, lastChunk: undefined } })
 }
 
+/** Its last request for a chunk may arrive after it has withdrawn: the request waits for its disk. */
+const hasWithdrawn = (turn: Turn): boolean =>
+  turn.state.monmap.ranks.some(
+    (name, rank) => turn.state.diskLatency.slow.get(name)?.status === 'withdrawn' && isCatchingUp(turn, rank),
+  )
+
 /** How long from now the next proposal waits for a monitor that copies a store. */
 export const backPressureMs = (turn: Turn): number => {
   const chunk = recentChunk(turn)
-  if (chunk === undefined) return 0
+  if (chunk === undefined || hasWithdrawn(turn)) return 0
   const { atMs, roundMs } = chunk
   const { lastCommitMs } = turn.state
   const pauseMs = Math.min(Math.max(PAUSE_MS.min, roundMs, lastCommitMs - atMs), PAUSE_MS.max)

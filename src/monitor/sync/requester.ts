@@ -16,6 +16,7 @@ import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { decodeTransaction, erase, type Op, put, putU64, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
+import { testDiskBeforeCopy } from '../disk/peer.ts'
 import { sendToAddrs } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import { dropStore, endCopy } from './drop.ts'
@@ -27,6 +28,7 @@ export const syncStart = (turn: Turn<'sync'>, provider: EntityAddrvec, full: boo
   const last = state.paxos.stored.lastCommitted
   turn.update({ sync: { ...state.sync, requester: { provider, full, cookie: 0n, startVersion: 0n } } })
   if (full) beginFull(turn, last)
+  else testDiskBeforeCopy(turn)
   restartTimeout(turn, COOKIE_MS_MAX)
   send(turn, {
     op: full ? SYNC_OP.GET_COOKIE_FULL : SYNC_OP.GET_COOKIE_RECENT,

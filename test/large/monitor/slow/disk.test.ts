@@ -1,5 +1,6 @@
 /** Monitors whose disks take seconds for a sync, or hang. */
 import assert from 'node:assert/strict'
+import { isWithdrawn } from '../../../../src/monitor/disk/state.ts'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { electionsDuring, isWhole, newQuorum, settled, writes } from './load.ts'
 
@@ -90,6 +91,34 @@ describe('a slow disk', () => {
         quorum.describe(),
       )
     })
+
+  it('makes a restarted monitor withdraw, instead of copying the recent values again and again', () => {
+    const quorum = settled(newQuorum(3))
+    const copies = (): number => quorum.log.filter((line) => line.includes('store sync (')).length
+    quorum.crash(2)
+    writes(quorum, 1, { forMs: 3000 })
+    quorum.start(2)
+    quorum.mon(2).disk.syncMs = 3000
+    writes(quorum, 1, { forMs: 9000 })
+    assert.ok(isWithdrawn(quorum.mon(2).state))
+    const before = copies()
+    assert.ok(before > 0)
+    assert.ok(Math.max(...writes(quorum, 1, { forMs: 8000 })) < 100)
+    assert.equal(copies(), before)
+    quorum.mon(2).disk.syncMs = 0
+    quorum.until(() => isWhole(quorum), 8000)
+  })
+
+  it('does not end a full copy, whose last sync is long on any disk', () => {
+    const quorum = settled(newQuorum(3, { options: { paxos_min: '10', paxos_trim_min: '5' } }))
+    quorum.crash(2)
+    writes(quorum, 1, { forMs: 4000 })
+    quorum.start(2)
+    quorum.mon(2).disk.syncMs = 3000
+    quorum.until(() => quorum.mon(2).state.phase === 'electing', 20_000)
+    assert.equal(quorum.log.filter((line) => line.includes('store sync (full)')).length, 1)
+    assert.doesNotMatch(quorum.log.join('\n'), /has left the quorum/)
+  })
 
   it('that is slow again and again keeps its monitor out, instead of causing elections each time', () => {
     const quorum = settled(newQuorum(3))

@@ -2,7 +2,7 @@
 #
 #   docker build --tag monclave --build-arg MONCLAVE_COMMIT=$(git rev-parse HEAD) --file docs/deploy/Dockerfile .
 
-FROM node:24-bookworm-slim AS build
+FROM node:24.21.0-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts

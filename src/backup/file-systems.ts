@@ -5,6 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { withEntry, withoutEntry } from '../base/ordered.ts'
+import { shellWord } from '../base/shell-word.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { withoutFilesystem } from '../map/fs-map/fs-map-change.ts'
 import type { Filesystem, FsMap } from '../map/fs-map/fs-map.ts'
@@ -94,12 +95,15 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
   const [metadata, data] = [strayPools(map, osdmap, 'metadata'), strayPools(map, osdmap, 'data')]
   const notes = metadata.map(({ fs, pool }) => {
     const own = data.filter((one) => one.fs === fs).map((one) => one.pool)
-    const first = own.length === 1 ? own.join() : 'FIRST_DATA_POOL'
+    const name = shellWord(fs)
+    const first = own.length === 1 ? shellWord(own.join()) : 'FIRST_DATA_POOL'
     const others =
-      own.length > 1 ? `; ceph fs add_data_pool ${fs} POOL, for the others of ${own.join(', ')}` : ''
+      own.length > 1
+        ? `; ceph fs add_data_pool ${name} POOL, for the others of ${own.map(shellWord).join(', ')}`
+        : ''
     return (
       `${fs} has pools, but is not in the fsmap. Unless it was removed, and if it had one active MDS: ` +
-      `ceph fs new ${fs} ${pool} ${first} --force --recover${others}; ceph fs set ${fs} joinable true. Without --recover it is emptied`
+      `ceph fs new ${name} ${shellWord(pool)} ${first} --force --recover${others}; ceph fs set ${name} joinable true. Without --recover it is emptied`
     )
   })
   const added = data.filter(({ fs }) => !metadata.some((one) => one.fs === fs))
@@ -107,7 +111,7 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
     ...notes,
     ...added.map(
       ({ fs, pool }) =>
-        `${fs} lacks a data pool, unless that was removed: ceph fs add_data_pool ${fs} ${pool}`,
+        `${fs} lacks a data pool, unless that was removed: ceph fs add_data_pool ${shellWord(fs)} ${shellWord(pool)}`,
     ),
   ]
 }
@@ -150,7 +154,7 @@ export const reconcile = (
     map = hasMore ? withRanks(map, fs, count) : { ...map, filesystems: withEntry(map.filesystems, fscid, fs) }
     notes.push(
       `${fsName} has ${count} ${count === 1 ? 'rank' : 'ranks'}${hasMore ? ` instead of ${mdsMap.in.size}, and its MDSs restart` : ''}. ` +
-        `If it had more at the end, add --ranks ${fsName}=COUNT, or their files are lost`,
+        `If it had more at the end, add --ranks ${shellWord(`${fsName}=COUNT`)}, or their files are lost`,
     )
   }
   const nextFilesystemId = map.nextFilesystemId + BigInt(strays)

@@ -1,4 +1,5 @@
 /** What `restore` and `recover` tell the operator of a cluster in stretch mode. */
+import { shellWord } from '../base/shell-word.ts'
 import { itemIdOfName } from '../map/crush/location.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
@@ -24,11 +25,11 @@ const siteTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): re
   const bare = sites.filter((site) => !names.some((name) => siteOfMon(osdmap, monmap, name) === site))
   if (bare.length === sites.length)
     return [
-      `no ${divider} with OSDs keeps a monitor. Add one with --set-crush-location ${divider}=NAME where OSDs are left: only then can that site go on alone`,
+      `no ${divider} with OSDs keeps a monitor. Add one with --set-crush-location ${shellWord(`${divider}=NAME`)} where OSDs are left: only then can that site go on alone`,
     ]
   return bare.map(
     (site) =>
-      `${divider} ${site} keeps no monitor. If all its OSDs are down, the other site goes on alone. Add its monitors with --set-crush-location ${divider}=${site}`,
+      `${divider} ${site} keeps no monitor. If all its OSDs are down, the other site goes on alone. Add its monitors with --set-crush-location ${shellWord(`${divider}=${site}`)}`,
   )
 }
 
@@ -37,7 +38,7 @@ const tiebreakerTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[
   if (names.includes(name)) return []
   const location = `${dividerOf(osdmap)}=${siteOfMon(osdmap, monmap, name) ?? 'NAME'}`
   return [
-    `the tiebreaker mon.${name} is removed. Add it with --set-crush-location ${location}, or add another and run ceph mon set_new_tiebreaker NAME`,
+    `the tiebreaker mon.${name} is removed. Add it with --set-crush-location ${shellWord(location)}, or add another and run ceph mon set_new_tiebreaker NAME`,
   ]
 }
 

@@ -10,6 +10,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { hostname, machine, release, type, version } from 'node:os'
 import { join } from 'node:path'
+import { shellWord } from '../base/shell-word.ts'
 import { now } from './os/clock.ts'
 import { osRelease } from './metadata.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -92,7 +93,7 @@ export const writeCrash = async (crashDir: string, crash: Crash): Promise<string
 /** Why `writeCrash` failed. Without Ceph's packages, nothing has created the directory, and its parent belongs to root. */
 const describeCrashProblem = (crashDir: string, cause: unknown): string => {
   const isRefused = cause instanceof Error && 'code' in cause && cause.code === 'EACCES'
-  const remedy = `; for the next one, run as root: install -d -o ${process.geteuid?.() ?? ''} '${crashDir}'`
+  const remedy = `; for the next one, run as root: install -d -o ${process.geteuid?.() ?? ''} ${shellWord(crashDir)}`
   return `${describeSystemError(cause)}${isRefused ? remedy : ''}`
 }
 

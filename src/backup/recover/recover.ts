@@ -5,6 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { shellWord } from '../../base/shell-word.ts'
 import { monKeyOf } from '../../auth/key-server.ts'
 import { STORE } from '../../cli/mkfs.ts'
 import { ownKeyring } from '../../cli/open-monitor.ts'
@@ -45,7 +46,7 @@ export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
     const directory = setting.options.string('mon_data')
     const kv = rightOf(await openKv(join(directory, STORE), { create: false })(), (error) =>
       error._tag === 'StoreLocked'
-        ? `mon.${request.id} runs: stop it first, with systemctl stop ceph-mon@${request.id}`
+        ? `mon.${request.id} runs: stop it first, with systemctl stop ${shellWord(`ceph-mon@${request.id}`)}`
         : describeStoreError(error),
     )
     try {

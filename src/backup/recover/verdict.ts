@@ -1,4 +1,5 @@
 /** Whether a monitor may go on without a majority, and what to tell the operator. Source: spec/MonRecover.tla Recover. */
+import { shellWord } from '../../base/shell-word.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { LeftQuorum } from '../../monitor/quorum/lost-majority.ts'
 import { type Row, timeOf } from '../text.ts'
@@ -67,14 +68,14 @@ export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | un
   if (doubtful.length > 0)
     return (
       `${namesOf(doubtful)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
-      `Make sure of the loss, then add --lost ${doubtful.map((one) => one.name).join(' ')}`
+      `Make sure of the loss, then add --lost ${doubtful.map((one) => shellWord(one.name)).join(' ')}`
     )
   // More monitors are unreachable than the loss of the quorum takes, so one may be a stopped survivor.
   const unnamed = those('not running').filter((one) => !lost.includes(one.name))
   if (unnamed.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (
       `${namesOf(unnamed)}: not running, but perhaps not lost, and two recoveries would make two quorums. ` +
-      `Start every other survivor, or make sure of the loss and add --lost ${unnamed.map((one) => one.name).join(' ')}`
+      `Start every other survivor, or make sure of the loss and add --lost ${unnamed.map((one) => shellWord(one.name)).join(' ')}`
     )
   const lack = mayLackWrites(facts)
   return lack === undefined || acceptLoss

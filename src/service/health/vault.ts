@@ -1,4 +1,5 @@
 /** MON_VAULT_LATE: a vault (`monclave vault run`) has not said for a while that it has everything. */
+import { shellWord } from '../../base/shell-word.ts'
 import { oneLine } from '../../base/text.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
@@ -28,7 +29,7 @@ export const vaultHealth = ({
     const name = oneLine(key.slice(VAULT_KEYS.length), CHARS_MAX)
     const what = isNew ? 'has not been up to date since it started' : 'was last up to date'
     detail.push(
-      `vault ${name} ${what} at ${time}: see its log; if it is gone for good: ceph config-key rm ${VAULT_KEYS}${name}`,
+      `vault ${name} ${what} at ${time}: see its log; if it is gone for good: ceph config-key rm ${shellWord(VAULT_KEYS + name)}`,
     )
   }
   const summary = `${detail.length} ${detail.length === 1 ? 'vault is' : 'vaults are'} not up to date`

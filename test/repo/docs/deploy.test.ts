@@ -25,6 +25,12 @@ describe('the container', () => {
     )
   })
 
+  it('is built with the exact version of Node.js that the package contains', () => {
+    const packaged = found(readFileSync('tools/package/build.sh', 'utf8'), /^NODE_VERSION=(\d+\.\d+\.\d+)$/gm)
+    assert.equal(packaged.length, 1)
+    assert.deepEqual(found(dockerfile, /^FROM node:([^-]+)-/gm), packaged)
+  })
+
   it('exposes the ports on which monitors listen', () => {
     assert.deepEqual(found(dockerfile, /^EXPOSE (.*)$/gm), [`${MON_PORT.msgr2} ${MON_PORT.legacy}`])
   })

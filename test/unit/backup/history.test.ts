@@ -232,6 +232,15 @@ describe('after a restore', () => {
     assert.ok(second >= first + BigInt(TICKS_MS))
   })
 
+  it('the commands for a file system that the fsmap lacks can be copied to a shell', () => {
+    ok('fs new', { fs_name: 'home', metadata: 'meta', data: 'data' })
+    const poolNames = new Map([...map().poolNames].map(([id, name]) => [id, `my ${name}`]))
+    assert.match(
+      reconcile(known(contentsOf(backup).fsMap, 'fsmap'), { ...map(), poolNames }, [], []).notes.join(),
+      /ceph fs new home 'my meta' 'my data' --force --recover/,
+    )
+  })
+
   it('the fsmap follows the pools and the ranks of running MDSs', () => {
     const fsMapOf = (view: StoreView) => known(contentsOf(view).fsMap, 'fsmap')
     ok('fs new', { fs_name: 'home', metadata: 'meta', data: 'data' })

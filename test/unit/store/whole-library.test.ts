@@ -9,7 +9,9 @@ import { rocksdbFrom, rocksdbLibrary } from '../../../src/node/rocksdb.ts'
 import { FILES, keptNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
-linuxOnly('a library in ELF format').describe('a RocksDB library in the cache that was cut short', () => {
+const withElf = linuxOnly('src/store/whole-library.ts checks the length of ELF files only')
+
+withElf.describe('a RocksDB library in the cache that was cut short', () => {
   const folder = mkdtempSync(join(tmpdir(), 'whole-library-'))
   const before = process.env['XDG_CACHE_HOME']
 

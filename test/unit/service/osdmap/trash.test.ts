@@ -41,6 +41,11 @@ describe('the trash for pools', () => {
     assert.equal(names(), '')
   })
 
+  it('prints a command that can be copied to a shell', () => {
+    harness.command({ prefix: 'osd pool create', pool: 'old photos', pg_num: 8 })
+    assert.match(remove('old photos'), /ceph osd pool rename '\.trash\.2\.old photos' 'old photos'$/)
+  })
+
   it('gives a renamed pool back as it was, for good', () => {
     harness.command({ prefix: 'osd pool rename', srcpool: KEPT, destpool: 'photos' })
     wait(7200)

@@ -1,5 +1,6 @@
 /** `osd pool rm`, `osd pool delete`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
+import { shellWord } from '../../../../base/shell-word.ts'
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -27,7 +28,7 @@ export const poolRm = serviceCommand({
       const kept = trashName(id, name)
       const undo =
         removal.right.inc.newPoolNames.get(id) === kept
-          ? ` to the trash; to undo that: ceph osd pool rename ${kept} ${name}`
+          ? ` to the trash; to undo that: ceph osd pool rename ${shellWord(kept)} ${shellWord(name)}`
           : ''
       return prepared(request, { osdmap: removal.right }, done(`pool '${name}' removed${undo}`))
     }

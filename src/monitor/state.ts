@@ -23,6 +23,7 @@ import type { SessionsState } from './session/state.ts'
 import type { SyncState } from './sync/state.ts'
 import type { AveragePath } from './tell/counter-table.ts'
 import type { CounterState } from './tell/tally.ts'
+import type { MonitorLimits } from './limits.ts'
 
 /** Constant while the process runs, except for the options. */
 export interface MonitorConfig {
@@ -47,6 +48,8 @@ export interface MonitorConfig {
   readonly awakeOriginMs?: number
   /** Record trace lines. */
   readonly trace: boolean
+  /** Left out for those of production. */
+  readonly limits?: MonitorLimits
 }
 
 /** A write that is not finished, and the event that reports its completion to the state machine that requested it. */

@@ -2,7 +2,6 @@
  * Accepts the sockets that peers open: one handshake each, until it becomes a connection. A lossless peer is matched to its
  * session by its addresses; any other peer gets a new connection.
  */
-import type { Socket } from 'node:net'
 import type { AuthIdentity, AuthReply } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
@@ -22,6 +21,7 @@ import {
   type Verdict,
 } from './msgr2/session-table.ts'
 import type { NetContext } from './net-context.ts'
+import type { Socket } from './system.ts'
 
 /** What the acceptor needs from the messenger. */
 export interface AcceptorHost {
@@ -66,6 +66,7 @@ export class Acceptor {
         host: this.attemptHost,
         authClient: undefined,
         input: (peerAddr) => ({ side: 'accepting', ownType: this.host.ownType, peerAddr }),
+        scheduler: this.net.scheduler,
         timeoutMs: limits.readyTimeoutMs,
         timedOut: () => (counts.readyTimeouts += 1),
         makeLink: (handler) => new Link(socket, { ...socketOptions, handler }),

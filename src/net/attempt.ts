@@ -24,6 +24,7 @@ import {
 } from './msgr2/handshake-event.ts'
 import { handshake } from './msgr2/handshake-machine.ts'
 import type { HandshakeEffect, HandshakeInput } from './msgr2/handshake-setup.ts'
+import type { Cancel, Scheduler } from './system.ts'
 
 type EffectOfType<Type extends HandshakeEffect['type']> = Extract<HandshakeEffect, { readonly type: Type }>
 
@@ -57,7 +58,7 @@ export class Attempt implements LinkHandler {
   private authClient: AuthClient | undefined
   private readonly events: HandshakeEvent[] = []
   private running = false
-  private readonly timer: NodeJS.Timeout
+  private readonly cancelTimeout: Cancel
   private over = false
 
   constructor(options: {
@@ -65,6 +66,7 @@ export class Attempt implements LinkHandler {
     readonly input: (peerAddr: EntityAddr) => HandshakeInput
     readonly authClient: AuthClient | undefined
     readonly host: AttemptHost
+    readonly scheduler: Scheduler
     readonly timeoutMs: number
     readonly timedOut?: () => void
     readonly makeLink: (handler: LinkHandler) => Link
@@ -75,10 +77,10 @@ export class Attempt implements LinkHandler {
     this.link = options.makeLink(this)
     const input = options.input(this.link.peerAddr)
     this.side = input.side
-    this.timer = setTimeout(() => {
+    this.cancelTimeout = options.scheduler.after(options.timeoutMs, () => {
       options.timedOut?.()
       this.feed({ type: 'HandshakeTimeout' })
-    }, options.timeoutMs)
+    })
     const [snapshot, effects] = handshake.initial(input)
     this.snapshot = snapshot
     this.runAll(effects)
@@ -181,7 +183,7 @@ export class Attempt implements LinkHandler {
 
   private end(): void {
     this.over = true
-    clearTimeout(this.timer)
+    this.cancelTimeout()
   }
 
   private fail(reason: string): void {

@@ -8,7 +8,6 @@ import { BLOCKED_MAX, BLOCKED_MS } from './limit.ts'
 import { BULK_BYTES_MIN } from './outgoing.ts'
 import { type Pump, TaskQueue } from './pump.ts'
 
-export const CHUNK_BYTES = 128 * 1024
 /** Buffers for chunks are reused: a new one costs more than encrypting its content. */
 const SPARE_MAX = 8
 
@@ -16,6 +15,7 @@ const SPARE_MAX = 8
 type Sender = () => void
 
 export class BulkQueue {
+  readonly chunkBytes: number
   private readonly pump: Pump
   private readonly continuing = new TaskQueue()
   private readonly beginning = new TaskQueue()
@@ -25,7 +25,8 @@ export class BulkQueue {
   private readonly users = new Map<Buffer, number>()
   private readonly spare: Buffer[] = []
 
-  constructor(pump: Pump) {
+  constructor(pump: Pump, chunkBytes: number) {
+    this.chunkBytes = chunkBytes
     this.pump = pump
   }
 
@@ -45,7 +46,7 @@ export class BulkQueue {
   }
 
   takeBuffer(): Buffer {
-    return this.spare.pop() ?? Buffer.allocUnsafeSlow(CHUNK_BYTES)
+    return this.spare.pop() ?? Buffer.allocUnsafeSlow(this.chunkBytes)
   }
 
   returnBuffer(buffer: Buffer): void {

@@ -1,17 +1,14 @@
 /** Opens a socket to a peer and starts the handshake on it. */
-import { connect, type Socket } from 'node:net'
 import { ipOf, portOf, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { Attempt } from './attempt.ts'
 import { Link } from './link.ts'
 import type { NetContext } from './net-context.ts'
+import type { SocketPool } from './socket-link.ts'
+import type { Network, Socket } from './system.ts'
 
 /** `ownType`: the type of entity that this process is. */
 export const dialler =
-  (
-    ownType: number,
-    { connectTimeoutMs, readyTimeoutMs }: NetContext['limits'],
-    socketOptions: NetContext['socketOptions'],
-  ): NetContext['dial'] =>
+  (ownType: number, network: Network, socketOptions: NetContext['socketOptions']): NetContext['dial'] =>
   ({ id, type, target }, authClient, host) =>
     new Attempt({
       id,
@@ -24,15 +21,22 @@ export const dialler =
         peerType: type,
         request: authClient.request,
       }),
-      timeoutMs: readyTimeoutMs,
+      scheduler: socketOptions.pool.pump.scheduler,
+      timeoutMs: socketOptions.pool.limits.readyTimeoutMs,
       makeLink: (handler) =>
-        new Link(connectWithin(connectTimeoutMs, target), { ...socketOptions, handler, peerAddr: target }),
+        new Link(connectInTime(network, socketOptions.pool, target), {
+          ...socketOptions,
+          handler,
+          peerAddr: target,
+        }),
     })
 
 /** A socket that fails if the peer's host does not answer in time. */
-const connectWithin = (ms: number, target: EntityAddr): Socket => {
-  const socket = connect({ host: ipOf(target), port: portOf(target) })
-  const timer = setTimeout(() => socket.destroy(new Error(`the host has not answered within ${ms} ms`)), ms)
-  const stop = (): void => clearTimeout(timer)
-  return socket.once('connect', stop).once('close', stop)
+const connectInTime = (network: Network, { pump, limits }: SocketPool, target: EntityAddr): Socket => {
+  const ms = limits.connectTimeoutMs
+  const socket = network.connect(ipOf(target), portOf(target))
+  const cancel = pump.scheduler.after(ms, () =>
+    socket.destroy(new Error(`the host has not answered within ${ms} ms`)),
+  )
+  return socket.once('connect', cancel).once('close', cancel)
 }

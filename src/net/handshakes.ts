@@ -77,7 +77,7 @@ export class Handshakes {
       newest.begin()
       newest.socket.resume()
     } else {
-      setImmediate(() => (this.polledMs = awakeMs))
+      this.pump.scheduler.defer(() => (this.polledMs = awakeMs))
       this.pump.retry('handshake', this.beginNewest)
       return
     }

@@ -62,6 +62,8 @@ export const ACK_DELAY_MS = 4000
 export const ACK_MESSAGES_MAX = 32
 /** Received bytes after which an ACK frame follows at once: until then they count towards the sender's queue. */
 export const ACK_BYTES_MAX = 8 * 1024 * 1024
+/** A large frame is encrypted and handed to its socket in chunks of this size. */
+export const CHUNK_BYTES = 128 * 1024
 /** How long a message that can wait is held back, to be sent in one write with the next message to the same peer. */
 export const LATE_MS = 5
 /** Unsent bytes for a client or daemon. At an eighth it is paused, at the limit closed. `report` of 10,000 OSDs has 60 MB. */

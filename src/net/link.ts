@@ -1,5 +1,4 @@
 /** One socket, read and written as frames of msgr v2. */
-import type { Socket } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
 import { OUR_BANNER, type Banner } from './msgr2/banner.ts'
 import type { Frame } from './msgr2/frame.ts'
@@ -11,6 +10,7 @@ import type { Side } from './msgr2/handshake-setup.ts'
 import { streamKeys, transcriptSignature } from './msgr2/secure.ts'
 import type { Revision } from './msgr2/wire-frame.ts'
 import { SocketLink, type ChunkHandler, type LinkOptions } from './socket-link.ts'
+import type { Socket } from './system.ts'
 
 export interface LinkHandler extends ChunkHandler {
   readonly bannerReceived: (banner: Banner) => void

@@ -12,13 +12,7 @@ import type { Link, LinkHandler } from './link.ts'
 import { itemsOf } from '../base/fifo.ts'
 import type { Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
-import {
-  ACK_BYTES_MAX,
-  ACK_DELAY_MS,
-  ACK_MESSAGES_MAX,
-  KEEPALIVES_MAX,
-  MON_FRAME_BYTES_MAX,
-} from './limit.ts'
+import { ACK_DELAY_MS, ACK_MESSAGES_MAX, KEEPALIVES_MAX } from './limit.ts'
 import { ask, applyReply, type Outcome, type Opening } from './msgr2/session-opening.ts'
 import {
   acknowledged,
@@ -34,6 +28,7 @@ import {
 } from './msgr2/session.ts'
 import { openingOf, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
+import type { Cancel } from './system.ts'
 
 /** What an IDENT frame says about the peer. */
 interface Identified {
@@ -55,9 +50,9 @@ export class LosslessConnection implements Connection, LinkHandler {
   private readonly net: NetContext
   private link: Link | undefined
   private attempt: Attempt | undefined
-  private timer: NodeJS.Timeout | undefined
-  /** Sends an ACK frame, unless a message has carried the acknowledgement by then. */
-  private ackTimer: NodeJS.Timeout | undefined
+  private cancelRedial: Cancel | undefined
+  /** Of the timer that sends an ACK frame, unless a message has carried the acknowledgement by then. */
+  private cancelAck: Cancel | undefined
   private identified: Identified = { num: -1n, features: 0n }
   /** Messages received and not yet acknowledged. */
   private unacknowledged = 0
@@ -87,7 +82,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   send(message: RawMessage, canWait = false): void {
-    const queued = enqueue(this.session, message)
+    const queued = enqueue(this.session, message, this.net.limits)
     if (E.isLeft(queued)) {
       this.giveUp(queued.left)
       return
@@ -136,7 +131,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   private ignore(link: Link): void {
-    link.handOver(DEAF, MON_FRAME_BYTES_MAX)
+    link.handOver(DEAF, this.net.limits.monFrameBytesMax)
     this.deafLink = link
   }
 
@@ -157,8 +152,8 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   private dial(): void {
-    clearTimeout(this.timer)
-    this.timer = undefined
+    this.cancelRedial?.()
+    this.cancelRedial = undefined
     if (this.isCut) return
     const { peerAddrs } = this.session
     const target = msgr2Addr(peerAddrs)
@@ -207,13 +202,13 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   chunkDone(): void {
-    if (this.unacknowledged >= ACK_MESSAGES_MAX || this.unacknowledgedBytes >= ACK_BYTES_MAX)
+    if (this.unacknowledged >= ACK_MESSAGES_MAX || this.unacknowledgedBytes >= this.net.limits.ackBytesMax)
       this.acknowledge()
     else if (this.unacknowledged > 0)
-      this.ackTimer ??= setTimeout(() => {
-        this.ackTimer = undefined
+      this.cancelAck ??= this.net.scheduler.after(ACK_DELAY_MS, () => {
+        this.cancelAck = undefined
         this.acknowledge()
-      }, ACK_DELAY_MS)
+      })
   }
 
   linkLost(reason: string, isTooLarge = false): void {
@@ -262,7 +257,7 @@ export class LosslessConnection implements Connection, LinkHandler {
 
   private establish(link: Link, how: Pick<Peer, 'incoming' | 'identity'>): void {
     this.link = link
-    link.handOver(this, MON_FRAME_BYTES_MAX)
+    link.handOver(this, this.net.limits.monFrameBytesMax)
     link.trust()
     const { session, id, peerType } = this
     this.net.register(this, session.peerAddrs)
@@ -340,14 +335,15 @@ export class LosslessConnection implements Connection, LinkHandler {
       reason,
       ...after,
     })
-    if (after._tag === 'Reconnect') this.timer = setTimeout(() => this.dial(), after.afterMs)
+    if (after._tag === 'Reconnect')
+      this.cancelRedial = this.net.scheduler.after(after.afterMs, () => this.dial())
   }
 
   private dropSockets(): void {
-    clearTimeout(this.timer)
-    this.timer = undefined
-    clearTimeout(this.ackTimer)
-    this.ackTimer = undefined
+    this.cancelRedial?.()
+    this.cancelRedial = undefined
+    this.cancelAck?.()
+    this.cancelAck = undefined
     this.attempt?.abandon()
     this.attempt = undefined
     this.link?.abandon()

@@ -14,7 +14,6 @@ import type { LegacyLink } from './msgr1/legacy-link.ts'
 import type { Link, LinkHandler } from './link.ts'
 import { FLAG_LOSSY, type Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
-import { FRAME_BYTES_MAX, FRONT_BYTES_MAX, MON_FRAME_BYTES_MAX } from './limit.ts'
 import type { MessageFrame } from './msgr2/message-frame.ts'
 import { messageBytes, connecting, newSession } from './msgr2/session.ts'
 import { ask, applyReply, type Opening } from './msgr2/session-opening.ts'
@@ -103,7 +102,8 @@ export class LossyConnection implements Connection, LinkHandler {
     this.inSeq = numbering?.inSeq ?? 0n
     this.outSeq = numbering?.outSeq ?? 0n
     this.incoming = peer.incoming
-    link.handOver(this, this.isMonitorsClient ? MON_FRAME_BYTES_MAX : FRAME_BYTES_MAX)
+    const { frameBytesMax, monFrameBytesMax } = this.net.limits
+    link.handOver(this, this.isMonitorsClient ? monFrameBytesMax : frameBytesMax)
     const type = provenType(this.peerType, peer.identity)
     // Only the accepting side pauses: if both did, each could wait for the other.
     if (peer.incoming)
@@ -145,10 +145,11 @@ export class LossyConnection implements Connection, LinkHandler {
 
   private messageReceived({ message, skippedBytes }: MessageFrame): void {
     const { length } = message.front
+    const { frameBytesMax, frontBytesMax } = this.net.limits
     if (skippedBytes !== undefined)
-      this.refuse(message, `message of ${skippedBytes} bytes exceeds ${FRAME_BYTES_MAX}`)
-    else if (length > FRONT_BYTES_MAX && !this.isMonitorsClient)
-      this.refuse(message, `message front of ${length} bytes exceeds ${FRONT_BYTES_MAX}`)
+      this.refuse(message, `message of ${skippedBytes} bytes exceeds ${frameBytesMax}`)
+    else if (length > frontBytesMax && !this.isMonitorsClient)
+      this.refuse(message, `message front of ${length} bytes exceeds ${frontBytesMax}`)
     else if (message.seq > this.inSeq) {
       this.inSeq = message.seq
       this.link?.enqueue(messageBytes(message), () =>

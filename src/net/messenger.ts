@@ -8,7 +8,6 @@
  *
  * Source: ceph src/msg/async/AsyncMessenger.cc, AsyncConnection.cc.
  */
-import type { Socket } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
 import type * as T from 'fp-ts/lib/Task.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
@@ -43,16 +42,14 @@ import { legacyAddrFor, Ports } from './ports.ts'
 import { Pump } from './pump.ts'
 import { NO_MEMBERSHIP, StaggeredAccept } from './staggered-accept.ts'
 import { socketPool } from './socket-link.ts'
+import { type Cancel, NODE_NETWORK, NODE_SCHEDULER, type Socket } from './system.ts'
 
 /** How many times per idle timeout the messenger looks for idle connections. */
 const IDLE_SWEEPS = 8
 
 export class Messenger {
   readonly counts = new NetCounts()
-  readonly ports = new Ports(
-    (socket, addr) => this.accept(socket, addr),
-    (text) => this.net.log.warn(text),
-  )
+  readonly ports: Ports
   private readonly options: MessengerOptions
   private readonly net: NetContext
   private readonly handshakes: Handshakes
@@ -60,7 +57,7 @@ export class Messenger {
   private readonly legacyAcceptor: LegacyAcceptor
   private readonly connections = new Map<ConnectionId, Connection>()
   private readonly lossless = new Map<string, LosslessConnection>()
-  private readonly sweeps: readonly NodeJS.Timeout[]
+  private readonly sweeps: readonly Cancel[]
   private ownNum: bigint
   private ownAddrs: EntityAddrvec
   private ownFeatures: bigint
@@ -84,15 +81,17 @@ export class Messenger {
 
   constructor(options: MessengerOptions) {
     this.options = options
-    this.pump = new Pump(options.clock.awakeMs)
+    const { clock, log, scheduler = NODE_SCHEDULER, network = NODE_NETWORK } = options
+    this.pump = new Pump(clock.awakeMs, scheduler)
+    this.ports = new Ports(network, (socket, addr) => this.accept(socket, addr), log.warn)
     this.ownNum = options.num
     this.ownAddrs = options.addrs
     this.ownFeatures = options.featuresSupported
-    this.globalSeq = BigInt(Math.floor(options.clock.now()))
+    this.globalSeq = BigInt(Math.floor(clock.now()))
     const limits = { ...NET_LIMITS, ...options.limits }
     this.net = this.context(limits)
     this.handshakes = new Handshakes(this.net, this.pump)
-    this.staggered = new StaggeredAccept(options.clock, options.membership ?? (() => NO_MEMBERSHIP))
+    this.staggered = new StaggeredAccept(clock, options.membership ?? (() => NO_MEMBERSHIP), scheduler)
     const host: AcceptorHost = {
       ownType: options.entityType,
       isLossless: (peerType) => this.isLossless(peerType),
@@ -107,8 +106,8 @@ export class Messenger {
     this.acceptor = new Acceptor(this.net, host, this.handshakes)
     this.legacyAcceptor = new LegacyAcceptor(this.net, host, this.handshakes)
     this.sweeps = [
-      setInterval(() => this.dropIdle(), Math.max(1, limits.idleTimeoutMs / IDLE_SWEEPS)).unref(),
-      setInterval(() => this.checkSilence(), limits.keepaliveMs).unref(),
+      scheduler.every(Math.max(1, limits.idleTimeoutMs / IDLE_SWEEPS), () => this.dropIdle()),
+      scheduler.every(limits.keepaliveMs, () => this.checkSilence()),
     ]
   }
 
@@ -236,7 +235,7 @@ export class Messenger {
   shutdown(): T.Task<void> {
     return async () => {
       this.stopped = true
-      for (const sweep of this.sweeps) clearInterval(sweep)
+      for (const cancel of this.sweeps) cancel()
       this.staggered.close()
       this.handshakes.dropAll()
       this.drop([...this.connections.values()], 'shutdown')
@@ -260,11 +259,20 @@ export class Messenger {
   }
 
   private context(limits: NetContext['limits']): NetContext {
-    const { clock, log, random, authClientFor, entityType, gcm = NODE_GCM } = this.options
+    const {
+      clock,
+      log,
+      random,
+      authClientFor,
+      entityType,
+      gcm = NODE_GCM,
+      network = NODE_NETWORK,
+    } = this.options
     const pool = { ...socketPool(this.pump, limits), limitSendQueue: this.options.limitSendQueue }
     const socketOptions = { pool, gcm, optionalCrcs: limits.optionalCrcs }
     return {
       clock,
+      scheduler: this.pump.scheduler,
       log,
       limits,
       counts: this.counts,
@@ -287,7 +295,7 @@ export class Messenger {
       newCookie: () => random.bytes(8).readBigUInt64LE(0) | 1n,
       learnAddr: (addr) => this.learnAddr(addr),
       authClientFor,
-      dial: dialler(entityType, limits, socketOptions),
+      dial: dialler(entityType, network, socketOptions),
       register: (connection, addrs) => {
         const key = peerKey(addrs)
         if (connection instanceof LosslessConnection && !this.lossless.has(key))

@@ -5,51 +5,79 @@ import type { RawMessage } from '../message/raw.ts'
 import type { Attempt, AttemptHost } from './attempt.ts'
 import type { AuthClientFor, ConnectionId, NetEvent } from './contract.ts'
 import {
+  ACK_BYTES_MAX,
+  CHUNK_BYTES,
   CONNECT_TIMEOUT_MS,
   CONNECTIONS_MAX,
+  FRAME_BYTES_MAX,
+  FRONT_BYTES_MAX,
   HANDSHAKES_MAX,
   HELD_BYTES_MAX,
   IDLE_TIMEOUT_MS,
   KEEPALIVE_MS,
+  MON_FRAME_BYTES_MAX,
   type OptionalCrcs,
   OSD_STALL_TIMEOUT_MS,
+  QUEUE_BYTES_MAX,
+  QUEUE_MESSAGES_MAX,
   READY_TIMEOUT_MS,
   STALL_TIMEOUT_MS,
   UNSENT_BYTES_MAX,
 } from './limit.ts'
-import type { Own } from './msgr2/session.ts'
+import type { Own, QueueLimits } from './msgr2/session.ts'
 import type { Opening } from './msgr2/session-opening.ts'
 import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
 import type { SocketPool } from './socket-link.ts'
 import type { Membership } from './staggered-accept.ts'
 import type { Throttle } from './throttle.ts'
+import type { Network, Scheduler } from './system.ts'
 
-export interface NetLimits {
+/** limit.ts explains each one, at the constant of the same name. */
+export interface NetSizes extends QueueLimits {
+  readonly frameBytesMax: number
+  readonly frontBytesMax: number
+  readonly monFrameBytesMax: number
+  readonly ackBytesMax: number
+  readonly chunkBytes: number
+  readonly unsentBytesMax: number
+  readonly heldBytesMax: number
+  readonly handshakesMax: number
+}
+
+export const NET_SIZES: NetSizes = {
+  frameBytesMax: FRAME_BYTES_MAX,
+  frontBytesMax: FRONT_BYTES_MAX,
+  monFrameBytesMax: MON_FRAME_BYTES_MAX,
+  queueBytesMax: QUEUE_BYTES_MAX,
+  queueMessagesMax: QUEUE_MESSAGES_MAX,
+  ackBytesMax: ACK_BYTES_MAX,
+  chunkBytes: CHUNK_BYTES,
+  unsentBytesMax: UNSENT_BYTES_MAX,
+  heldBytesMax: HELD_BYTES_MAX,
+  handshakesMax: HANDSHAKES_MAX,
+}
+
+export interface NetLimits extends NetSizes {
   readonly connectTimeoutMs: number
   readonly readyTimeoutMs: number
   readonly keepaliveMs: number
   readonly idleTimeoutMs: number
-  readonly unsentBytesMax: number
-  readonly heldBytesMax: number
   readonly stallTimeoutMs: number
   readonly osdStallTimeoutMs: number
   readonly connectionsMax: number
-  readonly handshakesMax: number
   readonly optionalCrcs: OptionalCrcs
 }
 
 export const NET_LIMITS: NetLimits = {
+  ...NET_SIZES,
   connectTimeoutMs: CONNECT_TIMEOUT_MS,
   readyTimeoutMs: READY_TIMEOUT_MS,
   keepaliveMs: KEEPALIVE_MS,
   idleTimeoutMs: IDLE_TIMEOUT_MS,
-  unsentBytesMax: UNSENT_BYTES_MAX,
-  heldBytesMax: HELD_BYTES_MAX,
   stallTimeoutMs: STALL_TIMEOUT_MS,
   osdStallTimeoutMs: OSD_STALL_TIMEOUT_MS,
   connectionsMax: CONNECTIONS_MAX,
-  handshakesMax: HANDSHAKES_MAX,
   optionalCrcs: {},
 }
 
@@ -64,6 +92,9 @@ export interface MessengerOptions {
   readonly featuresRequired: (peerType: number) => bigint
   readonly clock: Clock
   readonly random: Random
+  /** Those of Node.js by default. */
+  readonly scheduler?: Scheduler
+  readonly network?: Network
   readonly log: Logger
   readonly authClientFor: AuthClientFor
   readonly onEvent: (event: NetEvent) => void
@@ -84,6 +115,7 @@ export interface MessengerOptions {
 
 export interface NetContext {
   readonly clock: Clock
+  readonly scheduler: Scheduler
   readonly log: Logger
   readonly limits: NetLimits
   readonly counts: NetCounts

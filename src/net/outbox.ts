@@ -2,14 +2,14 @@
  * What one socket has yet to send, in order. Small frames go to the socket at once and together. A large one, and all that
  * follows it, waits here for the bulk queue and for space in the socket.
  */
-import type { Socket } from 'node:net'
-import { type BulkQueue, CHUNK_BYTES } from './bulk-queue.ts'
+import type { BulkQueue } from './bulk-queue.ts'
 import { type Bulk, BULK_BYTES_MIN, type Outgoing, PlainBulk } from './outgoing.ts'
+import type { Socket } from './system.ts'
 
 /** Up to this many bytes, buffers are joined and written as one. */
 const COALESCE_BYTES_MAX = 16 * 1024
 /** What one task of the pump sends. */
-const TASK_BYTES = 4 * CHUNK_BYTES
+const TASK_CHUNKS = 4
 
 /** A large part, and the small ones that follow it. */
 interface Waiting {
@@ -94,7 +94,8 @@ export class Outbox {
   private readonly sendSome = (): void => {
     const before = this.waitingBytes
     for (let [next] = this.waiting; next !== undefined; [next] = this.waiting) {
-      if (!this.isUrgent && before - this.waitingBytes >= TASK_BYTES) return void this.resume(true)
+      if (!this.isUrgent && before - this.waitingBytes >= TASK_CHUNKS * this.bulkQueue.chunkBytes)
+        return void this.resume(true)
       if (!this.writeChunk(next)) return
     }
     this.whenEmpty?.()

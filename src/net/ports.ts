@@ -3,7 +3,6 @@
  * former address is served, whether it was forwarded to our own port or this machine has that address too.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { createServer, type Server, type Socket } from 'node:net'
 import { invariant } from '../base/assert.ts'
 import {
   type EntityAddr,
@@ -15,17 +14,20 @@ import {
   sameAddr,
 } from '../codec/type/entity-addr.ts'
 import type { NetError } from './contract.ts'
-import { type EarlyPort, listenAt } from './early-port.ts'
+import type { EarlyPort } from './early-port.ts'
+import type { Network, Server, Socket } from './system.ts'
 
 export class Ports {
   private readonly own: Server[] = []
   private formerAddrs: EntityAddrvec = []
   /** Undefined while it is being opened. */
   private readonly former = new Map<string, Server | undefined>()
+  private readonly network: Network
   private readonly accept: (socket: Socket, addr: EntityAddr) => void
   private readonly log: (text: string) => void
 
-  constructor(accept: Ports['accept'], log: Ports['log']) {
+  constructor(network: Network, accept: Ports['accept'], log: Ports['log']) {
+    this.network = network
     this.accept = accept
     this.log = log
   }
@@ -84,9 +86,9 @@ export class Ports {
     early?: EarlyPort,
   ): Promise<E.Either<NodeJS.ErrnoException, Server>> {
     const accept = (socket: Socket): void => this.accept(socket, addr)
-    const server =
+    const server: E.Either<NodeJS.ErrnoException, Server> =
       early === undefined
-        ? await listenAt(createServer(accept), ipOf(addr), portOf(addr))
+        ? await this.network.listen(ipOf(addr), portOf(addr), accept)
         : E.right(early.handOver(accept))
     if (E.isRight(server))
       server.right.on('error', ({ message }) => this.log(`cannot accept connections: ${message}`))

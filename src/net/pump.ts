@@ -6,6 +6,7 @@
  * task runs, so a backlog stays in the sockets, and back pressure sees the effect of every message.
  */
 import { SLICE_MS } from './limit.ts'
+import { NODE_SCHEDULER, type Scheduler } from './system.ts'
 
 type Task = () => void
 export type Queue = 'peerEvent' | 'event' | 'read' | 'pausedRead' | 'handshake' | 'bulk'
@@ -28,6 +29,7 @@ export class TaskQueue extends Set<Task> {
 
 export class Pump {
   readonly awakeMs: () => number
+  readonly scheduler: Scheduler
   private readonly queues: Record<Queue, TaskQueue> = {
     peerEvent: new TaskQueue(),
     event: new TaskQueue(),
@@ -41,7 +43,8 @@ export class Pump {
   private deadlineMs: number | undefined
   private isScheduled = false
 
-  constructor(awakeMs: () => number) {
+  constructor(awakeMs: () => number, scheduler = NODE_SCHEDULER) {
+    this.scheduler = scheduler
     this.awakeMs = awakeMs
   }
 
@@ -56,10 +59,10 @@ export class Pump {
   /** Adds a task that cannot proceed now again within RETRY_MS. With polling, no wake-up can be lost. */
   retry(queue: Queue, task: Task): void {
     if (this.blocked.size === 0)
-      setTimeout(() => {
+      this.scheduler.afterUnref(RETRY_MS, () => {
         for (const [each, its] of this.blocked) this.add(its, each)
         this.blocked.clear()
-      }, RETRY_MS).unref()
+      })
     this.blocked.set(task, queue)
   }
 
@@ -90,7 +93,7 @@ export class Pump {
   private hasTime(): boolean {
     if (this.deadlineMs !== undefined) return this.awakeMs() < this.deadlineMs
     this.deadlineMs = this.awakeMs() + SLICE_MS
-    setImmediate(() => {
+    this.scheduler.defer(() => {
       this.deadlineMs = undefined
       this.run()
     })

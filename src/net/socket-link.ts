@@ -8,9 +8,8 @@
  * Frames are read ahead of the waiting requests, because a peer leaves after 30 s without a reply to its keepalives.
  * Source: ceph src/mon/MonClient.cc MonClient::tick; option mon_client_ping_timeout.
  */
-import type { Socket } from 'node:net'
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
-import { BulkQueue, CHUNK_BYTES } from './bulk-queue.ts'
+import { BulkQueue } from './bulk-queue.ts'
 import { HeldBytes, type Holder } from './held-bytes.ts'
 import { LATE_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
 import type { NetLimits } from './net-context.ts'
@@ -18,6 +17,7 @@ import { Outbox } from './outbox.ts'
 import { BULK_BYTES_MIN, type Outgoing } from './outgoing.ts'
 import type { Pump, Queue } from './pump.ts'
 import type { Throttle } from './throttle.ts'
+import type { Cancel, Socket } from './system.ts'
 
 /** Handles what a link reads. The handler may be replaced while the frames of one chunk are read. */
 export interface ChunkHandler {
@@ -45,7 +45,7 @@ export interface SocketPool {
 
 export const socketPool = (pump: Pump, limits: NetLimits): SocketPool => ({
   pump,
-  bulkQueue: new BulkQueue(pump),
+  bulkQueue: new BulkQueue(pump, limits.chunkBytes),
   input: new HeldBytes(pump, limits),
   output: new HeldBytes(pump, limits),
   // The replies to pending requests keep it full for long, although all OSDs read.
@@ -102,7 +102,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private outBytes = 0
   private outCount = 0
   private flushScheduled = false
-  private lateFlush: NodeJS.Timeout | undefined
+  private cancelLateFlush: Cancel | undefined
   private readonly input: Holder = {
     bytes: () => Math.max(0, this.undeliveredBytes - SMALL_FRAME_BYTES - READ_BYTES),
     isBlocked: () => this.isThrottled || this.pressure?.mustWait() === true,
@@ -184,8 +184,8 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.closed = true
     this.socket.resume()
     this.outbox.afterAll(() => this.socket.destroySoon())
-    const linger = setTimeout(() => this.socket.destroy(), LINGER_MS).unref()
-    this.socket.once('close', () => clearTimeout(linger))
+    const cancel = this.pool.pump.scheduler.afterUnref(LINGER_MS, () => this.socket.destroy())
+    this.socket.once('close', cancel)
   }
 
   /** Closes at once. The handler is not called again. */
@@ -213,7 +213,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   /** For data that can wait to be sent together with the next write. */
   protected scheduleLateFlush(): void {
-    this.lateFlush ??= setTimeout(this.flush, LATE_MS)
+    this.cancelLateFlush ??= this.pool.pump.scheduler.after(LATE_MS, this.flush)
   }
 
   private receive(chunk: Buffer): void {
@@ -285,10 +285,10 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     if (ms === 0) return
     this.isThrottled = true
     this.socket.pause()
-    setTimeout(() => {
+    this.pool.pump.scheduler.afterUnref(ms, () => {
       this.isThrottled = false
       this.scheduleRead()
-    }, ms).unref()
+    })
   }
 
   private release(): void {
@@ -299,8 +299,8 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   private readonly flush = (): void => {
     this.flushScheduled = false
-    clearTimeout(this.lateFlush)
-    this.lateFlush = undefined
+    this.cancelLateFlush?.()
+    this.cancelLateFlush = undefined
     if (this.closed || this.out.length === 0) return
     const out = this.out
     this.out = []
@@ -311,7 +311,8 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     const { unsentBytes } = this.outbox
     if (this.isTrusted || unsentBytes === 0) return
     // A large frame that others are sending too takes memory only for one chunk.
-    const added = Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, CHUNK_BYTES)
+    const added =
+      Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, this.pool.limits.chunkBytes)
     if (unsentBytes > this.pool.limits.unsentBytesMax) this.lose(`too many unsent bytes: ${unsentBytes}`)
     else this.outputGroup.add(this.output, added)
   }

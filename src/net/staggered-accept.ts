@@ -19,6 +19,7 @@ import type { Duplex } from 'node:stream'
 import { ARRIVALS_MAX } from './limit.ts'
 import type { Clock } from './net-context.ts'
 import { park } from './parked-socket.ts'
+import { type Cancel, NODE_SCHEDULER, type Scheduler } from './system.ts'
 
 /** A monitor's place in its quorum. */
 export interface Membership {
@@ -53,8 +54,9 @@ export const isAccepting = ({ index, members, absent }: Membership, host: string
 
 export class StaggeredAccept {
   private readonly clock: Clock
+  private readonly scheduler: Scheduler
   private readonly membership: () => Membership
-  private readonly waiting = new Map<Duplex, NodeJS.Timeout>()
+  private readonly waiting = new Map<Duplex, Cancel>()
   /** Arrivals beyond one in ARRIVAL_MS, as of `arrivedMs`. */
   private surplus = 0
   private arrivedMs = 0
@@ -62,7 +64,8 @@ export class StaggeredAccept {
   private leftCount = 0
   private backoffMs = -Infinity
 
-  constructor(clock: Clock, membership: () => Membership) {
+  constructor(clock: Clock, membership: () => Membership, scheduler = NODE_SCHEDULER) {
+    this.scheduler = scheduler
     this.clock = clock
     this.membership = membership
   }
@@ -81,8 +84,8 @@ export class StaggeredAccept {
   }
 
   close(): void {
-    for (const [socket, timer] of this.waiting) {
-      clearTimeout(timer)
+    for (const [socket, cancel] of this.waiting) {
+      cancel()
       socket.destroy()
     }
     this.waiting.clear()
@@ -91,17 +94,17 @@ export class StaggeredAccept {
   private hold(socket: Duplex, begin: () => void): void {
     const { leftCount } = this
     const unpark = park(socket, () => {
-      clearTimeout(timer)
+      cancel()
       this.waiting.delete(socket)
       this.leftCount++
     })
-    const timer = setTimeout(() => {
+    const cancel = this.scheduler.after(WAIT_MS, () => {
       if (socket.destroyed) return
       if (this.leftCount === leftCount) this.backoffMs = this.clock.awakeMs()
       this.waiting.delete(socket)
       unpark()
       begin()
-    }, WAIT_MS)
-    this.waiting.set(socket, timer)
+    })
+    this.waiting.set(socket, cancel)
   }
 }

@@ -9,7 +9,7 @@ import { DiskMeter } from './os/disk-usage.ts'
 import type { MonitorSetup } from './setup.ts'
 
 export class BackgroundTasks {
-  readonly disk: DiskMeter
+  private readonly disk: DiskMeter
   private readonly setup: MonitorSetup
   private readonly post: (event: UnstampedEvent) => void
 
@@ -26,6 +26,10 @@ export class BackgroundTasks {
     else if (task === 'CompactStore') await compactStore(setup, this.disk)
     else if (task === 'DumpLog') setup.logger.dump()
     else setup.logger.reopen()
+  }
+
+  storeChanged(): void {
+    this.disk.storeChanged()
   }
 
   async measureDisk(): Promise<void> {

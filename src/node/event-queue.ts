@@ -24,6 +24,20 @@ export const RANGE_BYTES_MAX = 32 << 20
 /** Initial read-ahead in a range; each miss of the same event doubles it. */
 const AHEAD_BYTES_MIN = 32 << 10
 
+export interface EventLimits {
+  readonly missesMax: number
+  readonly valuesMax: number
+  readonly laneEventsMax: number
+  readonly rangeBytesMax: number
+}
+
+export const EVENT_LIMITS: EventLimits = {
+  missesMax: MISSES_MAX,
+  valuesMax: VALUES_MAX,
+  laneEventsMax: LANE_EVENTS_MAX,
+  rangeBytesMax: RANGE_BYTES_MAX,
+}
+
 export const BACKLOG_SLICE_MS_MAX = 200
 /** Waiting requests get twice the time of all else. With a fixed slice, a busy monitor would read more than it ever answers. */
 const backlogSliceMs = (othersMs: number): number =>
@@ -45,7 +59,7 @@ interface Tried {
 }
 
 const UNTRIED: Tried = { misses: 0, values: [], rangeBytes: 0, aheadBytes: AHEAD_BYTES_MIN }
-const WAITS: Tried = { ...UNTRIED, misses: MISSES_MAX }
+const WAITS: Tried = { ...UNTRIED, misses: Infinity }
 
 export interface EventQueueOptions {
   /** Handles an event completely, or throws without any effect. */
@@ -70,6 +84,7 @@ export interface EventQueueOptions {
 
 export class EventQueue {
   private readonly options: EventQueueOptions
+  private readonly limits: EventLimits
   private readonly queue: (() => void)[] = []
   /** Waiting events by lane; data is being loaded for the first event of each lane. */
   private readonly lanes = new Map<string, UnstampedEvent[]>()
@@ -80,7 +95,8 @@ export class EventQueue {
   private sliceEndMs: number | undefined
   private isRunning = false
 
-  constructor(options: EventQueueOptions) {
+  constructor(options: EventQueueOptions, limits = EVENT_LIMITS) {
+    this.limits = limits
     this.options = options
   }
 
@@ -130,7 +146,7 @@ export class EventQueue {
         return
       }
       waiting.push(event)
-      if (waiting.length > LANE_EVENTS_MAX) this.resume(lane, WAITS)
+      if (waiting.length > this.limits.laneEventsMax) this.resume(lane, WAITS)
     })
   }
 
@@ -157,14 +173,15 @@ export class EventQueue {
   private isHandled(lane: string, event: UnstampedEvent, tried: Tried): boolean {
     const { handle, readsWait, load } = this.options
     const { misses, values, rangeBytes, aheadBytes } = tried
-    readsWait(misses >= MISSES_MAX || values.length >= VALUES_MAX || rangeBytes >= RANGE_BYTES_MAX)
+    const { missesMax, valuesMax, rangeBytesMax } = this.limits
+    readsWait(misses >= missesMax || values.length >= valuesMax || rangeBytes >= rangeBytesMax)
     if (event._tag === 'Resume') this.scheduled.delete(event.runnable)
     const miss = missOf(() => handle(event))
     if (miss === undefined) return true
     if (event._tag === 'Resume') this.scheduled.add(event.runnable)
     const done = (isLoaded: boolean): void => {
       // After a failed load the event reads from the disk directly, and that read reports the error.
-      this.run(() => this.resume(lane, isLoaded ? afterLoad(tried, miss) : WAITS))
+      this.run(() => this.resume(lane, isLoaded ? afterLoad(tried, miss, rangeBytesMax) : WAITS))
     }
     load(miss, aheadBytes, done, event)
     return false
@@ -182,12 +199,12 @@ export class EventQueue {
   }
 }
 
-const afterLoad = (tried: Tried, { of, key }: StoreMiss): Tried => {
+const afterLoad = (tried: Tried, { of, key }: StoreMiss, rangeBytesMax: number): Tried => {
   const { misses, values, rangeBytes, aheadBytes } = tried
   if (of === 'value' && !values.includes(key)) return { ...tried, values: [...values, key] }
   if (of !== 'range') return { ...tried, misses: misses + 1 }
   const read = rangeBytes + aheadBytes
-  const ahead = Math.min(2 * aheadBytes, RANGE_BYTES_MAX - read)
+  const ahead = Math.min(2 * aheadBytes, rangeBytesMax - read)
   return { misses: misses + 1, values, rangeBytes: read, aheadBytes: ahead }
 }
 

@@ -1,5 +1,4 @@
-/** A monitor's messenger, with the system's clock, randomness and ciphers. */
-import { randomBytes } from 'node:crypto'
+/** A monitor's messenger, with the clock, randomness and network of its system. */
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { requiredFeaturesOf } from '../codec/type/feature.ts'
 import { ownRelease } from '../monitor/release.ts'
@@ -13,12 +12,11 @@ import type { Membership } from '../net/staggered-accept.ts'
 import { clientThrottle } from '../net/throttle.ts'
 import { isAnyLowOnMemory } from '../service/health/memory.ts'
 import type { EntropyPool } from './entropy-pool.ts'
-import { assertLimitRelations, BYTE_LIMITS } from './limit-relations.ts'
 import { printFields } from './log/logger.ts'
-import { awakeMs, now } from './os/clock.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
 import { limitSendQueue } from './os/send-queue.ts'
 import type { MonitorSetup } from './setup.ts'
+import type { System } from './system.ts'
 import { tooLargeReply } from './too-large.ts'
 
 const isLowOnMemory = ({ memoryShortage, services, quorum }: MonitorState): boolean =>
@@ -31,6 +29,7 @@ const membershipOf = ({ quorum: { ranks }, rank, monmap }: MonitorState): Member
 })
 
 export const monMessenger = (
+  { clock, randomBytes, scheduler, network, limits }: System,
   { addrs, logger }: MonitorSetup,
   state: () => MonitorState,
   entropy: EntropyPool,
@@ -41,7 +40,6 @@ export const monMessenger = (
     (message: string, fields: Readonly<Record<string, unknown>> = {}) => {
       if (logger.takes('ms', level)) logger.log('ms', level, `${message} ${printFields(fields)}`.trimEnd())
     }
-  assertLimitRelations(BYTE_LIMITS)
   const { options } = state().config
   return new Messenger({
     entityType: ENTITY_TYPE.mon,
@@ -49,18 +47,21 @@ export const monMessenger = (
     addrs,
     featuresSupported: ownRelease(state()).connectionFeatures,
     featuresRequired: (peerType) => requiredFeaturesOf(peerType),
-    clock: { awakeMs, now },
+    clock,
+    scheduler,
+    network,
     random: { bytes: randomBytes },
     log: { debug: log(10), info: log(1), warn: log(0) },
-    authClientFor: ({ type }) => ownAuthorizer(state(), type, { now: now(), entropy: entropy.next() }),
+    authClientFor: ({ type }) => ownAuthorizer(state(), type, { now: clock.now(), entropy: entropy.next() }),
     onEvent,
     membership: () => membershipOf(state()),
     gcm: fastestGcm(),
     limitSendQueue,
     tooLargeReply,
-    throttle: clientThrottle(() => isLowOnMemory(state()), awakeMs),
+    throttle: clientThrottle(() => isLowOnMemory(state()), clock.awakeMs),
     mustWait: (connection) => mustWait(state(), connection),
     limits: {
+      ...limits.net,
       keepaliveMs: options.ms('monclave_keepalive'),
       readyTimeoutMs: options.ms('ms_connection_ready_timeout') || READY_TIMEOUT_MS,
       idleTimeoutMs: options.ms('ms_connection_idle_timeout') || IDLE_TIMEOUT_MS,

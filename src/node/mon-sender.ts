@@ -28,15 +28,20 @@ interface OrderedWrite {
 }
 
 export class MonSender {
+  private readonly unwrittenBytesMax: number
   /** Unfinished writes, ascending; messages wait for those with `holds`. */
   private pending: { readonly write: number; readonly bytes: number; readonly holds: boolean }[] = []
   /** Messages that wait, each for a write and all before it. */
   private held: { readonly after: number; readonly depart: Departure }[] = []
 
+  constructor(unwrittenBytesMax = UNWRITTEN_BYTES_MAX) {
+    this.unwrittenBytesMax = unwrittenBytesMax
+  }
+
   writeOrdered({ write, durable, transaction }: OrderedWrite): void {
     const bytes = Number(transaction.bytes)
     const unwritten = this.pending.reduce((sum, one) => sum + one.bytes, bytes)
-    this.pending.push({ write, bytes, holds: durable || unwritten > UNWRITTEN_BYTES_MAX })
+    this.pending.push({ write, bytes, holds: durable || unwritten > this.unwrittenBytesMax })
   }
 
   /** Sends now, or when the writes ordered so far that hold messages are done. */

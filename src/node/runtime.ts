@@ -27,14 +27,14 @@ import { ReadError } from '../store/unread.ts'
 import { PeerPoller } from '../watch/peer-poller.ts'
 import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
-import { BackgroundTasks } from './background-tasks.ts'
-import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
-import { logInternalError, reportCrash } from './crash-dump.ts'
+import { logInternalError } from './crash-dump.ts'
+import { configOf } from './config.ts'
 import { cutOff } from './cut-off.ts'
 import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
 import { EventQueue, type UnstampedEvent } from './event-queue.ts'
 import { storeLoader } from './store-loader.ts'
+import { assertLimitRelations } from './limits.ts'
 import { listenOn } from './listen.ts'
 import { ClusterLog } from './log/cluster-log.ts'
 import { Measurements, showsCounters } from './measurements.ts'
@@ -42,37 +42,42 @@ import { monMessenger } from './mon-messenger.ts'
 import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
 import { Recorder } from './recorder.ts'
-import { writeRelease } from './release-file.ts'
-import { tellReady, type ServiceManager } from './service-manager.ts'
+import type { ServiceManager } from './service-manager.ts'
 import type { Ending, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
+import { NODE_SYSTEM, type System } from './system.ts'
 import { isDoneWithin, timers, type Timers } from './timer.ts'
 import { openTrace, type TraceFile } from './trace-file.ts'
-import { watchMemory } from './watch-memory.ts'
 
 /** How long the end of a monitor waits for a disk that may hang. */
 const CLOSE_MS = 10_000
 
-export const startMonitor: StartMonitor = (setup) => new Runtime(setup).listen()
+export const startMonitorOn =
+  (system: System): StartMonitor =>
+  (setup) =>
+    new Runtime(system, setup).listen()
+
+export const startMonitor = startMonitorOn(NODE_SYSTEM)
 
 class Runtime {
+  private readonly system: System
   private readonly setup: MonitorSetup
   private state: MonitorState
   private readonly messenger: Messenger
   private readonly measurements: Measurements
   private readonly timers: Timers<TimerName>
-  private readonly sender = new MonSender()
+  private readonly sender: MonSender
   private readonly encoder = new Encoder()
   private readonly trace: TraceFile
   private readonly recorder: Recorder | undefined
   private readonly clusterLog: ClusterLog
-  private readonly tasks: BackgroundTasks
-  private readonly entropy = new EntropyPool()
-  private readonly jobs = new Jobs()
+  private readonly tasks: ReturnType<System['backgroundTasks']>
+  private readonly entropy: EntropyPool
+  private readonly jobs: Jobs
   private readonly events: EventQueue
   private readonly admin = new AdminRequests()
   private readonly poller = new PeerPoller({
     state: () => this.state,
-    awakeMs,
+    awakeMs: () => this.system.clock.awakeMs(),
     send: (effect) => {
       if (!this.isEnding) this.run(effect)
     },
@@ -83,49 +88,46 @@ class Runtime {
   private readonly ended: Promise<Ending>
   private isEnding = false
 
-  constructor(setup: MonitorSetup) {
-    const { options, monmap, addrs, movedFrom, hosts, location, keyring, metadata, store } = setup
+  constructor(system: System, setup: MonitorSetup) {
+    const { options, monmap, store, kv, logger } = setup
+    const { limits, scheduler, clock } = system
+    assertLimitRelations(limits)
+    this.system = system
+    this.sender = new MonSender(limits.unwrittenBytesMax)
+    this.entropy = new EntropyPool(system.randomBytes)
+    this.jobs = new Jobs(system.observer?.step)
     this.setup = setup
     this.ended = new Promise((resolve) => {
       this.end = resolve
     })
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
-    this.tasks = new BackgroundTasks(setup, (unstamped) => this.post(unstamped))
+    this.tasks = system.backgroundTasks(setup, (unstamped) => this.post(unstamped))
     this.clusterLog = new ClusterLog(() => optionsOf(this.state), setup.logger)
-    const config = {
-      name: options.identity.id,
-      fsid: monmap.fsid,
-      addrs,
-      movedFrom,
-      hosts,
-      location,
-      options,
-      keyring,
-      metadata,
-      ...startOfClocks(),
-      trace: this.trace.isOpen,
-    }
-    const { kv, logger } = setup
+    const config = configOf(system, setup, this.trace.isOpen)
     const log = (text: string): void => logger.log('mon', 0, text)
     if (options.string('monclave_recorder') !== '')
       this.recorder = new Recorder(config, kv.disk, log, this.jobs)
     this.state = this.recorder?.start(monmap) ?? initialMonitor(config, store, monmap)
     const handle = (unstamped: UnstampedEvent): void => this.handle(unstamped)
-    this.events = new EventQueue({
-      handle: (unstamped) =>
-        this.watch === undefined ? handle(unstamped) : this.watch.longSteps.measure(unstamped, handle),
-      advance: (runnable, isOver) => {
-        const advance = (): boolean => this.isEnding || this.jobs.advance(runnable, isOver)
-        return this.watch?.longSteps.measure({ _tag: 'Resume', runnable }, advance) ?? advance()
+    this.events = new EventQueue(
+      {
+        handle: (unstamped) =>
+          this.watch === undefined ? handle(unstamped) : this.watch.longSteps.measure(unstamped, handle),
+        advance: (runnable, isOver) => {
+          const advance = (): boolean => this.isEnding || this.jobs.advance(runnable, isOver)
+          return this.watch?.longSteps.measure({ _tag: 'Resume', runnable }, advance) ?? advance()
+        },
+        clockMs: clock.awakeMs,
+        defer: scheduler.defer,
+        onInternalError: (error) => this.crash(error),
+        readsWait: kv.readsWait,
+        load: storeLoader({ load: kv.load, state: () => this.state, clockMs: clock.awakeMs, log }),
       },
-      clockMs: awakeMs,
-      defer: setImmediate,
-      onInternalError: (error) => this.crash(error),
-      readsWait: kv.readsWait,
-      load: storeLoader({ load: kv.load, state: () => this.state, clockMs: awakeMs, log }),
-    })
-    this.timers = timers((timer) => this.post({ _tag: 'TimerFired', timer }))
+      limits.events,
+    )
+    this.timers = timers((timer) => this.post({ _tag: 'TimerFired', timer }), scheduler)
     this.messenger = monMessenger(
+      system,
       setup,
       () => this.state,
       this.entropy,
@@ -151,8 +153,8 @@ class Runtime {
       this.watch = await openWatch(this.setup, () => this.state, this.poller)
       this.post({ _tag: 'Started' })
       const exit = (reason: string): void => void this.stop(1, reason)
-      void this.ended.then(watchMemory(this.setup, (unstamped) => this.post(unstamped), exit))
-      this.manager = tellReady(process.env, this.state, (why) =>
+      void this.ended.then(this.system.watchMemory(this.setup, (unstamped) => this.post(unstamped), exit))
+      this.manager = this.system.tellReady(this.state, (why) =>
         this.setup.logger.log('mon', 0, `cannot notify the service manager: ${why}`),
       )
       return E.right({
@@ -198,6 +200,7 @@ class Runtime {
   private handle(unstamped: UnstampedEvent): void {
     if (this.isEnding) return
     const [entropy, logLevelMax] = [this.entropy.next(), this.setup.logger.levelMax()]
+    const { now, bootMs, awakeMs } = this.system.clock
     const stamp: Stamp = { now: now(), bootMs: bootMs(), awakeMs: awakeMs(), entropy, logLevelMax }
     const before = this.state
     const event = Object.assign(stamp, unstamped)
@@ -206,6 +209,7 @@ class Runtime {
     if (options !== before.config.options) this.setup.logger.configure(options)
     this.state = state
     const done = { before, after: state, event, endedAwakeMs: awakeMs() }
+    this.system.observer?.stepped(done, effects)
     this.measurements.follow(done)
     const proposal = this.poller.follow(done)
     this.watch?.stepped(done, proposal)
@@ -294,7 +298,7 @@ class Runtime {
     else if (effect._tag === 'SetFormerAddrs') this.messenger.ports.setFormer(effect.addrs)
     else {
       this.messenger.setFeatures(effect.features)
-      writeRelease(this.setup, effect.name)
+      this.system.writeRelease(this.setup, effect.name)
     }
   }
 
@@ -324,12 +328,11 @@ class Runtime {
   private sendToMon(effect: Extract<MonitorEffect, { _tag: 'SendToMon' }>): void {
     const { addrs } = effect
     const raw = this.encode(effect)
-    const depart = (): void =>
-      this.messenger.send(
-        this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs }),
-        raw,
-        effect.overtakes === undefined && canWait(effect.message),
-      )
+    const depart = (): void => {
+      const connection = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs })
+      this.system.observer?.sent(effect.message)
+      this.messenger.send(connection, raw, effect.overtakes === undefined && canWait(effect.message))
+    }
     if (effect.overtakes === true) depart()
     else this.sender.post(depart)
   }
@@ -338,15 +341,17 @@ class Runtime {
     const { connection } = effect
     if (connection < 0) return
     const raw = this.encode(effect)
-    const depart = (): void => this.messenger.send(connection, raw)
-    if (this.state.monConnections.has(connection)) this.sender.post(depart)
-    else depart()
+    if (!this.state.monConnections.has(connection)) return void this.messenger.send(connection, raw)
+    this.sender.post(() => {
+      this.system.observer?.sent(effect.message)
+      this.messenger.send(connection, raw)
+    })
   }
 
   private commit(effect: Extract<MonitorEffect, { _tag: 'Write' }>): void {
     const { write, transaction, durable } = effect
     this.sender.writeOrdered(effect)
-    this.tasks.disk.storeChanged()
+    this.tasks.storeChanged()
     const done = this.setup.kv.commit(transaction, { sync: durable })()
     void done.then((result) => {
       if (this.isEnding) return // What waited for it can no longer be sent.
@@ -377,11 +382,13 @@ class Runtime {
     const recorded = this.recorder?.close()
     await this.messenger.shutdown()()
     // The connections may have used up all file descriptors.
-    if (code !== 0) await reportCrash(this.setup, printVersion(ownRelease(this.state)), error)
+    if (code !== 0) await this.system.reportCrash(this.setup, printVersion(ownRelease(this.state)), error)
     await this.admin.close()
     await this.watch?.close()
-    await isDoneWithin(Promise.all([this.trace.close(), recorded, this.clusterLog.close()]), CLOSE_MS)
-    await (code === 0 ? this.setup.kv.close() : isDoneWithin(this.setup.kv.close(), CLOSE_MS))
+    const inTime = (work: Promise<unknown>): Promise<boolean> =>
+      isDoneWithin(work, CLOSE_MS, this.system.scheduler)
+    await inTime(Promise.all([this.trace.close(), recorded, this.clusterLog.close()]))
+    await (code === 0 ? this.setup.kv.close() : inTime(this.setup.kv.close()))
     this.manager?.ended(reason)
     this.end({ code, reason, again })
   }

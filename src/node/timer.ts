@@ -5,6 +5,7 @@
  * that a timer waits for. So a timer that has expired fires only once the sockets have been read, and that message can still
  * stop it: otherwise a busy monitor would believe that its peers are silent.
  */
+import { type Cancel, NODE_SCHEDULER } from '../net/system.ts'
 
 export interface Timers<Name extends string> {
   /** Starts timer `name`, and stops the one of that name that still runs. */
@@ -17,23 +18,26 @@ export interface Timers<Name extends string> {
 export const TIMER_MS_MAX = 0x7fff_ffff
 
 /** Timers that call `onFired` with their name. They keep the process alive, as an idle monitor must not exit. */
-export const timers = <Name extends string>(onFired: (name: Name) => void): Timers<Name> => {
-  const running = new Map<Name, NodeJS.Timeout>()
-  const fire = (name: Name, timer: NodeJS.Timeout): void => {
-    if (running.get(name) !== timer) return
+export const timers = <Name extends string>(
+  onFired: (name: Name) => void,
+  { after, defer } = NODE_SCHEDULER,
+): Timers<Name> => {
+  const running = new Map<Name, Cancel>()
+  const fire = (name: Name, cancel: Cancel): void => {
+    if (running.get(name) !== cancel) return
     running.delete(name)
     onFired(name)
   }
   const stop = (name: Name): void => {
-    clearTimeout(running.get(name))
+    running.get(name)?.()
     running.delete(name)
   }
   return {
     start: (name, ms) => {
       stop(name)
       const wait = Math.min(Math.max(ms, 0), TIMER_MS_MAX)
-      const timer = setTimeout(() => setImmediate(() => fire(name, timer)), wait)
-      running.set(name, timer)
+      const cancel = after(wait, () => defer(() => fire(name, cancel)))
+      running.set(name, cancel)
     },
     stop,
     stopAll: () => {
@@ -43,8 +47,12 @@ export const timers = <Name extends string>(onFired: (name: Name) => void): Time
 }
 
 /** Waits for `work`, but no longer than `ms`. */
-export const isDoneWithin = (work: Promise<unknown>, ms: number): Promise<boolean> => {
-  let timer: NodeJS.Timeout | undefined
-  const late = new Promise<boolean>((resolve) => (timer = setTimeout(resolve, ms, false)))
-  return Promise.race([work.then(() => true), late]).finally(() => clearTimeout(timer))
+export const isDoneWithin = (
+  work: Promise<unknown>,
+  ms: number,
+  { after } = NODE_SCHEDULER,
+): Promise<boolean> => {
+  let cancel: Cancel | undefined
+  const late = new Promise<boolean>((resolve) => (cancel = after(ms, () => resolve(false))))
+  return Promise.race([work.then(() => true), late]).finally(() => cancel?.())
 }

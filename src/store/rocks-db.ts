@@ -9,6 +9,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import koffi from 'koffi'
 import { known } from '../base/assert.ts'
+import { STORE_LIMITS } from './limit.ts'
 import { ReadTurns } from './read-turns.ts'
 import { Cursor, Walk } from './rocks-cursor.ts'
 import { checked, later, outcome } from './rocksdb-call.ts'
@@ -26,11 +27,6 @@ const canOpen = (count: number): boolean => {
   return opened.every(E.isRight)
 }
 
-/** Size of the cache for blocks of tables. It has one shard, so that a value of many megabytes fits too. */
-const BLOCK_CACHE_BYTES = 64 << 20
-/** Size of a memtable. There may be two: one being filled, and one being written to a table. */
-const MEMTABLE_BYTES = 32 << 20
-
 /** Enough for the full map of 10,000 OSDs, twice. */
 const SPARE_BATCH_BYTES_MAX = 12 << 20
 
@@ -43,7 +39,7 @@ const TURN_CALLS_MAX = 256
  * computes crc32c without the processor's instructions for it.
  */
 const OPTIONS = [
-  `write_buffer_size=${MEMTABLE_BYTES}`,
+  `write_buffer_size=${STORE_LIMITS.memtableBytes}`,
   'compression=kNoCompression',
   'level_compaction_dynamic_level_bytes=true',
   'block_based_table_factory={checksum=kxxHash64;format_version=4}',
@@ -78,7 +74,7 @@ export const openRocksDb =
   async () => {
     const recovery = isStrict ? ';wal_recovery_mode=kAbsoluteConsistency' : ''
     const [base, options] = [library.optionsCreate(), library.optionsCreate()]
-    const cache = library.addCache(base, BLOCK_CACHE_BYTES)
+    const cache = library.addCache(base, STORE_LIMITS.blockCacheBytes)
     const set = checked(library, (error) => {
       library.optionsFromText(base, `${OPTIONS};create_if_missing=${create}${recovery}`, options, error)
     })
@@ -95,6 +91,14 @@ export const openRocksDb =
       (pointer: Pointer | null) => new RocksDb(library, known(pointer ?? undefined, 'a database'), cache),
     )(db)
   }
+
+/** What the store needs of RocksDB. The simulator (tools/sim) has another implementation. */
+export interface Database extends Pick<
+  RocksDb,
+  'measures' | 'get' | 'has' | 'load' | 'walk' | 'write' | 'dropCaches' | 'compact' | 'checkpoint' | 'close'
+> {
+  readonly cursor: (from: Buffer) => Pick<Cursor, 'key' | 'value' | 'next' | 'close'>
+}
 
 export class RocksDb {
   private readonly library: RocksdbLibrary
@@ -241,7 +245,7 @@ export class RocksDb {
     return this.operation(() => {
       this.dropSpareBatch()
       library.cacheSetCapacity(cache, 0)
-      library.cacheSetCapacity(cache, BLOCK_CACHE_BYTES)
+      library.cacheSetCapacity(cache, STORE_LIMITS.blockCacheBytes)
       if (!canOpen(FLUSH_FILES)) return Promise.resolve(NO_FILES)
       return later(library, (error, done) => {
         library.flush.async(db, library.backgroundFlush, error, done)

@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { textOf, wireBytes } from '../base/text.ts'
 import type { Disk, DiskEntry } from './disk.ts'
 import type { Kv, ReadCounts, StoreError } from './kv.ts'
-import { isIncomplete, type RocksDb } from './rocks-db.ts'
+import { type Database, isIncomplete } from './rocks-db.ts'
 import type { Loaded } from './rocks-load.ts'
 import { mustRead, type StoreMiss } from './unread.ts'
 
@@ -20,7 +20,7 @@ interface RocksDisk extends Disk {
 
 /** `closed` returns an error once the store is closed; `failure` turns an error of RocksDB into a StoreError. */
 export const rocksDisk = (
-  db: RocksDb,
+  db: Database,
   { ranges, names, small }: Loaded,
   closed: () => StoreError | undefined,
   failure: (cause: Error) => StoreError,

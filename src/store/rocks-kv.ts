@@ -15,16 +15,16 @@ import { Compactions, type KeyRange } from './compactions.ts'
 import { combinedKey } from './key.ts'
 import { KeyNames } from './key-names.ts'
 import type { Kv, StoreError } from './kv.ts'
-import { CLOSED, openRocksDb, type BatchOp, type OpenOptions, type RocksDb } from './rocks-db.ts'
+import { STORE_LIMITS, type StoreLimits } from './limit.ts'
+import { CLOSED, openRocksDb, type BatchOp, type Database, type OpenOptions } from './rocks-db.ts'
 import { rocksDisk } from './rocks-disk.ts'
 import { dropCaches, LoadedRanges, loadMissed, noteWritten } from './rocks-load.ts'
 import type { RocksdbLibrary } from './rocksdb-library.ts'
 import { SmallValues } from './small-values.ts'
 import type { Op, Transaction } from './transaction.ts'
 
-/** Operations, and bytes, that one write may gather from several transactions. RocksDB copies a write as a whole. */
+/** Operations that one write may gather from several transactions. */
 const GROUP_OPS_MAX = 4096
-const GROUP_BYTES_MAX = 4 << 20
 /** How long a commit without sync waits for another one; a commit larger than GATHER_BYTES_MAX does not wait. */
 const GATHER_MS = 5
 const GATHER_BYTES_MAX = 64 << 10
@@ -35,6 +35,20 @@ interface Queued {
   readonly transaction: Transaction
   readonly sync: boolean
   readonly settle: (result: E.Either<StoreError, void>) => void
+}
+
+/** The monotonic clock, and timers; `after` returns a function that stops its timer. */
+interface Time {
+  readonly awakeMs: () => number
+  readonly after: (ms: number, run: () => void) => () => void
+}
+
+const NODE_TIME: Time = {
+  awakeMs: () => performance.now(),
+  after: (ms, run) => {
+    const timer = setTimeout(run, ms)
+    return () => clearTimeout(timer)
+  },
 }
 
 /**
@@ -50,7 +64,7 @@ export const openRocksKv = (
   options.create || existsSync(path)
     ? pipe(
         openRocksDb(library, path, options),
-        TE.bimap(storeError(path), (db) => kvOf(db, path)),
+        TE.bimap(storeError(path), (db) => kvOf(db, path, NODE_TIME, STORE_LIMITS)),
       )
     : TE.left({ _tag: 'StoreMissing', path })
 
@@ -84,20 +98,21 @@ const settleGroup = (
   return undefined
 }
 
-const kvOf = (db: RocksDb, path: string): Kv => {
+/** The store in an open database. */
+export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits): Kv => {
   const queue: Queued[] = []
   let isOpen = true
   let writing: Promise<void> | undefined
-  let gathering: NodeJS.Timeout | undefined
+  let stopGathering: (() => void) | undefined
   // After a failed write nothing more is written: the store must not have a transaction without the earlier ones.
   let broken: E.Either<StoreError, void> | undefined
-  const compactions = new Compactions(
-    (range) => db.compact(range)(),
-    () => performance.now(),
-    db.measures,
-  )
+  const compactions = new Compactions((range) => db.compact(range)(), time.awakeMs, db.measures)
 
-  const loaded = { ranges: new LoadedRanges(), names: new KeyNames(), small: new SmallValues() }
+  const loaded = {
+    ranges: new LoadedRanges(limits.loadedBytesMax),
+    names: new KeyNames(),
+    small: new SmallValues(),
+  }
   const closed: StoreError = { _tag: 'StoreClosed', path }
   const disk = rocksDisk(db, loaded, () => (isOpen ? undefined : closed), storeError(path))
 
@@ -111,13 +126,13 @@ const kvOf = (db: RocksDb, path: string): Kv => {
     broken = settleGroup(group, result, loaded, compactions)
   }
   const drain = async (): Promise<void> => {
-    for (let group = takeGroup(queue); group.length > 0; group = takeGroup(queue)) await write(group)
+    while (queue.length > 0) await write(takeGroup(queue, limits.groupBytesMax))
     writing = undefined
   }
 
   const flush = (): Promise<void> => {
-    clearTimeout(gathering)
-    gathering = undefined
+    stopGathering?.()
+    stopGathering = undefined
     // With an empty queue `drain` would reset `writing` before it is assigned here, and no later commit would be written.
     return queue.length > 0 ? (writing ??= drain()) : (writing ?? Promise.resolve())
   }
@@ -132,7 +147,7 @@ const kvOf = (db: RocksDb, path: string): Kv => {
         else {
           queue.push({ transaction, sync, settle })
           if (sync || transaction.bytes > GATHER_BYTES_MAX) void flush()
-          else gathering ??= setTimeout(() => void flush(), GATHER_MS)
+          else stopGathering ??= time.after(GATHER_MS, () => void flush())
         }
       })
 
@@ -161,21 +176,21 @@ const kvOf = (db: RocksDb, path: string): Kv => {
   }
 }
 
-const takeGroup = (queue: Queued[]): readonly Queued[] => {
+const takeGroup = (queue: Queued[], bytesMax: number): readonly Queued[] => {
   let ops = 0
   let bytes = 0
   let count = 0
   for (const { transaction } of queue) {
     ops += transaction.ops.length
     bytes += Number(transaction.bytes)
-    if (count > 0 && (ops > GROUP_OPS_MAX || bytes > GROUP_BYTES_MAX)) break
+    if (count > 0 && (ops > GROUP_OPS_MAX || bytes > bytesMax)) break
     count += 1
   }
   return queue.splice(0, count)
 }
 
 const writeGroup = (
-  db: RocksDb,
+  db: Database,
   path: string,
   group: readonly Queued[],
 ): Promise<E.Either<StoreError, void>> => {

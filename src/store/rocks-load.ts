@@ -6,14 +6,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import { textOf, wireBytes } from '../base/text.ts'
 import { combinedKey } from './key.ts'
 import type { KeyNames } from './key-names.ts'
-import type { RocksDb } from './rocks-db.ts'
+import type { Database } from './rocks-db.ts'
 import { SharedLoads } from './shared-loads.ts'
 import type { SmallValues } from './small-values.ts'
 import type { Transaction } from './transaction.ts'
 import type { StoreMiss } from './unread.ts'
 
-/** Total size of the loaded ranges that are remembered: less than the block cache, and more than one event reads. */
-const LOADED_BYTES_MAX = 40 << 20
 /** A smaller range counts as so much, which limits their number. */
 const SPAN_BYTES_MIN = 32 << 10
 
@@ -26,11 +24,16 @@ interface Span {
 
 /** Ranges that were loaded recently. If the cache has evicted one of them, reading it waits for the disk. */
 export class LoadedRanges {
+  private readonly bytesMax: number
   private spans: readonly Span[] = []
   /** The one that was found last: a reader asks for each entry. */
   private recent: Span | undefined
   /** By the key where they begin. */
   private readonly loads = new SharedLoads<E.Either<Error, void>>()
+
+  constructor(bytesMax: number) {
+    this.bytesMax = bytesMax
+  }
 
   /** Calls `load` from the end of the ranges already loaded from `key` on; concurrent calls for one place share a load. */
   extend(
@@ -78,7 +81,7 @@ export class LoadedRanges {
     let bytes = 0
     this.recent = undefined
     this.spans = [span, ...this.spans].filter(
-      (one) => (bytes += Math.max(one.bytes, SPAN_BYTES_MIN)) <= LOADED_BYTES_MAX || one === span,
+      (one) => (bytes += Math.max(one.bytes, SPAN_BYTES_MIN)) <= this.bytesMax || one === span,
     )
   }
 }
@@ -96,14 +99,14 @@ export const noteWritten = ({ names, small }: Loaded, { ops }: Transaction): voi
 }
 
 /** Key names and small values stay: the first are slow to list again, and each commit needs the second. */
-export const dropCaches = (db: RocksDb, { ranges }: Loaded): Promise<E.Either<Error, void>> => {
+export const dropCaches = (db: Database, { ranges }: Loaded): Promise<E.Either<Error, void>> => {
   ranges.clear()
   return db.dropCaches()()
 }
 
 /** Loads what a read has missed; of a range `bytes` or slightly more, unless the rest is loaded. */
 export const loadMissed = (
-  db: RocksDb,
+  db: Database,
   { ranges, names }: Loaded,
   { key, of }: StoreMiss,
   bytes: number,
@@ -126,7 +129,7 @@ export const loadMissed = (
 }
 
 const loadRange = async (
-  db: RocksDb,
+  db: Database,
   ranges: LoadedRanges,
   from: Buffer,
   bytesMax: number,

@@ -7,7 +7,7 @@ import { entityClient } from '../../src/auth/cephx/client.ts'
 import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { known } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
-import { WINDOW } from '../../src/monitor/request/forward.ts'
+import { MONITOR_LIMITS } from '../../src/monitor/limits.ts'
 import { LegacySession } from '../unit/net/legacy-session.ts'
 import { until } from '../../tools/harness/real/daemons.ts'
 import {
@@ -131,7 +131,10 @@ for (const [title, port, monitors] of ARRANGEMENTS)
     if (ours > 0)
       it('forwards more requests than its window holds, because the real leader answers its barriers', async () => {
         const { election_epoch: epoch } = await waitForQuorum(cluster)
-        const addrs = Array.from({ length: 2 * WINDOW }, (_, index) => `127.0.0.2:0/${index + 1}`)
+        const addrs = Array.from(
+          { length: 2 * MONITOR_LIMITS.forwardWindow },
+          (_, index) => `127.0.0.2:0/${index + 1}`,
+        )
         const { session, order } = await legacyAdmin(cluster, port + LEGACY_PORT_OFFSET + ours)
         for (const addr of addrs) order({ prefix: 'osd blocklist', blocklistop: 'add', addr })
         for (let left = addrs.length; left > 0; left--)

@@ -1,4 +1,4 @@
-/** The sizes of what monitors send each other for Paxos. node/limit-relations.ts relates them to those of the messenger. */
+/** The sizes of what monitors send each other for Paxos. node/limits.ts relates them to those of the messenger. */
 
 /** The requests of one proposal; a larger request has a proposal of its own. A config-key is in the value twice. */
 export const BATCH_BYTES_MAX = 4 * 1024 * 1024

@@ -17,7 +17,7 @@ import type { Request, ServiceName } from '../../service/contract.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { backPressureMs } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
-import { BATCH_BYTES_MAX } from './limit.ts'
+import { limitsOf } from '../limits.ts'
 
 const EPOCH_MS_PER_OSD = 0.5
 
@@ -54,7 +54,7 @@ export const proposeDelayMs = (turn: Turn): number => {
   const young = [...state.dirty].some((service) => state.services[service].lastCommitted <= 1n)
   // A trim is proposed without delay.
   if (young || state.mustPropose || state.dirty.has('monmap')) return 0
-  if (state.batchBytes >= BATCH_BYTES_MAX) return backPressureMs(turn)
+  if (state.batchBytes >= limitsOf(state).batchBytesMax) return backPressureMs(turn)
   if (options.bool('monclave_propose_when_idle')) return Math.max(gatheringMs(turn), backPressureMs(turn))
   const sinceMs = turn.steadyMs - state.lastCommitMs
   const intervalMs = options.ms('paxos_propose_interval')

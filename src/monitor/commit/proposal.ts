@@ -30,7 +30,7 @@ import { transactionBytes, transactionOf, type Op } from '../../store/transactio
 import { passMiss } from '../../store/unread.ts'
 import type { JobOutcome } from '../event.ts'
 import { writeClockMs } from '../lease/lease.ts'
-import { BATCH_BYTES_MAX, VALUE_BYTES_MAX } from './limit.ts'
+import { limitsOf } from '../limits.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { needsPromptCommit, proposeDelayMs } from './pace.ts'
 import { NO_LOCKS } from './conflict.ts'
@@ -52,12 +52,13 @@ const isEmpty = ({ state }: Turn): boolean =>
 
 /** Whether requests may join the next proposal. One that is full is not empty, so it will be made. */
 export const takesRequests = (turn: Turn): boolean =>
-  isWriteable(turn) && (turn.state.batchBytes < BATCH_BYTES_MAX || isEmpty(turn))
+  isWriteable(turn) && (turn.state.batchBytes < limitsOf(turn.state).batchBytesMax || isEmpty(turn))
 
 /** Takes no further request if one of `bytes` does not fit, so that smaller ones do not overtake it. */
 export const closeBatchUnlessFits = (turn: Turn<'commit'>, bytes: number): void => {
   const { batchBytes } = turn.state
-  if (batchBytes > 0 && batchBytes + bytes > BATCH_BYTES_MAX) turn.update({ batchBytes: BATCH_BYTES_MAX })
+  const { batchBytesMax } = limitsOf(turn.state)
+  if (batchBytes > 0 && batchBytes + bytes > batchBytesMax) turn.update({ batchBytes: batchBytesMax })
 }
 
 export const markDirty = (
@@ -168,7 +169,7 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
     ...paxosTrimOps(state.paxos, paxosOptions(state.config.options)),
   ]
   const value = transactionBytes(transactionOf(ops))
-  if (value.length > VALUE_BYTES_MAX) {
+  if (value.length > limitsOf(state).valueBytesMax) {
     dropPendings(turn, { valueBytes: value.length })
     return
   }

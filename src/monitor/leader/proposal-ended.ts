@@ -3,7 +3,7 @@ import { Table } from '../../base/table.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { failed } from '../../service/reply.ts'
-import { VALUE_BYTES_MAX } from '../commit/limit.ts'
+import { limitsOf } from '../limits.ts'
 import { logMaps } from '../log/map-log.ts'
 import { renewProposed } from '../commit/proposal.ts'
 import { applyUpdate } from '../request/update.ts'
@@ -46,7 +46,7 @@ export const proposalFailed = (
     )
     return
   }
-  const text = `the change needs ${why.valueBytes} bytes, and at most ${VALUE_BYTES_MAX} can be committed at once`
+  const text = `the change needs ${why.valueBytes} bytes, and at most ${limitsOf(turn.state).valueBytesMax} can be committed at once`
   turn.log(0, `${what} has failed: ${text}`)
   const reply = failed(ERRNO.EFBIG, `${text}: split it`)
   afterCommit(

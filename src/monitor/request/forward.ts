@@ -6,7 +6,7 @@
  * even if a monitor crashes, and never after its client has moved to another monitor and written something else. What was
  * committed before is only answered: see once.ts.
  *
- * Flow control: the peon sends only WINDOW more than the leader has handled, and keeps the others back. So its votes, which share
+ * Flow control: the peon sends only `forwardWindow` more than the leader has handled, and keeps the others back. So its votes, which share
  * the connection, do not wait behind thousands of requests, and the leader's queue stays short. Replies do not show what was
  * handled, because reports of failures stay unanswered for minutes. So the peon forwards a barrier: an empty MLog, which every
  * leader ends with an MRoute, ours after the requests before it.
@@ -28,6 +28,7 @@ import { noteRequest } from '../lease/overload.ts'
 import { describeRequest } from '../log/audit.ts'
 import { logRequest } from '../log/cluster-log.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
+import { limitsOf } from '../limits.ts'
 import { enqueueReplies } from './reply-queue.ts'
 import { noteEnd } from './op-history.ts'
 import { bytesOf, RequestTable } from './request-table.ts'
@@ -35,8 +36,7 @@ import { NO_FORWARDING } from './state.ts'
 import { waitInFront } from './waiter.ts'
 import type { Turn } from '../turn.ts'
 
-/** In small requests; a large one counts once more for every WEIGHT_BYTES. The windows of two peons fill a proposal. */
-export const WINDOW = 1024
+/** In the window, a request counts once, and once more for every WEIGHT_BYTES. */
 const WEIGHT_BYTES = 4096
 
 /** Sends a request to the leader; a request that was forwarded to us, or comes from a peer monitor, is not forwarded. */
@@ -56,16 +56,17 @@ const isBeacon = ({ message: { _tag } }: Request): boolean => _tag === 'MMgrBeac
 
 /** Sends the requests from number `first` on, as many as the window allows, and a barrier when half of it is used. */
 const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
+  const { forwardWindow } = limitsOf(turn.state)
   let { unread, barrier } = turn.state.forwarding
   let firstUnsent: bigint | undefined
   for (const { tid, request } of turn.state.routed.values(first)) {
     if (isBeacon(request)) continue
-    if (barrier === undefined && 2 * unread >= WINDOW) {
+    if (barrier === undefined && 2 * unread >= forwardWindow) {
       barrier = { tid: turn.state.nextRoutedTid, weight: unread }
       turn.update({ nextRoutedTid: barrier.tid + 1n })
       sendForward(turn, barrier.tid, logRequest(turn.state, []))
     }
-    if (unread >= WINDOW) {
+    if (unread >= forwardWindow) {
       firstUnsent = tid
       break
     }

@@ -5,14 +5,9 @@
  * Differs (safe): At `mon_client_bytes` or `mon_daemon_bytes`, Ceph stops reading from all peers of that kind. This monitor
  *          still reads those without a pending request, up to twice the limit.
  */
+import { limitsOf } from '../limits.ts'
 import type { MonitorState } from '../state.ts'
 import { limitOf, type LimitOption } from './request-table.ts'
-
-/**
- * Beyond this, sessions with more than an equal share are paused. It exceeds the failure reports that a leader holds
- * (held-report.ts): these may end only by further messages of their senders.
- */
-export const REQUESTS_MAX = 60_000
 
 /** The bytes of all unanswered requests under this limit. */
 export const keptBytes = ({ waiters, routed, mgrClient }: MonitorState, option: LimitOption): number =>
@@ -25,7 +20,8 @@ export const mustWait = (state: MonitorState, connection: number): boolean => {
   const option = session === undefined ? undefined : limitOf({ session })
   if (option === undefined) return false
   const own = waiters.countOfSession(connection) + routed.countOfSession(connection)
-  if (count >= REQUESTS_MAX && own * sessions.size >= REQUESTS_MAX) return true
+  const { requestsMax } = limitsOf(state)
+  if (count >= requestsMax && own * sessions.size >= requestsMax) return true
   const bytesMax = config.options.int(option)
   return bytesMax > 0 && keptBytes(state, option) >= (own > 0 ? bytesMax : 2 * bytesMax)
 }

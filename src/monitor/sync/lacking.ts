@@ -10,7 +10,7 @@
  *         handle_probe_probe, handle_probe_reply; src/messages/MMonProbe.h.
  */
 import type { MMonProbe } from '../../message/mon-probe.ts'
-import { SHARE_BYTES_MAX } from '../commit/limit.ts'
+import { limitsOf } from '../limits.ts'
 import type { Turn } from '../turn.ts'
 import { paxosValues } from './values.ts'
 
@@ -28,7 +28,7 @@ export const lackingNote = ({ state }: Turn, { paxosLastVersion: last }: MMonPro
   let bytes = 0
   for (const [, value] of paxosValues(state.store, last + 1n, lastCommitted)) {
     bytes += value.length
-    if (bytes > SHARE_BYTES_MAX) return MUST_COPY
+    if (bytes > limitsOf(state).shareBytesMax) return MUST_COPY
   }
   return 0n
 }

@@ -16,7 +16,7 @@ import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { put, transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
-import { NEWS_BYTES_MAX } from '../commit/limit.ts'
+import { limitsOf } from '../limits.ts'
 import { REQUEST_PREFIX } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
 import { reportChunkAsked } from './back-pressure.ts'
@@ -150,7 +150,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   let news = { bytes: 0, keys: 0 }
   const full = (): boolean => bytes - news.bytes >= bytesMax || ops.length - news.keys >= keysMax
   for (const [version, value] of paxosValues(store, lastCommitted + 1n, paxosLast)) {
-    const isNews = version <= kept && bytes < NEWS_BYTES_MAX
+    const isNews = version <= kept && bytes < limitsOf(turn.state).newsBytesMax
     add(PAXOS_PREFIX, version.toString(), value)
     lastCommitted = version
     if (isNews) news = { bytes, keys: ops.length }

@@ -2,7 +2,6 @@
  * Sockets that clients and daemons open on a port of the legacy protocol. Each becomes a lossy connection, as over
  * msgr v2, once the node has admitted its peer.
  */
-import type { Socket } from 'node:net'
 import type { AuthIdentity } from '../../auth/contract.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import type { RawMessage } from '../../message/raw.ts'
@@ -12,6 +11,7 @@ import type { Handshakes } from '../handshakes.ts'
 import { LegacyAttempt, type LegacyAttemptHost } from './legacy-attempt.ts'
 import { LegacyLink } from './legacy-link.ts'
 import type { NetContext } from '../net-context.ts'
+import type { Socket } from '../system.ts'
 
 export class LegacyAcceptor {
   private readonly net: NetContext
@@ -39,6 +39,7 @@ export class LegacyAcceptor {
       new LegacyAttempt({
         id: newId(),
         host: this.attemptHost,
+        scheduler: this.net.scheduler,
         timeoutMs: limits.readyTimeoutMs,
         timedOut: () => (counts.readyTimeouts += 1),
         makeLink: (handler) => new LegacyLink(socket, { ...socketOptions, handler, server, src }),

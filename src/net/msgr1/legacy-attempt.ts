@@ -13,6 +13,7 @@ import { LOGIN_MESSAGES_MAX } from '../limit.ts'
 import type { LegacyPeer } from './accept.ts'
 import type { Unit } from './unit.ts'
 import { messageFrame } from '../ready-frame.ts'
+import type { Cancel, Scheduler } from '../system.ts'
 
 /** Numbers of the last messages: the peer expects the next ones without a gap. */
 export interface Numbering {
@@ -34,7 +35,7 @@ export class LegacyAttempt implements LoginHandler {
   /** The node was asked to authenticate the peer, and must be told when the attempt ends. */
   asked = false
   private readonly host: LegacyAttemptHost
-  private readonly timer: NodeJS.Timeout
+  private readonly cancelTimeout: Cancel
   private peer: LegacyPeer | undefined
   /** The number in the peer's entity name; -1 while it has none. */
   private num = -1n
@@ -45,6 +46,7 @@ export class LegacyAttempt implements LoginHandler {
   constructor(options: {
     readonly id: ConnectionId
     readonly host: LegacyAttemptHost
+    readonly scheduler: Scheduler
     readonly timeoutMs: number
     readonly timedOut: () => void
     readonly makeLink: (handler: LoginHandler) => LegacyLink
@@ -52,10 +54,10 @@ export class LegacyAttempt implements LoginHandler {
     this.id = options.id
     this.host = options.host
     this.link = options.makeLink(this)
-    this.timer = setTimeout(() => {
+    this.cancelTimeout = options.scheduler.after(options.timeoutMs, () => {
       options.timedOut()
       this.fail('login timed out')
-    }, options.timeoutMs)
+    })
   }
 
   send(message: RawMessage): void {
@@ -66,7 +68,7 @@ export class LegacyAttempt implements LoginHandler {
   admit(identity: AuthIdentity): void {
     const { peer, num, inSeq, outSeq } = this
     if (peer === undefined) return
-    clearTimeout(this.timer)
+    this.cancelTimeout()
     const { type, addr, features } = peer
     const { peerAddr: socketAddr } = this.link
     this.host.adopt(
@@ -78,13 +80,13 @@ export class LegacyAttempt implements LoginHandler {
 
   /** Ends the attempt without telling the host. */
   abandon(): void {
-    clearTimeout(this.timer)
+    this.cancelTimeout()
     this.link.abandon()
   }
 
   /** Closes the socket, but still sends what was written, which tells the peer the reason. */
   fail(reason: string): void {
-    clearTimeout(this.timer)
+    this.cancelTimeout()
     this.link.close()
     this.host.failed(this, reason)
   }

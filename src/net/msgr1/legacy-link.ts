@@ -1,5 +1,4 @@
 /** One accepted socket, read and written as units of the legacy protocol. */
-import type { Socket } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
 import type { EntityNumber } from '../../codec/type/entity-name.ts'
 import { ByteQueue } from '../byte-queue.ts'
@@ -9,6 +8,7 @@ import { describeStreamError } from './stream-error.ts'
 import { unitReader, writeUnit, type Unit } from './unit.ts'
 import type { ReadyFrame } from '../ready-frame.ts'
 import { SocketLink, type ChunkHandler, type LinkOptions } from '../socket-link.ts'
+import type { Socket } from '../system.ts'
 
 interface LegacyHandler extends ChunkHandler {
   readonly frameReceived: (frame: Unit) => void

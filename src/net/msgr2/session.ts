@@ -15,7 +15,7 @@ import { sameAddr, type EntityAddr, type EntityAddrvec } from '../../codec/type/
 import type { RawMessage } from '../../message/raw.ts'
 import { EMPTY_FIFO, itemsOf, oldest, pushed, shifted, type Fifo } from '../../base/fifo.ts'
 import { FLAG_LOSSY, type ClientIdent, type ServerIdent, type SessionReconnect } from './frame.ts'
-import { BACKOFF_MS_INITIAL, BACKOFF_MS_MAX, QUEUE_BYTES_MAX, QUEUE_MESSAGES_MAX } from '../limit.ts'
+import { BACKOFF_MS_INITIAL, BACKOFF_MS_MAX } from '../limit.ts'
 
 /** CONNECTING: we are opening a socket. BACKOFF: waits to try again. WAIT: the peer said that its socket wins. */
 type SessionPhase = 'CONNECTING' | 'BACKOFF' | 'WAIT' | 'READY' | 'STANDBY'
@@ -79,12 +79,21 @@ export const newSession = (peerAddrs: EntityAddrvec): Session => ({
 export const messageBytes = ({ front, middle, data }: RawMessage): number =>
   front.length + middle.length + data.length
 
+export interface QueueLimits {
+  readonly queueBytesMax: number
+  readonly queueMessagesMax: number
+}
+
 /** Accepts a message for sending. Errors: why the queue is full. The session must then end, as it cannot skip a message. */
-export const enqueue = (session: Session, message: RawMessage): E.Either<string, Session> => {
+export const enqueue = (
+  session: Session,
+  message: RawMessage,
+  { queueBytesMax, queueMessagesMax }: QueueLimits,
+): E.Either<string, Session> => {
   const queuedBytes = session.queuedBytes + messageBytes(message)
-  if (session.sent.length + session.waiting.length >= QUEUE_MESSAGES_MAX)
-    return E.left(`too many queued messages: ${QUEUE_MESSAGES_MAX}`)
-  if (queuedBytes > QUEUE_BYTES_MAX) return E.left(`too many queued bytes: ${queuedBytes}`)
+  if (session.sent.length + session.waiting.length >= queueMessagesMax)
+    return E.left(`too many queued messages: ${queueMessagesMax}`)
+  if (queuedBytes > queueBytesMax) return E.left(`too many queued bytes: ${queuedBytes}`)
   return E.right({ ...session, waiting: pushed(session.waiting, message), queuedBytes })
 }
 

@@ -6,8 +6,8 @@
  * Source: Linux Documentation/networking/ip-sysctl.rst, tcp_notsent_lowat and tcp_mem.
  */
 import koffi from 'koffi'
-import type { Socket } from 'node:net'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../net/limit.ts'
+import type { Socket } from '../../net/system.ts'
 
 const IPPROTO_TCP = 6
 const TCP_NOTSENT_LOWAT = 25

@@ -5,7 +5,8 @@ import { MMDSBeacon } from '../../../src/message/mds-beacon.ts'
 import type { Message } from '../../../src/message/message.ts'
 import { MMgrBeacon } from '../../../src/message/mgr-beacon.ts'
 import { MMonCommand } from '../../../src/message/mon-command.ts'
-import { handleRoute, WINDOW } from '../../../src/monitor/request/forward.ts'
+import { MONITOR_LIMITS } from '../../../src/monitor/limits.ts'
+import { handleRoute } from '../../../src/monitor/request/forward.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import { beaconOf } from '../../../tools/harness/service/managers.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
@@ -14,6 +15,7 @@ import { bootBeacon } from '../../unit/service/mdsmap/daemon.ts'
 
 const LEADER = 0
 const PEON = 2
+const WINDOW = MONITOR_LIMITS.forwardWindow
 const REQUESTS = 3 * WINDOW
 
 const isCommand = (message: Message): message is MForward =>

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { mustWait, REQUESTS_MAX } from '../../../src/monitor/request/request-bytes.ts'
+import { MONITOR_LIMITS } from '../../../src/monitor/limits.ts'
+import { mustWait } from '../../../src/monitor/request/request-bytes.ts'
 import { WaiterTable } from '../../../src/monitor/request/waiter-table.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -42,7 +43,7 @@ describe('requests that wait for a quorum', () => {
     assert.ok(waiter !== undefined)
     mon.state = {
       ...mon.state,
-      waiters: WaiterTable.of(Array.from({ length: REQUESTS_MAX - 1 }, () => waiter)),
+      waiters: WaiterTable.of(Array.from({ length: MONITOR_LIMITS.requestsMax - 1 }, () => waiter)),
     }
     assert.deepEqual(paused(), [false, false, false])
     write(1, 1)

@@ -19,6 +19,7 @@ import { NET_LIMITS } from '../../../src/net/net-context.ts'
 import { Pump } from '../../../src/net/pump.ts'
 import { messageFrame } from '../../../src/net/ready-frame.ts'
 import { socketPool } from '../../../src/net/socket-link.ts'
+import { NODE_SCHEDULER } from '../../../src/net/system.ts'
 
 /** The bytes of a frame whose segments may be anything. */
 export const wireBytesOf = (frame: WireFrame): Buffer => {
@@ -58,6 +59,7 @@ export const openRawSession = (
       nextGlobalSeq: (above) => above + 1n,
     }
     new Attempt({
+      scheduler: NODE_SCHEDULER,
       id: 1,
       authClient,
       input: (peerAddr) => ({

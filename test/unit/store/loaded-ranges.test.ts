@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { LoadedRanges } from '../../../src/store/rocks-load.ts'
+import { STORE_LIMITS } from '../../../src/store/limit.ts'
 
 const keyOf = (n: number): Buffer => Buffer.from(String(n).padStart(8, '0'))
 
 /** Ranges of 100 keys each, one after the other. */
 const loaded = (count: number, bytes: number): LoadedRanges => {
-  const ranges = new LoadedRanges()
+  const ranges = new LoadedRanges(STORE_LIMITS.loadedBytesMax)
   for (let n = 0; n < count; n++) ranges.add({ from: keyOf(100 * n), last: keyOf(100 * n + 100), bytes })
   return ranges
 }

@@ -24,6 +24,7 @@ import {
 } from '../../../../src/net/msgr2/session.ts'
 import { QUEUE_BYTES_MAX, QUEUE_MESSAGES_MAX } from '../../../../src/net/limit.ts'
 import { testMessage } from '../loopback.ts'
+import { NET_SIZES } from '../../../../src/net/net-context.ts'
 
 const US = entityAddr('msgr2', '10.0.0.1', 3300)
 const THEM = entityAddr('msgr2', '10.0.0.2', 3300)
@@ -33,7 +34,7 @@ const fresh = newSession([THEM])
 const queued = (session: Session, count: number): Session => {
   let next = session
   for (let i = 0; i < count; i++) {
-    const after = enqueue(next, testMessage(`m${i}`))
+    const after = enqueue(next, testMessage(`m${i}`), NET_SIZES)
     assert(E.isRight(after))
     next = after.right
   }
@@ -89,8 +90,8 @@ describe('a lossless session', () => {
 
   it('refuses more messages and more bytes than its limits', () => {
     const full: Session = { ...fresh, waiting: { ...fresh.waiting, length: QUEUE_MESSAGES_MAX } }
-    assert(E.isLeft(enqueue(full, testMessage('one more'))))
-    assert(E.isLeft(enqueue({ ...fresh, queuedBytes: QUEUE_BYTES_MAX }, testMessage('x'))))
+    assert(E.isLeft(enqueue(full, testMessage('one more'), NET_SIZES)))
+    assert(E.isLeft(enqueue({ ...fresh, queuedBytes: QUEUE_BYTES_MAX }, testMessage('x'), NET_SIZES)))
   })
 
   it('sends CLIENT_IDENT until it is established, then SESSION_RECONNECT with the same cookies', () => {

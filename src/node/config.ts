@@ -1,0 +1,25 @@
+/** What the core learns of its process, once, at the start. */
+import { MONITOR_LIMITS } from '../monitor/limits.ts'
+import type { MonitorConfig } from '../monitor/state.ts'
+import type { MonitorSetup } from './setup.ts'
+import type { System } from './system.ts'
+
+export const configOf = (
+  { startOfClocks, limits }: System,
+  { options, monmap, addrs, movedFrom, hosts, location, keyring, metadata }: MonitorSetup,
+  trace: boolean,
+): MonitorConfig => ({
+  name: options.identity.id,
+  fsid: monmap.fsid,
+  addrs,
+  movedFrom,
+  hosts,
+  location,
+  options,
+  keyring,
+  metadata,
+  ...startOfClocks(),
+  trace,
+  // Recordings contain this value, and those of production replay with the limits of the code that replays them.
+  ...(limits.monitor === MONITOR_LIMITS ? {} : { limits: limits.monitor }),
+})

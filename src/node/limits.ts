@@ -1,0 +1,66 @@
+/**
+ * The limits, cache sizes, chunk sizes and windows of a monitor as one value, and how they depend on each other. With one of these
+ * relations broken, a message could never be delivered. Production has LIMITS; the simulator draws small ones (tools/sim/limits.ts).
+ */
+import { invariant } from '../base/assert.ts'
+import { MONITOR_LIMITS, type MonitorLimits } from '../monitor/limits.ts'
+import { NET_SIZES, type NetSizes } from '../net/net-context.ts'
+import { OUTPUT_BYTES_MAX } from '../service/long-reply.ts'
+import { STORE_LIMITS, type StoreLimits } from '../store/limit.ts'
+import { EVENT_LIMITS, type EventLimits } from './event-queue.ts'
+import { UNWRITTEN_BYTES_MAX } from './mon-sender.ts'
+
+export interface Limits {
+  readonly monitor: MonitorLimits
+  readonly net: NetSizes
+  readonly store: StoreLimits
+  readonly events: EventLimits
+  readonly unwrittenBytesMax: number
+  /** Not enforced by this value, but the others must have room for it: the longest output of a command. */
+  readonly outputBytes: number
+  /** Likewise: the other fields of a message, and a chunk of mon_sync_max_payload_size. */
+  readonly marginBytes: number
+}
+
+export const LIMITS: Limits = {
+  monitor: MONITOR_LIMITS,
+  net: NET_SIZES,
+  store: STORE_LIMITS,
+  events: EVENT_LIMITS,
+  unwrittenBytesMax: UNWRITTEN_BYTES_MAX,
+  outputBytes: OUTPUT_BYTES_MAX,
+  marginBytes: 2 << 20,
+}
+
+type Relation = readonly [name: string, bytes: number, limit: number]
+
+const relationsOf = ({ monitor, net, store, events, outputBytes }: Limits): readonly Relation[] => {
+  const { batchBytesMax: batch, valueBytesMax: value, shareBytesMax: share, newsBytesMax: news } = monitor
+  const { frameBytesMax: frame, queueBytesMax: queue, ackBytesMax: ack } = net
+  return [
+    ['a full batch of config-keys fits a value', 2 * batch, value],
+    // Earlier versions of Monclave accept no larger frames from monitors than from clients.
+    ["a value fits a client's frame", value, frame],
+    ['shared values and an accepted one fit a queue', ack + Math.max(share, value) + value, queue],
+    ['a chunk of a store copy fits a queue', ack + news + 2 * value, queue],
+    ['a forwarded request fits a queue', ack + frame, queue],
+    ['a routed reply fits a queue', ack + outputBytes, queue],
+    ['a reply fits the unsent bytes of a client', outputBytes, net.unsentBytesMax],
+    ["a client's frame fits the bytes that all sockets may hold", frame, net.heldBytesMax],
+    ["a message that fits a queue fits a monitor's frame", queue, net.monFrameBytesMax],
+    ['the ranges that one event reads stay loaded', events.rangeBytesMax, store.loadedBytesMax],
+    ['the loaded ranges fit the block cache', store.loadedBytesMax, store.blockCacheBytes],
+    ['a value fits the block cache', value, store.blockCacheBytes],
+  ]
+}
+
+/** The first relation that `limits` violate, as a sentence. */
+export const brokenRelation = (limits: Limits): string | undefined => {
+  const broken = relationsOf(limits).find(([, bytes, limit]) => bytes + limits.marginBytes > limit)
+  return broken && `the limits violate that ${broken[0]}: ${broken[1]} of ${broken[2]} bytes`
+}
+
+export const assertLimitRelations = (limits: Limits): void => {
+  const broken = brokenRelation(limits)
+  invariant(broken === undefined, broken ?? '')
+}

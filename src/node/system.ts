@@ -1,0 +1,63 @@
+/**
+ * Everything that the runtime needs of its machine, besides the store and the log. A monitor runs on NODE_SYSTEM; the simulator
+ * (tools/sim) runs the same runtime on a system of its own.
+ */
+import { randomBytes } from 'node:crypto'
+import type { Message } from '../message/message.ts'
+import type { MonitorEffect } from '../monitor/effect.ts'
+import type { MonitorState } from '../monitor/state.ts'
+import type { step } from '../monitor/step.ts'
+import type { Clock } from '../net/net-context.ts'
+import { type Network, NODE_NETWORK, NODE_SCHEDULER, type Scheduler } from '../net/system.ts'
+import type { Step } from '../watch/history.ts'
+import { BackgroundTasks } from './background-tasks.ts'
+import { reportCrash } from './crash-dump.ts'
+import type { UnstampedEvent } from './event-queue.ts'
+import { LIMITS, type Limits } from './limits.ts'
+import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
+import { writeRelease } from './release-file.ts'
+import { type ServiceManager, tellReady } from './service-manager.ts'
+import type { MonitorSetup } from './setup.ts'
+import { watchMemory } from './watch-memory.ts'
+
+/** Lets the simulator check its invariants. */
+export interface Observer {
+  /** Called in place of the core's `step`. */
+  readonly step: typeof step
+  /** Called before the effects are run. */
+  readonly stepped: (done: Step, effects: readonly MonitorEffect[]) => void
+  /** A message for a peer monitor is handed to the messenger, perhaps long after the step that made it. */
+  readonly sent: (message: Message) => void
+}
+
+export interface System {
+  readonly limits: Limits
+  readonly clock: Clock & { readonly bootMs: () => number }
+  readonly startOfClocks: typeof startOfClocks
+  readonly randomBytes: (count: number) => Buffer
+  readonly scheduler: Scheduler
+  readonly network: Network
+  readonly backgroundTasks: (
+    setup: MonitorSetup,
+    post: (event: UnstampedEvent) => void,
+  ) => Pick<BackgroundTasks, 'run' | 'measureDisk' | 'storeChanged'>
+  readonly watchMemory: typeof watchMemory
+  readonly writeRelease: typeof writeRelease
+  readonly reportCrash: typeof reportCrash
+  readonly tellReady: (state: MonitorState, warn: (why: string) => void) => ServiceManager | undefined
+  readonly observer?: Observer
+}
+
+export const NODE_SYSTEM: System = {
+  limits: LIMITS,
+  clock: { now, awakeMs, bootMs },
+  startOfClocks,
+  randomBytes,
+  scheduler: NODE_SCHEDULER,
+  network: NODE_NETWORK,
+  backgroundTasks: (setup, post) => new BackgroundTasks(setup, post),
+  watchMemory,
+  writeRelease,
+  reportCrash,
+  tellReady: (state, warn) => tellReady(process.env, state, warn),
+}

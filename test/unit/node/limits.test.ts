@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict'
+import { assertLimitRelations, LIMITS } from '../../../src/node/limits.ts'
+
+describe('the relations between limits', () => {
+  it('hold in production', () => assert.doesNotThrow(() => assertLimitRelations(LIMITS)))
+
+  it('name the one that is broken', () => {
+    const { monitor, net } = LIMITS
+    const largeValue = { ...LIMITS, monitor: { ...monitor, valueBytesMax: net.frameBytesMax } }
+    assert.throws(() => assertLimitRelations(largeValue), /a value fits a client's frame/)
+    const longQueue = { ...LIMITS, net: { ...net, queueBytesMax: net.monFrameBytesMax } }
+    assert.throws(() => assertLimitRelations(longQueue), /fits a monitor's frame/)
+  })
+})

@@ -21,10 +21,9 @@ export interface Child {
 /**
  * The environment of a child process. A monitor runs with the same Node.js as this process. Some releases of Node.js first
  * read the certificates in NODE_EXTRA_CA_CERTS, which takes longer than the rest of their start. A monitor whose RocksDB is
- * already on this machine connects to no server that has certificates. A local cluster is small, and so is its monitors' heap.
+ * already on this machine connects to no server that has certificates.
  */
 const environment = (): NodeJS.ProcessEnv => ({
-  MONCLAVE_HEAP: 'small',
   ...process.env,
   NODE_EXTRA_CA_CERTS: undefined,
   MONCLAVE_NODE: process.execPath,

@@ -71,6 +71,10 @@ export const markedOsds = (store: StoreView, kind: string, max: number): readonl
   return osds
 }
 
+/** The marks of an OSD, which end with its data: the next OSD with its number may be created before the next tick. */
+export const marksOf = (stored: Stored, osd: number): readonly string[] =>
+  [AWAITED, ABSENT, HELD].map((kind) => `${kind}${osd}`).filter((key) => isMarked(stored, key))
+
 /** OSDs whose newer maps the operator has given up. */
 export const acceptedOsds = (options: OptionsView): ReadonlySet<ReturnType<typeof parseOsdId>> =>
   new Set(listOf(options.string('monclave_accept_older_osdmap')).map(parseOsdId))
@@ -83,16 +87,13 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
   const isWaiting = isMarked(context, UNCONFIRMED)
   const accepted = acceptedOsds(options)
   const awaited = markedOsds(store, AWAITED, PER_TICK_MAX)
-  const isGone = (osd: number): boolean => !osdExists(map, osd) || osdIsDestroyed(map, osd)
+  // An OSD that was never up has no map, and reports nothing before it gets one. It may have the number of one that was removed.
+  const isGone = (osd: number): boolean =>
+    !osdExists(map, osd) || osdIsDestroyed(map, osd) || osdOf(map, osd).info.upFrom === 0
   // Maps are trimmed only after all PGs were clean.
   const isFree = (osd: number): boolean => isGone(osd) || firstCommitted > epochAt(store, `${HELD}${osd}`)
-  // An OSD that was never up has no map, and reports nothing before it gets one.
   const absent = (isWaiting ? [] : awaited).filter(
-    (osd) =>
-      !isGone(osd) &&
-      !accepted.has(osd) &&
-      osdOf(map, osd).info.upFrom > 0 &&
-      !isMarked(context, `${ABSENT}${osd}`),
+    (osd) => !isGone(osd) && !accepted.has(osd) && !isMarked(context, `${ABSENT}${osd}`),
   )
   const keys = [
     ...(isWaiting && awaited.length === 0 ? [UNCONFIRMED] : []),

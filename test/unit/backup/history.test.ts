@@ -211,6 +211,20 @@ describe('after a restore', () => {
     assert.doesNotMatch(health(), /MON_OSDMAP/)
   })
 
+  for (const [prefix, fields] of [
+    ['osd rm', { ids: ['1'] }],
+    ['osd purge-actual', { id: 1, yes_i_really_mean_it: true }],
+    ['osd destroy-actual', { id: 1, yes_i_really_mean_it: true }],
+  ] as const)
+    it(`an OSD that gets the number of an absent one at once after ${prefix} is not taken for it`, () => {
+      restore(join([mapsIn(end, 'osd.0')]), { absent: new Map([[1, map().epoch]]), held: [1] })
+      assert.match(health(), /MON_OSDMAP_FORKED.*MON_OSDMAP_GAP/s)
+      ok(prefix, fields)
+      ok('osd new', { uuid: '00000000-0000-4000-8000-000000000001', id: 1 })
+      quorum.wait(TICKS_MS)
+      assert.doesNotMatch(health(), /MON_OSDMAP/)
+    })
+
   it('equal epochs of two timelines are told apart', () => {
     restore(join([]))
     createPools('x', 'y', 'z')

@@ -17,6 +17,7 @@ import { givenKey } from '../../auth/given-key.ts'
 import { withChanges as withAuthChanges } from '../../auth/state.ts'
 import { KV_PREFIX, withChanges as withKvChanges } from '../../kv/state.ts'
 import { failed } from '../../reply.ts'
+import { marksOf } from '../restored.ts'
 import type { OsdParams } from './osd-params.ts'
 
 /** The secrets in the input of `osd new -i`. */
@@ -105,7 +106,7 @@ const differs = (context: Context, { name, auth }: KeyEntry): CommandReply | und
   return match !== undefined && match.code < 0 ? match : undefined
 }
 
-/** Removes all keys of the OSD. */
+/** Removes all keys of the OSD, and the marks that a restore has left for it. */
 export const removeOsdSecrets = (
   context: Context,
   pendings: ServicePendings,
@@ -123,7 +124,7 @@ export const removeOsdSecrets = (
     auth: withAuthChanges(pendings.auth, changes),
     kv: withKvChanges(
       pendings.kv,
-      keys.map((key) => [key, undefined] as const),
+      [...keys, ...marksOf(context, id)].map((key) => [key, undefined] as const),
     ),
   }
 }

@@ -10,16 +10,21 @@
  *
  * Limits: An event reads from the disk directly, and all other events wait, when the cache does not keep what it needs: after
  * MISSES_MAX misses in ranges or of values that were loaded for it before, after RANGE_BYTES_MAX of ranges, or after VALUES_MAX
- * values. So does the first event of a lane with more than LANE_EVENTS_MAX.
+ * values, or when it misses one after LOADS_PER_VALUE_MAX loads. So does the first event of a lane with more than LANE_EVENTS_MAX, or with more
+ * than LANE_BYTES_MAX of messages behind it.
  */
 import type { MonitorEvent, Stamp, TimerName } from '../monitor/event.ts'
 import type { Runnable } from '../monitor/run-queue.ts'
+import { messageBytes } from '../net/msgr2/session.ts'
 import { missOf, type StoreMiss } from '../store/unread.ts'
 
 export const SLICE_MS = 10
 export const MISSES_MAX = 64
 export const VALUES_MAX = 4096
+/** A compaction may cause a second miss. A third shows that the cache does not keep the event's values, however few they are. */
+export const LOADS_PER_VALUE_MAX = 2
 export const LANE_EVENTS_MAX = 256
+export const LANE_BYTES_MAX = 32 << 20
 export const RANGE_BYTES_MAX = 32 << 20
 /** Initial read-ahead in a range; each miss of the same event doubles it. */
 const AHEAD_BYTES_MIN = 32 << 10
@@ -50,7 +55,7 @@ export type UnstampedEvent = Unstamped<MonitorEvent>
 /** What an event has had to wait for so far. */
 interface Tried {
   readonly misses: number
-  /** Keys of the values that were loaded; the first miss of each is not among `misses`. */
+  /** The key of each load of a value; the first miss of each value is not among `misses`. */
   readonly values: readonly string[]
   /** Total size of the ranges read. */
   readonly rangeBytes: number
@@ -146,7 +151,8 @@ export class EventQueue {
         return
       }
       waiting.push(event)
-      if (waiting.length > this.limits.laneEventsMax) this.resume(lane, WAITS)
+      if (waiting.length > this.limits.laneEventsMax || bytesBehind(waiting) > LANE_BYTES_MAX)
+        this.resume(lane, WAITS)
     })
   }
 
@@ -201,12 +207,19 @@ export class EventQueue {
 
 const afterLoad = (tried: Tried, { of, key }: StoreMiss, rangeBytesMax: number): Tried => {
   const { misses, values, rangeBytes, aheadBytes } = tried
-  if (of === 'value' && !values.includes(key)) return { ...tried, values: [...values, key] }
+  if (of === 'value') {
+    const loads = values.filter((loaded) => loaded === key).length
+    if (loads >= LOADS_PER_VALUE_MAX) return WAITS
+    return { ...tried, values: [...values, key], misses: loads === 0 ? misses : misses + 1 }
+  }
   if (of !== 'range') return { ...tried, misses: misses + 1 }
   const read = rangeBytes + aheadBytes
   const ahead = Math.min(2 * aheadBytes, rangeBytesMax - read)
   return { misses: misses + 1, values, rangeBytes: read, aheadBytes: ahead }
 }
+
+const bytesBehind = ([, ...others]: readonly UnstampedEvent[]): number =>
+  others.reduce((sum, event) => sum + (event._tag === 'MessageReceived' ? messageBytes(event.raw) : 0), 0)
 
 const timerLane = (timer: TimerName): string => `timer ${timer}`
 

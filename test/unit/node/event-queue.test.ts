@@ -1,9 +1,12 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
+import { encodeMessage } from '../../../src/message/message.ts'
 import {
   BACKLOG_SLICE_MS_MAX,
   EventQueue,
+  LANE_BYTES_MAX,
   LANE_EVENTS_MAX,
+  LOADS_PER_VALUE_MAX,
   MISSES_MAX,
   RANGE_BYTES_MAX,
   VALUES_MAX,
@@ -46,6 +49,11 @@ const setUp = (isStarted = true, nextMiss = () => RANGE) => {
 
 const keepalive = (connection: number): UnstampedEvent => ({ _tag: 'KeepaliveReceived', connection })
 const closed = (connection: number): UnstampedEvent => ({ _tag: 'ConnectionClosed', connection, reason: '' })
+const received = (connection: number, bytes: number): UnstampedEvent => {
+  const message = { _tag: 'MMonGetMap' } as const
+  const raw = { ...encodeMessage(message, { tid: 0n }), data: Buffer.alloc(bytes) }
+  return { _tag: 'MessageReceived', connection, raw, message }
+}
 
 describe('a queue that is scheduled', () => {
   it('runs once however often it was scheduled, lets other events in after each time slice, and outpaces them', () => {
@@ -128,6 +136,7 @@ describe('an event that needs data that is not in memory', () => {
   for (const [what, different, expected] of [
     ['loads hundreds of values one by one, up to a limit', Infinity, VALUES_MAX],
     ['waits for the disk when the cache does not keep the values that were loaded', 500, 500 + MISSES_MAX],
+    ['does so after few loads if these are few and large', 3, 3 * LOADS_PER_VALUE_MAX + 1],
   ] as const)
     it(what, () => {
       let count = 0
@@ -153,6 +162,15 @@ describe('an event that needs data that is not in memory', () => {
     missing.add(1)
     for (let i = 0; i <= LANE_EVENTS_MAX; i++) queue.add(keepalive(1))
     assert.deepEqual(handled, ['KeepaliveReceived 1 waits'])
+  })
+
+  it('waits for the disk when too many bytes are queued behind it', () => {
+    const { queue, missing, handled } = setUp()
+    missing.add(1)
+    for (const bytes of [LANE_BYTES_MAX, LANE_BYTES_MAX - 1, 1]) queue.add(received(1, bytes))
+    assert.deepEqual(handled, [])
+    queue.add(received(1, 1))
+    assert.deepEqual(handled, ['MessageReceived 1 waits'])
   })
 
   it('is dropped when it comes from a timer that is then stopped', () => {

@@ -86,6 +86,13 @@ export class ByteQueue {
     return parts
   }
 
+  /** Removes the next `count` bytes, or all if there are fewer. Returns how many. */
+  discard(count: number): number {
+    const removed = Math.min(count, this.length)
+    this.takeParts(removed)
+    return removed
+  }
+
   /** From now on `take` also records the bytes that it returns; `recorded` gives them. */
   startRecord(): void {
     this.record = []

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { EntityNumber } from '../../codec/type/entity-name.ts'
 import { ByteQueue } from '../byte-queue.ts'
-import { FRAME_BYTES_MAX_BEFORE_READY } from '../limit.ts'
+import { FRAME_BYTES_MAX_BEFORE_READY, MON_FRAME_BYTES_MAX } from '../limit.ts'
 import { accept, serverBanner, type Accepting, type LegacyPeer, type LegacyServer } from './accept.ts'
 import { describeStreamError } from './stream-error.ts'
 import { unitReader, writeUnit, type Unit } from './unit.ts'
@@ -36,6 +36,7 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
   private accepting: Accepting = { phase: 'BANNER' }
   private readonly nextUnit: ReturnType<typeof unitReader>
   private messageBytesMax = FRAME_BYTES_MAX_BEFORE_READY
+  private skippedBytesMax = 0
 
   constructor(socket: Socket, options: LegacyLinkOptions) {
     super(socket, 'legacy', options)
@@ -47,10 +48,11 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
     this.write(serverBanner(this.server))
   }
 
-  /** The peer has logged in: `handler` takes over, and large messages are accepted. */
+  /** The peer has logged in: `handler` takes over, large messages are accepted, and still larger ones are skipped. */
   handOver(handler: LegacyHandler, messageBytesMax: number): void {
     this.handler = handler
     this.messageBytesMax = messageBytesMax
+    this.skippedBytesMax = MON_FRAME_BYTES_MAX
   }
 
   send(frame: ReadyFrame): void {
@@ -90,7 +92,7 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
   }
 
   private readUnit(): boolean {
-    const unit = this.nextUnit(this.bytes, this.messageBytesMax)
+    const unit = this.nextUnit(this.bytes, this.messageBytesMax, this.skippedBytesMax)
     if (E.isLeft(unit)) this.lose(describeStreamError(unit.left), unit.left._tag === 'MessageTooLarge')
     if (E.isLeft(unit) || unit.right === undefined) return false
     this.handler.frameReceived(unit.right)

@@ -43,11 +43,16 @@ const UNSIGNED = 0n
 export type Unit = Exclude<ReadyFrame, MessageFrame> | (MessageFrame & { readonly src: EntityNumber })
 
 /**
- * The next unit of `bytes`; undefined while it is incomplete. Remembers what it has read of an incomplete unit.
+ * The next unit of `bytes`; undefined while it is incomplete. Remembers what it has read of an incomplete unit. Of a message
+ * between the two limits only the header is kept.
  *
  * Errors: UnknownTag, BadCrc, MessageTooLarge, MessageAborted.
  */
-type UnitReader = (bytes: ByteQueue, messageBytesMax: number) => E.Either<StreamError, Unit | undefined>
+type UnitReader = (
+  bytes: ByteQueue,
+  messageBytesMax: number,
+  skippedBytesMax?: number,
+) => E.Either<StreamError, Unit | undefined>
 
 const NOT_YET: E.Either<never, undefined> = E.right(undefined)
 
@@ -61,7 +66,9 @@ const BODY_BYTES: ReadonlyMap<number, number> = new Map([
 
 export const unitReader = (optional: OptionalCrcs = {}): UnitReader => {
   let header: MessageHeader | undefined
-  return (bytes, messageBytesMax) => {
+  /** What is still to be discarded of a message that is skipped. */
+  let restBytes: number | undefined
+  return (bytes, messageBytesMax, skippedBytesMax = 0) => {
     while (header === undefined) {
       if (bytes.length === 0) return NOT_YET
       const tag = bytes.peek(1).readUInt8(0)
@@ -71,13 +78,15 @@ export const unitReader = (optional: OptionalCrcs = {}): UnitReader => {
       bytes.take(1)
       const body = bytes.take(bodyBytes)
       if (tag === TAG.MSG) {
-        const validated = readHeader(body, messageBytesMax, optional)
+        const validated = readHeader(body, Math.max(messageBytesMax, skippedBytesMax), optional)
         if (E.isLeft(validated)) return validated
         header = validated.right
+        restBytes = partsBytes(header) > messageBytesMax ? partsBytes(header) : undefined
       } else if (tag !== TAG.KEEPALIVE) return E.right(shortUnit(tag, body))
     }
-    if (bytes.length < partsBytes(header) + FOOTER_BYTES) return NOT_YET
-    const message = readParts(bytes, header, optional)
+    if (restBytes !== undefined) restBytes -= bytes.discard(restBytes)
+    if (bytes.length < (restBytes ?? partsBytes(header)) + FOOTER_BYTES) return NOT_YET
+    const message = restBytes === undefined ? readParts(bytes, header, optional) : endSkipped(bytes, header)
     header = undefined
     return message
   }
@@ -126,6 +135,16 @@ const readParts = (
     if (crc32c(MESSAGE_CRC_SEED, parts[part]) !== crc) return E.left({ _tag: 'BadCrc', part })
   }
   return E.right({ ...messageFrame({ ...head, ...parts }, 0n), src })
+}
+
+const NOTHING = Buffer.alloc(0)
+
+const endSkipped = (bytes: ByteQueue, header: MessageHeader): E.Either<StreamError, Unit> => {
+  const { frontBytes, middleBytes, dataBytes, src, ...head } = header
+  if ((bytes.take(FOOTER_BYTES).readUInt8(FOOTER_BYTES - 1) & FLAG_COMPLETE) === 0)
+    return E.left({ _tag: 'MessageAborted' })
+  const frame = messageFrame({ ...head, front: NOTHING, middle: NOTHING, data: NOTHING }, 0n)
+  return E.right({ ...frame, src, skippedBytes: frontBytes + middleBytes + dataBytes })
 }
 
 /** Appends the bytes of a unit to `out`; the parts of a message are not copied. */

@@ -21,6 +21,7 @@ import {
   writePreamble,
   type Preamble,
 } from './preamble.ts'
+import { Skipping } from './skipping.ts'
 import {
   COPY_BYTES_MAX,
   isAbortedRevision0,
@@ -43,22 +44,25 @@ export const crcFramer = (revision: Revision): Framer => (revision === 1 ? frame
 export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer => {
   const fits: CrcCheck = (crc, segment) => (isCrcOptional && crc === 0) || crc === segmentCrc(segment)
   let preamble: Preamble | undefined
+  let skipping: Skipping | undefined
   const layout = revision === 1 ? revision1 : revision0
   return (bytes, frameBytesMax, skippedBytesMax) => {
     for (;;) {
       if (preamble === undefined) {
         if (bytes.length < PREAMBLE_BYTES) return E.right(undefined)
-        const read = readPreamble(
-          bytes.take(PREAMBLE_BYTES),
-          frameBytesMax,
-          revision === 1 ? skippedBytesMax : 0,
-        )
+        const read = readPreamble(bytes.take(PREAMBLE_BYTES), frameBytesMax, skippedBytesMax)
         if (E.isLeft(read)) return read
         preamble = read.right
       }
-      if (bytes.length < layout.bodyBytes(preamble)) return E.right(undefined)
-      const body = layout.readBody(bytes, preamble, fits)
-      preamble = undefined
+      if (revision === 0 && preamble.skippedBytes !== undefined) {
+        skipping ??= new Skipping(preamble.skippedBytes, preamble.skippedBytes)
+        if (!skipping.isDone(bytes) || bytes.length < EPILOGUE_BYTES_REVISION_0) return E.right(undefined)
+      } else if (bytes.length < layout.bodyBytes(preamble)) return E.right(undefined)
+      const body =
+        skipping === undefined
+          ? layout.readBody(bytes, preamble, fits)
+          : endSkipped(bytes, skipping.frame, fits)
+      preamble = skipping = undefined
       if (E.isLeft(body) || body.right !== undefined) return body
     }
   }
@@ -120,6 +124,18 @@ const revision0: Layout = {
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
     return E.right({ tag, segments })
   },
+}
+
+const endSkipped = (
+  bytes: ByteQueue,
+  frame: WireFrame,
+  fits: CrcCheck,
+): E.Either<FrameError, WireFrame | undefined> => {
+  const epilogue = bytes.take(EPILOGUE_BYTES_REVISION_0)
+  if (isAbortedRevision0(epilogue.readUInt8(0))) return SKIPPED
+  return fits(epilogue.readUInt32LE(1), frame.segments[0])
+    ? E.right(frame)
+    : E.left({ _tag: 'BadSegmentCrc', segment: 0 })
 }
 
 const segmentCrc = (segment: Buffer | undefined): number =>

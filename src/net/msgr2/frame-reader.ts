@@ -59,9 +59,7 @@ export class FrameReader {
     if (this.bytes.recordedBytes > TRANSCRIPT_BYTES_MAX)
       return E.left({ _tag: 'TranscriptTooLong', bytesMax: TRANSCRIPT_BYTES_MAX })
     if (this.restBytes > 0) {
-      const count = Math.min(this.restBytes, this.bytes.length)
-      this.bytes.takeParts(count)
-      this.restBytes -= count
+      this.restBytes -= this.bytes.discard(this.restBytes)
       if (this.restBytes > 0) return E.right(undefined)
     }
     const wire = this.deframe(this.bytes, this.frameBytesMax, this.skippedBytesMax)

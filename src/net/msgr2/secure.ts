@@ -18,6 +18,7 @@ import type { FrameError } from './frame-error.ts'
 import { type Gcm, GCM_CIPHER, type GcmRun, hasTag, TAG_BYTES } from './gcm.ts'
 import { SealedBulk } from './sealed-bulk.ts'
 import { PREAMBLE_BYTES, readPreamble, trimSegments, writePreamble, type Preamble } from './preamble.ts'
+import { Skipping } from './skipping.ts'
 import {
   isAbortedRevision0,
   validateLateStatus,
@@ -297,25 +298,35 @@ const restBytesRevision1 = ({ segmentBytes }: Preamble): number => {
 const deframerRevision0 = ({ key, nonce }: StreamKey): Deframer => {
   const nonces = new NonceSequence(nonce, 0)
   let open: { readonly preamble: Preamble; readonly decipher: DecipherGCM } | undefined
-  return (bytes, frameBytesMax) => {
+  let skipping: Skipping | undefined
+  return (bytes, frameBytesMax, skippedBytesMax) => {
     for (;;) {
       if (open === undefined) {
         if (bytes.length < PREAMBLE_BYTES) return E.right(undefined)
         const iv = nonces.next()
         if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
         const decipher = createDecipheriv(GCM_CIPHER, key, iv)
-        const preamble = readPreamble(decipher.update(bytes.take(PREAMBLE_BYTES)), frameBytesMax)
+        const preamble = readPreamble(
+          decipher.update(bytes.take(PREAMBLE_BYTES)),
+          frameBytesMax,
+          skippedBytesMax,
+        )
         if (E.isLeft(preamble)) return preamble
         open = { preamble: preamble.right, decipher }
       }
-      const { tag, segmentBytes } = open.preamble
-      const bodyBytes = sum(segmentBytes.map(roundUp)) + EPILOGUE_BYTES
+      const { decipher } = open
+      const { tag, segmentBytes, skippedBytes } = open.preamble
+      const paddedBytes = sum(segmentBytes.map(roundUp))
+      if (skippedBytes !== undefined) skipping ??= new Skipping(skippedBytes, paddedBytes)
+      if (skipping?.isDone(bytes, (part) => decipher.update(part)) === false) return E.right(undefined)
+      const bodyBytes = (skipping === undefined ? paddedBytes : 0) + EPILOGUE_BYTES
       if (bytes.length < bodyBytes + TAG_BYTES) return E.right(undefined)
-      const plain = open.decipher.update(bytes.take(bodyBytes))
-      if (!hasTag(open.decipher, bytes.take(TAG_BYTES))) return BAD_TAG
-      open = undefined
+      const plain = decipher.update(bytes.take(bodyBytes))
+      if (!hasTag(decipher, bytes.take(TAG_BYTES))) return BAD_TAG
+      const skipped = skipping?.frame
+      open = skipping = undefined
       if (isAbortedRevision0(plain.readUInt8(bodyBytes - EPILOGUE_BYTES))) continue
-      return E.right({ tag, segments: unpadded(plain, segmentBytes) })
+      return E.right(skipped ?? { tag, segments: unpadded(plain, segmentBytes) })
     }
   }
 }

@@ -23,7 +23,7 @@ export type Framer = (frame: WireFrame, out: Outgoing[]) => E.Either<FrameError,
 
 /**
  * The next frame of `bytes`; undefined while it is incomplete. A frame that its sender aborted is skipped. Remembers what it
- * has read of an incomplete frame. In revision 1, a message between the two limits is `skipped`.
+ * has read of an incomplete frame. A message between the two limits is `skipped`.
  */
 export type Deframer = (
   bytes: ByteQueue,

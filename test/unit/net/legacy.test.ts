@@ -4,9 +4,13 @@ import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
 import { crc32c } from '../../../src/codec/crc32c.ts'
 import { entityAddr, portOf, printAddr, printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import { MMonCommand } from '../../../src/message/mon-command.ts'
+import { FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
 import { encodeBanner, OUR_BANNER } from '../../../src/net/msgr2/banner.ts'
 import type { NetLimits } from '../../../src/net/net-context.ts'
 import { messageFrame } from '../../../src/net/ready-frame.ts'
+import { tooLargeReply } from '../../../src/node/too-large.ts'
+import { ERRNO } from '../../../src/service/errno.ts'
 import {
   KERNEL_FEATURES,
   legacyBanner,
@@ -29,6 +33,7 @@ describe('the legacy protocol', () => {
       type: 'mon',
       num: 2n,
       limits,
+      tooLargeReply,
       addrs: [entityAddr('legacy', '127.0.0.1', 0)],
       onEvent: (event, messenger) => {
         if (event._tag !== 'LoginMessageReceived') return
@@ -189,6 +194,24 @@ describe('the legacy protocol', () => {
     session.send(testMessage(Buffer.alloc(65_537, 'x')))
     await session.closed()
     await logged(/message of 65537 bytes exceeds 65536/)
+  })
+
+  it('answers a command above the limit with EFBIG, and reads the next one at the limit', async () => {
+    const session = await enter()
+    for (const [i, bytes] of [FRAME_BYTES_MAX + 1, FRAME_BYTES_MAX].entries())
+      session.send({
+        ...testMessage(''),
+        type: MMonCommand.type,
+        tid: BigInt(i + 1),
+        data: Buffer.alloc(bytes),
+      })
+    assert.equal((await session.message('MMonCommandAck')).result, -ERRNO.EFBIG)
+    await until(() => mon.messages().length > 0, 'the second command')
+    assert.deepEqual(
+      mon.messages().map(({ tid, data }) => [tid, data.length]),
+      [[2n, FRAME_BYTES_MAX]],
+    )
+    await logged(/^a message is too large/)
   })
 
   it('accepts five tags, and drops a peer that sends any other', async () => {

@@ -47,13 +47,14 @@ const readAll = (
   deframe: Deframer,
   chunks: readonly Buffer[],
   frameBytesMax = FRAME_BYTES_MAX,
+  skippedBytesMax = 0,
 ): readonly [readonly Frame[], FrameError | undefined, number] => {
   const queue = new ByteQueue()
   const read: Frame[] = []
   for (const chunk of chunks) {
     queue.push(chunk)
     for (;;) {
-      const wire = deframe(queue, frameBytesMax)
+      const wire = deframe(queue, frameBytesMax, skippedBytesMax)
       if (E.isLeft(wire)) return [read, wire.left, queue.length]
       if (wire.right === undefined) break
       const frame = decodeFrame(wire.right)
@@ -140,6 +141,29 @@ describe('framing', () => {
       const bytes = framed(framer(), [big])
       const [, error] = readAll(deframer(), [bytes.subarray(0, 96)], 9_999)
       assert.deepEqual(error, { _tag: 'FrameTooLarge', frameBytes: 10_041, frameBytesMax: 9_999 })
+    })
+  }
+
+  for (const [name, framer, deframer] of framings.filter(([name]) => name.includes('revision 0'))) {
+    const big: Frame = { ...MESSAGE, message: { ...MESSAGE.message, data: Buffer.alloc(10_000) } }
+    const inChunks = (bytes: Buffer): readonly Buffer[] =>
+      Array.from({ length: Math.ceil(bytes.length / 7) }, (_, i) => bytes.subarray(7 * i, 7 * i + 7))
+
+    it(`keeps only the header of a message between the two limits, and reads on: ${name}`, () => {
+      const bytes = framed(framer(), [big, ACK])
+      const header = { ...big, message: { ...big.message, data: Buffer.alloc(0) }, skippedBytes: 10_041 }
+      for (const chunks of [[bytes], inChunks(bytes)])
+        assert.deepEqual(readAll(deframer(), chunks, 10_040, 10_041), [[header, ACK], undefined, 0])
+      assert.deepEqual(readAll(deframer(), [bytes.subarray(0, 9000)], 10_040, 10_041), [[], undefined, 0])
+      assert.deepEqual(readAll(deframer(), [bytes], 10_041, 10_041)[0], [big, ACK])
+      assert.equal(readAll(deframer(), [bytes], 10_039, 10_040)[1]?._tag, 'FrameTooLarge')
+    })
+
+    it(`checks the header of a message that it skips: ${name}`, () => {
+      const bytes = framed(framer(), [big])
+      bytes.writeUInt8(bytes.readUInt8(40) ^ 1, 40)
+      const [read, error] = readAll(deframer(), [bytes], 10_040, 10_041)
+      assert.deepEqual([read, error?._tag], [[], name.startsWith('crc') ? 'BadSegmentCrc' : 'BadAuthTag'])
     })
   }
 

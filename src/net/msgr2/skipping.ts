@@ -1,0 +1,28 @@
+/** A message of revision 0 that is too large. Only the end of its frame vouches for its header, so that is kept until then. */
+import type { ByteQueue } from '../byte-queue.ts'
+import { HEADER_BYTES, MESSAGE_TAG } from './message-frame.ts'
+import type { WireFrame } from './wire-frame.ts'
+
+export class Skipping {
+  private readonly header = Buffer.alloc(HEADER_BYTES)
+  private readBytes = 0
+  private readonly streamBytes: number
+  /** Has the header once `isDone`. */
+  readonly frame: WireFrame
+
+  /** `frameBytes` is the size of all segments, and `streamBytes` that with their padding. */
+  constructor(frameBytes: number, streamBytes: number) {
+    this.streamBytes = streamBytes
+    this.frame = { tag: MESSAGE_TAG, segments: [this.header], skipped: { frameBytes, restBytes: 0 } }
+  }
+
+  /** Discards what has arrived of the segments; true after the last one. `decrypt` gets all of their bytes, in order. */
+  isDone(bytes: ByteQueue, decrypt = (part: Buffer): Buffer => part): boolean {
+    for (const part of bytes.takeParts(Math.min(this.streamBytes - this.readBytes, bytes.length))) {
+      const plain = decrypt(part)
+      if (this.readBytes < HEADER_BYTES) plain.copy(this.header, this.readBytes)
+      this.readBytes += part.length
+    }
+    return this.readBytes === this.streamBytes
+  }
+}

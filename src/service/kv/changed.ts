@@ -29,7 +29,7 @@ export const changedBetween = (
   let [to, items] = [from - 1n, 0]
   while (to < last && items < itemsMax)
     for (const [key, value] of deltaOf(store, ++to)) {
-      items += itemsInBytes(value?.length ?? 0)
+      items += itemsInBytes(key.length + (value?.length ?? 0))
       if (key.startsWith(prefix)) changes.set(key, value)
     }
   return { changes, to, items }

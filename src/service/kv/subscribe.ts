@@ -44,6 +44,6 @@ export const subscribeKv = (
       lack,
     }
   }
-  const items = [...data.values()].reduce((sum, { length }) => sum + itemsInBytes(length), 0)
+  const items = [...data].reduce((sum, [key, { length }]) => sum + itemsInBytes(key.length + length), 0)
   return { messages: [{ ...message, data }], next, items }
 }

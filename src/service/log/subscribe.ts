@@ -71,7 +71,7 @@ const chunkFrom = ({ committed, store, fsid }: Context, level: number, from: big
   for (; version <= committed.logm.lastCommitted && items < STEP_ITEMS_MAX; version++) {
     items++
     for (const entry of logValueOf(store, version).entries) {
-      items += itemsInBytes(entry.msg.length)
+      items += itemsInBytes(entry.msg.length + entry.channel.length + entry.name.id.length)
       if (entry.prio >= level) entries.push(entry)
     }
   }

@@ -159,21 +159,28 @@ const mapsFrom = (reading: Reading, { start, pause }: Asked): readonly MOSDMap[]
   }
   while (epoch <= last) {
     const end = Math.min(epoch + perMessage - 1, pause >= epoch ? pause : last)
-    messages.push(incrementalMessage(reading, epoch, end))
-    epoch = end + 1
-    if (end !== pause) break
+    const message = incrementalMessage(reading, epoch, end)
+    messages.push(message)
+    epoch += message.incrementals.size + message.fulls.size
+    if (epoch - 1 !== pause) break
   }
   return messages
 }
 
-// An epoch whose incremental is missing is sent as a full map.
+/**
+ * An epoch whose incremental is missing is sent as a full map. The message ends early with the epoch that reaches
+ * osd_map_message_max_bytes, but not with its first: a new epoch is shared together with the one before (monitor/session/osdmap-push.ts).
+ */
 const incrementalMessage = (reading: Reading, from: number, to: number): MOSDMap => {
   const incrementals = new Map<number, Buffer>()
   const fulls = new Map<number, Buffer>()
-  for (let epoch = from; epoch <= to; epoch++) {
-    const bytes = incrementalTo(reading, epoch)
-    if (bytes === undefined) fulls.set(epoch, fullOf(reading, epoch))
-    else incrementals.set(epoch, bytes)
+  let bytesLeft = reading.context.options.int('osd_map_message_max_bytes')
+  for (let epoch = from; epoch <= to && (bytesLeft > 0 || epoch <= from + 1); epoch++) {
+    const incremental = incrementalTo(reading, epoch)
+    const bytes = incremental ?? fullOf(reading, epoch)
+    const maps = incremental === undefined ? fulls : incrementals
+    maps.set(epoch, bytes)
+    bytesLeft -= bytes.length
   }
   return mapMessage(reading.context, { incrementals, fulls })
 }

@@ -21,6 +21,42 @@ const withOsds = (count: number) => {
   return { quorum, osds }
 }
 
+describe('a message of osdmaps for a subscriber', () => {
+  it('ends with the epoch that reaches osd_map_message_max_bytes, but has two', () => {
+    const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0))
+    for (const key of ['noout', 'noin', 'noup', 'nodown']) quorum.ask(0, { prefix: 'osd set', key })
+    const { store } = quorum.mon(0).state
+    const three = [2, 3, 4].reduce((sum, epoch) => sum + (store.get('osdmap', `${epoch}`)?.length ?? 0), 0)
+    const firstMessage = (bytes: number, i: number): readonly number[] => {
+      quorum.ask(0, {
+        prefix: 'config set',
+        who: 'mon',
+        name: 'osd_map_message_max_bytes',
+        value: `${bytes}`,
+      })
+      // Messages are kept for one epoch.
+      quorum.ask(0, { prefix: i % 2 === 0 ? 'osd unset' : 'osd set', key: 'noout' })
+      const client = quorum.client(0)
+      client.subscribe('osdmap', 2n)
+      quorum.wait(1000)
+      const epochs = client.all('MOSDMap').map(({ incrementals }) => [...incrementals.keys()])
+      const { epoch } = quorum.mon(0).state.services.osdmap.map
+      assert.deepEqual(
+        epochs.flat(),
+        Array.from({ length: epoch - 1 }, (_, k) => k + 2),
+      )
+      return epochs[0] ?? []
+    }
+    assert.deepEqual([1, three, three + 1].map(firstMessage), [
+      [2, 3],
+      [2, 3, 4],
+      [2, 3, 4, 5],
+    ])
+  })
+})
+
 describe('a new osdmap', () => {
   it('is sent to one of the OSDs that are up, even if none has a subscription', () => {
     const { quorum, osds } = withOsds(2)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { STEP_ITEMS_MAX } from '../../../../src/base/work.ts'
 import { SmallMonitor } from '../small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
@@ -35,6 +36,16 @@ describe('kv: subscriptions', () => {
   it('continue with the keys under the prefix that later versions changed', () => {
     assert.deepEqual(data(context, 'kv:mgr/', 2n), [7n, 6n, 'mgr/', true, ['mgr/a=-', 'mgr/b=4']])
     assert.deepEqual(data(context, 'kv:nothing', 5n), [7n, 6n, 'nothing', true, []])
+  })
+
+  it('count the bytes of keys towards the size of a message', () => {
+    const isPartial = (keyBytes: number): boolean | undefined => {
+      const own = new SmallMonitor(FSID)
+      for (const key of ['first', 'a'.repeat(keyBytes), 'last']) set(own, key, '')
+      return own.subscribe('kv', { what: 'kv:', start: 3n, onetime: false })?.isPartial
+    }
+    const full = (STEP_ITEMS_MAX - 1) * 4096
+    assert.deepEqual([full - 1, full].map(isPartial), [false, true])
   })
 
   it('send nothing while there is no new version', () => {

@@ -23,11 +23,13 @@ import type { StoreView } from '../../store/view.ts'
 export const REQUEST_PREFIX = 'monclave_request'
 
 const ANSWERS_MAX = 100_000
-const ANSWER_BYTES_MAX = 32 * 1024 * 1024
+export const ANSWER_BYTES_MAX = 32 * 1024 * 1024
 /** More than Paxos keeps by default: a monitor that is further behind drops its requests with its store. */
 const VERSIONS_KEPT = 1000n
 /** Old versions are erased together, because an erased range costs every later read a little. */
 const VERSIONS_ERASED_MIN = 200n
+/** A value with more bytes of answers erases all forgotten versions, however few: only small ones wait for their turn. */
+export const UNERASED_BYTES_MAX = 256 * 1024
 /** A client repeats its requests when its monitor has been silent for 30 s. Source: ceph option mon_client_ping_timeout. */
 const REMEMBERED_MS = 15 * 60_000
 /** Keeps the step of a tick short. */
@@ -68,13 +70,11 @@ export const answerOps = (
   answers: readonly RememberedReply[],
 ): readonly Op[] => {
   if (answers.length === 0) return []
-  const kept = put(
-    REQUEST_PREFIX,
-    keyOf(version),
-    encoded((w) => encodeRememberedReplies(w, answers)),
-  )
+  const value = encoded((w) => encodeRememberedReplies(w, answers))
+  const kept = put(REQUEST_PREFIX, keyOf(version), value)
+  const erasedMin = value.length > UNERASED_BYTES_MAX ? 1n : VERSIONS_ERASED_MIN
   const until = versions.entries().next().value?.[0] ?? 0n
-  return storedFrom > 0n && storedFrom + VERSIONS_ERASED_MIN <= until
+  return storedFrom > 0n && storedFrom + erasedMin <= until
     ? [eraseRange(REQUEST_PREFIX, '', keyOf(until)), kept]
     : [kept]
 }

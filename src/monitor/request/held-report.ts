@@ -3,14 +3,17 @@
  * while the leader remembers the report: after an election, peons send it again to the next leader, and a former leader hands
  * on those of its own clients.
  *
- * Limits: HELD_MAX reports; further ones are remembered too, but not beyond an election.
+ * Limits: HELD_MAX reports of REPORT_BYTES_MAX each; further and larger ones are remembered too, but not beyond an election.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_failure; src/osd/OSD.cc OSD::send_failures.
  */
 import type { Request } from '../../service/contract.ts'
 import { osdOfRequest } from '../../service/osdmap/message/sender.ts'
 import type { Turn } from '../turn.ts'
+import { bytesOf } from './request-table.ts'
 
 const HELD_MAX = 50_000
+/** A report has some hundred bytes. */
+export const REPORT_BYTES_MAX = 2048
 
 /** More OSDs than a map can have: its bytes must fit into a frame. */
 const OSDS_MAX = 2 ** 24
@@ -18,13 +21,14 @@ const keyOf = (target: number, reporter: number): number => target * OSDS_MAX + 
 
 /**
  * Keeps the report that `target` has failed. Returns a request that no longer needs to stay unanswered: an earlier report of the
- * same OSD, or this one at the limit.
+ * same OSD, or this one at a limit.
  */
 export const holdReport = (turn: Turn<'request'>, request: Request, target: number): Request | undefined => {
   const key = keyOf(target, osdOfRequest(request))
   const { heldReports } = turn.state
   const earlier = heldReports.get(key)
-  if (earlier === undefined && heldReports.size >= HELD_MAX) return request
+  if (bytesOf(request) > REPORT_BYTES_MAX || (earlier === undefined && heldReports.size >= HELD_MAX))
+    return request
   turn.update({ heldReports: heldReports.with(key, request) })
   return earlier
 }

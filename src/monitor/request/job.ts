@@ -3,12 +3,15 @@ import { EMPTY_FIFO, itemsOf, oldest, pushed } from '../../base/fifo.ts'
 import type { Request } from '../../service/contract.ts'
 import type { StoreWork } from '../../store/long-range.ts'
 import type { Turn } from '../turn.ts'
+import { bytesOf } from './request-table.ts'
 import type { RequestJob } from './state.ts'
 import { wait } from './waiter.ts'
 
 /** For inputs and for outputs each: more than one, so that one does not hold up all others; few, because they need memory. */
 export const JOBS_MAX = 2
 const REQUESTS_PER_JOB_MAX = 20_000
+/** A larger request joins no running job. It waits for its own, and so counts towards the limits of request-bytes.ts. */
+export const JOINED_BYTES_MAX = 2048
 
 /** `ceph tell` must work without a quorum, so it cannot be a waiter. It is refused while this many outputs are computed. */
 export const TELL_JOBS_MAX = 16
@@ -19,11 +22,12 @@ export const mayStartJob = ({ state }: Turn, of: RequestJob['of'], max = JOBS_MA
 /** The running job that a request with this key can join. */
 export const jobWithKey = (
   { state }: Turn,
+  request: Request,
   key: string | undefined,
 ): readonly [number, RequestJob] | undefined =>
-  [...state.jobs].find(
-    ([, job]) => key !== undefined && job.key === key && job.requests.length < REQUESTS_PER_JOB_MAX,
-  )
+  key === undefined || bytesOf(request) > JOINED_BYTES_MAX
+    ? undefined
+    : [...state.jobs].find(([, job]) => job.key === key && job.requests.length < REQUESTS_PER_JOB_MAX)
 
 /** False if the request can neither have a job nor wait for one. */
 export const awaitJob = (
@@ -33,7 +37,7 @@ export const awaitJob = (
   { work, key }: { readonly work: StoreWork<unknown>; readonly key?: string },
 ): boolean => {
   const { jobs } = turn.state
-  const same = jobWithKey(turn, key)
+  const same = jobWithKey(turn, request, key)
   const canWait = request.message._tag !== 'MCommand'
   if (same === undefined && !mayStartJob(turn, of, canWait ? JOBS_MAX : TELL_JOBS_MAX)) {
     if (canWait) wait(turn, { _tag: 'JobFree', of }, request)

@@ -71,7 +71,8 @@ const replyLong = (
   turn: Turn<'request'>,
   { request, reply: long }: Extract<ServiceEffect, { _tag: 'LongReply' }>,
 ): void => {
-  const short = jobWithKey(turn, long.key) === undefined ? attempt(long.work, turn.state.store) : undefined
+  const short =
+    jobWithKey(turn, request, long.key) === undefined ? attempt(long.work, turn.state.store) : undefined
   if (short === undefined && awaitJob(turn, request, 'output', long)) return
   answerCommand(turn, { _tag: 'CommandAnswer', request, reply: short?.value ?? TOO_MANY_JOBS })
 }

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
-import { JOBS_MAX, restartJobs, TELL_JOBS_MAX } from '../../../src/monitor/request/job.ts'
+import { JOBS_MAX, JOINED_BYTES_MAX, restartJobs, TELL_JOBS_MAX } from '../../../src/monitor/request/job.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import { finishedOn } from '../../../src/store/long-range.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { formatJson } from '../../../src/base/json.ts'
 import { finished, mapped } from '../../../src/base/work.ts'
 import { osdMapDump } from '../../../src/map/osd-map/dump.ts'
+import { encodeMessage } from '../../../src/message/message.ts'
 import { UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import { longStructured, OUTPUT_BYTES_MAX } from '../../../src/service/long-reply.ts'
@@ -190,6 +191,33 @@ describe('a long output', () => {
     for (const tid of tids) assert.ok(client.answers(tid)[0]?.data.toString() === expected)
     assert.ok(steps > 1, `${steps} steps`)
     assert.equal(quorum.mon(0).state.nextJob, nextJob + 1)
+  })
+
+  it('is shared only with small requests; a large one waits where its bytes are counted', () => {
+    const quorum = clusterOf(1000)
+    const resume = pauseJobs(quorum)
+    const client = quorum.client(0)
+    const text = '{"prefix":"osd dump","format":"json"}'
+    const message = {
+      _tag: 'MMonCommand',
+      version: 0n,
+      fsid: quorum.mon(0).state.config.fsid,
+      cmd: [text],
+    } as const
+    const { front } = encodeMessage({ ...message, data: Buffer.alloc(0) }, { tid: 0n })
+    const tids = [0, 0, 1, 1, 1].map((more) => {
+      const tid = client.commandText(text, Buffer.alloc(JOINED_BYTES_MAX - front.length + more))
+      quorum.wait(20)
+      return tid
+    })
+    const { jobs, waiters } = quorum.mon(0).state
+    assert.deepEqual(
+      [...jobs.values()].map(({ requests }) => requests.length),
+      [2, 1],
+    )
+    assert.equal(waiters.bytesUnder('mon_client_bytes'), 2 * (JOINED_BYTES_MAX + 1))
+    resume()
+    quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
   })
 
   it('waits while too many others are under way, and a short one does not', () => {

@@ -1,6 +1,9 @@
 /** Messages that an OSD sends once: an election must not undo them. */
+import assert from 'node:assert/strict'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../../src/message/osd-failure.ts'
+import { holdReport, REPORT_BYTES_MAX } from '../../../src/monitor/request/held-report.ts'
+import { Turn } from '../../../src/monitor/turn.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { addrOf, bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
@@ -53,6 +56,23 @@ describe('the report that an OSD has failed', () => {
       quorum.until(() => !osdIsUp(mapOf(quorum), 0), 10_000, 'osd.0 down')
       quorum.until(() => quorum.mons.every(({ state }) => state.routed.size + state.heldReports.size === 0))
     })
+
+  it('is held for the next leader only up to a size', () => {
+    const { quorum, osds } = withOsds(LEADER, LEADER, LEADER)
+    report(quorum, osds[1])
+    quorum.wait(100)
+    const { state } = quorum.mon(LEADER)
+    const [held] = state.heldReports.values()
+    assert.ok(held?.raw !== undefined)
+    const { raw } = held
+    const isEnded = (bytes: number): boolean => {
+      const request = { ...held, raw: { ...raw, data: Buffer.alloc(bytes - raw.front.length) } }
+      return (
+        holdReport(new Turn<'request'>(state, quorum.stampOf(quorum.mon(LEADER))), request, 2) === request
+      )
+    }
+    assert.deepEqual([REPORT_BYTES_MAX, REPORT_BYTES_MAX + 1].map(isEnded), [false, true])
+  })
 
   it('counts after `nodown` is unset', () => {
     const { quorum, osds } = withOsds(LEADER, LEADER, PEON)

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import {
+  ANSWER_BYTES_MAX,
+  answerOps,
+  REQUEST_PREFIX,
+  storedAnswers,
+  UNERASED_BYTES_MAX,
+  withAnswersIn,
+} from '../../../src/monitor/commit/reply-memory.ts'
+import { transactionOf } from '../../../src/store/transaction.ts'
+import { StoreView } from '../../../src/store/view.ts'
+
+/** Commits one version for each size, with one reply; returns the versions in memory and in the store. */
+const remembered = (sizes: readonly number[]): readonly (readonly number[])[] => {
+  let store = StoreView.empty
+  let memory = storedAnswers(store)
+  for (const [i, bytes] of sizes.entries()) {
+    const version = BigInt(i + 1)
+    const ops = answerOps(memory, version, [{ id: version, code: 0, text: '', data: Buffer.alloc(bytes) }])
+    store = store.apply(transactionOf(ops))
+    memory = withAnswersIn(memory, ops)
+  }
+  return [
+    [...memory.versions.keys()].map(Number),
+    [...store.range(REQUEST_PREFIX)].map(([key]) => Number(key)),
+  ]
+}
+
+describe('remembered replies', () => {
+  const HALF = ANSWER_BYTES_MAX / 2
+
+  it('are forgotten from the oldest on when their bytes exceed the limit', () => {
+    assert.deepEqual(remembered([HALF, HALF])[0], [1, 2])
+    assert.deepEqual(remembered([HALF, HALF, 1])[0], [2, 3])
+  })
+
+  it('that are forgotten leave the store with the next large one, but not with a small one', () => {
+    assert.deepEqual(remembered([HALF, HALF, HALF, UNERASED_BYTES_MAX])[1], [2, 3, 4])
+    assert.deepEqual(remembered([HALF, HALF, HALF, UNERASED_BYTES_MAX - 100])[1], [1, 2, 3, 4])
+  })
+})

@@ -8,3 +8,5 @@ export const VALUE_BYTES_MAX = 60 * 1024 * 1024
 export const SHARE_BYTES_MAX = 16 * 1024 * 1024
 /** Values committed since the last chunk of a store copy, which the next chunk has in addition. A few epochs of 10,000 OSDs. */
 export const NEWS_BYTES_MAX = 16 * 1024 * 1024
+/** A larger mon_sync_max_payload_size counts as this, so that a chunk of a store copy fits the queue for its peer. */
+export const CHUNK_BYTES_MAX = 32 * 1024 * 1024

@@ -33,6 +33,7 @@ import { handleSubscribe } from '../session/subscription.ts'
 import { handleScrub } from '../scrub/scrub.ts'
 import { handleGetChunk, handleGetCookie } from '../sync/provider.ts'
 import { handleSyncAnswer } from '../sync/requester.ts'
+import { sendBack } from '../sync/send-back.ts'
 import { handleTell } from '../tell/tell.ts'
 import { handleTimecheck } from '../quorum/timecheck.ts'
 import type { Owner } from '../state.ts'
@@ -179,7 +180,7 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       handleElection(turn, session.id, message)
       return
     case 'MMonPaxos':
-      handlePaxos(turn, session.id, message)
+      if (!sendBack(turn, session.id, message)) handlePaxos(turn, session.id, message)
       return
     case 'MMonPing':
       handleMonPing(turn, session.id, message)

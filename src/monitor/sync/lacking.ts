@@ -18,13 +18,17 @@ import { paxosValues } from './values.ts'
 const MUST_COPY = 1n << 63n
 
 /** A single value is no smaller in a chunk. */
-const lacksSeveral = (own: bigint, peers: bigint): boolean => own + 1n < peers
+export const lacksSeveral = (own: bigint, peers: bigint): boolean => own + 1n < peers
+
+/** Whether a peer with the version `last` lacks so few of this monitor's that their number is no reason for a copy. */
+export const isWithinDrift = ({ state }: Turn, last: bigint): boolean =>
+  last + BigInt(state.config.options.int('paxos_max_join_drift')) >= state.paxos.stored.lastCommitted
 
 /** `requiredFeatures` for the reply to `probe`. It reads at most SHARE_BYTES_MAX and one more value. */
-export const lackingNote = ({ state }: Turn, { paxosLastVersion: last }: MMonProbe): bigint => {
+export const lackingNote = (turn: Turn, { paxosLastVersion: last }: MMonProbe): bigint => {
+  const { state } = turn
   const { lastCommitted } = state.paxos.stored
-  const drift = BigInt(state.config.options.int('paxos_max_join_drift'))
-  if (last === 0n || !lacksSeveral(last, lastCommitted) || last + drift < lastCommitted) return 0n
+  if (last === 0n || !lacksSeveral(last, lastCommitted) || !isWithinDrift(turn, last)) return 0n
   let bytes = 0
   for (const [, value] of paxosValues(state.store, last + 1n, lastCommitted)) {
     bytes += value.length

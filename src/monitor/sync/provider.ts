@@ -5,8 +5,8 @@
  * up with one consistent state, however much was committed meanwhile. Nothing is locked: a peer that is slower than the
  * trimming is told so and starts again.
  *
- * Limits: mon_sync_max_payload_size bytes and mon_sync_max_payload_keys keys a chunk, and up to NEWS_BYTES_MAX more; PROVIDERS_MAX
- *         peers.
+ * Limits: mon_sync_max_payload_size bytes of keys and values, at most CHUNK_BYTES_MAX, and mon_sync_max_payload_keys keys a chunk,
+ *         and up to NEWS_BYTES_MAX more; PROVIDERS_MAX peers.
  * Differs (safe): A chunk of a store copy is larger by as many values as were committed since the last one. Ceph's copy does not
  *         end while its quorum commits a chunk's worth for each chunk.
  * Source: spec/MonSync.tla; ceph src/mon/Monitor.cc handle_sync_get_cookie, handle_sync_get_chunk.
@@ -16,6 +16,7 @@ import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { put, transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
+import { CHUNK_BYTES_MAX } from '../commit/limit.ts'
 import { limitsOf } from '../limits.ts'
 import { REQUEST_PREFIX } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
@@ -120,7 +121,8 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
   if (!chunk.last) readAhead(turn, chunk.provider, provider.full ? bytesMaxOf(turn) : bytes.length)
 }
 
-const bytesMaxOf = (turn: Turn): number => turn.state.config.options.int('mon_sync_max_payload_size')
+const bytesMaxOf = (turn: Turn): number =>
+  Math.min(turn.state.config.options.int('mon_sync_max_payload_size'), CHUNK_BYTES_MAX)
 
 /** Reads `bytes` more from the disk while a chunk is being sent. */
 const readAhead = (turn: Turn, { lastKey, lastCommitted }: SyncProvider, bytes: number): void => {
@@ -142,7 +144,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   let bytes = 0
   const add = (prefix: string, key: string, value: Buffer): void => {
     ops.push(put(prefix, key, value))
-    bytes += value.length
+    bytes += key.length + value.length
   }
   let { lastCommitted, lastKey } = provider
   // The values up to `kept` only keep the peer from falling further behind.

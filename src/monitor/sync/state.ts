@@ -22,6 +22,8 @@ export interface SyncState {
   readonly lastCommittedFloor: bigint
   /** The next start must copy the store, whatever is committed until then. */
   readonly isOrdered: boolean
+  /** Rank → the version with which that peer was last made to probe; see send-back.ts. Absent until the first time. */
+  readonly sentBack?: ReadonlyMap<number, bigint>
   /** On the leader: who last asked for a chunk, its `steadyMs`, and the time since the one before; see back-pressure.ts. */
   readonly lastChunk: { readonly addrs: string; readonly atMs: number; readonly roundMs: number } | undefined
 }

@@ -1,7 +1,16 @@
 import assert from 'node:assert/strict'
 import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
-import { BATCH_BYTES_MAX, SHARE_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/monitor/commit/limit.ts'
+import { SYNC_OP } from '../../../src/message/mon-sync.ts'
+import {
+  BATCH_BYTES_MAX,
+  CHUNK_BYTES_MAX,
+  SHARE_BYTES_MAX,
+  VALUE_BYTES_MAX,
+} from '../../../src/monitor/commit/limit.ts'
+import { handleGetChunk, handleGetCookie } from '../../../src/monitor/sync/provider.ts'
+import { Turn } from '../../../src/monitor/turn.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
+import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const MIB = 1 << 20
@@ -89,5 +98,105 @@ describe('a monitor that lacks only a few versions', () => {
     const { copies, sharedBytes } = rejoin(2, [SHARE_BYTES_MAX / 4, SHARE_BYTES_MAX / 4 - MIB / 8])
     assert.equal(copies, 0)
     assert.ok(sharedBytes > SHARE_BYTES_MAX - MIB, `${sharedBytes}`)
+  })
+})
+
+describe('a monitor that comes to an election without a probe', () => {
+  const resume = (
+    index: number,
+    writes: readonly number[],
+    before: (quorum: SimulatedQuorum) => void = () => undefined,
+  ) => {
+    const quorum = formed(3)
+    quorum.suspend(index)
+    quorum.until(() => quorum.isQuorum(...[0, 1, 2].filter((other) => other !== index)))
+    for (const bytes of writes) write(quorum, 1, [bytes])
+    quorum.wait(500)
+    const sizes = watchValues(quorum, PAXOS_OP.LAST, PAXOS_OP.COMMIT)
+    before(quorum)
+    quorum.resume(index)
+    const has = (): boolean =>
+      quorum.mon(index).state.store.get('mon_config_key', 'k0')?.length === writes.at(-1)
+    quorum.until(() => quorum.isQuorum(0, 1, 2) && has())
+    const count = (text: string): number => quorum.log.filter((line) => line.includes(text)).length
+    return {
+      sentBack: count('must copy them first'),
+      copies: count('store sync ('),
+      sharedBytes: Math.max(...sizes),
+    }
+  }
+  const TOO_LARGE = [SHARE_BYTES_MAX / 4, SHARE_BYTES_MAX / 4 + 1]
+
+  it('as a leader is made to copy values that are too large for one message', () => {
+    const { sentBack, copies, sharedBytes } = resume(0, TOO_LARGE)
+    assert.deepEqual([sentBack, copies, sharedBytes < MIB], [2, 1, true])
+  })
+
+  it('as a peon is made to copy them too', () => {
+    // It has missed the last election, and is called to the next one.
+    const { sentBack, copies, sharedBytes } = resume(2, TOO_LARGE, (quorum) => {
+      for (const other of [0, 1]) quorum.lose(other, 2)
+      quorum.crash(1)
+      quorum.start(1)
+      quorum.until(() => quorum.mon(0).state.phase === 'electing')
+    })
+    assert.deepEqual([sentBack, copies, sharedBytes < MIB], [1, 1, true])
+  })
+
+  it('gets them in one message if they are just below that limit', () => {
+    const { sentBack, copies, sharedBytes } = resume(0, [SHARE_BYTES_MAX / 4, SHARE_BYTES_MAX / 4 - MIB / 8])
+    assert.deepEqual([sentBack, copies, sharedBytes > SHARE_BYTES_MAX - MIB], [0, 0, true])
+  })
+
+  it('gets them in one message if it comes again without having copied', () => {
+    const { sentBack, copies, sharedBytes } = resume(0, TOO_LARGE, (quorum) => {
+      // With this floor it copies from no peer.
+      const mon = quorum.mon(0)
+      mon.state = { ...mon.state, sync: { ...mon.state.sync, lastCommittedFloor: 1_000_000n } }
+    })
+    assert.deepEqual([sentBack, copies, sharedBytes > SHARE_BYTES_MAX], [2, 0, true])
+  })
+})
+
+describe('the first chunk of a full copy', () => {
+  /** Its size in whole MiB, from a store with 40 entries of a MiB. */
+  const chunkMib = (
+    payload: string,
+    entry: (name: string) => readonly [key: string, value: Buffer],
+  ): number => {
+    const quorum = new SimulatedQuorum({ size: 1, seed: 1, options: { mon_sync_max_payload_size: payload } })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0))
+    const mon = quorum.mon(0)
+    const entries = Array.from({ length: 40 }, (_, i) => put('mon_config_key', ...entry(`k${i}`)))
+    const store = mon.state.store.apply(transactionOf(entries))
+    const turn = new Turn<'sync'>({ ...mon.state, store }, quorum.stampOf(mon))
+    const message = {
+      _tag: 'MMonSync',
+      lastCommitted: 0n,
+      lastKey: ['', ''],
+      chunk: Buffer.alloc(0),
+    } as const
+    handleGetCookie(turn, 1, { ...message, op: SYNC_OP.GET_COOKIE_FULL, cookie: 0n })
+    const [cookie = 0n] = turn.state.sync.providers.keys()
+    handleGetChunk(turn, 1, { ...message, op: SYNC_OP.GET_CHUNK, cookie })
+    const sizes = turn.effects.map((effect) =>
+      effect._tag === 'Send' && effect.message._tag === 'MMonSync' ? effect.message.chunk.length : 0,
+    )
+    return Math.floor(Math.max(...sizes) / MIB)
+  }
+
+  it('counts the bytes of keys', () => {
+    assert.equal(
+      chunkMib('3M', (name) => [name.padEnd(MIB), Buffer.alloc(0)]),
+      3,
+    )
+  })
+
+  it('follows mon_sync_max_payload_size up to a limit', () => {
+    const value = Buffer.alloc(MIB)
+    const limit = CHUNK_BYTES_MAX / MIB
+    const sizes = [limit - 1, limit + 1].map((mib) => chunkMib(`${mib}M`, (name) => [name, value]))
+    assert.deepEqual(sizes, [limit - 1, limit])
   })
 })

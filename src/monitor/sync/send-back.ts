@@ -1,0 +1,55 @@
+/**
+ * A monitor may come to an election without a probe, for example after a pause, and so without having copied what it lacks
+ * (lacking.ts). Its version shows in its COLLECT or LAST. If too many bytes would be shared with it, that message does not reach
+ * Paxos: both monitors bootstrap. The peer does so because it gets a probe whose first version it lacks, as if that was trimmed.
+ *
+ * A peer that comes again with the same version has not copied, and gets all values in one message.
+ *
+ * Differs (timing): A monitor that joins an election without a probe, and lacks more than 16 MiB of values, is made to probe
+ *          first. Ceph's monitors send it all values in one message.
+ * Source: spec/MonPaxos.tla Bootstrap; ceph src/mon/Monitor.cc handle_probe_probe, which bootstraps at such a probe.
+ */
+import { withEntry } from '../../base/ordered.ts'
+import { type MMonPaxos, PAXOS_OP } from '../../message/mon-paxos.ts'
+import { PROBE_OP } from '../../message/mon-probe.ts'
+import { PAXOS_PREFIX } from '../../paxos/state.ts'
+import { limitsOf } from '../limits.ts'
+import { rankOfConnection } from '../quorum/peer.ts'
+import { probeMessage } from '../quorum/probe.ts'
+import { isCephs } from '../release.ts'
+import type { Turn } from '../turn.ts'
+import { isWithinDrift, lacksSeveral } from './lacking.ts'
+
+/** True when `m` must not be passed to Paxos. */
+export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): boolean => {
+  const { phase, election, paxos, monmap, sync } = turn.state
+  const { lastCommitted } = paxos.stored
+  const sharesAt = phase === 'leader' ? PAXOS_OP.LAST : phase === 'peon' ? PAXOS_OP.COLLECT : undefined
+  if (m.op !== sharesAt || m.epoch !== election.epoch || !lacksSeveral(m.lastCommitted, lastCommitted))
+    return false
+  const from = rankOfConnection(turn, connection)
+  const name = monmap.ranks[from]
+  if (name === undefined || sync.sentBack?.get(from) === m.lastCommitted) return false
+  // Ceph's monitor would not copy.
+  if (isCephs(turn.state, name) && isWithinDrift(turn, m.lastCommitted)) return false
+  if (!isTooMuch(turn, m.lastCommitted + 1n)) return false
+  const reason = `mon.${name} lacks the versions after ${m.lastCommitted}, which are too large for one message`
+  turn.log(0, `${reason}: it must copy them first`)
+  turn.update({
+    sync: { ...sync, sentBack: withEntry(sync.sentBack ?? new Map<number, bigint>(), from, m.lastCommitted) },
+  })
+  turn.send(connection, probeMessage(turn, PROBE_OP.PROBE, { paxosFirstVersion: lastCommitted }))
+  turn.defer({ _tag: 'Bootstrap', reason })
+  return true
+}
+
+/** It reads the values by their keys, as Paxos would next, and at most SHARE_BYTES_MAX and one more value. */
+const isTooMuch = ({ state }: Turn, from: bigint): boolean => {
+  const { firstCommitted, lastCommitted } = state.paxos.stored
+  let bytes = 0
+  for (let version = from > firstCommitted ? from : firstCommitted; version <= lastCommitted; version++) {
+    bytes += state.store.get(PAXOS_PREFIX, String(version))?.length ?? 0
+    if (bytes > limitsOf(state).shareBytesMax) return true
+  }
+  return false
+}

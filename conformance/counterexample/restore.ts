@@ -9,7 +9,7 @@ import { transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
 import type { SimulatedClient } from '../../tools/harness/simulated/simulated-client.ts'
 import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
-import { bootOf, sessionOf } from '../../tools/harness/service/osds.ts'
+import { bootOf, peerOf } from '../../tools/harness/service/osds.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 const OSDS = [0, 1, 2]
@@ -40,7 +40,7 @@ const replay: Adapter['replay'] = ({ steps }) => {
   const store = (): StoreView => quorum.mon(0).state.store
   const newest = (): number => quorum.mon(0).state.services.osdmap.map.epoch
   const sends = (osd: number, message: Parameters<SimulatedClient['send']>[0]): SimulatedClient => {
-    const { peerType: type, num, identity, addrs } = sessionOf(osd)
+    const { type, num, identity, addrs } = peerOf(osd)
     const client = quorum.client(0, { type, num, identity, addrs })
     client.send(message)
     quorum.wait(TICKS_MS)

@@ -16,7 +16,14 @@ import { encoded } from '../codec/writer.ts'
 import { openAuthorizer, type SecretOf, writeAuthorizeReply } from './cephx/authorizer.ts'
 import { AUTH_MODE, encodeServerChallenge, plusOne, SECRET_ID_SHARED } from './cephx/protocol.ts'
 import { authenticateClient, type CephxClaim } from './cephx/server.ts'
-import { AUTH_METHOD, type AuthIdentity, type AuthReply, CON_MODE, NO_CON_MODE } from './contract.ts'
+import {
+  AUTH_METHOD,
+  type AuthIdentity,
+  type AuthReply,
+  CON_MODE,
+  NO_CON_MODE,
+  provenType,
+} from './contract.ts'
 import { sameProof, seal, USAGE } from './crypto.ts'
 import { isUsableKey } from './crypto-key.ts'
 import { entropyBytes, entropyU64 } from './entropy.ts'
@@ -117,10 +124,14 @@ const methodNotAllowed = (method: number): Refusal =>
   refusal('MethodNotAllowed', RESULT.EOPNOTSUPP, `method ${method} is not allowed`)
 
 const modeNotAllowed = (wanted: readonly number[], allowed: readonly number[]): Refusal => {
-  const [offer, want] = [wanted, allowed].map((modes) =>
+  const [offered, only] = [wanted, allowed].map((modes) =>
     modes.slice(0, MODES_SHOWN_MAX).map(printConMode).join(),
   )
-  return refusal('ModeNotAllowed', RESULT.EOPNOTSUPP, `connection mode ${offer} is not allowed, only ${want}`)
+  return refusal(
+    'ModeNotAllowed',
+    RESULT.EOPNOTSUPP,
+    `connection mode ${offered} is not allowed, only ${only}`,
+  )
 }
 
 /** Answers an AUTH_REQUEST_MORE of an attempt that got AuthReplyMore. Each attempt accepts one; then it is over. */
@@ -188,6 +199,11 @@ const startClient = (exchange: Exchange, payload: Buffer): AuthStep => {
   const hello = decodeFrom(decodeClientHello, payload)
   if (E.isLeft(hello)) return refuse(exchange, MALFORMED_HELLO)
   const { entityName } = hello.right
+  // The mode was picked for the type that the peer claims, which may have other modes than the type of its key.
+  const peerType = provenType(exchange.peerType, entityName)
+  const { modes } = advertisedFor(server.options, peerType)
+  if (!modes.includes(exchange.mode))
+    return refuse({ server, peerType, method }, modeNotAllowed([exchange.mode], modes), entityName)
   return methodsForType(server.options, entityName.type).includes(method)
     ? greetClient(exchange, hello.right)
     : refuse(exchange, methodNotAllowed(method), entityName)

@@ -36,9 +36,9 @@ export interface AuthIdentity {
   readonly caps: MonCap
 }
 
-/** A peer may claim any entity type when it connects. For back pressure it is a client, unless its key has that type too. */
-export const provenType = (claimed: number, identity: AuthIdentity | undefined): number =>
-  identity?.entityName.type === claimed ? claimed : ENTITY_TYPE.client
+/** A peer may claim any entity type when it connects. For its connection's mode and limits it is a client, unless its key has that type too. */
+export const provenType = (claimed: number, name: EntityName | undefined): number =>
+  name?.type === claimed ? claimed : ENTITY_TYPE.client
 
 /** Answer of the accepting side to an AUTH_REQUEST or AUTH_REQUEST_MORE payload. */
 export type AuthReply =

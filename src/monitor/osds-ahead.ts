@@ -24,12 +24,13 @@ import {
 } from '../service/osdmap/restored.ts'
 import type { MonitorState } from './state.ts'
 import type { Turn } from './turn.ts'
+import { osdOfRequest } from '../service/osdmap/message/sender.ts'
 
 /** Records that an OSD has a newer map. The request must be one that only this OSD can send. */
-export const noteNewerMap = (turn: Turn<'request'>, { session }: Request, epoch: bigint): void => {
+export const noteNewerMap = (turn: Turn<'request'>, request: Request, epoch: bigint): void => {
   const { osdsAhead, services, phase } = turn.state
   const { map } = services.osdmap
-  const osd = Number(session.num)
+  const osd = osdOfRequest(request)
   if (phase !== 'leader' || !osdExists(map, osd)) return
   if (BigInt(osdsAhead.get(osd) ?? map.epoch) >= epoch) return
   turn.update({ osdsAhead: new Map(osdsAhead).set(osd, Number(epoch)) })
@@ -45,9 +46,10 @@ export const confirmationIn = (
   { message, session }: Request,
 ): Pick<ServicePendings, 'kv'> | undefined => {
   if (message._tag !== 'MOSDBoot' && message._tag !== 'MOSDBeacon') return undefined
-  const fork = forkOf(state, session.num)
+  const osd = osdOfRequest({ session })
+  const fork = forkOf(state, osd)
   if (fork !== undefined && message.version > fork.epoch) return undefined
-  const key = fork?.key ?? `${AWAITED}${session.num}`
+  const key = fork?.key ?? `${AWAITED}${osd}`
   return state.pendings !== undefined && isMarked(state, key)
     ? { kv: withChanges(state.pendings.kv, [[key, undefined]]) }
     : undefined

@@ -104,7 +104,7 @@ export class LossyConnection implements Connection, LinkHandler {
     this.incoming = peer.incoming
     const { frameBytesMax, monFrameBytesMax } = this.net.limits
     link.handOver(this, this.isMonitorsClient ? monFrameBytesMax : frameBytesMax)
-    const type = provenType(this.peerType, peer.identity)
+    const type = provenType(this.peerType, peer.identity?.entityName)
     // Only the accepting side pauses: if both did, each could wait for the other.
     if (peer.incoming)
       link.serve({

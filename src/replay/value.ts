@@ -9,6 +9,7 @@
 import { invariant, known } from '../base/assert.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
+import { withSender } from './older-session.ts'
 import { hideInTransaction, isTransaction } from './redact.ts'
 import { redacted } from './redact-value.ts'
 import { COMMAND, KINDS } from './value-kinds.ts'
@@ -193,7 +194,7 @@ export const readValue = (r: Reader, make = makeKind): unknown => {
     else if (tag === TAG.object) {
       const names = nameLists[r.u32()] ?? []
       const parts = pop(names.length)
-      push(Object.fromEntries(names.map((name, i) => [name, parts[i]])))
+      push(withSender(Object.fromEntries(names.map((name, i) => [name, parts[i]]))))
     } else stack.push(readPrimitive(r, tag))
   if (stack.length !== 1) r.bad(`${stack.length} values instead of one`)
   return stack[0]

@@ -16,13 +16,12 @@
  */
 import type { StoreWork } from '../store/long-range.ts'
 import type { ServiceCommand } from './command.ts'
-import type { AuthIdentity } from '../auth/contract.ts'
 import type { KeyMap } from '../auth/entity-auth.ts'
 import type { GlobalIds } from '../auth/global-id.ts'
 import type { Refusal } from '../auth/refusal.ts'
 import type { UsedKeys } from '../auth/used-key.ts'
 import type { ConnectionTracker } from '../codec/type/connection-tracker.ts'
-import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
+import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { LogEntry } from '../codec/type/log-entry.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import type { OptionsView } from '../config/view.ts'
@@ -51,6 +50,7 @@ import type { MonmapPending, MonmapState } from './monmap/state.ts'
 import type { NvmeofgwPending, NvmeofgwState } from './nvmeofgw/state.ts'
 import type { OsdmapPending, OsdmapState } from './osdmap/state.ts'
 import type { Load } from './grace.ts'
+import type { Session } from './sender.ts'
 
 /** Committed state of every service, keyed by its store prefix. */
 export interface ServiceStates {
@@ -174,22 +174,7 @@ export interface Context {
   readonly moves: ReadonlyMap<string, EntityAddrvec>
 }
 
-/** The client that sent a request. A forwarded request has the session of the original client, not of the peon. */
-export interface Session {
-  /** Unique within this monitor while it runs. */
-  readonly id: number
-  readonly peerType: number
-  /** Rank, OSD id, global id; -1 while unknown. */
-  readonly num: bigint
-  readonly identity: AuthIdentity
-  readonly addrs: EntityAddrvec
-  readonly socketAddr: EntityAddr
-  readonly features: bigint
-  /** The host name that the peer reported; empty or absent until then. */
-  readonly hostname?: string
-  /** True for a session that exists only because a peon forwarded a request. */
-  readonly isRouted: boolean
-}
+export type { Session }
 
 /** The capability that a session needs for an operation; see access.ts. */
 export interface Need {

@@ -5,10 +5,10 @@
  * Differs (refuses): some messages need a capability that need none in Ceph 16.2.15, and no OSD can send messages for another.
  * Source: ceph src/mon/Monitor.cc dispatch_op, and the preprocess_… function of each message.
  */
-import { ENTITY_TYPE, type EntityName } from '../codec/type/entity-name.ts'
+import type { EntityName } from '../codec/type/entity-name.ts'
 import type { Message } from '../message/message.ts'
 import { mayDo, READ_MON } from './access.ts'
-import type { Need, Request, ServiceName, Session } from './contract.ts'
+import type { Need, Request, ServiceName } from './contract.ts'
 
 export interface MessageRule {
   /**
@@ -104,7 +104,9 @@ export const MESSAGE_RULES: { readonly [T in Message['_tag']]?: MessageRule } = 
 
 /** Why `request` must not be handled; undefined when it may. */
 export const messageRefusal = (rule: MessageRule, { session, message }: Request): string | undefined => {
-  if (!isSender(rule.from, session)) return `only ${SENDERS[rule.from]} may send it`
+  // The connection to the active manager has no session, so no sender is of that kind.
+  if (rule.from !== 'anybody' && rule.from !== session.sender.kind)
+    return `only ${SENDERS[rule.from]} may send it`
   if (rule.needs === undefined || mayDo(session, rule.needs)) return undefined
   const about = rule.aboutEntity?.(message)
   return about !== undefined && isSame(about, session.identity.entityName)
@@ -121,17 +123,4 @@ const SENDERS: Readonly<Record<MessageRule['from'], string>> = {
   'active mgr': 'the manager that this monitor has connected to',
 }
 
-/** Whether the key of the session proves that it is such a sender. */
-export const isSender = (from: MessageRule['from'], session: Session): boolean => {
-  if (from === 'anybody') return true
-  // That connection has no session.
-  if (from === 'active mgr') return false
-  const type = ENTITY_TYPE[from]
-  if (session.peerType !== type) return false
-  const { entityName } = session.identity
-  // All monitors share one key.
-  if (from === 'mon') return true
-  return entityName.type === type && (from !== 'osd' || entityName.id === session.num.toString())
-}
-
-const isSame = (a: EntityName, b: EntityName): boolean => a.type === b.type && a.id === b.id
+const isSame = (a: EntityName, b: EntityName | undefined): boolean => a.type === b?.type && a.id === b.id

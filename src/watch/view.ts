@@ -4,7 +4,7 @@
  */
 import { byNumber, sortedEntries } from '../base/ordered.ts'
 import { printAddr } from '../codec/type/entity-addr.ts'
-import { ENTITY_TYPE, entityTypeName, printEntityName } from '../codec/type/entity-name.ts'
+import { entityTypeName, printEntityName } from '../codec/type/entity-name.ts'
 import { healthStatusName } from '../codec/type/health.ts'
 import { addrsOfRank } from '../map/mon-map/rank.ts'
 import type { MonitorState } from '../monitor/state.ts'
@@ -13,6 +13,7 @@ import { medianCommitMs, mergeElections, mergeProposals } from './accounts.ts'
 import type { History, LogLine } from './history.ts'
 import type { PeerReply } from './peer-poller.ts'
 import { wordOf, type Election, type Proposal, type PeerReport } from './word.ts'
+import { claimToShow } from '../service/sender.ts'
 
 /** Further sessions are counted, but not listed. */
 const SESSIONS_SHOWN_MAX = 100
@@ -205,7 +206,10 @@ const healthView = (health: Health): View['health'] => ({
 /** How many sessions there are of each type of peer. */
 export const sessionCounts = ({ sessions }: MonitorState): ReadonlyMap<string, number> => {
   const counts = new Map<number, number>()
-  for (const { peerType } of sessions.values()) counts.set(peerType, (counts.get(peerType) ?? 0) + 1)
+  for (const { claimed } of sessions.values()) {
+    const { type } = claimToShow(claimed)
+    counts.set(type, (counts.get(type) ?? 0) + 1)
+  }
   return new Map(sortedEntries(counts, byNumber).map(([type, count]) => [entityTypeName(type), count]))
 }
 
@@ -214,12 +218,9 @@ const sessionsView = (state: MonitorState): View['sessions'] => ({
   byType: Object.fromEntries(sessionCounts(state)),
   shown: [...state.sessions.values()]
     .slice(0, SESSIONS_SHOWN_MAX)
-    .map(({ identity, peerType, num, socketAddr, openedMs }) => ({
+    .map(({ identity, sender, socketAddr, openedMs }) => ({
       // Monitors log in with the key that they share.
-      name:
-        peerType === ENTITY_TYPE.mon
-          ? monSessionName(state, Number(num))
-          : printEntityName(identity.entityName),
+      name: sender.kind === 'mon' ? monSessionName(state, sender.rank) : printEntityName(identity.entityName),
       address: printAddr(socketAddr),
       sinceMs: openedMs,
     })),

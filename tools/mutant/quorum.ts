@@ -150,7 +150,7 @@ export const REQUESTS: MutantKind = {
     world('plain'),
   ],
   mutants: [
-    once('PendingIgnored', "prepared.has(id) ? 'Pending' : undefined", 'undefined'),
+    once('PendingIgnored', 'if (prepared.has(id))', 'if (prepared.has(-1n))'),
     once('AnswersForgotten', 'answers.byId.get(id)', 'answers.byId.get(-1n)'),
     forward('OldForwardHandled', ' || !quorum.ranks.some((member) => member === from)', ''),
     forward('ForwardNotRepeated', '  sendUnsent(turn, 0n)\n', '', 'liveness'),

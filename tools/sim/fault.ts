@@ -4,7 +4,7 @@ import { known } from '../../src/base/assert.ts'
 import { rank as toRank } from '../../src/base/brand.ts'
 import type { SimulatedMon } from '../harness/simulated/simulated-mon.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
-import { sessionOf } from '../harness/service/osds.ts'
+import { peerOf } from '../harness/service/osds.ts'
 import type { FaultRun } from './fault-run.ts'
 import { secondPlace } from './world.ts'
 
@@ -196,7 +196,7 @@ export const FAULTS = {
 
   /** Hundreds of requests of OSDs at every monitor, and more writes at one than a step takes. */
   overload: (run, victim) => {
-    const { peerType: type, num, identity } = sessionOf(0)
+    const { type, num, identity } = peerOf(0)
     for (const { index } of run.members.filter(({ up }) => up)) {
       const osd = run.quorum.client(index, { type, num, identity })
       for (let i = 0; i < 300; i++) osd.send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })

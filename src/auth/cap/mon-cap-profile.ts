@@ -164,8 +164,8 @@ const privateKeys = (entity: EntityName): readonly MonCapGrant[] =>
   )
 
 /** The grants of `profile` for `entity`, whose name determines its private config keys; empty for an unknown profile. */
-export const expandProfile = (profile: string, entity: EntityName): readonly MonCapGrant[] => [
+export const expandProfile = (profile: string, entity: EntityName | undefined): readonly MonCapGrant[] => [
   ...(profile.startsWith('rbd') ? RBD : []),
   ...(PROFILES.get(profile) ?? []),
-  ...(DAEMONS.includes(profile) ? privateKeys(entity) : []),
+  ...(DAEMONS.includes(profile) && entity !== undefined ? privateKeys(entity) : []),
 ]

@@ -41,7 +41,8 @@ interface Capability {
   readonly opR?: boolean
   readonly opW?: boolean
   readonly opX?: boolean
-  readonly entity: EntityName
+  /** Undefined when the name is not known. */
+  readonly entity: EntityName | undefined
   /** The address that the peer connects from. */
   readonly address: EntityAddr
 }
@@ -116,7 +117,12 @@ export const allowedFsNames = (cap: MonCap): readonly string[] => {
 }
 
 /** Whether `cap` allows any of `bits` on the file system `fsName`. Source: ceph src/mon/MonCap.h fs_name_capable. */
-export const isFsNameCapable = (cap: MonCap, entity: EntityName, fsName: string, bits: number): boolean => {
+export const isFsNameCapable = (
+  cap: MonCap,
+  entity: EntityName | undefined,
+  fsName: string,
+  bits: number,
+): boolean => {
   const named = (grant: MonCapGrant): boolean => grant.fsName === undefined || grant.fsName === fsName
   return cap.grants.some(
     (grant) =>

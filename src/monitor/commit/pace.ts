@@ -11,7 +11,6 @@
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::should_propose.
  */
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
@@ -23,7 +22,7 @@ const EPOCH_MS_PER_OSD = 0.5
 
 /** Whether the sender of a request should not have to wait until other changes have been gathered. */
 export const needsPromptCommit = ({ session, message }: Request): boolean =>
-  session.peerType !== ENTITY_TYPE.osd && message._tag !== 'MLog'
+  session.sender.kind !== 'osd' && message._tag !== 'MLog'
 
 /** Boots and failures also leave lines in the cluster log. */
 const GATHERED: ReadonlySet<ServiceName> = new Set(['osdmap', 'logm'])

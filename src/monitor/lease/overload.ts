@@ -13,7 +13,6 @@
  */
 import type { Request } from '../../service/contract.ts'
 import { WAITING_MAX } from '../../service/grace.ts'
-import { isSender } from '../../service/message-access.ts'
 import type { Turn } from '../turn.ts'
 
 /** So twenty events a second never are overload, and 200 at once are. */
@@ -35,7 +34,7 @@ export const noteLogin = countEvent
 
 /** Beacons are left out: a large cluster sends them all the time. */
 export const noteRequest = (turn: Turn<'lease'>, { session, message }: Request): void => {
-  if (message._tag !== 'MOSDBeacon' && isSender('osd', session)) countEvent(turn)
+  if (message._tag !== 'MOSDBeacon' && session.sender.kind === 'osd') countEvent(turn)
 }
 
 /**

@@ -9,6 +9,7 @@ import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'
 import type { Command, ParsedCommand, Request } from '../../service/contract.ts'
 import { isSecretCommand, mayHoldSecret } from './secret-argument.ts'
+import { claimToShow } from '../../service/sender.ts'
 
 const AUDIT_TEXT_MAX = 4096
 
@@ -18,8 +19,9 @@ const AUDIT_TEXT_MAX = 4096
  */
 const auditSource = ({ session }: Request): string => {
   const addrs = session.isRouted ? '' : printAddrvec(session.addrs)
-  const source = `${printEntityNumber({ type: session.peerType, num: session.num })} ${addrs}`
-  return `from='${source}' entity='${printEntityName(session.identity.entityName)}' `
+  const source = `${printEntityNumber(claimToShow(session.claimed))} ${addrs}`
+  const { entityName } = session.identity
+  return `from='${source}' entity='${entityName === undefined ? '' : printEntityName(entityName)}' `
 }
 
 /** `from='client.? 127.0.0.1:0/1' entity='client.admin' cmd=[{"prefix": …}]`; without the brackets from release 20 on. */

@@ -11,11 +11,11 @@ import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { BLANK_ADDR } from '../../codec/type/entity-addr.ts'
-import { ALLOW_ALL } from '../../auth/cap/mon-cap.ts'
 import type { Request, Session } from '../../service/contract.ts'
 import type { MonitorState } from '../state.ts'
 import type { ClusterLogTask } from '../task.ts'
 import type { Turn } from '../turn.ts'
+import { identified, MON_IDENTITY } from '../../service/sender.ts'
 
 const LOG_QUEUE_MAX = 20_000
 /** Each command that only reads leaves such a line. A flood of them must not hide who has changed something, or a warning. */
@@ -79,14 +79,7 @@ export const logRequest = (state: MonitorState, entries: readonly LogEntry[]): R
 /** The monitor as a client of itself. */
 const selfSession = ({ config, rank, election }: MonitorState): Session => ({
   id: SELF_SESSION,
-  peerType: ENTITY_TYPE.mon,
-  num: BigInt(rank),
-  identity: {
-    entityName: { type: ENTITY_TYPE.mon, id: '' },
-    globalId: 0n,
-    globalIdStatus: 'NONE',
-    caps: ALLOW_ALL,
-  },
+  ...identified({ type: ENTITY_TYPE.mon, num: BigInt(rank) }, MON_IDENTITY),
   addrs: config.addrs,
   socketAddr: BLANK_ADDR,
   features: election.self.connectionFeatures,

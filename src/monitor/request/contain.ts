@@ -5,13 +5,13 @@
  *
  * Errors in the agreement between monitors are not contained: a monitor that contradicts itself there must stop.
  */
-import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { answer, failed } from '../../service/reply.ts'
 import { passMiss, ReadError } from '../../store/unread.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
+import { printSender } from '../../service/sender.ts'
 
 /** Runs `handle`, the handler of `request`, and undoes its changes when it throws. */
 export const contained = (turn: Turn<'request'>, request: Request, handle: () => void): void => {
@@ -27,7 +27,7 @@ export const contained = (turn: Turn<'request'>, request: Request, handle: () =>
     turn.rollback(before)
     const { session, message, command } = request
     const what = command === undefined ? message._tag : `${message._tag} '${command.prefix}'`
-    logInternalError(turn, `${what} from ${printEntityName(session.identity.entityName)}`, error)
+    logInternalError(turn, `${what} from ${printSender(session)}`, error)
     runServiceEffects(turn, [excuse(request)])
   }
 }
@@ -50,4 +50,4 @@ export const logInternalError = (turn: Turn, what: string, error: unknown): void
   for (const line of [`${what} internal error:`, ...stack.split('\n')]) turn.log(-1, line)
 }
 
-const isPeerMon = ({ session }: Request): boolean => session.peerType === ENTITY_TYPE.mon && !session.isRouted
+const isPeerMon = ({ session }: Request): boolean => session.sender.kind === 'mon' && !session.isRouted

@@ -6,7 +6,6 @@
  * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op, waitlist_or_zap_client.
  */
 import { refusal, RESULT } from '../../auth/refusal.ts'
-import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
 import { SYNC_OP } from '../../message/mon-sync.ts'
@@ -38,6 +37,8 @@ import { handleTell } from '../tell/tell.ts'
 import { handleTimecheck } from '../quorum/timecheck.ts'
 import type { Owner } from '../state.ts'
 import type { Turn } from '../turn.ts'
+import { printSender } from '../../service/sender.ts'
+import { mayBeLost } from '../../service/message-repeat.ts'
 
 /** Dispatches a new or resumed request. `session.id` of a routed or own request is negative. */
 export const dispatch = (turn: Turn<Owner>, request: Request): void => {
@@ -47,7 +48,12 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   if (sendAwayOsd(turn, session)) return
   const rule = MESSAGE_RULES[message._tag]
   if (rule === undefined) {
-    turn.log(1, `dropping unexpected ${message._tag} from ${printEntityName(session.identity.entityName)}`)
+    turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)
+    return
+  }
+  if (session.sender.kind === 'unknown' && rule.from !== 'anybody' && mayBeLost(message._tag)) {
+    // The daemon soon repeats it, and the peon then passes on the name.
+    runServiceEffects(turn, [{ _tag: 'NoReply', request }])
     return
   }
   const why = messageRefusal(rule, request)
@@ -58,7 +64,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   if (message._tag === 'MMonPing' && takePeerNote(turn, session.id, message)) return
   // Replies would wait for the disk, and peers would take this monitor for a voter.
   if (isWithdrawn(turn.state) && session.id >= 0) return
-  const fromMon = session.peerType === ENTITY_TYPE.mon
+  const fromMon = session.sender.kind === 'mon'
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
     wait(turn, { _tag: 'Quorum' }, request)
   else if (!handleBeforeReconnect(turn, request) && !mustReconnect(turn, request)) {
@@ -207,6 +213,6 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       else handleSyncAnswer(turn, session.id, message)
       return
     default:
-      turn.log(1, `dropping unexpected ${message._tag} from rank ${session.num}`)
+      turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)
   }
 }

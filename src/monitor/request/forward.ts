@@ -17,7 +17,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { parseMonCap } from '../../auth/cap/mon-cap-grammar.ts'
 import { describeDecodeError } from '../../codec/error.ts'
-import { ENTITY_TYPE, type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../codec/type/feature.ts'
 import type { MForward } from '../../message/forward.ts'
 import { decodeMessage, encodeMessage } from '../../message/message.ts'
@@ -35,6 +34,8 @@ import { bytesOf, RequestTable } from './request-table.ts'
 import { NO_FORWARDING } from './state.ts'
 import { waitInFront } from './waiter.ts'
 import type { Turn } from '../turn.ts'
+import { claimToShow, NO_NAME, printSender } from '../../service/sender.ts'
+import { forwardedSender } from './forwarded-sender.ts'
 
 /** In the window, a request counts once, and once more for every WEIGHT_BYTES. */
 const WEIGHT_BYTES = 4096
@@ -43,7 +44,7 @@ const WEIGHT_BYTES = 4096
 export const forwardToLeader = (turn: Turn<'request'>, request: Request): void => {
   const { state } = turn
   const { session } = request
-  if (session.isRouted || (session.peerType === ENTITY_TYPE.mon && session.id >= 0)) return
+  if (session.isRouted || (session.sender.kind === 'mon' && session.id >= 0)) return
   const tid = state.nextRoutedTid
   turn.update({ nextRoutedTid: tid + 1n, routed: state.routed.with(tid, { tid, request }) })
   turn.log(10, () => `forward_request ${tid} ${describeRequest(request)} to mon.${state.quorum.leader}`)
@@ -91,19 +92,20 @@ const sendForward = (turn: Turn, tid: bigint, request: Request): void =>
 
 const forwardOf = (tid: bigint, request: Request): MForward => {
   const { session } = request
+  const src = claimToShow(session.claimed)
   return {
     _tag: 'MForward',
     tid,
-    clientType: session.peerType,
+    clientType: src.type,
     clientAddrs: session.addrs,
     clientSocketAddr: session.socketAddr,
     clientCaps: session.identity.caps.text,
     embedded: {
-      src: { type: session.peerType, num: session.num },
+      src,
       message: request.raw ?? encodeMessage(request.message, { tid: request.tid }),
     },
     conFeatures: session.features,
-    entityName: session.identity.entityName,
+    entityName: session.identity.entityName ?? NO_NAME,
   }
 }
 
@@ -153,19 +155,16 @@ export const handleForward = (
     turn.log(0, `forwarded message of type ${m.embedded.message.type}: invalid caps '${m.clientCaps}'`)
     return undefined
   }
-  const entityName = senderOf(m)
-  turn.log(10, () => `handle_forward ${m.tid} for ${printEntityName(entityName)}`)
   const id = turn.state.nextRoutedSession
   const session: Session = {
     id,
-    peerType: m.clientType,
-    num: m.embedded.src.num,
-    identity: { entityName, globalId, globalIdStatus: 'NONE', caps: caps.right },
+    ...forwardedSender(turn.state, m, globalId, caps.right),
     addrs: m.clientAddrs,
     socketAddr: m.clientSocketAddr,
     features: m.conFeatures === 0n ? FEATURES_16 : m.conFeatures,
     isRouted: true,
   }
+  turn.log(10, () => `handle_forward ${m.tid} for ${printSender(session)}`)
   turn.update({
     nextRoutedSession: id - 1,
     routeBack: turn.state.routeBack.with(id, { connection, tid: m.tid }),
@@ -180,16 +179,6 @@ export const handleForward = (
     receivedMs: turn.steadyMs,
   }
 }
-
-/**
- * The client's name. After an election, Ceph's monitors send the request again without it. An OSD's name is its number; no
- * other client's name matters for what it may send.
- * Source: ceph src/mon/Monitor.cc Monitor::resend_routed_requests.
- */
-const senderOf = ({ clientType, entityName, embedded }: MForward): EntityName =>
-  entityName.type !== 0
-    ? entityName
-    : { type: clientType, id: clientType === ENTITY_TYPE.osd ? embedded.src.num.toString() : '' }
 
 /**
  * On the peon: returns the leader's answer to the client. Only that of its last leader, which has all its requests: a deposed

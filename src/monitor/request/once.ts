@@ -6,6 +6,9 @@
  * address of a client has a random nonce, which every monitor knows. Daemons may have the same nonce after a restart, so they
  * are recognized by their global id, which a peon of Ceph does not pass on.
  *
+ * The name of the sender's key is part of a request's identity, so that nobody gets the reply to another. A request without a name
+ * (forwarded-sender.ts) is looked up and remembered under each name that has the same capabilities.
+ *
  * Differs (safe): Ceph carries out a repeated request again, which undoes later writes of others.
  * Source: spec/MonRequest.tla; ceph src/mon/MonClient.cc MonClient::_resend_mon_commands, src/osdc/Objecter.cc
  *         Objecter::_pool_op_submit, src/msg/Messenger.cc Messenger::get_random_nonce,
@@ -14,25 +17,29 @@
 import { tapped } from '../../auth/entropy.ts'
 import { fingerprint } from '../../auth/fingerprint.ts'
 import { Memo } from '../../base/memo.ts'
-import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
+import { type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
 import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { answersAfterTick } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
+import { possibleNames } from '../../service/sender.ts'
 
 // A write is looked up when it arrives, and named when it is prepared.
-const identities = new Memo<Request, bigint>('inputs')
+const identities = new Memo<Request, readonly bigint[]>('inputs')
 
-/** Undefined for a request that may be carried out again: one that changes nothing, or whose sender does not number it. */
-const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => {
+/**
+ * One for each name that the sender may have. None for a request that may be carried out again: one that changes nothing, or whose
+ * sender does not number it.
+ */
+const identitiesOf = ({ entropy }: Turn, request: Request): readonly bigint[] => {
   const content = writeIn(request)
-  const from = content === undefined ? undefined : senderOf(request.session)
-  if (content === undefined || from === undefined || request.tid === 0n) return undefined
-  const { entityName } = request.session.identity
+  const from = content === undefined ? undefined : processOf(request.session)
+  if (content === undefined || from === undefined || request.tid === 0n) return []
   const numbered = `${from} ${request.tid}`
-  const compute = (): bigint => fingerprint([printEntityName(entityName), numbered, ...content])
-  return identities.get(request) ?? identities.set(request, tapped(entropy, numbered, compute))
+  const identityAs = (name: EntityName): bigint =>
+    tapped(entropy, numbered, () => fingerprint([printEntityName(name), numbered, ...content]))
+  return identities.get(request) ?? identities.set(request, possibleNames(request.session).map(identityAs))
 }
 
 export const isWrite = ({ message, definition }: Request): boolean =>
@@ -40,7 +47,7 @@ export const isWrite = ({ message, definition }: Request): boolean =>
 
 /** Whether the reply to `request` is committed, even if nothing changes: a late copy of it might change something. */
 export const isRemembered = (request: Request): boolean =>
-  isWrite(request) && request.tid !== 0n && senderOf(request.session) !== undefined
+  isWrite(request) && request.tid !== 0n && processOf(request.session) !== undefined
 
 /** Whether `effects` refuse a request for lack of a capability. */
 export const isDenial = (effects: readonly ServiceEffect[]): boolean =>
@@ -57,8 +64,8 @@ const writeIn = ({ message, definition }: Request): readonly (string | Buffer)[]
     : undefined
 }
 
-const senderOf = ({ peerType, addrs, identity }: Session): string | undefined => {
-  if (peerType !== ENTITY_TYPE.client) return identity.globalId === 0n ? undefined : `id ${identity.globalId}`
+const processOf = ({ sender, addrs, identity }: Session): string | undefined => {
+  if (sender.kind !== 'client') return identity.globalId === 0n ? undefined : `id ${identity.globalId}`
   const nonce = addrs.find((addr) => addr.nonce !== 0)?.nonce
   return nonce === undefined ? undefined : `nonce ${nonce}`
 }
@@ -68,12 +75,14 @@ const senderOf = ({ peerType, addrs, identity }: Session): string | undefined =>
  * committed. Undefined for a new one.
  */
 export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'Pending' | undefined => {
-  const id = identityOf(turn, request)
-  if (id === undefined) return undefined
   const { answers, prepared, paxos } = turn.state
-  const known = answers.byId.get(id)
-  if (known === undefined) return prepared.has(id) ? 'Pending' : undefined
-  return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
+  for (const id of identitiesOf(turn, request)) {
+    const known = answers.byId.get(id)
+    if (known !== undefined)
+      return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
+    if (prepared.has(id)) return 'Pending'
+  }
+  return undefined
 }
 
 const effectOf = (turn: Turn, request: Request, { code, text, data }: RememberedReply): ServiceEffect => {
@@ -101,8 +110,9 @@ const NOTHING = Buffer.alloc(0)
 export const answersIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
   effects.flatMap((effect) => {
     const outcome = outcomeOf(effect)
-    const id = outcome === undefined ? undefined : identityOf(turn, outcome.request)
-    return outcome === undefined || id === undefined ? [] : [{ ...outcome.answer, id }]
+    return outcome === undefined
+      ? []
+      : identitiesOf(turn, outcome.request).map((id) => ({ ...outcome.answer, id }))
   })
 
 interface Outcome {

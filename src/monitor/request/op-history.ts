@@ -6,10 +6,11 @@
  * Source: ceph src/common/TrackedOp.cc OpHistory.
  */
 import { BLANK_ADDR, printAddr } from '../../codec/type/entity-addr.ts'
-import { ENTITY_TYPE, printEntityNumber } from '../../codec/type/entity-name.ts'
+import { printEntityNumber } from '../../codec/type/entity-name.ts'
 import type { Request } from '../../service/contract.ts'
 import { describeRequest } from '../log/audit.ts'
 import type { Turn } from '../turn.ts'
+import { claimToShow } from '../../service/sender.ts'
 
 /** What is recorded about a request. */
 export interface Op {
@@ -46,8 +47,8 @@ export const opOf = (request: Request, receivedMs: number, isForwarded = false):
     description: describeRequest(request),
     receivedMs,
     seq: raw?.seq ?? 0n,
-    isFromMon: session.peerType === ENTITY_TYPE.mon,
-    source: `${printEntityNumber({ type: session.peerType, num: session.num })} ${printAddr(session.addrs[0] ?? BLANK_ADDR)}`,
+    isFromMon: session.sender.kind === 'mon',
+    source: `${printEntityNumber(claimToShow(session.claimed))} ${printAddr(session.addrs[0] ?? BLANK_ADDR)}`,
     isForwarded,
   }
 }

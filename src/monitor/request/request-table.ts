@@ -3,9 +3,7 @@
  * manager. It keeps the sum of their bytes and an index by session, so that adding or removing one costs the same however
  * many there are.
  */
-import { provenType } from '../../auth/contract.ts'
 import { Table } from '../../base/table.ts'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { Request } from '../../service/contract.ts'
 
 /** The options that limit the memory of requests: one for clients, one for daemons. */
@@ -14,9 +12,7 @@ export type LimitOption = 'mon_client_bytes' | 'mon_daemon_bytes'
 /** Undefined for requests of this monitor, and for those that a peon forwarded: the peon counts them itself. */
 export const limitOf = ({ session }: Pick<Request, 'session'>): LimitOption | undefined => {
   if (session.id < 0) return undefined
-  return provenType(session.peerType, session.identity) === ENTITY_TYPE.client
-    ? 'mon_client_bytes'
-    : 'mon_daemon_bytes'
+  return session.sender.kind === 'client' ? 'mon_client_bytes' : 'mon_daemon_bytes'
 }
 
 export const bytesOf = ({ raw }: Request): number =>

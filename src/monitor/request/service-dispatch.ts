@@ -5,7 +5,6 @@
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::dispatch.
  */
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { shareOf } from '../../service/sharing.ts'
 import { SERVICES } from '../../service/registry.ts'
 import type {
@@ -57,7 +56,7 @@ const updateOf = (
 
 /** A starting OSD repeats its location and class, as a report. A client without the right to write must not cause a commit. */
 const needsCommit = (request: Request, effects: readonly ServiceEffect[]): boolean =>
-  request.session.peerType !== ENTITY_TYPE.osd && isRemembered(request) && !isDenial(effects)
+  request.session.sender.kind !== 'osd' && isRemembered(request) && !isDenial(effects)
 
 /** Version of the service that the sender has seen, from the message's Paxos prefix. */
 const versionSeen = (request: Request): bigint =>

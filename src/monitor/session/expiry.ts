@@ -9,7 +9,6 @@
 import { isKeyOf } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
 import { STEP_ITEMS_MAX } from '../../base/work.ts'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { ServiceStates } from '../../service/contract.ts'
 import { isWithdrawn, WITHDRAWN } from '../disk/state.ts'
 import type { MonitorState } from '../state.ts'
@@ -28,7 +27,7 @@ export const expireSessions = (turn: Turn<'session'>): void => {
     exitedQuorumMs !== 0 && turn.steadyMs > exitedQuorumMs + TIMEOUT_LEASES * config.options.ms('mon_lease')
   let count = 0
   for (const [connection, session] of sessions) {
-    if (session.peerType === ENTITY_TYPE.mon) continue
+    if (session.sender.kind === 'mon') continue
     const reason = whyExpired(turn, session) ?? (isLeftOut ? 'out of quorum for too long' : undefined)
     if (reason === undefined) continue
     if (++count > STEP_ITEMS_MAX) {
@@ -42,8 +41,8 @@ export const expireSessions = (turn: Turn<'session'>): void => {
 /** Before a full copy: their requests may have been answered elsewhere so long ago that nobody remembers it. */
 export const closeClients = (turn: Turn<'session'>): void => {
   if (turn.state.paxos.stored.lastCommitted === 0n) return
-  for (const [connection, { peerType }] of turn.state.sessions)
-    if (peerType !== ENTITY_TYPE.mon) trimSession(turn, connection, 'the store is being replaced')
+  for (const [connection, { sender }] of turn.state.sessions)
+    if (sender.kind !== 'mon') trimSession(turn, connection, 'the store is being replaced')
 }
 
 /** When the cluster enters stretch mode, OSDs move to their own site at once. */

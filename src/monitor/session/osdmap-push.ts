@@ -2,8 +2,7 @@
 import { publicBytes } from '../../auth/entropy.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Message } from '../../message/message.ts'
-import { isSender } from '../../service/message-access.ts'
-import { isKnownSender, isUpAtSender, osdOfRequest } from '../../service/osdmap/message/sender.ts'
+import { isKnownSender, isUpAtSender } from '../../service/osdmap/message/sender.ts'
 import { SERVICES } from '../../service/registry.ts'
 import type { SessionState } from './state.ts'
 import type { Turn } from '../turn.ts'
@@ -69,8 +68,8 @@ export const shareOsdmap = (turn: Turn): void => {
 const justDownOsds = (map: OsdMap, sessions: Iterable<SessionState>): readonly SessionState[] => {
   const found: SessionState[] = []
   for (const session of sessions) {
-    if (!isSender('osd', session)) continue
-    const osd = osdOfRequest({ session })
+    if (session.sender.kind !== 'osd') continue
+    const osd = session.sender.id
     if (map.osds[osd]?.info.downAt === map.epoch && isKnownSender(map, osd, { session })) found.push(session)
     if (found.length === DOWN_OSDS_TOLD_MAX) break
   }
@@ -79,6 +78,6 @@ const justDownOsds = (map: OsdMap, sessions: Iterable<SessionState>): readonly S
 
 const firstUpOsd = (map: OsdMap, sessions: Iterable<SessionState>): SessionState | undefined => {
   for (const session of sessions)
-    if (isSender('osd', session) && isUpAtSender(map, osdOfRequest({ session }), { session })) return session
+    if (session.sender.kind === 'osd' && isUpAtSender(map, session.sender.id, { session })) return session
   return undefined
 }

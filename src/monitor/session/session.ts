@@ -5,8 +5,6 @@
  *
  * Limits: SESSIONS_MAX sessions.
  */
-import type { AuthIdentity } from '../../auth/contract.ts'
-import { ALLOW_ALL } from '../../auth/cap/mon-cap.ts'
 import { known } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
@@ -16,17 +14,10 @@ import type { SessionState } from './state.ts'
 import { dropSubscriptions } from './subscribers.ts'
 import { noteUsedKey } from './used-key.ts'
 import type { Turn } from '../turn.ts'
+import { claimToShow, identified, MON_IDENTITY } from '../../service/sender.ts'
 
 /** Beyond this many sessions, new ones are refused. */
 export const SESSIONS_MAX = 20_000
-
-// A peer monitor has proved that it has the monitors' shared key: it may do everything.
-const MON_IDENTITY: AuthIdentity = {
-  entityName: { type: ENTITY_TYPE.mon, id: '' },
-  globalId: 0n,
-  globalIdStatus: 'NONE',
-  caps: ALLOW_ALL,
-}
 
 /** A connection is open: registers its session. */
 export const openSession = (turn: Turn<'session'>, connection: number, peer: Peer): void => {
@@ -44,14 +35,14 @@ export const openSession = (turn: Turn<'session'>, connection: number, peer: Pee
     turn.emit({ _tag: 'CloseConnection', connection, reason: `more than ${SESSIONS_MAX} sessions` })
     return
   }
+  // The messenger admits a peer of this type only with the key `mon.`.
+  const identity =
+    peer.type === ENTITY_TYPE.mon
+      ? MON_IDENTITY
+      : known(peer.identity, `identity of connection ${connection}`)
   const session: SessionState = {
     id: connection,
-    peerType: peer.type,
-    num: peer.num,
-    identity:
-      peer.type === ENTITY_TYPE.mon
-        ? MON_IDENTITY
-        : known(peer.identity, `identity of connection ${connection}`),
+    ...identified(peer, identity),
     addrs: peer.addrs,
     socketAddr: peer.socketAddr,
     features: peer.features,
@@ -71,9 +62,9 @@ export const openSession = (turn: Turn<'session'>, connection: number, peer: Pee
 }
 
 const countedFeatures = (counts: FeatureMap, session: SessionState, change: 1n | -1n): FeatureMap =>
-  session.peerType === ENTITY_TYPE.mon
+  session.sender.kind === 'mon'
     ? counts
-    : countSession(counts, session.peerType, session.features, change)
+    : countSession(counts, claimToShow(session.claimed).type, session.features, change)
 
 /** A peer monitor has forgotten the session and begins a new one on the same connection. */
 export const resetSession = (turn: Turn<'session'>, connection: number): void => {

@@ -1,5 +1,4 @@
 /** In stretch mode OSDs use the monitors of their own site; other monitors disconnect them. */
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { Session } from '../../service/contract.ts'
 import { mayServeOsd } from '../../service/osdmap/stretch/site.ts'
 import type { Turn } from '../turn.ts'
@@ -8,10 +7,10 @@ import { trimSession } from './session.ts'
 export const OTHER_SITE = 'the OSD must use a monitor of its own site'
 
 // Differs (timing): An OSD that is moved to another site is disconnected at its next message; Ceph checks once for each session.
-export const isAtOtherSite = ({ state }: Turn, { peerType, num, isRouted }: Session): boolean =>
-  peerType === ENTITY_TYPE.osd &&
+export const isAtOtherSite = ({ state }: Turn, { sender, isRouted }: Session): boolean =>
+  sender.kind === 'osd' &&
   !isRouted &&
-  !mayServeOsd(state.services.osdmap.map, state.monmap, state.config.name, Number(num))
+  !mayServeOsd(state.services.osdmap.map, state.monmap, state.config.name, sender.id)
 
 /** Ends the session of an OSD that belongs to another site; true when it did. */
 export const sendAwayOsd = (turn: Turn<'session'>, session: Session): boolean => {

@@ -1,5 +1,6 @@
 /** The connected peers, their rights and their subscriptions. */
 import type { AuthAttempt } from '../../auth/auth-server.ts'
+import type { AuthIdentity } from '../../auth/contract.ts'
 import type { GlobalIds } from '../../auth/global-id.ts'
 import type { UsedKeys } from '../../auth/used-key.ts'
 import type { Table } from '../../base/table.ts'
@@ -11,6 +12,7 @@ import type { Subscribers, Unsent } from './subscribers.ts'
 
 /** A client's or daemon's session, or a peer monitor's. */
 export interface SessionState extends Session {
+  readonly identity: AuthIdentity
   readonly subscriptions: ReadonlyMap<string, Omit<Subscription, 'what'>>
   /** By `steadyMs`; refreshed by every message and keepalive. */
   readonly deadlineMs: number

@@ -1,18 +1,19 @@
 /** A session as `sessions` shows it. Source: ceph src/mon/Session.h MonSession::dump. */
 import type { JsonRecord } from '../../base/json.ts'
 import { addrJson, addrvecJson } from '../../codec/type/entity-addr-json.ts'
-import { ENTITY_TYPE, entityTypeName, printEntityName } from '../../codec/type/entity-name.ts'
+import { entityTypeName, printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'
 import { releaseOfFeatures } from '../../codec/type/feature.ts'
 import { releaseName } from '../../codec/type/release.ts'
 import type { SessionState } from '../session/state.ts'
+import { claimToShow } from '../../service/sender.ts'
 
 export const sessionJson = (session: SessionState, ofCluster: number): JsonRecord => ({
-  name: `${entityTypeName(session.peerType)}.${session.num < 0n ? '?' : session.num}`,
+  name: printEntityNumber(claimToShow(session.claimed)),
   // Ceph sets it only for peers that log in under their own name; monitors are admitted by their shared key.
-  entity_name: session.peerType === ENTITY_TYPE.mon ? '' : printEntityName(session.identity.entityName),
+  entity_name: session.sender.kind === 'mon' ? '' : printEntityName(session.identity.entityName),
   addrs: addrvecJson(session.addrs),
   socket_addr: addrJson(session.socketAddr),
-  con_type: entityTypeName(session.peerType),
+  con_type: entityTypeName(claimToShow(session.claimed).type),
   con_features: session.features,
   con_features_hex: session.features.toString(16),
   con_features_release: releaseName(releaseOfFeatures(session.features, ofCluster)),

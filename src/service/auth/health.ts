@@ -6,13 +6,13 @@
 import { applyKeyServerIncrementals } from '../../auth/key-server-data.ts'
 import type { Work } from '../../base/work.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
-import { printEntityName } from '../../codec/type/entity-name.ts'
 import { HEALTH, type HealthCheck, type HealthCheckMap, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { cipherHealth } from './cipher-health.ts'
 import { findingsOf, type KeyFindings } from './key-findings.ts'
 import { type AuthPending, keyChanges } from './state.ts'
+import { printSender } from '../sender.ts'
 
 /** The health checks of the keys once `pending` is committed. */
 export function* authHealth(context: Context, pending: AuthPending): Work<HealthCheckMap> {
@@ -67,8 +67,8 @@ const insecureSessions = (context: Context): readonly string[] => {
   const lines = [...context.sessions]
     .filter(({ identity }) => identity.globalIdStatus === 'RECLAIM_INSECURE')
     .map(
-      ({ identity, addrs }) =>
-        `${printEntityName(identity.entityName)} at ${printAddrvec(addrs)} is using insecure global_id reclaim`,
+      (session) =>
+        `${printSender(session)} at ${printAddrvec(session.addrs)} is using insecure global_id reclaim`,
     )
   return lines.length < max ? lines : [...lines.slice(0, max), '...']
 }

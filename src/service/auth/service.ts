@@ -159,14 +159,16 @@ export const authService: PaxosService<'auth'> = {
     const { message, session } = request
     if (message._tag === 'MMonGlobalID' || message._tag === 'MMonUsedPendingKeys')
       return { _tag: 'NeedsUpdate' }
-    if (message._tag !== 'MAuth') return ignored(request)
-    const { result, payload, refused } = handleMAuth(session.identity, message.protocol, message.payload, {
+    const { entityName } = session.identity
+    if (message._tag !== 'MAuth' || entityName === undefined) return ignored(request)
+    const identity = { ...session.identity, entityName }
+    const { result, payload, refused } = handleMAuth(identity, message.protocol, message.payload, {
       keys: keysOf(context),
       options: authOptionsOf(context),
       now: utimeOfMs(context.now),
       entropy: context.entropy,
     })
-    const { globalId } = session.identity
+    const { globalId } = identity
     const { protocol } = message
     const reply = { _tag: 'MAuthReply', protocol, result, globalId, payload, text: '' } as const
     const said = refused === undefined ? [] : [{ _tag: 'Refused', request, refusal: refused } as const]

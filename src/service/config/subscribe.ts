@@ -4,7 +4,6 @@
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::check_sub, refresh_config, handle_get_config.
  */
 import { sameEntries } from '../../base/ordered.ts'
-import { ENTITY_TYPE, printEntityName } from '../../codec/type/entity-name.ts'
 import { itemIdOfName } from '../../map/crush/location.ts'
 import type { MGetConfig } from '../../message/config.ts'
 import type { QueryResult, Request, Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
@@ -18,6 +17,8 @@ export const subscribeConfig = (
   const { lastCommitted, previousMap, previousVersion } = context.committed.config
   if (start > lastCommitted) return undefined
   const { entityName } = session.identity
+  // Subscriptions are not forwarded, so their sessions have a name.
+  if (entityName === undefined) return undefined
   const place = placeOfSession(context, session)
   const config = configFor(context, entityName, place)
   const printedPlace = [place.deviceClass, ...place.location].join()
@@ -35,14 +36,11 @@ export const subscribeConfig = (
 }
 
 /** An OSD is located by its own name once it is in the CRUSH map: the location of a host does not include the host. */
-const placeOfSession = (
-  { committed }: Context,
-  { peerType, num, hostname = '', identity }: Session,
-): EntityPlace => {
+const placeOfSession = ({ committed }: Context, { sender, hostname = '' }: Session): EntityPlace => {
   const { crush } = committed.osdmap.map
-  if (peerType !== ENTITY_TYPE.osd) return placeOf(crush, hostname)
-  const name = printEntityName(identity.entityName)
-  return placeOf(crush, itemIdOfName(crush, name) === undefined ? hostname : name, Number(num))
+  if (sender.kind !== 'osd') return placeOf(crush, hostname)
+  const name = `osd.${sender.id}`
+  return placeOf(crush, itemIdOfName(crush, name) === undefined ? hostname : name, sender.id)
 }
 
 /** MGetConfig: a single request for the options of the entity and place that the message names. */

@@ -162,9 +162,9 @@ export const healthService: PaxosService<'health'> = {
   preprocessQuery: () => ({ _tag: 'NeedsUpdate' }),
   prepareUpdate: (_context, pendings, request) => {
     const { message, session } = request
-    if (message._tag !== 'MMonHealthChecks') return ignored(request)
+    if (message._tag !== 'MMonHealthChecks' || session.sender.kind !== 'mon') return ignored(request)
     const { health } = pendings
-    const rank = Number(session.num)
+    const { rank } = session.sender
     return prepared({ ...health, quorumChecks: withEntry(health.quorumChecks, rank, message.healthChecks) })
   },
   tick: refreshed,

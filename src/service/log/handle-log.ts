@@ -5,7 +5,7 @@
  * Differs (refuses): daemons and clients can send cluster log lines only in their own name.
  * Source:  ceph src/mon/LogMonitor.cc LogMonitor::preprocess_log, prepare_log, _updated_log.
  */
-import { ENTITY_TYPE, entityNameKey } from '../../codec/type/entity-name.ts'
+import { entityNameKey } from '../../codec/type/entity-name.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import type { MLog } from '../../message/log.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
@@ -13,6 +13,7 @@ import { ignored } from '../effects.ts'
 import { LEVEL_NAMES } from './level.ts'
 import { withLogEntry } from './state.ts'
 import { entryKey, entryKeys } from './summary.ts'
+import { possibleNames } from '../sender.ts'
 
 /**
  * Also drops lines with an unknown level, because Ceph's monitors abort when they write such a line to their log file, and
@@ -20,12 +21,12 @@ import { entryKey, entryKeys } from './summary.ts'
  */
 const newEntries = (context: Context, { session }: Request, { entries }: MLog): readonly LogEntry[] => {
   const known = entryKeys(context.committed.logm.summary)
-  const sender = entityNameKey(session.identity.entityName)
-  const isFromMon = session.peerType === ENTITY_TYPE.mon
+  const names = new Set(possibleNames(session).map(entityNameKey))
+  const isFromMon = session.sender.kind === 'mon'
   return entries.filter(
     (entry) =>
       LEVEL_NAMES.has(entry.prio) &&
-      (isFromMon || entityNameKey(entry.name) === sender) &&
+      (isFromMon || names.has(entityNameKey(entry.name))) &&
       !known.has(entryKey(entry)),
   )
 }

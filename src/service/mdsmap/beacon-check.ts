@@ -16,6 +16,7 @@ import { HEALTH } from '../../codec/type/health.ts'
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
 import type { Session, Context } from '../contract.ts'
 import { mdsHealthBytes } from './reports.ts'
+import { daemonNameOf } from '../sender.ts'
 
 const NAME_CHARS_MAX = 255
 const DAEMONS_MAX = 1024
@@ -31,7 +32,7 @@ export const whyNotBelieved = (
   session: Session,
   m: MMDSBeacon,
 ): string | undefined => {
-  const { id } = session.identity.entityName
+  const id = daemonNameOf(session)
   if (m.fsid !== context.fsid) return `its beacon is for the cluster ${m.fsid}, this one is ${context.fsid}`
   if (m.name !== id) return 'its beacon has the name of another MDS'
   if (id === '' || id.length > NAME_CHARS_MAX) return `an MDS has a name of 1 to ${NAME_CHARS_MAX} characters`

@@ -1,11 +1,9 @@
 /** Commands that change a daemon or its rank; the session's key must allow changes to the daemon's file system. */
-import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
 import type { MdsInfo } from '../../map/fs-map/mds-info.ts'
 import type { ArgsOf } from '../command-args.ts'
 import { type CommandSource, serviceCommand, type ServiceCommand } from '../command.ts'
-import type { Session } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
 import type { Change } from './fs-command.ts'
@@ -35,5 +33,3 @@ export const PERMISSION_DENIED = refused(ERRNO.EPERM, 'Permission denied.')
 
 export const mayChangeDaemon = ({ session, map }: DaemonChange, { gid }: MdsInfo): boolean =>
   mayChangeFilesystem(session, filesystemOfDaemon(map, gid)?.mdsMap.fsName ?? '')
-
-export const printSession = ({ identity }: Session): string => printEntityName(identity.entityName)

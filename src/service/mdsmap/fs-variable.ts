@@ -18,6 +18,7 @@ import { withDaemonsFailed } from './remove-daemon.ts'
 import { type Change, withFields } from './fs-command.ts'
 import { changed, type Outcome, refused, unchanged } from './outcome.ts'
 import { parseBool } from './flag-text.ts'
+import { possibleNames, type Session } from '../sender.ts'
 
 interface VariableInput extends Change {
   readonly fs: Filesystem
@@ -132,9 +133,14 @@ const allowNewSnaps = bool((input, isOn) =>
   ),
 )
 
+const hasMdsKey = (session: Session): boolean => {
+  const names = possibleNames(session)
+  return names.length > 0 && names.every(({ type }) => type === ENTITY_TYPE.mds)
+}
+
 // Ceph recognizes an MDS by an argument that only an MDS sends, and that no signature has.
 const allowMultimdsSnaps = bool((input, isOn) =>
-  input.session.identity.entityName.type === ENTITY_TYPE.mds
+  hasMdsKey(input.session)
     ? set(
         input,
         withFeature(input.fs.mdsMap, MDSMAP_FLAG.ALLOW_MULTIMDS_SNAPS, isOn),

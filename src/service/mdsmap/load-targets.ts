@@ -10,6 +10,7 @@ import type { Request, ServiceEffect, ServicePendings, UpdateResult } from '../c
 import { notBelieved } from '../effects.ts'
 import { withFsMap } from './fs-command.ts'
 import { newPendings } from './outcome.ts'
+import { daemonNameOf } from '../sender.ts'
 
 export const prepareLoadTargets = (pendings: ServicePendings, request: Request): UpdateResult => {
   const m = request.message
@@ -20,7 +21,7 @@ export const prepareLoadTargets = (pendings: ServicePendings, request: Request):
   if (m._tag !== 'MMDSLoadTargets' || info === undefined || fs === undefined)
     return { _tag: 'Answered', effects: [ended] }
   const { name } = info
-  if (name !== request.session.identity.entityName.id)
+  if (name !== daemonNameOf(request.session))
     return notBelieved(request, `its load targets have the global id of mds.${name}`)
   const strange = [...m.targets].find((rank) => !fs.mdsMap.in.has(rank))
   if (strange !== undefined)

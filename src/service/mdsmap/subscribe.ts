@@ -6,7 +6,6 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::check_sub.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { sameAddrvec } from '../../codec/type/entity-addr.ts'
 import { parseInteger } from '../../config/parse-number.ts'
 import { type FsMap, fsMapBytes } from '../../map/fs-map/fs-map.ts'
@@ -36,7 +35,7 @@ const messageOf = (context: Context, session: Session, what: string, map: FsMap)
     const names = [...filesystems.values()].map((fs) => ({ fscid: fs.fscid, name: fs.mdsMap.fsName }))
     return { _tag: 'MFSMapUser', epoch, legacyClientFscid, filesystems: names }
   }
-  const mdsMap = session.peerType === ENTITY_TYPE.mds ? mapForDaemon(map, session) : mapForClient(map, what)
+  const mdsMap = session.sender.kind === 'mds' ? mapForDaemon(map, session) : mapForClient(map, what)
   return mdsMap === undefined ? undefined : mdsMapMessage(context, mdsMap, session)
 }
 

@@ -12,6 +12,7 @@ import { encodeMonCommand, type MonCommand } from '../../codec/type/mon-command.
 import type { MMgrBeacon } from '../../message/mgr-beacon.ts'
 import { parseSignature } from '../command-signature.ts'
 import type { Session, Context } from '../contract.ts'
+import { daemonNameOf } from '../sender.ts'
 
 const NAME_CHARS_MAX = 255
 export const CLIENTS_MAX = 1024
@@ -27,10 +28,10 @@ export const BYTES_MAX = {
 export const whyNotSender = (
   context: Context,
   map: MgrMap,
-  { identity }: Session,
+  session: Session,
   m: MMgrBeacon,
 ): string | undefined => {
-  const { id } = identity.entityName
+  const id = daemonNameOf(session)
   if (m.fsid !== context.fsid) return `its beacon is for the cluster ${m.fsid}, this one is ${context.fsid}`
   if (m.name !== id) return `its beacon has the name of another manager`
   if (id === '' || id.length > NAME_CHARS_MAX) return `a manager's name has 1 to ${NAME_CHARS_MAX} characters`

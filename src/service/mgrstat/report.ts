@@ -18,6 +18,7 @@ import type { QueryResult, Request, ServicePendings, UpdateResult, Context } fro
 import { ignored, notBelieved } from '../effects.ts'
 import { followAvailability } from './pool-availability.ts'
 import type { MgrstatPending } from './state.ts'
+import { daemonNameOf } from '../sender.ts'
 
 /** A cluster of 10,000 OSDs and 1,000 pools has a digest of less than 2 MiB. */
 export const BYTES_MAX = { digest: 1 << 24, services: 1 << 22, health: 1 << 20, progress: 1 << 20 } as const
@@ -25,7 +26,7 @@ export const BYTES_MAX = { digest: 1 << 24, services: 1 << 22, health: 1 << 20, 
 /** Accepts reports only from the manager that is active in the map. */
 export const preprocessReport = (context: Context, request: Request, { gid }: MMonMgrReport): QueryResult => {
   const { activeGid, activeName } = context.committed.mgr.map
-  const { id } = request.session.identity.entityName
+  const id = daemonNameOf(request.session)
   // A manager that does not send its id is recognized by its name.
   return activeGid !== 0n && id === activeName && (gid === 0n || gid === activeGid)
     ? { _tag: 'NeedsUpdate' }

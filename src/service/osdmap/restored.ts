@@ -13,7 +13,6 @@
  * Source: spec/MonRestore.tla; ceph src/osd/OSD.cc OSD::_preboot, OSD::handle_osd_map.
  */
 import { listOf } from '../../base/text.ts'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { OptionsView } from '../../config/view.ts'
 import { osdExists, osdIsDestroyed, osdOf } from '../../map/osd-map/osd-map.ts'
@@ -52,13 +51,13 @@ export const forkOf = (
   return key === undefined ? undefined : { key, epoch: epochAt(stored.store, key) }
 }
 
-type Peer = Pick<Session, 'peerType' | 'num'>
+type Peer = Pick<Session, 'sender'>
 
-const isAbsent = (stored: Stored, { peerType, num }: Peer): boolean =>
-  peerType === ENTITY_TYPE.osd && forkOf(stored, num) !== undefined
+const isAbsent = (stored: Stored, { sender }: Peer): boolean =>
+  sender.kind === 'osd' && forkOf(stored, sender.id) !== undefined
 
 export const getsNoMaps = (stored: Stored, peer: Peer): boolean =>
-  isAbsent(stored, peer) || (peer.peerType === ENTITY_TYPE.osd && isMarked(stored, `${HELD}${peer.num}`))
+  isAbsent(stored, peer) || (peer.sender.kind === 'osd' && isMarked(stored, `${HELD}${peer.sender.id}`))
 
 /** An OSD that is far behind asks for maps before it boots. An absent one must report its own epoch first, so it is told of none. */
 export const epochsShownTo = (stored: Stored, peer: Peer, epochs: Committed): Committed =>

@@ -6,14 +6,12 @@
 import { known } from '../../base/assert.ts'
 import { memoize } from '../../base/memo.ts'
 import { itemsInBytes } from '../../base/work.ts'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { readsOldMaps } from '../../codec/type/feature.ts'
 import { lackingMapFeatures } from '../../map/osd-map/map-form.ts'
 import { oldOsdMapBytes } from '../../map/osd-map/old-codec.ts'
 import { type OsdMap, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
-import { osdOfRequest } from './message/sender.ts'
 import { fullWithout, incrementalWithout } from './reduced-map.ts'
 import { getsNoMaps } from './restored.ts'
 import type { OsdmapState } from './state.ts'
@@ -60,10 +58,9 @@ interface Asked {
  * Differs (safe): an OSD marked down before it learns that it is up boots again; with Ceph it may stay `booting` until restarted.
  * Source: ceph src/osd/OSD.cc OSD::_committed_osd_maps.
  */
-const pauseFor = (map: OsdMap, session: Session, start: bigint): number => {
-  const osd = osdOfRequest({ session })
-  if (session.peerType !== ENTITY_TYPE.osd || start === 0n || osdIsUp(map, osd)) return 0
-  const upFrom = map.osds[osd]?.info.upFrom ?? 0
+const pauseFor = (map: OsdMap, { sender }: Session, start: bigint): number => {
+  if (sender.kind !== 'osd' || start === 0n || osdIsUp(map, sender.id)) return 0
+  const upFrom = map.osds[sender.id]?.info.upFrom ?? 0
   return upFrom >= start ? upFrom : 0
 }
 

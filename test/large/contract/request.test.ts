@@ -10,7 +10,7 @@ import { SHARING } from '../../../src/service/sharing.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+import { bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import { violationIn } from '../../../tools/harness/contract/history.ts'
 import { execute, singleMonitor } from '../../../tools/harness/contract/single-monitor.ts'
 import { type Fields, OPTIONS, POOL_OP_PREFIX } from '../../../tools/harness/contract/workload.ts'
@@ -142,7 +142,7 @@ describe('an OSD that boots while a command waits for its proposal', () => {
     quorum.wait(5000)
     send(quorum, 0, { prefix: 'osd set', key: 'noup' })
     quorum.wait(20)
-    const { peerType: type, num, identity, addrs } = sessionOf(0)
+    const { type, num, identity, addrs } = peerOf(0)
     quorum.client(0, { type, num, identity, addrs }).send(bootOf(0))
     quorum.wait(5000)
     assert.match(quorum.ask(0, { prefix: 'osd dump' }).data, /^osd.0 down/m)

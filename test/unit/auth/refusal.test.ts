@@ -136,6 +136,11 @@ describe('a refused client is reported to the operator', () => {
       [mode?.kind, mode?.why],
       ['ModeNotAllowed', 'connection mode crc is not allowed, only secure'],
     )
+    assert.deepEqual(
+      refusedBy(secure, crc, ENTITY_TYPE.mgr)?.why,
+      mode?.why,
+      'a client that claims to be a manager',
+    )
     const many = { ...crc, request: { ...crc.request, modes: Array.from({ length: 5000 }, () => 77) } }
     assert.match(String(refusedBy(secure, many, ENTITY_TYPE.client)?.why), /mode 77,77,77,77 is not allowed/)
   })

@@ -11,7 +11,7 @@ import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { erase, put, putU64, transactionOf } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+import { bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 
 const EBUSY = -16
 const TICKS_MS = 16_000
@@ -33,7 +33,7 @@ describe('after a restore', () => {
   const setFlag = (): number => quorum.ask(0, { prefix: 'osd set', key: 'noout' }).code
   const health = (): string => ok('health', { detail: 'detail' })
   const boot = (osd: number, epoch = map().epoch) => {
-    const { peerType: type, num, identity, addrs } = sessionOf(osd)
+    const { type, num, identity, addrs } = peerOf(osd)
     const client = quorum.client(0, { type, num, identity, addrs })
     // Each start has other addresses.
     client.send({

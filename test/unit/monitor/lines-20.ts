@@ -2,11 +2,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../../src/base/assert.ts'
 import { commandOfWords } from '../../../src/client/command-words.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { FEATURES_20 } from '../../../src/codec/type/feature.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { monCommands } from '../../../src/monitor/command/registry.ts'
-import { bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+import { bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 export interface Answer {
@@ -65,7 +64,7 @@ export class LineCluster {
   private boot(osd: number): void {
     this.ask('osd create')
     this.ask(`osd crush add osd.${osd} 1 root=default host=vm`)
-    const peer = { ...sessionOf(osd), type: ENTITY_TYPE.osd, features: FEATURES_20 }
+    const peer = { ...peerOf(osd), features: FEATURES_20 }
     const client = this.quorum.client(known(this.quorum.leader(), 'a leader').index, peer)
     const metadata = new Map([
       ['hostname', 'vm'],

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../../src/codec/type/packed-addrs.ts'
 import { osdIsUp, osdOf } from '../../../src/map/osd-map/osd-map.ts'
-import { bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+import { bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -14,7 +14,7 @@ const PEON = 2
 const addrOf = (life: number) => entityAddr('msgr2', '127.0.0.1', 6800, life)
 
 const boot = (quorum: SimulatedQuorum, mon: number, life: number): SimulatedClient => {
-  const { peerType: type, num, identity } = sessionOf(0)
+  const { type, num, identity } = peerOf(0)
   const osd = quorum.client(mon, { type, num, identity, addrs: [addrOf(life)] })
   osd.send({ ...bootOf(0), clusterAddrs: [addrOf(life + 100)] })
   return osd
@@ -80,7 +80,7 @@ describe('an OSD that is marked down before it has heard that it is up', () => {
         quorum.wait(500)
         return client.all('MOSDMap').map(({ incrementals }) => Math.max(...incrementals.keys()))
       }
-      const { peerType: type, num, identity } = sessionOf(0)
+      const { type, num, identity } = peerOf(0)
       assert.deepEqual(lastsFor({ type, num, identity, addrs: [addrOf(1)] }), [upFrom, upFrom + 1])
       assert.deepEqual(lastsFor(), [upFrom + 1], 'for others nothing changes')
     })

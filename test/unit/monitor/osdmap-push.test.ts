@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { DOWN_OSDS_TOLD_MAX } from '../../../src/monitor/session/osdmap-push.ts'
-import { addrOf, bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+import { addrOf, bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 /** A quorum with OSDs that are up, all connected to its leader. */
@@ -11,7 +11,7 @@ const withOsds = (count: number) => {
   quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
   const osds = Array.from({ length: count }, (_, osd) => {
     quorum.ask(0, { prefix: 'osd create' })
-    const { peerType: type, num, identity } = sessionOf(osd)
+    const { type, num, identity } = peerOf(osd)
     const client = quorum.client(0, { type, num, identity, addrs: [addrOf(osd, 0)] })
     client.send(bootOf(osd))
     quorum.until(() => osdIsUp(quorum.mon(0).state.services.osdmap.map, osd))
@@ -71,7 +71,7 @@ describe('a new osdmap', () => {
 
   it('is not sent to a client that claims the number and address of an OSD', () => {
     const { quorum } = withOsds(1)
-    const { peerType: type, num } = sessionOf(0)
+    const { type, num } = peerOf(0)
     const client = quorum.client(1, { type, num, addrs: [addrOf(0, 0)] })
     quorum.ask(0, { prefix: 'osd set', key: 'noout' })
     quorum.ask(0, { prefix: 'osd down', ids: ['all'] })
@@ -99,7 +99,7 @@ describe('a new osdmap', () => {
       quorum.ask(0, { prefix: 'osd create' })
       for (let i = 0; i < perMessage; i++)
         for (const prefix of ['osd set', 'osd unset']) quorum.ask(0, { prefix, key: 'noout' })
-      const { peerType: type, num, identity } = sessionOf(0)
+      const { type, num, identity } = peerOf(0)
       const osd = quorum.client(mon, { type, num, identity, addrs: [addrOf(0, 0)] })
       const newest = (): number =>
         Math.max(

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import type { MOSDBeacon } from '../../../src/message/osd-beacon.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
-import { bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+import { bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const LEADER = 0
@@ -18,7 +18,7 @@ const withOsds = (): SimulatedQuorum => {
   quorum.until(() => quorum.isQuorum(0, 1, 2))
   for (const osd of [0, 1]) {
     quorum.ask(LEADER, { prefix: 'osd create' })
-    const { peerType: type, num, identity, addrs } = sessionOf(osd)
+    const { type, num, identity, addrs } = peerOf(osd)
     quorum.client(LEADER, { type, num, identity, addrs }).send(bootOf(osd))
   }
   quorum.wait(3000)
@@ -26,7 +26,7 @@ const withOsds = (): SimulatedQuorum => {
 }
 
 const beacon = (quorum: SimulatedQuorum, mon: number, osd: number, version: bigint): void => {
-  const { peerType: type, num, identity, addrs } = sessionOf(osd)
+  const { type, num, identity, addrs } = peerOf(osd)
   const message: MOSDBeacon = {
     _tag: 'MOSDBeacon',
     version,
@@ -92,7 +92,7 @@ describe('a leader whose osdmap is older than that of an OSD', () => {
 describe('a client that connects as an OSD', () => {
   it('cannot stop changes of the osdmap', () => {
     const quorum = withOsds()
-    const { peerType: type, num, addrs } = sessionOf(1)
+    const { type, num, addrs } = peerOf(1)
     const client = quorum.client(LEADER, { type, num, addrs })
     client.send({
       _tag: 'MPoolOp',

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { RequestTable } from '../../../src/monitor/request/request-table.ts'
 import type { Request } from '../../../src/service/contract.ts'
-import { testSession } from '../../../tools/harness/service/context.ts'
+import { testSession, loggedIn } from '../../../tools/harness/service/context.ts'
+import { identified } from '../../../src/service/sender.ts'
 
 const EMPTY = Buffer.alloc(0)
 
@@ -14,8 +15,10 @@ const requestOf = (
   request: {
     session: testSession({
       id: session,
-      peerType,
-      identity: { ...testSession().identity, entityName: { type: keyType, id: 'x' } },
+      ...identified(
+        { type: peerType, num: 0n },
+        { ...loggedIn('client', '').identity, entityName: { type: keyType, id: '0' } },
+      ),
     }),
     message: { _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' },
     tid: 0n,

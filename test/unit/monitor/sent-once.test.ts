@@ -5,7 +5,7 @@ import { OSD_FAILURE } from '../../../src/message/osd-failure.ts'
 import { holdReport, REPORT_BYTES_MAX } from '../../../src/monitor/request/held-report.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
-import { addrOf, bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+import { addrOf, bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -21,7 +21,7 @@ const withOsds = (...mons: readonly number[]) => {
   quorum.until(() => quorum.isQuorum(0, 1, 2))
   const osds = mons.map((mon, osd) => {
     quorum.ask(LEADER, { prefix: 'osd create' })
-    const { peerType: type, num, identity } = sessionOf(osd)
+    const { type, num, identity } = peerOf(osd)
     const client = quorum.client(mon, { type, num, identity, addrs: [addrOf(osd, 0)] })
     client.send(bootOf(osd))
     quorum.until(() => osdIsUp(mapOf(quorum), osd))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { FEATURES_18 } from '../../../src/codec/type/feature.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
-import { addrOf, bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
+import { addrOf, bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -24,7 +24,7 @@ const cluster = (options = {}): readonly [SimulatedQuorum, readonly SimulatedCli
       weight: 1,
       args: ['root=default', site, `host=h${osd}`],
     })
-    const { peerType: type, num, identity } = sessionOf(osd)
+    const { type, num, identity } = peerOf(osd)
     const client = quorum.client(0, { type, num, identity, addrs: [addrOf(osd, 0)] })
     client.send({ ...bootOf(osd), osdFeatures: FEATURES_18, metadata: new Map() })
     quorum.until(() => osdIsUp(quorum.mon(0).state.services.osdmap.map, osd))
@@ -52,7 +52,7 @@ describe('the session of an OSD in a stretched cluster', () => {
     const [quorum, [east, west]] = cluster()
     assert.equal(east?.closed, undefined)
     assert.match(west?.closed ?? '', /a monitor of its own site/)
-    const { peerType: type, num, identity } = sessionOf(1)
+    const { type, num, identity } = peerOf(1)
     const closed = [0, 1, 2].map((mon) => {
       const again = quorum.client(mon, { type, num, identity, addrs: [addrOf(1, 0)] })
       again.send(bootOf(1))

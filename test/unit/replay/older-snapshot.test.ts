@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
+import { Table } from '../../../src/base/table.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { RecordedDisk } from '../../../src/replay/recorded-disk.ts'
 import { snapshotOf, stateIn } from '../../../src/replay/snapshot.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { claimToShow } from '../../../src/service/sender.ts'
+import { peerOf } from '../../../tools/harness/service/osds.ts'
 
 describe('the state in a recording of an older version', () => {
   it('gets the fields that subscriptions and store copies have now', () => {
@@ -22,5 +25,28 @@ describe('the state in a recording of an older version', () => {
       ...provider,
       newest: state.paxos.stored.lastCommitted,
     })
+  })
+
+  it('gets a sender for each session, from the claim and the key', () => {
+    const quorum = new SimulatedQuorum({ size: 2, seed: 1 })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0, 1))
+    quorum.client(0, peerOf(3))
+    quorum.client(0, { ...peerOf(4), num: 5n })
+    const { state } = quorum.mon(0)
+    const sessions = Table.of(
+      [...state.sessions].map(([id, { sender: _sender, claimed, ...rest }]) => {
+        const { type: peerType, num } = claimToShow(claimed)
+        return [id, { ...rest, peerType, num }] as const
+      }),
+    )
+    const older = { ...state, sessions } as unknown as MonitorState
+    const read = stateIn(Buffer.concat([...snapshotOf(older, [])]), new RecordedDisk())
+    assert.ok(E.isRight(read))
+    assert.deepEqual([...read.right.sessions], [...state.sessions])
+    assert.deepEqual(
+      [...read.right.sessions.values()].map(({ sender }) => sender),
+      [{ kind: 'mon', rank: 1 }, { kind: 'osd', id: 3 }, { kind: 'client' }],
+    )
   })
 })

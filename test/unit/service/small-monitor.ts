@@ -36,26 +36,28 @@ import { StoreView } from '../../../src/store/view.ts'
 import { type CommandJson, commandOf } from '../../../tools/harness/service/command-of.ts'
 import { pendingOps, replyOf } from '../../../tools/harness/service/completed.ts'
 import { monMapOf } from './small-monmap.ts'
+import { identified } from '../../../src/service/sender.ts'
 
 const SERVICES = { logm: logService, config: configService, kv: kvService } as const
 type Small = keyof typeof SERVICES
 const ORDER: readonly Small[] = ['logm', 'config', 'kv']
 
-export const SESSION: Session = {
+export const SESSION = {
   id: 1,
-  peerType: ENTITY_TYPE.client,
-  num: -1n,
-  identity: {
-    entityName: { type: ENTITY_TYPE.client, id: 'admin' },
-    globalId: 4123n,
-    globalIdStatus: 'NEW_OK',
-    caps: ALLOW_ALL,
-  },
+  ...identified(
+    { type: ENTITY_TYPE.client, num: -1n },
+    {
+      entityName: { type: ENTITY_TYPE.client, id: 'admin' },
+      globalId: 4123n,
+      globalIdStatus: 'NEW_OK',
+      caps: ALLOW_ALL,
+    },
+  ),
   addrs: [entityAddr('any', '127.0.0.1', 0, 283593208)],
   socketAddr: entityAddr('any', '127.0.0.1', 0, 283593208),
   features: 0n,
   isRouted: false,
-}
+} satisfies Session
 
 export class SmallMonitor {
   now = Date.UTC(2026, 10, 23, 1, 2, 3)
@@ -147,7 +149,7 @@ export class SmallMonitor {
   }
 
   /** Runs one command to its answer. */
-  command(json: CommandJson, input = Buffer.alloc(0), session = SESSION): CommandReply {
+  command(json: CommandJson, input = Buffer.alloc(0), session: Session = SESSION): CommandReply {
     const found = commandOf(json, input)
     if (E.isLeft(found)) return found.left
     const { known: handler, command } = found.right
@@ -170,7 +172,7 @@ export class SmallMonitor {
   }
 
   /** Handles one message that is not a command; returns all effects. */
-  message(name: Small, message: Message, session = SESSION): readonly ServiceEffect[] {
+  message(name: Small, message: Message, session: Session = SESSION): readonly ServiceEffect[] {
     const request: Request = { session, message, tid: 1n, command: undefined }
     const query = SERVICES[name].preprocessQuery(this.context, request)
     if (query._tag === 'Answered') return query.effects
@@ -178,7 +180,11 @@ export class SmallMonitor {
     return this.finish(SERVICES[name].prepareUpdate(this.context, pendings, request), pendings)
   }
 
-  subscribe(name: Small, subscription: Subscription, session = SESSION): SubscriptionReply | undefined {
+  subscribe(
+    name: Small,
+    subscription: Subscription,
+    session: Session = SESSION,
+  ): SubscriptionReply | undefined {
     return SERVICES[name].subscribe?.(this.context, session, subscription)
   }
 }

@@ -27,6 +27,9 @@ import { NO_CHANGES, withChanges } from '../../../src/store/changes.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { commandOf } from './command-of.ts'
 import { pendingOps, replyOf } from './completed.ts'
+import { identified } from '../../../src/service/sender.ts'
+import { ENTITY_TYPE, type EntityTypeName } from '../../../src/codec/type/entity-name.ts'
+import type { AuthIdentity } from '../../../src/auth/contract.ts'
 
 const ADDR: EntityAddr = entityAddr('msgr2', '127.0.0.1', 21600)
 export const FSID = '59b9cebe-caae-4653-9c65-c861d9e195dd'
@@ -40,16 +43,23 @@ export const testOptions = (changes: Readonly<Record<string, string>> = {}): Opt
   return options
 }
 
+const TEST_IDENTITY: AuthIdentity = {
+  entityName: { type: ENTITY_TYPE.client, id: 'admin' },
+  globalId: 4100n,
+  globalIdStatus: 'NEW_OK',
+  caps: ALLOW_ALL,
+}
+
+/** The fields of the session of a daemon or client that has logged in with its own key. */
+export const loggedIn = (type: EntityTypeName, id: string) =>
+  identified(
+    { type: ENTITY_TYPE[type], num: type === 'osd' ? BigInt(id) : 4100n },
+    { ...TEST_IDENTITY, entityName: { type: ENTITY_TYPE[type], id } },
+  )
+
 export const testSession = (changes: Partial<Session> = {}): Session => ({
   id: 1,
-  peerType: 8,
-  num: 4100n,
-  identity: {
-    entityName: { type: 8, id: 'admin' },
-    globalId: 4100n,
-    globalIdStatus: 'NEW_OK',
-    caps: ALLOW_ALL,
-  },
+  ...loggedIn('client', 'admin'),
   addrs: [ADDR],
   socketAddr: ADDR,
   features: 0x3f01cfbdfffdffffn,

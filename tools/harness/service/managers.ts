@@ -1,6 +1,5 @@
 /** The leader's mgr service with managers that send beacons; what it proposes is committed at once. */
 import assert from 'node:assert/strict'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { emptyIncremental } from '../../../src/map/osd-map/incremental.ts'
 import type { MgrMap } from '../../../src/map/mgr-map/mgr-map.ts'
@@ -10,7 +9,7 @@ import { mgrService } from '../../../src/service/mgr/service.ts'
 import type { MgrPending } from '../../../src/service/mgr/state.ts'
 import type { OsdmapPending } from '../../../src/service/osdmap/state.ts'
 import { goodCommand } from './command-of.ts'
-import { FSID, Harness, testOptions, testSession } from './context.ts'
+import { FSID, Harness, testOptions, testSession, loggedIn } from './context.ts'
 
 export const beaconOf = (name: string, gid: bigint, changes: Partial<MMgrBeacon> = {}): MMgrBeacon => ({
   _tag: 'MMgrBeacon',
@@ -72,9 +71,8 @@ export class ManagedCluster {
   }
 
   beacon(message: MMgrBeacon, sender = message.name): readonly string[] {
-    const session = testSession({ peerType: ENTITY_TYPE.mgr })
-    const identity = { ...session.identity, entityName: { type: ENTITY_TYPE.mgr, id: sender } }
-    const request = { session: { ...session, identity }, message, tid: 1n, command: undefined }
+    const session = testSession(loggedIn('mgr', sender))
+    const request = { session, message, tid: 1n, command: undefined }
     return this.apply(mgrService.prepareUpdate(this.harness.context, this.pendings, request))
   }
 

@@ -3,26 +3,25 @@ import { type EntityAddr, entityAddr } from '../../../src/codec/type/entity-addr
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import type { MOSDBoot } from '../../../src/message/osd-boot.ts'
 import type { Session } from '../../../src/service/contract.ts'
-import { FSID, type Harness, testSession } from './context.ts'
+import { FSID, type Harness, testSession, loggedIn } from './context.ts'
 import { freshOsdmap } from './transcript.ts'
+import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 
-const OSD_TYPE = 4
 export const UUID = '9120b76e-31a3-47a8-a66e-f6e5ebc852b5'
 
 export const addrOf = (osd: number, use: number): EntityAddr =>
   entityAddr('msgr2', '127.0.0.1', 6800 + 8 * (osd % 7000) + use, 1)
 
-export const sessionOf = (osd: number): Session => {
-  const admin = testSession()
-  return {
-    ...admin,
-    peerType: OSD_TYPE,
-    num: BigInt(osd),
-    identity: { ...admin.identity, entityName: { type: OSD_TYPE, id: String(osd) } },
-    addrs: [addrOf(osd, 0)],
-    socketAddr: addrOf(osd, 0),
-  }
-}
+export const sessionOf = (osd: number): Session =>
+  testSession({ ...loggedIn('osd', String(osd)), addrs: [addrOf(osd, 0)], socketAddr: addrOf(osd, 0) })
+
+/** An OSD as it connects to a simulated monitor. */
+export const peerOf = (osd: number) => ({
+  type: ENTITY_TYPE.osd,
+  num: BigInt(osd),
+  identity: loggedIn('osd', String(osd)).identity,
+  addrs: [addrOf(osd, 0)],
+})
 
 export const bootOf = (osd: number, changes: Partial<MOSDBoot['superblock']> = {}): MOSDBoot => ({
   _tag: 'MOSDBoot',

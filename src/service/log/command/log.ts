@@ -10,6 +10,7 @@ import { CLOG } from '../../../codec/type/log-entry.ts'
 import { serviceCommand } from '../../command.ts'
 import { done, prepared } from '../../reply.ts'
 import { withLogEntry } from '../state.ts'
+import { claimToShow, NO_NAME } from '../../sender.ts'
 
 export const log = serviceCommand({
   service: 'logm',
@@ -20,8 +21,8 @@ export const log = serviceCommand({
   update: (context, { logm: pending }, request, { args: { logtext } }) => {
     const { session } = request
     const entry = {
-      name: session.identity.entityName,
-      rank: { type: session.peerType, num: session.num },
+      name: session.identity.entityName ?? NO_NAME,
+      rank: claimToShow(session.claimed),
       addrs: session.addrs.slice(0, 1),
       stamp: utimeOfMs(context.now),
       seq: 0n,

@@ -5,10 +5,11 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { daemonOfArg } from '../daemon-arg.ts'
-import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED, printSession } from '../daemon-command.ts'
+import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
 import { withDaemonFailed } from '../remove-daemon.ts'
 import { changed, unchanged } from '../outcome.ts'
 import { whyNotFailed } from '../risky-fail.ts'
+import { printSender } from '../../sender.ts'
 
 export const mdsFail = daemonCommand({
   signature:
@@ -28,7 +29,7 @@ export const mdsFail = daemonCommand({
     const refusal = whyNotFailed(context, [gid], sure)
     if (refusal !== undefined) return refusal
     return changed(withDaemonFailed(context, pendings, gid), `failed mds gid ${gid}`, [
-      `daemon mds.${name} marked failed by ${printSession(session)}`,
+      `daemon mds.${name} marked failed by ${printSender(session)}`,
     ])
   },
 })

@@ -1,5 +1,4 @@
 /** `osd set-require-min-compat-client <release>`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { entityTypeName, ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
 import { releaseOfFeatures, featuresOfRelease } from '../../../codec/type/feature.ts'
 import { minCompatClient } from '../../../map/osd-map/min-compat-client.ts'
 import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
@@ -48,7 +47,7 @@ export const osdSetRequireMinCompatClient = serviceCommand({
   },
 })
 
-const CLIENT_TYPES = [ENTITY_TYPE.client, ENTITY_TYPE.mds, ENTITY_TYPE.mgr]
+const CLIENT_TYPES = ['client', 'mds', 'mgr'] as const
 
 // Connected clients that lack features of the release, counted by type and features.
 const tooOldSessions = (context: Context, release: number): readonly string[] => {
@@ -56,14 +55,14 @@ const tooOldSessions = (context: Context, release: number): readonly string[] =>
   const sessions = [...context.sessions]
   return CLIENT_TYPES.flatMap((type) => {
     const counts = new Map<bigint, number>()
-    for (const { peerType, features } of sessions)
-      if (peerType === type && (~features & needed) !== 0n)
+    for (const { sender, features } of sessions)
+      if (sender.kind === type && (~features & needed) !== 0n)
         counts.set(features, (counts.get(features) ?? 0) + 1)
     return [...counts]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(
         ([features, count]) =>
-          `${count} connected ${entityTypeName(type)}(s) look like ${releaseName(releaseOfFeatures(features, context.release))}` +
+          `${count} connected ${type}(s) look like ${releaseName(releaseOfFeatures(features, context.release))}` +
           ` (missing 0x${(~features & needed).toString(16)})`,
       )
   })

@@ -1,11 +1,15 @@
 /** Which OSD sent a message, and whether the map has that OSD at the sender's address. */
+import { invariant } from '../../../base/assert.ts'
 import { type EntityAddrvec, legacyAddr, sameAddr, sameAddrvec } from '../../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../../codec/type/packed-addrs.ts'
 import { osdExists, osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { QueryResult, Request, ServiceEffect, UpdateResult, Context } from '../../contract.ts'
 
-/** The id of the OSD that sent the request, authenticated with that OSD's key: see service/message-access.ts. */
-export const osdOfRequest = ({ session }: Pick<Request, 'session'>): number => Number(session.num)
+/** The id of the OSD that sent a message that only OSDs may send: see service/message-access.ts. */
+export const osdOfRequest = ({ session: { sender } }: Pick<Request, 'session'>): number => {
+  invariant(sender.kind === 'osd', 'the sender is not an OSD')
+  return sender.id
+}
 
 /** Like entity_addrvec_t::legacy_equals: equal, or one of them is only the other's v1 address. */
 export const sameLegacyAddrs = (a: EntityAddrvec, b: EntityAddrvec): boolean => {

@@ -3,7 +3,6 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_creates_sub, send_pg_creates, update_creating_pgs.
  */
 import { Memo } from '../../../base/memo.ts'
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
 import { byPgKey, pgOfKey } from '../../../codec/type/pg-key.ts'
 import { encoded } from '../../../codec/writer.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
@@ -25,8 +24,8 @@ export const subscribePgCreates = (
 ): SubscriptionReply | undefined => {
   const { osdmap } = context.committed
   const { map } = osdmap
-  const osd = Number(session.num)
-  if (session.peerType !== ENTITY_TYPE.osd || !osdIsUp(map, osd)) return undefined
+  if (session.sender.kind !== 'osd' || !osdIsUp(map, session.sender.id)) return undefined
+  const osd = session.sender.id
   const pgs = (groupsByPrimary(osdmap).get(osd) ?? [])
     // The OSD has already been told of earlier intervals.
     .filter(({ creating }) => BigInt(creating.history.sameIntervalSince) >= start)

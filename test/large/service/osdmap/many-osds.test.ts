@@ -14,7 +14,7 @@ import {
   osdPeer,
   pgsOf,
 } from '../../../../tools/harness/simulated/large-cluster.ts'
-import { type Harness, testSession } from '../../../../tools/harness/service/context.ts'
+import { type Harness, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
 import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 
 const FEW = 100
@@ -55,10 +55,8 @@ const clusterOf = (osds: number): Cluster => {
   return harness
 }
 
-const sessionOf = (osd: number): Session => {
-  const { type, num, addrs } = osdPeer(osd)
-  return testSession({ peerType: type, num, addrs })
-}
+const sessionOf = (osd: number): Session =>
+  testSession({ ...loggedIn('osd', String(osd)), addrs: osdPeer(osd).addrs })
 
 /** One message of each OSD, all for the same proposal. */
 const prepareAll = ({ context }: Cluster, messageOf: (osd: number) => Message): ServicePendings => {

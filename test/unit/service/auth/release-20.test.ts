@@ -18,7 +18,7 @@ import { authHealth } from '../../../../src/service/auth/health.ts'
 import { authService } from '../../../../src/service/auth/service.ts'
 import { monmapService } from '../../../../src/service/monmap/service.ts'
 import { INITIAL_MONMAP_STATE } from '../../../../src/service/monmap/state.ts'
-import { Harness, testOptions, testSession } from '../../../../tools/harness/service/context.ts'
+import { Harness, testOptions, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
 
 const { aes, aes256k } = CRYPTO_TYPE
 
@@ -113,7 +113,7 @@ describe('keys of a cluster of release 20', () => {
     create(11)
     const second = known(pendingKeyOf(auth()), 'a pending key')
     const used = usedKeysOf([{ name: Q1, key: second }])
-    harness.message({ _tag: 'MMonUsedPendingKeys', version: 0n, used }, testSession({ peerType: 1 }))
+    harness.message({ _tag: 'MMonUsedPendingKeys', version: 0n, used }, testSession(loggedIn('mon', '')))
     assert.deepEqual([auth().key, pendingKeyOf(auth())], [second, undefined])
     create(12)
     const third = known(pendingKeyOf(auth()), 'a pending key')

@@ -11,7 +11,7 @@ import type { AuthPending } from '../../../../src/service/auth/state.ts'
 import { decodeTransaction, type Op, put, transactionOf } from '../../../../src/store/transaction.ts'
 import { StoreView } from '../../../../src/store/view.ts'
 import { fixture } from '../../../fixture/fixture.ts'
-import { Harness, testOptions, testSession } from '../../../../tools/harness/service/context.ts'
+import { Harness, testOptions, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
 
 const DAY_MS = 24 * 3600_000
 
@@ -148,9 +148,9 @@ describe('the auth service', () => {
     const harness = grown(2)
     const { maxGlobalId } = harness.state
     const ask = { _tag: 'MMonGlobalID', version: 0n, oldMaxId: maxGlobalId } as const
-    harness.message(ask, testSession({ peerType: ENTITY_TYPE.mon }))
+    harness.message(ask, testSession(loggedIn('mon', '')))
     assert.equal(harness.state.maxGlobalId, maxGlobalId + 10000n)
-    const request = { session: testSession({ peerType: 1 }), message: ask, tid: 0n, command: undefined }
+    const request = { session: testSession(loggedIn('mon', '')), message: ask, tid: 0n, command: undefined }
     const once = preparedBy(authService.prepareUpdate(harness.context, NO_PENDING, request))
     const pendings = { auth: once } as unknown as ServicePendings
     assert.equal(preparedBy(authService.prepareUpdate(harness.context, pendings, request)), once)

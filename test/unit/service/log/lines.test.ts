@@ -7,12 +7,10 @@ import { logValueBytes, logValueOf } from '../../../../src/service/log/value.ts'
 import { put, transactionOf } from '../../../../src/store/transaction.ts'
 import { StoreView } from '../../../../src/store/view.ts'
 import { fixture } from '../../../fixture/fixture.ts'
-import { FSID, Harness, testOptions, testSession } from '../../../../tools/harness/service/context.ts'
-
-const session = testSession()
+import { FSID, Harness, testOptions } from '../../../../tools/harness/service/context.ts'
 
 const entry = (seq: number, channel = 'cluster', prio: number = CLOG.info): LogEntry => ({
-  ...{ name: session.identity.entityName, rank: { type: 8, num: 4100n }, addrs: [], seq: BigInt(seq) },
+  ...{ name: { type: 8, id: 'admin' }, rank: { type: 8, num: 4100n }, addrs: [], seq: BigInt(seq) },
   ...{ stamp: { sec: 1_700_000_000 + seq, nsec: 0 }, prio, msg: `line ${seq}`, channel },
 })
 

@@ -3,6 +3,7 @@ import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
 import type { Message } from '../../../../src/message/message.ts'
 import type { MLog } from '../../../../src/message/log.ts'
 import { SESSION, SmallMonitor } from '../small-monitor.ts'
+import { loggedIn } from '../../../../tools/harness/service/context.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 
@@ -74,7 +75,7 @@ describe('MLog', () => {
     context.message('logm', mlog(foreign, entry(2)))
     assert.deepEqual(linesOf(context), ['cluster [INF] line 2'])
     assert.deepEqual(linesOf(context, { channel: 'audit' }), [])
-    context.message('logm', mlog(foreign), { ...SESSION, peerType: 1 })
+    context.message('logm', mlog(foreign), { ...SESSION, ...loggedIn('mon', '') })
     assert.deepEqual(linesOf(context, { channel: 'audit' }), ['audit [INF] line 1'])
   })
 

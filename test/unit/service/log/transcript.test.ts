@@ -3,13 +3,14 @@ import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
 import { levelOfName } from '../../../../src/service/log/level.ts'
 import { SESSION, SmallMonitor } from '../small-monitor.ts'
 import { answerText, comparable, type Step, transcript } from '../transcript.ts'
+import { claimToShow } from '../../../../src/service/sender.ts'
 
 // Sends a line with a level as a daemon's message: the signature of the `log` command has no level.
 const sendLine = (monitor: SmallMonitor, { cmd }: Step): void => {
-  const { identity, peerType, num, addrs } = SESSION
+  const { identity, claimed, addrs } = SESSION
   const entry = {
     name: identity.entityName,
-    rank: { type: peerType, num },
+    rank: claimToShow(claimed),
     addrs,
     stamp: utimeOfMs(monitor.now),
     seq: 0n,

@@ -1,12 +1,11 @@
 /** A metadata server as the monitor sees it: it sends beacons and receives maps. */
-import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { MDS_COMPAT_DEFAULT, withInlineData } from '../../../../src/map/fs-map/compat.ts'
 import { daemonOf, filesystemOfDaemon } from '../../../../src/map/fs-map/fs-map-query.ts'
 import { MDS_STATE, type MdsInfo } from '../../../../src/map/fs-map/mds-info.ts'
 import type { MMDSBeacon } from '../../../../src/message/mds-beacon.ts'
 import type { ServiceEffect, Session } from '../../../../src/service/contract.ts'
-import { FSID, testSession } from '../../../../tools/harness/service/context.ts'
+import { FSID, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
 import type { FsCluster } from './fs-cluster.ts'
 
 export const bootBeacon = (name: string, globalId: bigint): MMDSBeacon => ({
@@ -36,10 +35,8 @@ export class Daemon {
     this.name = name
     this.gid = BigInt(gid)
     const addr = entityAddr('msgr2', '127.0.0.1', 6800 + (gid % 1000), gid)
-    const { identity } = testSession()
     this.session = testSession({
-      peerType: ENTITY_TYPE.mds,
-      identity: { ...identity, entityName: { type: ENTITY_TYPE.mds, id: name } },
+      ...loggedIn('mds', name),
       addrs: [addr],
       socketAddr: addr,
     })

@@ -1,6 +1,5 @@
 /** How long pools were available, as `osd pool availability-status` shows it after reports of a manager. */
 import assert from 'node:assert/strict'
-import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
 import { encoded } from '../../../../src/codec/writer.ts'
@@ -9,7 +8,13 @@ import { EMPTY_POOL } from '../../../../src/map/osd-map/pool.ts'
 import { EMPTY_PG_MAP_DIGEST, encodePgMapDigest } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
 import { mgrstatService } from '../../../../src/service/mgrstat/service.ts'
 import { osdmapService } from '../../../../src/service/osdmap/service.ts'
-import { FSID, Harness, testOptions, testSession } from '../../../../tools/harness/service/context.ts'
+import {
+  FSID,
+  Harness,
+  testOptions,
+  testSession,
+  loggedIn,
+} from '../../../../tools/harness/service/context.ts'
 
 const ON = testOptions({ enable_availability_tracking: 'true' })
 const OFF = testOptions()
@@ -33,7 +38,6 @@ const newCluster = (options = ON): Harness<'mgrstat'> =>
 const report = (cluster: Harness<'mgrstat'>, ms: number, isUsable = true): void => {
   cluster.wait(ms)
   const unavailablePgs = new Map([[1n, isUsable ? [] : [{ pool: 1n, seed: 0 }]]])
-  const session = testSession({ peerType: ENTITY_TYPE.mgr })
   cluster.message(
     {
       _tag: 'MMonMgrReport',
@@ -44,7 +48,7 @@ const report = (cluster: Harness<'mgrstat'>, ms: number, isUsable = true): void 
       gid: 10n,
       digestBytes: encoded((w) => encodePgMapDigest(w, { ...EMPTY_PG_MAP_DIGEST, unavailablePgs })),
     },
-    { ...session, identity: { ...session.identity, entityName: { type: ENTITY_TYPE.mgr, id: 'x' } } },
+    testSession(loggedIn('mgr', 'x')),
   )
 }
 

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
 import { encoded } from '../../../../src/codec/writer.ts'
 import { HEALTH } from '../../../../src/codec/type/health.ts'
 import { EMPTY_PG_MAP_DIGEST, encodePgMapDigest } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
@@ -9,7 +8,7 @@ import type { ServiceEffect } from '../../../../src/service/contract.ts'
 import { storedHealth } from '../../../../src/service/health/gather.ts'
 import { BYTES_MAX } from '../../../../src/service/mgrstat/report.ts'
 import { mgrstatService } from '../../../../src/service/mgrstat/service.ts'
-import { Harness, testSession } from '../../../../tools/harness/service/context.ts'
+import { Harness, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
 
 const ACTIVE = 10n
 
@@ -30,9 +29,7 @@ const reportOf = (changes: Partial<MMonMgrReport> = {}): MMonMgrReport => ({
 })
 
 const send = (cluster: Harness<'mgrstat'>, report: MMonMgrReport, id = 'x'): readonly ServiceEffect[] => {
-  const session = testSession({ peerType: ENTITY_TYPE.mgr })
-  const identity = { ...session.identity, entityName: { type: ENTITY_TYPE.mgr, id } }
-  return cluster.message(report, { ...session, identity })
+  return cluster.message(report, testSession(loggedIn('mgr', id)))
 }
 
 describe('the report of a manager', () => {

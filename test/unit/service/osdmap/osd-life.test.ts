@@ -3,7 +3,7 @@ import { unpackAddrs } from '../../../../src/codec/type/packed-addrs.ts'
 import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
 import { osdExists, osdIsDown, osdIsIn, osdIsUp, osdOf } from '../../../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
-import { FSID, type Harness, testSession } from '../../../../tools/harness/service/context.ts'
+import { FSID, type Harness } from '../../../../tools/harness/service/context.ts'
 import { addrOf, bootOf, sessionOf, UUID, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
 import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 
@@ -33,13 +33,13 @@ describe('an OSD in the osdmap', () => {
     assert.equal(mapOf(harness).epoch, epoch)
   })
 
-  it('is not changed by a boot message for another cluster, with another uuid, or from a client', () => {
+  it('is not changed by a boot message for another cluster, with another uuid, or from another OSD', () => {
     const harness = freshOsdmap()
     harness.command({ prefix: 'osd create', uuid: UUID })
     const { epoch } = mapOf(harness)
     harness.message(bootOf(0, { clusterFsid: UUID }), sessionOf(0))
     harness.message(bootOf(0, { osdFsid: FSID }), sessionOf(0))
-    harness.message(bootOf(0), testSession())
+    harness.message(bootOf(0), sessionOf(1))
     assert.equal(mapOf(harness).epoch, epoch)
   })
 

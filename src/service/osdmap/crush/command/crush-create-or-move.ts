@@ -2,7 +2,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { printGeneral } from '../../../../base/json.ts'
 import { byNumber, sortedEntries } from '../../../../base/ordered.ts'
-import { ENTITY_TYPE } from '../../../../codec/type/entity-name.ts'
 import type { CrushMap } from '../../../../map/crush/crush-map.ts'
 import {
   createOrMoveItem,
@@ -41,7 +40,7 @@ export const crushCreateOrMove = serviceCommand({
   query: (context, { session }, { args: { id, weight, args } }) => {
     const { map } = context.committed.osdmap
     const location = parseLocation(args)
-    return session.peerType === ENTITY_TYPE.osd && osdExists(map, id) && isDirectlyIn(map.crush, id, location)
+    return session.sender.kind === 'osd' && osdExists(map, id) && isDirectlyIn(map.crush, id, location)
       ? done(`create-or-move updated ${describe(`osd.${id}`, weight, location)}`)
       : undefined
   },

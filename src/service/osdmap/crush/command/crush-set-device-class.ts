@@ -6,7 +6,6 @@
  * Differs (safe): a starting OSD that already has its class causes no epoch; Ceph distributes the unchanged CRUSH map again.
  * Source: ceph src/osd/OSD.cc OSD::update_crush_device_class.
  */
-import { ENTITY_TYPE } from '../../../../codec/type/entity-name.ts'
 import { setDeviceClass } from '../../../../map/crush/class-edit.ts'
 import type { CrushDraft } from '../../../../map/crush/draft.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -24,7 +23,7 @@ export const crushSetDeviceClass = serviceCommand({
   perms: 'rw',
   absent: '(22) Invalid argument',
   query: (context, { session }, { args: { class: name, ids } }) => {
-    if (session.peerType !== ENTITY_TYPE.osd || ids.length !== 1) return undefined
+    if (session.sender.kind !== 'osd' || ids.length !== 1) return undefined
     const { crush } = context.committed.osdmap.map
     const { osds, isAll } = listedOsds(context, ids)
     const [osd] = osds

@@ -1,9 +1,9 @@
 /** `osd out <id>…`: saves the OSD's weight, which `osd in` restores. */
-import { printEntityName } from '../../../../codec/type/entity-name.ts'
 import { OSD_WEIGHT_OUT } from '../../../../map/osd-map/constant.ts'
 import { osdIsOut, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { forEachOsd } from '../each-osd.ts'
+import { printSender } from '../../../sender.ts'
 
 export const osdOut = serviceCommand({
   service: 'osdmap',
@@ -15,7 +15,7 @@ export const osdOut = serviceCommand({
     const { map } = context.committed.osdmap
     if (osdIsOut(map, osd)) return { text: `osd.${osd} is already out. `, isNews: false }
     const { weight } = osdOf(map, osd)
-    const who = printEntityName(request.session.identity.entityName)
+    const who = printSender(request.session)
     return {
       change: { weight: OSD_WEIGHT_OUT, ...(weight === 0 ? {} : { xinfo: { oldWeight: weight } }) },
       text: `marked out osd.${osd}. `,

@@ -84,7 +84,10 @@ const isAllowed = (
   if (!isUnmanagedOp(m.op)) return mayDo(session, POOL_OP_NEEDS.any)
   const args = new Map(poolName === undefined ? [] : [['poolname', poolName]])
   if (mayDo(session, POOL_OP_NEEDS.unmanagedSnap, args)) return true
-  const caps = capsOf(keysOf(context), session.identity.entityName, 'osd')
+  const { entityName } = session.identity
+  // The peon of Ceph that left out the name has checked this with the name. Source: ceph src/mon/OSDMonitor.cc preprocess_pool_op.
+  if (entityName === undefined) return true
+  const caps = capsOf(keysOf(context), entityName, 'osd')
   const text = caps === undefined ? undefined : capsText(caps)
   return (
     text !== undefined &&

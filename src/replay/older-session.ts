@@ -1,0 +1,18 @@
+/** Older recordings have sessions with the fields `peerType` and `num`, and without `sender` and `claimed`. */
+import type { AuthIdentity } from '../auth/contract.ts'
+import { identified } from '../service/sender.ts'
+
+interface OlderSession {
+  readonly peerType: number
+  readonly num: bigint
+  readonly identity: AuthIdentity
+}
+
+const isOlderSession = (value: object): value is OlderSession => 'peerType' in value && 'isRouted' in value
+
+/** Any recorded object; a session gets the present fields. */
+export const withSender = (value: object): object => {
+  if (!isOlderSession(value)) return value
+  const { peerType: type, num, ...rest } = value
+  return { ...rest, ...identified({ type, num }, rest.identity) }
+}

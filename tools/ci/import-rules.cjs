@@ -76,6 +76,7 @@ const MAY_IMPORT = {
 const BUNDLED = [
   'age-encryption',
   '@aws-sdk/client-s3',
+  '@aws-sdk/lib-storage',
   '@smithy/core',
   'http-proxy-agent',
   'https-proxy-agent',

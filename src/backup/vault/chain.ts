@@ -6,7 +6,8 @@
  */
 import { Decrypter, Encrypter } from 'age-encryption'
 import * as E from 'fp-ts/lib/Either.js'
-import { gunzipSync, gzipSync } from 'node:zlib'
+import { promisify } from 'node:util'
+import { gunzipSync, gzip } from 'node:zlib'
 import { decodeWhole } from '../../codec/reader.ts'
 import { keptOf } from '../make/keep.ts'
 import { decodeTransaction, type Op, put, transactionBytes, transactionOf } from '../../store/transaction.ts'
@@ -67,8 +68,14 @@ export class ChainWriter {
     )
   }
 
-  /** Begins a new chain; returns its name. Errors: also Abandoned. */
-  async base(fsid: string, lineage: readonly string[], ops: readonly Op[], mark: Mark): Promise<string> {
+  /** Begins a new chain; returns its name. `announce` gets the size of its base before that is written. Errors: also Abandoned. */
+  async base(
+    fsid: string,
+    lineage: readonly string[],
+    ops: readonly Op[],
+    mark: Mark,
+    announce?: (bytes: number) => void,
+  ): Promise<string> {
     this.chain = undefined
     const names = await this.place.list(fsid)
     const timelines = timelinesOf(names)
@@ -94,11 +101,11 @@ export class ChainWriter {
       madeMs: mark.atMs,
     })
     this.chain = { name, sinceMs: mark.atMs, length: 0 }
-    await this.add(ops, mark)
+    await this.add(ops, mark, announce)
     return name
   }
 
-  async add(ops: readonly Op[], mark: Mark): Promise<void> {
+  async add(ops: readonly Op[], mark: Mark, announce?: (bytes: number) => void): Promise<void> {
     const { chain } = this
     if (chain === undefined) throw new Error('the chain has no base')
     this.chain = undefined
@@ -106,10 +113,11 @@ export class ChainWriter {
     const own = Object.entries({ ...mark, name, format: FORMAT }).map(([key, value]) =>
       put(OWN, key, Buffer.from(String(value))),
     )
-    await this.store(
-      name,
-      await this.encrypter.encrypt(gzipSync(transactionBytes(transactionOf([...own, ...ops])))),
+    const bytes = await this.encrypter.encrypt(
+      await promisify(gzip)(transactionBytes(transactionOf([...own, ...ops]))),
     )
+    announce?.(bytes.length)
+    await this.store(name, bytes)
     this.version = mark.version
     if (chain.length === 0 || Math.abs(mark.atMs - this.listedMs) >= LIST_MS) {
       const missing = missingOf(chain.name, await this.place.list(chain.name), chain.length + 1)
@@ -129,6 +137,11 @@ export class ChainWriter {
       await this.place.remove(name).catch(about(messageOf(error)))
       throw error
     }
+  }
+
+  /** Discards what a vault of this cluster had uploaded of an object when it was killed or cut off. */
+  async abortUploads(fsid: string): Promise<void> {
+    await this.place.abortUploads?.(fsid)
   }
 
   /** Removes old chains of the newest timeline of this cluster, each from its end, so that what is left can still be read. */

@@ -28,15 +28,16 @@ import { VAULT_BEAT_MS, VAULT_KEYS, VAULT_STARTED } from '../../service/health/v
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import type { Op } from '../../store/transaction.ts'
 import { messageOf, rightOf } from '../errors.ts'
-import { lineageOf } from '../timeline.ts'
 import { Abandoned, type ChainWriter } from './chain.ts'
-import { Replica, isJournaled } from './replica.ts'
+import { Replica } from './replica.ts'
 import { readStore, requireQuorum } from './source.ts'
+import { Copy, WriteQueue } from './write-queue.ts'
 
 const POLL_MS = 400
 /** Every so many polls, the monitor is asked whether it is still in the quorum. */
 const POLLS_PER_CHECK = 5
-const RETRY_MS = 5000
+/** A write that ends so long after its poll does not show that the vault is up to date. */
+const LAG_MS_MAX = VAULT_BEAT_MS / 2
 const PROGRESS_MS = 5000
 
 interface Following {
@@ -49,15 +50,9 @@ interface Following {
   readonly say: (text: string) => void
 }
 
-interface Copy {
-  readonly replica: Replica
-  version: bigint
-  /** Operations not yet written to the chain; undefined when a new base is needed. */
-  unwritten: Op[] | undefined
-}
-
 export class Follower {
   private readonly request: Following
+  private readonly queue: WriteQueue
   private copy: Copy | undefined
   private monmap: MonMap | undefined
   /** What `requireQuorum` gave for the copy, and for the monitors that are not followed. */
@@ -70,6 +65,7 @@ export class Follower {
 
   constructor(request: Following) {
     this.request = request
+    this.queue = new WriteQueue(request)
   }
 
   /** Never ends. */
@@ -93,30 +89,45 @@ export class Follower {
   private async follow(link: PeerLink, addrs: EntityAddrvec): Promise<never> {
     for (let polls = 0; ; polls++) {
       if (polls % POLLS_PER_CHECK === 0) await this.check(link)
+      this.refuseAbandoned(this.stamp)
       this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
       const copy = await this.read(link)
       const monmap = rightOf(loadMonmap(copy.replica.store))
       this.announceIfNew(copy, addrs, monmap.fsid)
-      const failure = await this.write(copy, monmap.fsid).catch((error: unknown) => {
-        if (!(error instanceof Abandoned)) return messageOf(error)
-        this.abandoned.set(this.stamp, error)
-        throw error
-      })
-      this.monmap = monmap
-      this.sayOnce(
-        'place',
-        failure === undefined ? 'the vault is up to date' : `the vault cannot be written: ${failure}`,
-      )
-      if (failure === undefined) this.beatIfDue(copy, addrs, monmap.fsid)
-      await sleep(failure === undefined ? POLL_MS : RETRY_MS)
+      this.enqueue(copy, addrs, monmap)
+      await sleep(POLL_MS)
     }
+  }
+
+  private enqueue(copy: Copy, addrs: EntityAddrvec, monmap: MonMap): void {
+    const { stamp } = this
+    const polledMs = awakeMs()
+    // The first base may take long, and the monitor of the configuration may fail before it is written.
+    this.monmap ??= monmap
+    const onWritten = (error?: unknown): void => {
+      if (error instanceof Abandoned) {
+        this.abandoned.set(stamp, error)
+        return
+      }
+      this.monmap = monmap
+      if (error !== undefined) this.sayOnce('place', `the vault cannot be written: ${messageOf(error)}`)
+      else if (copy === this.copy && awakeMs() - polledMs < LAG_MS_MAX) {
+        this.sayOnce('place', 'the vault is up to date')
+        this.beatIfDue(copy, addrs, monmap.fsid)
+      } else this.said.delete('place')
+    }
+    this.queue.add({ copy, fsid: monmap.fsid, atMs: now(), onWritten })
+  }
+
+  private refuseAbandoned(stamp: string): void {
+    const refusal = this.abandoned.get(stamp)
+    if (refusal !== undefined) throw refusal
   }
 
   /** With another monmap the commits may be of another timeline, whatever their versions. */
   private async check(link: PeerLink): Promise<void> {
     const stamp = await requireQuorum(link)
-    const refusal = this.abandoned.get(stamp)
-    if (refusal !== undefined) throw refusal
+    this.refuseAbandoned(stamp)
     if (stamp !== this.stamp) this.copy = undefined
     this.stamp = stamp
   }
@@ -124,11 +135,7 @@ export class Follower {
   private async read(link: PeerLink): Promise<Copy> {
     const { copy } = this
     if (copy !== undefined) {
-      const commit = (ops: readonly Op[], version: bigint): void => {
-        copy.replica.take(ops)
-        copy.unwritten = copy.unwritten?.concat(ops.filter(isJournaled))
-        copy.version = version
-      }
+      const commit = (ops: readonly Op[], version: bigint): void => copy.commit(ops, version)
       if ((await readStore(link, copy.version, { commit, entries: () => undefined })) !== undefined)
         return copy
     }
@@ -146,21 +153,7 @@ export class Follower {
     if (version === undefined) throw new Error('it has ended the copy of its store')
     for (const ops of commits) replica.take(ops)
     this.beat = { atMs: -Infinity }
-    return (this.copy = { replica, version, unwritten: undefined })
-  }
-
-  private async write(copy: Copy, fsid: string): Promise<undefined> {
-    const { writer, keyring, say } = this.request
-    const { unwritten, version, replica } = copy
-    const mark = { atMs: now(), version, keyring }
-    copy.unwritten = []
-    if (unwritten === undefined || writer.needsBase(mark.atMs)) {
-      say(`wrote the base ${await writer.base(fsid, lineageOf(replica.store), replica.ops(), mark)}`)
-      writer
-        .tidy(fsid)
-        .catch((error: unknown) => say(`old chains cannot be removed: ${E.toError(error).message}`))
-    } else if (unwritten.length > 0) await writer.add(unwritten, mark)
-    return undefined
+    return (this.copy = new Copy(replica, version))
   }
 
   private beatIfDue({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {

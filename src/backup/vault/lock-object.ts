@@ -38,5 +38,6 @@ export const withLockObject = (place: Place, name: string): Place => {
       }),
     write: (object, bytes) => hold().then(() => place.write(object, bytes)),
     remove: (object) => hold().then(() => place.remove(object)),
+    abortUploads: (start) => hold().then(() => place.abortUploads?.(start)),
   }
 }

@@ -13,6 +13,8 @@ export interface Place {
   /** When it resolves, the whole object survives a power failure; before that, nobody sees a part of it. */
   readonly write: (name: string, bytes: Uint8Array) => Promise<void>
   readonly remove: (name: string) => Promise<void>
+  /** Discards the parts that interrupted writes have left of names that begin with `start`. No write may be under way. */
+  readonly abortUploads?: (start: string) => Promise<void>
 }
 
 export const isBucket = (where: string): boolean => /^(?:https?|s3):\/\//i.test(where)

@@ -51,6 +51,7 @@ describe('the chains of a vault', () => {
     await locked('attic').write('o', Buffer.from('second'))
     await assert.rejects(first.write('o', Buffer.from('late')), /another vault/)
     await assert.rejects(first.remove('o'), /another vault/)
+    await assert.rejects(async () => first.abortUploads?.(''), /another vault/)
     assert.equal(String(objects.get('o')), 'second')
     objects.delete('.lock')
     const racing = await Promise.allSettled(

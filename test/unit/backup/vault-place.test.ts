@@ -1,6 +1,7 @@
 /** Every request goes to the server of this test; test/interop/daemons/data.test.ts has a real gateway. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
@@ -17,6 +18,13 @@ const page = (keys: readonly string[], next?: string): string =>
   (next === undefined ? '' : `<NextContinuationToken>${next}</NextContinuationToken>`) +
   `${keys.map((key) => `<Contents><Key>x/${key}</Key></Contents>`).join('')}</ListBucketResult>`
 
+const PART_BYTES = 8 * 2 ** 20
+const CREATED = '<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>'
+const COMPLETED = '<CompleteMultipartUploadResult><ETag>e</ETag></CompleteMultipartUploadResult>'
+const stored: Reply = (response) => response.setHeader('etag', 'e').end()
+const denied: Reply = (response) =>
+  response.writeHead(403).end('<Error><Code>AccessDenied</Code><Message>No way</Message></Error>')
+
 describe('the place of a vault', () => {
   let root: string
   let port: number
@@ -30,12 +38,14 @@ describe('the place of a vault', () => {
   const bucket = (env: NodeJS.ProcessEnv = {}, where = 's3://bucket/x') =>
     placeAt(where, {
       AWS_ENDPOINT_URL: `http://127.0.0.1:${port}`,
+      HOME: root,
       AWS_SHARED_CREDENTIALS_FILE: join(root, 'credentials'),
       AWS_ACCESS_KEY_ID: 'key',
       AWS_SECRET_ACCESS_KEY: 'secret',
       ...env,
     })
   const paths = (): readonly unknown[] => requests.map(({ url }) => url?.split('?')[0])
+  const methods = (): readonly unknown[] => requests.map(({ method }) => method)
 
   before(async () => {
     await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -80,6 +90,52 @@ describe('the place of a vault', () => {
     )
   })
 
+  it('gets an object of up to 8 MiB at once, and a larger one in parts with a checksum each', async () => {
+    const place = await bucket()
+    await place.write('o', Buffer.alloc(PART_BYTES))
+    replies = [CREATED, stored, stored, COMPLETED]
+    await place.write('o', Buffer.alloc(PART_BYTES + 1))
+    assert.deepEqual(methods(), ['PUT', 'POST', 'PUT', 'PUT', 'POST'])
+    assert.deepEqual(
+      new Set(requests.slice(2, 4).map(({ headers }) => headers['content-md5'])),
+      new Set([PART_BYTES, 1].map((bytes) => createHash('md5').update(Buffer.alloc(bytes)).digest('base64'))),
+    )
+  })
+
+  it('aborts an upload that fails, and reports that failure even if the abort fails too', async () => {
+    const full: Reply = (response) => response.writeHead(403).end('<Error><Code>QuotaExceeded</Code></Error>')
+    replies = [CREATED, full, full, denied]
+    await assert.rejects((await bucket()).write('o', Buffer.alloc(PART_BYTES + 1)), /write o .*QuotaExceeded/)
+    assert.deepEqual(methods(), ['POST', 'PUT', 'PUT', 'DELETE'])
+    assert.match(requests[3]?.url ?? '', /uploadId=u/)
+  })
+
+  it('aborts only the unfinished uploads with the given start, even if the server lists others', async () => {
+    const uploads = ['x/own.1', 'x/other', 'y/own.1'].map(
+      (key) => `<Upload><Key>${key}</Key><UploadId>u</UploadId></Upload>`,
+    )
+    replies = [`<ListMultipartUploadsResult>${uploads.join('')}</ListMultipartUploadsResult>`]
+    await (await bucket()).abortUploads?.('own')
+    assert.deepEqual(methods(), ['GET', 'DELETE'])
+    assert.equal(paths()[1], '/bucket/x/own.1')
+  })
+
+  it('follows a redirect to the region of the bucket, and remembers it', async () => {
+    replies = [
+      (response) =>
+        response
+          .writeHead(301, { 'x-amz-bucket-region': 'eu-north-1' })
+          .end('<Error><Code>PermanentRedirect</Code></Error>'),
+    ]
+    const place = await bucket()
+    await place.read('o')
+    await place.write('o', Buffer.alloc(2 * 2 ** 20))
+    assert.deepEqual(
+      requests.map(({ headers }) => headers.authorization?.split('/')[2]),
+      ['us-east-1', 'eu-north-1', 'eu-north-1'],
+    )
+  })
+
   it('may have the bucket in its host name, and be behind a proxy', async () => {
     const env = {
       AWS_ENDPOINT_URL: `http://localhost:${port}`,
@@ -113,7 +169,14 @@ describe('the place of a vault', () => {
     }
     assert.equal(await listed('mirror.test'), 'a,b')
     assert.match(await listed('other.test'), /does not match certificate/)
-    await assert.rejects((await bucket(env, 'https://mirror.test/bucket/x')).list(''), /self-signed/)
+    await assert.rejects(
+      (await bucket(env, 'https://mirror.test/bucket/x')).list(''),
+      /self-signed.*set AWS_CA_BUNDLE/,
+    )
+    for (const name of ['AWS_CA_BUNDLE', 'SSL_CERT_FILE']) {
+      const place = await bucket({ ...env, [name]: certificate }, 'https://mirror.test/bucket/x')
+      assert.deepEqual(await place.list(''), ['a', 'b'])
+    }
   })
 
   it('takes renewed credentials from a file, and is refused without any', async () => {
@@ -161,11 +224,29 @@ describe('the place of a vault', () => {
     assert.equal(String(await (await bucket()).read('o')), 'whole')
   })
 
+  it('resumes a download as long as it makes progress, and gives up after five attempts without', async () => {
+    const text = 'abcdefgh'
+    const from =
+      (at: number, bytes: number): Reply =>
+      (response) => {
+        const range = at === 0 ? {} : { 'content-range': `bytes ${at}-${text.length - 1}/${text.length}` }
+        response.writeHead(at === 0 ? 200 : 206, { ...range, etag: 'e', 'content-length': text.length - at })
+        response.flushHeaders()
+        response.write(text.slice(at, at + bytes))
+        // The next request shows how much has arrived, so the connection ends in order.
+        response.socket?.end()
+      }
+    replies = Array.from(text, (_, at) => from(at, 1))
+    assert.equal(String(await (await bucket()).read('o')), text)
+    assert.deepEqual([requests[7]?.headers.range, requests[7]?.headers['if-match']], ['bytes=7-', 'e'])
+    requests = []
+    replies = Array.from(text, () => from(0, 1))
+    await assert.rejects((await bucket()).read('o'), /cannot read o/)
+    assert.equal(requests.length, 5)
+  })
+
   it('says why the server refuses', async () => {
-    replies = [
-      (response) =>
-        response.writeHead(403).end('<Error><Code>AccessDenied</Code><Message>No way</Message></Error>'),
-    ]
+    replies = [denied]
     await assert.rejects((await bucket()).read('o'), /cannot read o in bucket bucket: AccessDenied: No way/)
   })
 })

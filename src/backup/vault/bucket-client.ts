@@ -1,0 +1,94 @@
+/** Amazon's S3 client, which signs, pages and retries, set up for servers of all makers. */
+import { S3Client, S3ServiceException } from '@aws-sdk/client-s3'
+import { HttpProxyAgent } from 'http-proxy-agent'
+import { HttpsProxyAgent } from 'https-proxy-agent'
+import { createHash } from 'node:crypto'
+import { createSecureContext } from 'node:tls'
+import { proxyFor } from '../../node/proxy.ts'
+import { type BucketSettings, credentialsOf } from './bucket-settings.ts'
+
+export interface RequestLimits {
+  /** Limits the time until the reply begins, which includes sending the request's body, and each pause within the reply. */
+  readonly timeoutMs: number
+  readonly attempts: number
+}
+
+const agentsOf = ({ endpoint, region, authorities }: BucketSettings, env: NodeJS.ProcessEnv) => {
+  const proxy = proxyFor(new URL(endpoint ?? `https://s3.${region}.amazonaws.com`), env)
+  if (typeof proxy === 'string') throw new Error(proxy)
+  const tls =
+    authorities === undefined ? {} : { secureContext: createSecureContext({ ca: [...authorities] }) }
+  if (proxy === undefined) return { httpsAgent: tls }
+  // The constructor's options apply to the connection to the proxy, and the agent's own to that through the tunnel.
+  const httpsAgent = new HttpsProxyAgent(proxy, tls)
+  Object.assign(httpsAgent.options, tls)
+  return { httpAgent: new HttpProxyAgent(proxy), httpsAgent }
+}
+
+/** A bucket with Object Lock demands a checksum of each object and of each part. */
+const addChecksums = (client: S3Client): void =>
+  client.middlewareStack.add(
+    (next) => (args) => {
+      const body = 'Body' in args.input ? args.input.Body : undefined
+      if (!(body instanceof Uint8Array)) return next(args)
+      const input = { ...args.input, ContentMD5: createHash('md5').update(body).digest('base64') }
+      return next({ ...args, input })
+    },
+    { step: 'initialize' },
+  )
+
+/** The bucket's region, if the server has refused a request for naming another. Source: @aws-sdk/middleware-sdk-s3 regionRedirectMiddleware. */
+const redirectOf = (error: unknown): string | undefined => {
+  if (!(error instanceof S3ServiceException) || ![301, 400].includes(error.$metadata.httpStatusCode ?? 0))
+    return undefined
+  return error.$response?.headers['x-amz-bucket-region']
+}
+
+/** Returns a function that makes clients for one bucket. */
+export const clientsOf = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
+  const { endpoint, forcePathStyle } = settings
+  const agents = agentsOf(settings, env)
+  let { region } = settings
+  // The warning is about later versions of the client; this one is bundled.
+  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true'
+  return ({ timeoutMs, attempts }: RequestLimits): S3Client => {
+    const client = new S3Client({
+      // Without any one of these three, the client may ask a cloud's metadata service.
+      credentials: () => credentialsOf(env),
+      region: () => Promise.resolve(region),
+      defaultsMode: 'standard',
+      ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
+      forcePathStyle,
+      maxAttempts: attempts,
+      // Not every server knows Amazon's newer checksums.
+      requestChecksumCalculation: 'WHEN_REQUIRED',
+      responseChecksumValidation: 'WHEN_REQUIRED',
+      // From 2 MiB on, the client would send `Expect: 100-continue`. http-proxy-agent 9.1.1 then writes the header twice, and radosgw
+      // with rgw_print_continue = false does not answer it.
+      expectContinueHeader: false,
+      requestHandler: {
+        requestTimeout: timeoutMs,
+        throwOnRequestTimeout: true,
+        socketTimeout: timeoutMs,
+        ...agents,
+      },
+    })
+    addChecksums(client)
+    // The client's own `followRegionRedirects` does not remember the region, and so would send each part twice.
+    client.middlewareStack.add(
+      (next) => async (args) => {
+        const used = region
+        try {
+          return await next(args)
+        } catch (error) {
+          const named = redirectOf(error)
+          if (named === undefined || named === used) throw error
+          region = named
+          return next(args)
+        }
+      },
+      { step: 'initialize' },
+    )
+    return client
+  }
+}

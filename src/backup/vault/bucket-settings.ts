@@ -1,0 +1,151 @@
+/**
+ * Where a bucket is and how to reach it: from the environment, else from the profile in Amazon's configuration files. The client's
+ * own search for credentials is not used, since it ends at a cloud's metadata service.
+ * Source: @smithy/core getEndpointUrlConfig, loadSharedConfigFiles.
+ */
+import { loadSharedConfigFiles } from '@smithy/core/config'
+import { readFile } from 'node:fs/promises'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { rootCertificates } from 'node:tls'
+import { now } from '../../node/os/clock.ts'
+import { about } from '../errors.ts'
+
+type Environment = NodeJS.ProcessEnv
+
+export interface BucketSettings {
+  readonly bucket: string
+  /** Empty, or ends with a slash. */
+  readonly prefix: string
+  /** Undefined for Amazon. */
+  readonly endpoint: string | undefined
+  readonly region: string
+  readonly forcePathStyle: boolean
+  /** In PEM format; undefined when Node.js's own list of certificate authorities is used. */
+  readonly authorities: readonly string[] | undefined
+}
+
+interface Setting {
+  readonly value: string
+  /** For messages: the variable, or the key and its section. */
+  readonly source: string
+}
+
+const valueOf = (env: Environment, ...names: readonly string[]): string | undefined =>
+  variable(env, ...names)?.value
+
+const variable = (env: Environment, ...names: readonly string[]): Setting | undefined =>
+  names.map((source) => ({ source, value: env[source] ?? '' })).find(({ value }) => value !== '')
+
+const readProfile = async (env: Environment) => {
+  const directory = join(valueOf(env, 'HOME') ?? homedir(), '.aws')
+  const filepath = valueOf(env, 'AWS_SHARED_CREDENTIALS_FILE') ?? join(directory, 'credentials')
+  const configFilepath = valueOf(env, 'AWS_CONFIG_FILE') ?? join(directory, 'config')
+  const name = valueOf(env, 'AWS_PROFILE') ?? 'default'
+  const files = await loadSharedConfigFiles({ filepath, configFilepath, ignoreCache: true })
+  const [config, credentials] = [files.configFile[name] ?? {}, files.credentialsFile[name] ?? {}]
+  const setting = (key: string, values: Environment = { ...config, ...credentials }): Setting | undefined => {
+    const value = values[key]
+    return value === undefined ? undefined : { value, source: `${key} of the profile ${name}` }
+  }
+  return { name, filepath, configFilepath, sections: files.configFile, config, credentials, setting }
+}
+
+type Profile = Awaited<ReturnType<typeof readProfile>>
+
+/** Credentials expire at once, so that each request reads the files: another program may renew their session token. */
+export const credentialsOf = async (env: Environment) => {
+  const profile = valueOf(env, 'AWS_ACCESS_KEY_ID') === undefined ? await readProfile(env) : undefined
+  const values =
+    profile === undefined
+      ? env
+      : [profile.credentials, profile.config].find(
+          (one) => valueOf(one, 'AWS_ACCESS_KEY_ID', 'aws_access_key_id') !== undefined,
+        )
+  const [accessKeyId, secretAccessKey, sessionToken] = [
+    'AWS_ACCESS_KEY_ID',
+    'AWS_SECRET_ACCESS_KEY',
+    'AWS_SESSION_TOKEN',
+  ].map((name) => valueOf(values ?? {}, name, name.toLowerCase()))
+  if (accessKeyId === undefined || secretAccessKey === undefined) {
+    const { name, filepath } = profile ?? (await readProfile(env))
+    throw new Error(
+      `a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or keys under [${name}] in ${filepath}`,
+    )
+  }
+  return {
+    accessKeyId,
+    secretAccessKey,
+    ...(sessionToken === undefined ? {} : { sessionToken }),
+    expiration: new Date(now()),
+  }
+}
+
+const profileEndpoint = (env: Environment, profile: Profile): Setting | undefined => {
+  const ignored =
+    variable(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS') ?? profile.setting('ignore_configured_endpoint_urls')
+  if (ignored?.value === 'true') return undefined
+  const services = profile.setting('services')
+  const section = services === undefined ? {} : profile.sections[`services.${services.value}`]
+  if (section === undefined)
+    throw new Error(
+      `the profile ${profile.name} names [services ${services?.value ?? ''}], which is not in ${profile.configFilepath}`,
+    )
+  return profile.setting('s3.endpoint_url', section) ?? profile.setting('endpoint_url')
+}
+
+const endpointOf = (env: Environment, profile: Profile): string | undefined => {
+  const endpoint = variable(env, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL') ?? profileEndpoint(env, profile)
+  if (endpoint !== undefined && !(/^https?:\/\//.test(endpoint.value) && URL.canParse(endpoint.value)))
+    throw new Error(`${endpoint.source} is ${endpoint.value}, and not an address such as https://HOST`)
+  return endpoint?.value
+}
+
+const isPathStyle = (env: Environment, profile: Profile, endpoint: string | undefined): boolean => {
+  const style = variable(env, 'AWS_S3_ADDRESSING_STYLE') ?? profile.setting('s3.addressing_style')
+  if (style === undefined || style.value === 'auto') return endpoint !== undefined
+  if (style.value !== 'path' && style.value !== 'virtual')
+    throw new Error(`${style.source} is ${style.value}, and neither path nor virtual`)
+  return style.value === 'path'
+}
+
+const readBundle = async ({ source, value }: Setting): Promise<string> => {
+  const text = await readFile(value, 'utf8').catch(about(`${source} cannot be read`))
+  if (!text.includes('CERTIFICATE-----'))
+    throw new Error(`${source} is ${value}, which has no certificate in PEM format`)
+  return text
+}
+
+/** A list of authorities replaces that of Node.js, so it has to repeat Node.js's own and those of NODE_EXTRA_CA_CERTS. */
+const authoritiesOf = async (env: Environment, profile: Profile): Promise<readonly string[] | undefined> => {
+  const bundle = variable(env, 'AWS_CA_BUNDLE') ?? profile.setting('ca_bundle')
+  if (bundle === undefined && valueOf(env, 'SSL_CERT_FILE') === undefined) return undefined
+  // These variables are also set for other programs, so a missing file is no error.
+  const shared = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS']
+    .flatMap((name) => valueOf(env, name) ?? [])
+    .map((file) => readFile(file, 'utf8').catch(() => ''))
+  const texts = await Promise.all([...shared, ...(bundle === undefined ? [] : [readBundle(bundle)])])
+  return [...rootCertificates, ...texts.filter((text) => text !== '')]
+}
+
+export const bucketSettings = async (where: string, env: Environment): Promise<BucketSettings> => {
+  const url = URL.canParse(where) ? new URL(where) : undefined
+  const isS3 = url?.protocol === 's3:'
+  const path = `${isS3 ? url.host : ''}${url?.pathname ?? ''}`
+  const [bucket, ...parts] = path.split('/').filter((part) => part !== '')
+  if (url === undefined || bucket === undefined || !/^[\w./-]+$/.test(path))
+    throw new Error(
+      `${where} is not s3://BUCKET/PATH or https://HOST/BUCKET/PATH, with only letters, digits and . _ - in the path`,
+    )
+  const profile = await readProfile(env)
+  const endpoint = isS3 ? endpointOf(env, profile) : url.origin
+  return {
+    bucket,
+    prefix: parts.map((part) => `${part}/`).join(''),
+    endpoint,
+    region:
+      (variable(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? profile.setting('region'))?.value ?? 'us-east-1',
+    forcePathStyle: isPathStyle(env, profile, endpoint),
+    authorities: endpoint?.startsWith('http:') === true ? undefined : await authoritiesOf(env, profile),
+  }
+}

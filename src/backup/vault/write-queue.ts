@@ -1,0 +1,122 @@
+/**
+ * Writes a vault's copy of the store to its chain, independently of the polls of the monitor. A base may take hours. If the polls
+ * paused for it, the monitor would trim the commits that follow it, and another base would be needed at once. What was read is also
+ * written when no monitor is left.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Op } from '../../store/transaction.ts'
+import { messageOf } from '../errors.ts'
+import { lineageOf } from '../timeline.ts'
+import { Abandoned, type ChainWriter } from './chain.ts'
+import { isJournaled, type Replica } from './replica.ts'
+
+const RETRY_MS = 5000
+/** When more than this waits for a write, it is dropped, and the next write is a base. */
+export const UNWRITTEN_BYTES_MAX = 2 ** 30
+/** An estimate of the memory of an operation besides its key and value. */
+const OP_BYTES = 200
+/** A base of this size is announced before its upload. */
+const LARGE_BASE_BYTES = 10_000_000
+
+/** The replica, and those of its changes that the chain lacks. */
+export class Copy {
+  readonly replica: Replica
+  version: bigint
+  /** Undefined when a new base is needed. */
+  private unwritten: { readonly ops: Op[]; bytes: number } | undefined
+
+  constructor(replica: Replica, version: bigint) {
+    this.replica = replica
+    this.version = version
+  }
+
+  commit(ops: readonly Op[], version: bigint): void {
+    this.replica.take(ops)
+    this.version = version
+    const { unwritten } = this
+    if (unwritten === undefined) return
+    for (const op of ops.filter(isJournaled)) {
+      unwritten.ops.push(op)
+      unwritten.bytes += OP_BYTES + op.key.length + (op.type === 'put' ? op.value.length : 0)
+    }
+    if (unwritten.bytes > UNWRITTEN_BYTES_MAX) this.unwritten = undefined
+  }
+
+  /** The operations since the last call; undefined when a new base is needed. */
+  takeUnwritten(): readonly Op[] | undefined {
+    const ops = this.unwritten?.ops
+    this.unwritten = { ops: [], bytes: 0 }
+    return ops
+  }
+}
+
+/** A copy, when it had all commits of a monitor. */
+interface Poll {
+  readonly copy: Copy
+  readonly fsid: string
+  /** The time of day. */
+  readonly atMs: number
+  /** Is called after each attempt to write this poll, with the error if it has failed. */
+  readonly onWritten: (error?: unknown) => void
+}
+
+interface Writing {
+  readonly writer: ChainWriter
+  readonly keyring: string
+  readonly say: (text: string) => void
+  readonly retryMs?: number
+}
+
+export class WriteQueue {
+  private readonly request: Writing
+  /** A poll includes the changes of all earlier ones, so only the newest waits. */
+  private waiting: Poll | undefined
+  private isWriting = false
+  private abortFailure = ''
+
+  constructor(request: Writing) {
+    this.request = request
+  }
+
+  add(poll: Poll): void {
+    this.waiting = poll
+    if (!this.isWriting) void this.drain()
+  }
+
+  private async drain(): Promise<void> {
+    this.isWriting = true
+    for (let poll = this.take(); poll !== undefined; poll = this.take()) {
+      const error = await this.write(poll).catch((cause: unknown) => cause)
+      poll.onWritten(error)
+      if (error === undefined || error instanceof Abandoned) continue
+      this.waiting ??= poll
+      await sleep(this.request.retryMs ?? RETRY_MS)
+    }
+    this.isWriting = false
+  }
+
+  private take(): Poll | undefined {
+    const { waiting } = this
+    this.waiting = undefined
+    return waiting
+  }
+
+  private async write({ copy, fsid, atMs }: Poll): Promise<void> {
+    const { writer, keyring, say } = this.request
+    // The copy changes during each await, so everything is taken from it before the first.
+    const mark = { atMs, version: copy.version, keyring }
+    const unwritten = copy.takeUnwritten()
+    if (unwritten !== undefined && !writer.needsBase(atMs))
+      return unwritten.length === 0 ? undefined : writer.add(unwritten, mark)
+    const [lineage, ops] = [lineageOf(copy.replica.store), copy.replica.ops()]
+    await writer.abortUploads(fsid).catch((error: unknown) => {
+      if (messageOf(error) !== this.abortFailure) say((this.abortFailure = messageOf(error)))
+    })
+    const announce = (bytes: number): void => {
+      if (bytes >= LARGE_BASE_BYTES)
+        say(`writing a base of ${Math.round(bytes / 1e6)} MB, and reading it back`)
+    }
+    say(`wrote the base ${await writer.base(fsid, lineage, ops, mark, announce)}`)
+    writer.tidy(fsid).catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))
+  }
+}

@@ -1,0 +1,89 @@
+/** These tests send no request. */
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { rootCertificates } from 'node:tls'
+import { bucketSettings, credentialsOf } from '../../../src/backup/vault/bucket-settings.ts'
+
+const CERTIFICATE = 'test/fixture/tls/localhost.crt'
+const CONFIG = `
+[default]
+region = first
+[profile plain]
+region = second
+endpoint_url = https://plain.test
+ca_bundle = ${CERTIFICATE}
+aws_access_key_id = id
+aws_secret_access_key = secret
+[profile nested]
+endpoint_url = https://plain.test
+services = own
+s3 =
+  addressing_style = virtual
+[services own]
+s3 =
+  endpoint_url = https://nested.test
+[profile dangling]
+services = missing
+[profile bare]
+endpoint_url = plain.test
+`
+
+describe('the settings of a bucket', () => {
+  let HOME: string
+  const settings = (env: NodeJS.ProcessEnv, where = 's3://bucket/x') =>
+    bucketSettings(where, { HOME, ...env })
+
+  before(() => {
+    HOME = mkdtempSync(join(tmpdir(), 'bucket-settings-'))
+    mkdirSync(join(HOME, '.aws'))
+    writeFileSync(join(HOME, '.aws', 'config'), CONFIG)
+  })
+  after(() => rmSync(HOME, { recursive: true }))
+
+  for (const [what, env, expected] of [
+    ['no file', { AWS_CONFIG_FILE: '/missing' }, [undefined, 'us-east-1', false]],
+    ['the default profile', {}, [undefined, 'first', false]],
+    ['a named profile', { AWS_PROFILE: 'plain' }, ['https://plain.test', 'second', true]],
+    ['the section of services first', { AWS_PROFILE: 'nested' }, ['https://nested.test', 'us-east-1', false]],
+    [
+      'the environment first',
+      { AWS_PROFILE: 'plain', AWS_ENDPOINT_URL: 'http://env.test', AWS_REGION: 'third' },
+      ['http://env.test', 'third', true],
+    ],
+    [
+      'a profile whose endpoint is to be ignored',
+      { AWS_PROFILE: 'plain', AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: 'true' },
+      [undefined, 'second', false],
+    ],
+  ] as const)
+    it(`take endpoint, region and addressing style from ${what}`, async () => {
+      const { endpoint, region, forcePathStyle } = await settings(env)
+      assert.deepEqual([endpoint, region, forcePathStyle], expected)
+    })
+
+  it('keep the server that the address names', async () => {
+    const { endpoint } = await settings({ AWS_PROFILE: 'plain' }, 'https://named.test/bucket')
+    assert.equal(endpoint, 'https://named.test')
+  })
+
+  it('take keys from the configuration file', async () => {
+    assert.equal((await credentialsOf({ HOME, AWS_PROFILE: 'plain' })).accessKeyId, 'id')
+  })
+
+  it("add a profile's certificate authorities to those of Node.js", async () => {
+    assert.equal((await settings({})).authorities, undefined)
+    const { authorities } = await settings({ AWS_PROFILE: 'plain', SSL_CERT_FILE: '/missing' })
+    assert.deepEqual(authorities, [...rootCertificates, readFileSync(CERTIFICATE, 'utf8')])
+  })
+
+  for (const [env, message] of [
+    [{ AWS_PROFILE: 'dangling' }, /the profile dangling names \[services missing\], which is not in/],
+    [{ AWS_PROFILE: 'bare' }, /endpoint_url of the profile bare is plain\.test, and not an address/],
+    [{ AWS_CA_BUNDLE: '/missing' }, /AWS_CA_BUNDLE cannot be read: ENOENT/],
+    [{ AWS_CA_BUNDLE: 'package.json' }, /AWS_CA_BUNDLE is package\.json, which has no certificate/],
+    [{ AWS_S3_ADDRESSING_STYLE: 'host' }, /AWS_S3_ADDRESSING_STYLE is host, and neither/],
+  ] as const)
+    it(`are refused with ${JSON.stringify(env)}`, () => assert.rejects(settings(env), message))
+})

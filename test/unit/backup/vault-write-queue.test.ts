@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { EventEmitter, once } from 'node:events'
+import { chainsOf } from '../../../src/backup/vault/catalog.ts'
+import { ChainReader, ChainWriter } from '../../../src/backup/vault/chain.ts'
+import type { Place } from '../../../src/backup/vault/place.ts'
+import { Replica } from '../../../src/backup/vault/replica.ts'
+import { Copy, UNWRITTEN_BYTES_MAX, WriteQueue } from '../../../src/backup/vault/write-queue.ts'
+import { put } from '../../../src/store/transaction.ts'
+import { FSID } from '../../../tools/harness/service/context.ts'
+
+describe('the writes of a vault', () => {
+  const objects = new Map<string, Buffer>()
+  const place: Place = {
+    list: (start) => Promise.resolve([...objects.keys()].filter((name) => name.startsWith(start))),
+    read: (name) => Promise.resolve(objects.get(name) ?? Buffer.alloc(0)),
+    write: (name, bytes) => Promise.resolve(void objects.set(name, Buffer.from(bytes))),
+    remove: (name) => Promise.resolve(void objects.delete(name)),
+  }
+  let identity: string
+  let copy: Copy
+  let said: string[]
+  const queueTo = async (changes: Partial<Place>): Promise<WriteQueue> => {
+    const writer = new ChainWriter({ ...place, ...changes }, [await identityToRecipient(identity)])
+    return new WriteQueue({ writer, keyring: '', say: (text) => said.push(text), retryMs: 0 })
+  }
+  /** Commits a key; resolves if this poll is written. */
+  const poll = (queue: WriteQueue, key: string): Promise<void> =>
+    new Promise((resolve) => {
+      copy.commit([put('auth', key, Buffer.alloc(1))], copy.version + 1n)
+      const onWritten = (error?: unknown): void => (error === undefined ? resolve() : undefined)
+      queue.add({ copy, fsid: FSID, atMs: Date.UTC(2026, 0, 1), onWritten })
+    })
+  /** The keys in each object of each chain. */
+  const written = async (): Promise<readonly string[]> => {
+    const keys: string[] = []
+    for (const chain of chainsOf([...objects.keys()]))
+      await new ChainReader(place, [identity]).read(chain, (ops) =>
+        keys.push(ops.map(({ key }) => key).join()),
+      )
+    return keys
+  }
+
+  beforeEach(async () => {
+    objects.clear()
+    identity = await generateIdentity()
+    copy = new Copy(new Replica(), 0n)
+    said = []
+  })
+
+  it('append what was committed during the upload of a base, without a further poll', async () => {
+    const link = new EventEmitter()
+    const [begun, opened] = [once(link, 'begun'), once(link, 'opened')]
+    const queue = await queueTo({
+      write: async (name, bytes) => {
+        link.emit('begun')
+        await opened
+        await place.write(name, bytes)
+      },
+    })
+    void poll(queue, 'a')
+    await begun
+    void poll(queue, 'b')
+    const last = poll(queue, 'c')
+    link.emit('opened')
+    await last
+    assert.deepEqual(await written(), ['a', 'b,c'])
+  })
+
+  it('are repeated without a further poll, each base after aborting the uploads before it', async () => {
+    const calls: string[] = []
+    const queue = await queueTo({
+      abortUploads: (start) => Promise.resolve(void calls.push(`abort ${start}`)),
+      write: (name, bytes) =>
+        calls.push('write') === 2 ? Promise.reject(new Error('no link')) : place.write(name, bytes),
+    })
+    await poll(queue, 'a')
+    assert.deepEqual(calls, [`abort ${FSID}`, 'write', `abort ${FSID}`, 'write'])
+    assert.deepEqual(await written(), ['a'])
+  })
+
+  it('go on without the right to abort uploads, and say so', async () => {
+    await poll(await queueTo({ abortUploads: () => Promise.reject(new Error('denied')) }), 'a')
+    assert.equal(said[0], 'denied')
+    assert.deepEqual(await written(), ['a'])
+  })
+
+  it('need a new base when more changes wait than the limit allows', () => {
+    const MIB = 2 ** 20
+    const op = put('auth', 'a', Buffer.alloc(MIB))
+    const waitingAfter = (count: number): number | undefined => {
+      copy.takeUnwritten()
+      for (let i = 0; i < count; i++) copy.commit([op], copy.version + 1n)
+      return copy.takeUnwritten()?.length
+    }
+    const most = UNWRITTEN_BYTES_MAX / MIB - 1
+    assert.equal(waitingAfter(most), most)
+    assert.equal(waitingAfter(most + 1), undefined)
+  })
+})

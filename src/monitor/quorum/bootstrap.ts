@@ -20,7 +20,7 @@ import { put } from '../../store/transaction.ts'
 import { isWithdrawn } from '../disk/state.ts'
 import { isHasty } from '../lease/presence.ts'
 import { isCephs, ownInfo, ownRelease } from '../release.ts'
-import { lackingNote, lacksTooManyBytes } from '../sync/lacking.ts'
+import { lackingNote, lacksTooManyBytes, lastVersionFor } from '../sync/lacking.ts'
 import { startElection } from './election.ts'
 import { noteLeftBehind, noteLostAnswer } from './lost-majority.ts'
 import { isMoving, noteMove, reachedMap, settleMoves } from './move.ts'
@@ -186,7 +186,7 @@ const handleProbeProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
       leader: state.quorum.leader,
       monmapBytes: monMapBytes(state.monmap),
       paxosFirstVersion: firstCommitted,
-      paxosLastVersion: lastCommitted,
+      paxosLastVersion: lastVersionFor(turn, m),
       requiredFeatures: lackingNote(turn, m),
     }),
   )

@@ -10,7 +10,9 @@
  *         handle_probe_probe, handle_probe_reply; src/messages/MMonProbe.h.
  */
 import type { MMonProbe } from '../../message/mon-probe.ts'
+import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { limitsOf } from '../limits.ts'
+import { isCephs } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { paxosValues } from './values.ts'
 
@@ -35,6 +37,30 @@ export const lackingNote = (turn: Turn, { paxosLastVersion: last }: MMonProbe): 
     if (bytes > limitsOf(state).shareBytesMax) return MUST_COPY
   }
   return 0n
+}
+
+/**
+ * `paxosLastVersion` for the reply to `probe`. A monitor of Ceph does not name its version, and copies only if it lacks more than
+ * paxos_max_join_drift. So it is told a version that is so far above the oldest one from which the rest can be shared.
+ *
+ * Only a member of a quorum that has recovered does so. Another may lack versions that the peer had before an interrupted copy, which
+ * the peer would notice by this field alone (sync_last_committed_floor).
+ *
+ * Differs (timing): A monitor of Ceph that probes a quorum, and lacks more than 16 MiB of values, is told a later last version, so
+ *          that it copies them in chunks.
+ */
+export const lastVersionFor = ({ state }: Turn, { name }: MMonProbe): bigint => {
+  const { stored, mode } = state.paxos
+  const last = stored.lastCommitted
+  const isMember = (state.phase === 'leader' || state.phase === 'peon') && !mode.endsWith('.recovering')
+  if (!isMember || !isCephs(state, name)) return last
+  const drift = BigInt(state.config.options.int('paxos_max_join_drift'))
+  let bytes = 0
+  for (let version = last; version > last - drift && version >= stored.firstCommitted; version--) {
+    bytes += state.store.get(PAXOS_PREFIX, String(version))?.length ?? 0
+    if (version < last && bytes > limitsOf(state).shareBytesMax) return version + drift
+  }
+  return last
 }
 
 /** Whether the sender of `reply` has more bytes for this monitor than one message should carry. */

@@ -30,7 +30,7 @@ export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): 
   const from = rankOfConnection(turn, connection)
   const name = monmap.ranks[from]
   if (name === undefined || sync.sentBack?.get(from) === m.lastCommitted) return false
-  // Ceph's monitor would not copy.
+  // Ceph's monitor would not copy: after its own bootstrap, this monitor names its true last version.
   if (isCephs(turn.state, name) && isWithinDrift(turn, m.lastCommitted)) return false
   if (!isTooMuch(turn, m.lastCommitted + 1n)) return false
   const reason = `mon.${name} lacks the versions after ${m.lastCommitted}, which are too large for one message`

@@ -7,6 +7,8 @@ import {
   SHARE_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from '../../../src/monitor/commit/limit.ts'
+import { probeOf } from '../../../src/monitor/quorum/probe.ts'
+import { lastVersionFor } from '../../../src/monitor/sync/lacking.ts'
 import { handleGetChunk, handleGetCookie } from '../../../src/monitor/sync/provider.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
@@ -198,5 +200,41 @@ describe('the first chunk of a full copy', () => {
     const limit = CHUNK_BYTES_MAX / MIB
     const sizes = [limit - 1, limit + 1].map((mib) => chunkMib(`${mib}M`, (name) => [name, value]))
     assert.deepEqual(sizes, [limit - 1, limit])
+  })
+})
+
+describe('the reply to a probe of a monitor of Ceph', () => {
+  /** How many of the last versions that monitor may lack and not copy, if two values of about half the limit are the last ones. */
+  const versionsShared = (moreBytes: number, phase?: 'probing'): number => {
+    const quorum = formed(2)
+    for (let i = 0; i < 10; i++) write(quorum, 0, [1])
+    const mon = quorum.mon(0)
+    const { services, paxos, config } = mon.state
+    const last = paxos.stored.lastCommitted
+    const values = [last - 1n, last].map((version, i) =>
+      put('paxos', String(version), Buffer.alloc(SHARE_BYTES_MAX / 2 + i * moreBytes)),
+    )
+    const state = {
+      ...mon.state,
+      phase: phase ?? mon.state.phase,
+      store: mon.state.store.apply(transactionOf(values)),
+      services: {
+        ...services,
+        monmap: { ...services.monmap, metadata: new Map([[1, new Map<string, string>()]]) },
+      },
+    }
+    const told = lastVersionFor(new Turn(state, quorum.stampOf(mon)), probeOf(config.fsid, 'b', 16))
+    return Number(last - told) + config.options.int('paxos_max_join_drift')
+  }
+
+  it('names a version that makes it copy what is too large for one message', () => {
+    assert.deepEqual(
+      [-MIB, 0, 1].map((moreBytes) => versionsShared(moreBytes)),
+      [10, 2, 1],
+    )
+  })
+
+  it('names the true version outside of a quorum', () => {
+    assert.equal(versionsShared(1, 'probing'), 10)
   })
 })

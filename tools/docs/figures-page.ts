@@ -57,7 +57,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     about:
       'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
       'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported, simulated ones ' +
-      'fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits): a sixth in one counted run.',
+      'fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits).',
     shown: /until all|longest step|elections|memory/,
   },
 ]

@@ -23,14 +23,33 @@ import {
 const PORT = firstPort(import.meta.filename)
 const PAGE = 'docs/backup.md'
 
-/** Lines of `sh` blocks, and those of `console` blocks that follow a prompt. */
-const COMMANDS = [...readFileSync(PAGE, 'utf8').matchAll(/^```(sh|console)\n(.*?)^```$/gms)].flatMap(
-  ([, kind, text = '']) =>
+/** The procedure for stretch mode is left out: it needs another cluster. */
+const TEXT = readFileSync(PAGE, 'utf8').replace(/^## In stretch mode\n.*?(?=^## )/ms, '')
+
+/** Lines of `sh` blocks, and those of `console` blocks that follow a prompt, each with the output that the page shows. */
+const EXAMPLES = [...TEXT.matchAll(/^( *)```(sh|console)\n(.*?)^ *```$/gms)].flatMap(
+  ([, indent = '', kind, text = '']) =>
     text
-      .trimEnd()
-      .split('\n')
-      .flatMap((line) => (kind === 'sh' ? [line] : line.startsWith('# ') ? [line.slice(2)] : [])),
+      .replace(new RegExp(`^${indent}`, 'gm'), '')
+      .split(kind === 'sh' ? '\n' : /^# /m)
+      .filter((example) => example !== '')
+      .map((example) => {
+        const [line = '', ...output] = example.trimEnd().split('\n')
+        return { line, output }
+      }),
 )
+const COMMANDS = EXAMPLES.map(({ line }) => line)
+
+/** `…` stands for any text, a number for any number, and a path may have further directories before it. */
+const patternOf = (shown: string): RegExp =>
+  new RegExp(
+    shown
+      .trim()
+      .replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+      .replace(/\d+/g, '\\d+')
+      .replace('/var/', '…/var/')
+      .replaceAll('…', '.*'),
+  )
 
 describe(`the commands of ${PAGE}`, () => {
   let cluster: QuorumCluster
@@ -59,10 +78,13 @@ describe(`the commands of ${PAGE}`, () => {
     cwd: cluster.folder,
     env: { ...process.env, CEPH_CONF: cluster.conf, PATH: `${resolve('bin')}:${process.env['PATH'] ?? ''}` },
   })
-  const follow = (start: string): string => {
+  const follow = (start: string, variant = 0): string => {
     const line = commandOf(start)
     const { status, stdout, stderr } = spawnSync('bash', ['-c', line], { ...shell(), encoding: 'utf8' })
     assert.equal(status, 0, `${line}\n${stdout}${stderr}`)
+    const shown = EXAMPLES.filter((example) => example.line.startsWith(start))
+    // A command may be in several procedures; `variant` chooses its example.
+    for (const expected of shown[variant]?.output ?? []) assert.match(stdout + stderr, patternOf(expected))
     return stdout + stderr
   }
   const systemctl = (verb: 'start' | 'stop', name: string): void => {
@@ -146,7 +168,9 @@ describe(`the commands of ${PAGE}`, () => {
     const began = performance.now()
     assert.match(follow('monclave restore --id a'), /newer pools: photos[^]*Nothing has been changed/)
     follow('monclave restore /srv/vault')
+    follow('monclave restore /srv/vault --key vault.key --id a --yes')
     systemctl('start', 'a')
+    follow('ceph mon stat', 1)
     assert.equal(ok('config-key get dm-crypt/osd/x').trim(), 'secret')
     ok('config-key rm dm-crypt/osd/x')
     assert.deepEqual(contents(), before)
@@ -175,6 +199,7 @@ describe(`the commands of ${PAGE}`, () => {
     assert.match(follow('monclave recover --id c --lost a b'), /Nothing has been changed/)
     follow('monclave recover --id c --lost a b --yes')
     systemctl('start', 'c')
+    follow('ceph mon stat')
     assert.equal(ok('config-key get last').trim(), 'yes')
     await writers.finish()
     assert.deepEqual(instancesOf(cluster), instances)
@@ -185,6 +210,7 @@ describe(`the commands of ${PAGE}`, () => {
     follow('ceph config set mon monclave_pool_trash')
     assert.ok(follow('ceph osd pool rm').includes(commandOf('ceph osd pool rename')))
     assert.doesNotMatch(ok('osd pool ls'), /^photos$/m)
+    follow('ceph osd pool ls')
     follow('ceph osd pool rename')
     assert.equal(rados('get', 'cat', '-'), 'picture')
   })

@@ -1,5 +1,5 @@
 /** `versions`, `node ls`, `mon metadata`, and counts of metadata values. Source: ceph src/mon/Monitor.cc handle_command. */
-import type { Json, JsonRecord } from '../../base/json.ts'
+import type { Json } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
 import { OSD_STATE } from '../../map/osd-map/constant.ts'
@@ -8,6 +8,7 @@ import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../../service/contract.ts'
 import { countMetadata } from '../../service/count-metadata.ts'
 import { hasMdsMetadata } from '../../service/mdsmap/reports.ts'
+import { otherServices } from '../../service/mgrstat/service-summary.ts'
 import { countOsdMetadata, metadataOfOsds } from '../../service/osdmap/osd/metadata.ts'
 import type { StoreWork } from '../../store/long-range.ts'
 
@@ -32,21 +33,25 @@ export const countMons = (context: Context, property: string): ReadonlyMap<strin
     ),
   )
 
-export function* versionsJson(context: Context): StoreWork<JsonRecord> {
+export function* versionsJson(context: Context): StoreWork<Json> {
   const property = 'ceph_version'
   const mon = countMons(context, property)
   const mgr = new Map(countMetadata(context.committed.mgr.metadata.values(), property))
   const osd = yield* countOsdMetadata(context, property)
   const mds = new Map(countMetadata(context.committed.mdsmap.metadata.values(), property))
-  const overall = new Map<string, number>()
-  for (const counts of [mon, mgr, osd, mds])
-    for (const [version, n] of counts) overall.set(version, (overall.get(version) ?? 0) + n)
-  const kinds = { mon, mgr, osd, mds }
   // From Reef on, kinds of daemons that the cluster does not have are omitted.
-  const shown = Object.entries(kinds).filter(
+  const own = Object.entries({ mon, mgr, osd, mds }).filter(
     ([, counts]) => context.release < SINCE.versionsWithoutEmpty || counts.size > 0,
   )
-  return { ...Object.fromEntries(shown), overall: new Map(sortedEntries(overall, byBytes)) }
+  const others = otherServices(context.committed.mgrstat.serviceMap).map(([name, { daemons }]) => {
+    const metadata = [...daemons.values()].map((daemon) => daemon.metadata)
+    return [name, new Map(countMetadata(metadata, property))] as const
+  })
+  const kinds = [...own, ...others]
+  const overall = new Map<string, number>()
+  for (const [, counts] of kinds)
+    for (const [version, n] of counts) overall.set(version, (overall.get(version) ?? 0) + n)
+  return new Map([...kinds, ['overall', new Map(sortedEntries(overall, byBytes))]])
 }
 
 /** Host → names. */

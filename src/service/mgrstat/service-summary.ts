@@ -12,6 +12,10 @@ import type { Service, ServiceDaemon, ServiceMap } from '../../map/service-map.t
 /** The cluster's own daemons, which have separate lines. */
 const CEPH_DAEMONS: ReadonlySet<string> = new Set(['osd', 'client', 'mon', 'mds', 'mgr'])
 
+/** The services besides those, by name. */
+export const otherServices = ({ services }: ServiceMap): readonly (readonly [string, Service])[] =>
+  sortedEntries(services, byBytes).filter(([name]) => !CEPH_DAEMONS.has(name))
+
 const GROUPS = [
   ['host', 'hostname'],
   ['zone', 'zone_id'],
@@ -32,9 +36,8 @@ const printService = ({ summary, daemons }: Service): string => {
 }
 
 /** One line per service; names are padded to `width`. */
-export const printServices = ({ services }: ServiceMap, width: number): string =>
-  sortedEntries(services, byBytes)
-    .filter(([name]) => !CEPH_DAEMONS.has(name))
+export const printServices = (map: ServiceMap, width: number): string =>
+  otherServices(map)
     .map(([name, service]) => `    ${name}: ${' '.repeat(width - name.length)}${printService(service)}\n`)
     .join('')
 

@@ -109,6 +109,8 @@ export const SINCE = {
   snapRemovalKeepsSeq: RELEASE.tentacle,
   /** A profile has at most 127 chunks, and with the plugin isa at most 32 coding chunks. */
   shardLimits: RELEASE.tentacle,
+  /** A clay profile repairs from more than `k` chunks, so it needs two coding chunks. */
+  clayRepairsFromMore: RELEASE.tentacle,
   /** `allow_ec_overwrites false` succeeds while the flag is off. */
   overwritesStayOff: RELEASE.tentacle,
   /** The pg_temp of `pg repeer` has the pool's size. */

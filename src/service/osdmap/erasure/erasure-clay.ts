@@ -4,6 +4,7 @@
  * Source: ceph src/erasure-code/clay/ErasureCodeClay.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { ErasureCode, Plugin } from './erasure-code.ts'
 import { chunkComplaints, type Profile, type ProfileReader } from './profile-reader.ts'
 
@@ -33,14 +34,16 @@ const given = (profile: Profile, name: string, fallback: string): string => {
   return value === '' ? fallback : value
 }
 
-export const clay: Plugin = (reader, load) => {
+export const clay: Plugin = (reader, load, release) => {
   const { profile } = reader
   const [k, m] = [reader.int('k', '4'), reader.int('m', '2')]
   reader.complain(...chunkComplaints(k, m))
   const d = reader.int('d', String(k + m - 1))
   const scalar = scalarProfile(reader)
   if (scalar === undefined) return reader.refused()
-  if (d < k || d > k + m - 1) reader.complain(`value of d ${d} must be within [ ${k},${k + m - 1}]`)
+  const [least, blank] = release >= SINCE.clayRepairsFromMore ? [k + 1, ''] : [k, ' ']
+  if (d < least || d > k + m - 1)
+    reader.complain(`value of d ${d} must be within [${blank}${least},${k + m - 1}]`)
   if (reader.hasComplaints) return reader.refused()
   const perLayer = d - k + 1
   const layers = Math.ceil((k + m) / perLayer)

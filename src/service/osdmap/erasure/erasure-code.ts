@@ -6,7 +6,7 @@
  * Source: ceph src/erasure-code/ErasureCodePlugin.cc ErasureCodePluginRegistry::factory.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { CommandReply } from '../../contract.ts'
+import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { clay } from './erasure-clay.ts'
@@ -39,7 +39,7 @@ export interface RuleStep {
 type Loaded = E.Either<CommandReply, ErasureCode>
 
 /** Reads a profile; `load` is for plugins that use other plugins. */
-export type Plugin = (reader: ProfileReader, load: (profile: Profile) => Loaded) => Loaded
+export type Plugin = (reader: ProfileReader, load: (profile: Profile) => Loaded, release: number) => Loaded
 
 const PLUGINS: ReadonlyMap<string, Plugin> = new Map([
   ['jerasure', jerasure],
@@ -60,12 +60,12 @@ export const isKnownPlugin = (name: string): boolean => PLUGINS.has(successorOf(
  *
  * Errors: the plugin's error message; an unknown plugin.
  */
-export const loadErasureCode = (asked: Profile, pluginFolder: string): Loaded => {
+export const loadErasureCode = (asked: Profile, context: Pick<Context, 'options' | 'release'>): Loaded => {
   const name = asked.get('plugin') ?? ''
   const plugin = PLUGINS.get(successorOf(name) ?? name)
   return plugin === undefined
-    ? E.left(failed(ERRNO.EIO, noSuchPlugin(pluginFolder, name)))
-    : plugin(new ProfileReader(asked), (profile) => loadErasureCode(profile, pluginFolder))
+    ? E.left(failed(ERRNO.EIO, noSuchPlugin(context.options.string('erasure_code_dir'), name)))
+    : plugin(new ProfileReader(asked), (profile) => loadErasureCode(profile, context), context.release)
 }
 
 const noSuchPlugin = (folder: string, plugin: string): string => {

@@ -1,4 +1,5 @@
 /** The isa plugin. Source: ceph src/erasure-code/isa/ErasureCodeIsa.cc, ErasureCodePluginIsa.cc. */
+import { SINCE } from '../../../map/release-rule.ts'
 import { ERRNO } from '../../errno.ts'
 import type { Plugin } from './erasure-code.ts'
 import { codeOfTechnique, type Numbers, type Technique } from './technique.ts'
@@ -41,11 +42,22 @@ const TECHNIQUES: ReadonlyMap<string, Technique> = new Map<string, Technique>([
   ['cauchy', { ...base, complaints: () => [] }],
 ])
 
-export const isa: Plugin = (reader) => {
+const CODING_MAX = 32
+
+const withCodingLimit = (technique: Technique): Technique => ({
+  ...technique,
+  complaints: (numbers) =>
+    of(numbers, 'm') > CODING_MAX
+      ? [`isa: m=${of(numbers, 'm')} should be less/equal than ${CODING_MAX} : revert to m=${CODING_MAX}`]
+      : technique.complaints(numbers),
+})
+
+export const isa: Plugin = (reader, _load, release) => {
   const name = reader.profile.get('technique') ?? 'reed_sol_van'
   reader.profile.set('technique', name)
   const technique = TECHNIQUES.get(name)
-  if (technique !== undefined) return codeOfTechnique(reader, technique)
+  if (technique !== undefined)
+    return codeOfTechnique(reader, release >= SINCE.shardLimits ? withCodingLimit(technique) : technique)
   reader.complain(
     `technique=${name} is not a valid coding technique.  Choose one of the following: reed_sol_van,cauchy`,
   )

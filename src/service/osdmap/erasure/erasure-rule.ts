@@ -40,7 +40,7 @@ export const erasureCodeOf = (context: Context, profileName: string): E.Either<C
           `erasure_code_profile ${printProfile(profile)}`,
       ),
     )
-  return loadErasureCode(profile, context.options.string('erasure_code_dir'))
+  return loadErasureCode(profile, context)
 }
 
 interface NewRule {

@@ -72,10 +72,11 @@ const minSize: PoolSetter = (pool, input) => {
   )
 }
 
-const codeOfPool = (pool: Pool, { committed, options }: Context): E.Either<CommandReply, ErasureCode> =>
+const codeOfPool = (pool: Pool, context: Context): E.Either<CommandReply, ErasureCode> =>
   loadErasureCode(
-    committed.osdmap.map.erasureCodeProfiles.get(pool.erasureCodeProfile) ?? new Map<string, string>(),
-    options.string('erasure_code_dir'),
+    context.committed.osdmap.map.erasureCodeProfiles.get(pool.erasureCodeProfile) ??
+      new Map<string, string>(),
+    context,
   )
 
 // An erasure coded pool needs at least as many chunks as hold the data.

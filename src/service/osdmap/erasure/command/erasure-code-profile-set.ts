@@ -31,7 +31,9 @@ export const erasureCodeProfileSet = serviceCommand({
     const asked = askedProfile(context, pairs)
     if (E.isLeft(asked)) return answered(request, asked.left)
     const profile = E.flatMap(normalised(context, asked.right, force), (read) =>
-      withCountsRead(context, read),
+      isBlaumRothTooWide(read)
+        ? invalid(`blaum_roth: m=${read.get('m')} must be at most 2`)
+        : withCountsRead(context, read),
     )
     if (E.isLeft(profile)) return answered(request, profile.left)
     const existing = context.committed.osdmap.map.erasureCodeProfiles.get(name)
@@ -106,7 +108,7 @@ export const normalised = (
   profile: Profile,
   force: boolean,
 ): E.Either<CommandReply, Profile> => {
-  const code = loadErasureCode(profile, context.options.string('erasure_code_dir'))
+  const code = loadErasureCode(profile, context)
   if (E.isLeft(code)) return code
   const refused = repeatedComplaint(code.right) ?? stripeRefusal(context, code.right, force)
   return refused === undefined ? E.right(withDomainCounts(context, code.right.profile)) : invalid(refused)
@@ -126,14 +128,18 @@ const withCountsRead = ({ release }: Context, profile: Profile): E.Either<Comman
   return reader.hasComplaints ? reader.refused() : E.right(reader.profile)
 }
 
-// A shard id is a signed byte. Source: ceph ErasureCode::sanity_check_k_m, ErasureCodeIsaDefault::parse.
+// Differs (safe): a new blaum_roth profile with more than two coding chunks is refused; Ceph crashes.
+const isBlaumRothTooWide = (profile: Profile): boolean =>
+  profile.get('plugin')?.startsWith('jerasure') === true &&
+  profile.get('technique') === 'blaum_roth' &&
+  Number(profile.get('m')) > 2
+
+// A shard id is a signed byte. Source: ceph ErasureCode::sanity_check_k_m.
 const SHARDS_MAX = 127
-const ISA_CODING_MAX = 32
 
 const shardComplaints = (profile: Profile): readonly string[] => {
   const [k, m] = [Number(profile.get('k')), Number(profile.get('m'))]
-  if (k + m > SHARDS_MAX) return [`(k+m)=${k + m} must be <= ${SHARDS_MAX}`]
-  return profile.get('plugin') === 'isa' && m > ISA_CODING_MAX ? [`m=${m} must be <= ${ISA_CODING_MAX}`] : []
+  return k + m > SHARDS_MAX ? [`(k+m)=${k + m} must be <= ${SHARDS_MAX}`] : []
 }
 
 // Ceph makes the plugin read a new profile twice, and jerasure adds up the mapping's length, so no mapping fits.

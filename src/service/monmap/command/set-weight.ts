@@ -5,6 +5,9 @@ import { ERRNO } from '../../errno.ts'
 import { answered, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 
+// Differs (refuses): a monitor's weight outside 0 to 65535 is refused; Ceph keeps its lowest 16 bits.
+const WEIGHT_MAX = 0xffff
+
 export const monSetWeight = serviceCommand({
   service: 'monmap',
   signature: 'mon set-weight name=name,type=CephString name=weight,type=CephInt,range=0|65535',
@@ -14,8 +17,9 @@ export const monSetWeight = serviceCommand({
   absent: '',
   update: ({ monmap }, pendings, request, { args: { name, weight } }) => {
     const mon = monmap.mons.get(name)
-    return mon === undefined
-      ? answered(request, failed(ERRNO.ENOENT, `mon.${name} does not exist`))
+    if (mon === undefined) return answered(request, failed(ERRNO.ENOENT, `mon.${name} does not exist`))
+    return weight < 0 || weight > WEIGHT_MAX
+      ? answered(request, failed(ERRNO.EINVAL, `weight ${weight} is not between 0 and ${WEIGHT_MAX}`))
       : changeMonmap(pendings, request, done(), (map) => replaceMon(map, { ...mon, weight }))
   },
 })

@@ -2,7 +2,8 @@
  * `osd pool stretch set`: placement groups of the pool need OSDs in a minimum number of buckets of a CRUSH type before they
  * become active, without stretch mode for the whole cluster.
  *
- * Differs (refuses): a stretched pool needs 1 ≤ min_size ≤ size ≤ 10; an erasure-coded one keeps its size.
+ * Differs (refuses): a stretched pool needs 1 ≤ min_size ≤ size ≤ 10; an erasure-coded one keeps its size. Its counts of buckets must
+ * fit 32 bits.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_stretch_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -14,6 +15,8 @@ import { nextPool, withPool } from '../../pending.ts'
 import { bucketsOfType } from '../../stretch/enable.ts'
 import { poolNamed } from '../pool-name.ts'
 import { poolShape } from '../pool-stretch.ts'
+
+const COUNT_MAX = 0xffffffff
 
 export const poolStretchSet = serviceCommand({
   service: 'osdmap',
@@ -50,6 +53,8 @@ export const poolStretchSet = serviceCommand({
         `${tooMany}=${args[tooMany]} > ${barrier}=${buckets} can lead to data unavailability,` +
           ' pass --yes-i-really-mean-it to proceed',
       )
+    const huge = counts.find((name) => args[name] > COUNT_MAX)
+    if (huge !== undefined) return refuse(ERRNO.EINVAL, `${huge}=${args[huge]} must be <= ${COUNT_MAX}`)
     const pool = nextPool(context, pendings.osdmap, named.right.id)
     const shape = poolShape(map.crush, pool, args)
     if (E.isLeft(shape)) return answered(request, shape.left)

@@ -22,9 +22,10 @@ export const dropOps = ({ lastPn, acceptedPn }: Stored): readonly Op[] => [
   putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),
 ]
 
-/** Empties the store, except for this monitor's own data; `note` is written together with that. */
+/** Empties the store, except for this monitor's own data and a monmap to start with; `note` is written together with that. */
 export const dropStore = (turn: Turn, note: readonly Op[] = []): void => {
-  turn.write([...note, ...dropOps(turn.state.paxos.stored)], true)
+  const monmap = put('mon_sync', 'latest_monmap', monMapBytes(turn.state.monmap))
+  turn.write([monmap, ...note, ...dropOps(turn.state.paxos.stored)], true)
   turn.defer({ _tag: 'StoreChanged', action: 'StoreDropped' })
 }
 

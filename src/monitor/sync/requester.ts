@@ -11,10 +11,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import { append } from '../../base/append.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
-import { monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
-import { decodeTransaction, erase, type Op, put, putU64, transactionOf } from '../../store/transaction.ts'
+import { decodeTransaction, erase, type Op, putU64, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { testDiskBeforeCopy } from '../disk/peer.ts'
 import { sendToAddrs } from '../quorum/peer.ts'
@@ -37,14 +36,10 @@ export const syncStart = (turn: Turn<'sync'>, provider: EntityAddrvec, full: boo
 }
 
 const beginFull = (turn: Turn<'sync'>, last: bigint): void => {
-  const { sync, monmap } = turn.state
+  const { sync } = turn.state
   const floor = sync.lastCommittedFloor > last ? sync.lastCommittedFloor : last
   turn.update({ sync: { ...sync, lastCommittedFloor: floor } })
-  dropStore(turn, [
-    put('mon_sync', 'latest_monmap', monMapBytes(monmap)),
-    putU64('mon_sync', 'in_sync', 1n),
-    putU64('mon_sync', 'last_committed_floor', floor),
-  ])
+  dropStore(turn, [putU64('mon_sync', 'in_sync', 1n), putU64('mon_sync', 'last_committed_floor', floor)])
 }
 
 /** Keys of the provider's own promises, which this monitor must not take over. */

@@ -38,6 +38,8 @@ export const runInBackground = async (
       resolve(1)
     })
   })
+  // The reader of the output may have closed it.
+  process.stdout.on('error', () => undefined)
   for await (const chunk of child.stdio[VOICE] as Readable) process.stdout.write(chunk as Buffer)
   // The process closes the descriptor when it is ready, or when it ends.
   if (missingIn(directory) === '' && runnerOf(directory) === child.pid) {

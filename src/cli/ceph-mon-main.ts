@@ -2,6 +2,7 @@
 import { reportEnd } from '../node/os/daemonize.ts'
 import { keepWhenQuiet } from '../node/compiled-script.ts'
 import { nameProcess } from '../node/os/process-name.ts'
+import { showCommandLine } from '../node/os/command-line.ts'
 import { endAtOnce } from '../node/os/end-at-once.ts'
 import { sizeThreadPool } from '../node/os/thread-pool.ts'
 import { loadProgram } from './load-program.ts'
@@ -14,6 +15,7 @@ process.once('exit', reportEnd)
 
 const main = async (argv: readonly string[]): Promise<number> => {
   const earlyPorts = await openLastPorts(argv, process.env)
+  showCommandLine('ceph-mon', argv.length)
   return loadProgram().cephMon(argv, process.env, {
     earlyPorts,
     onRunning: keepWhenQuiet,

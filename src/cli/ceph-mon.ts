@@ -6,7 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { writeSync } from 'node:fs'
-import { OPTIONS } from '../config/option.ts'
+import { optionNameOf, OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { factsOfRelease, printVersion } from '../map/release.ts'
@@ -27,8 +27,13 @@ import { CEPH_MON_USAGE } from './usage.ts'
 const STDOUT = 1
 const STDERR = 2
 
+/** The reader of a pipe may end early, as `head` does. */
 const say = (text: string, fd = STDERR): void => {
-  writeSync(fd, `${text}\n`)
+  try {
+    writeSync(fd, `${text}\n`)
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error && error.code === 'EPIPE')) throw error
+  }
 }
 
 /** Runs `ceph-mon argv`; gives its exit code, once the monitor has ended. */
@@ -125,8 +130,9 @@ const showConfig = (options: Options): number => {
   return 0
 }
 
-const showConfigValue = (options: Options, name: string): number => {
-  if (!OPTIONS.has(name)) return refuse(`failed to get config option '${name}': option not found`)
+const showConfigValue = (options: Options, given: string): number => {
+  const name = optionNameOf(given)
+  if (!OPTIONS.has(name)) return refuse(`failed to get config option '${given}': option not found`)
   say(options.text(name), STDOUT)
   return 0
 }

@@ -54,6 +54,7 @@ import { closeDirectory } from '../node/os/private-directory.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { requiredMethods } from '../service/auth/auth-options.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
+import { whyUnreachable } from '../node/listen.ts'
 import { openKv } from '../node/open-kv.ts'
 import { erase, put, transactionOf, type Op } from '../store/transaction.ts'
 import { buildMonMap, monMapOf, withOwnName } from '../client/initial-monmap.ts'
@@ -189,9 +190,11 @@ const seedMonMap = (
   return TE.flatMapEither((seed: MonMap): E.Either<MkfsEnd, MonMap> => {
     const fsid = options.string('fsid')
     const named = fsid === UUID_ZERO ? seed : { ...seed, fsid }
-    return named.fsid === UUID_ZERO
-      ? end("ceph-mon: generated monmap has no fsid; use '--fsid <uuid>'", EXIT_NO_FSID)
-      : E.right(named)
+    if (named.fsid === UUID_ZERO)
+      return end("ceph-mon: generated monmap has no fsid; use '--fsid <uuid>'", EXIT_NO_FSID)
+    const own = named.mons.get(options.identity.id)
+    const why = own === undefined ? undefined : whyUnreachable(own.publicAddrs, named)
+    return why === undefined ? E.right(named) : end(`ceph-mon: ${why}`)
   })(map)
 }
 

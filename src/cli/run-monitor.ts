@@ -15,6 +15,7 @@ import { isBackground, reportReady, writePidFile } from '../node/os/daemonize.ts
 import { logInternalError, reportCrash } from '../node/crash-dump.ts'
 import { writeLastPorts } from '../node/last-ports.ts'
 import { writeRelease } from '../node/release-file.ts'
+import { LogPosition } from '../node/log/log-position.ts'
 import { loggerOf, type Logger } from '../node/log/logger.ts'
 import type { EarlyPort } from '../net/early-port.ts'
 import { startMonitor } from '../node/runtime.ts'
@@ -140,7 +141,8 @@ const runDaemon = async (
   const removePidFile = written.right
   const { earlyPorts = [], onRunning } = context
   const location = args.crushLocation === undefined ? {} : { location: locationOf(args.crushLocation) }
-  const running = await startMonitor({ ...setup.right, ...location, logger, earlyPorts })()
+  const logPosition = new LogPosition(options.string('mon_data'), open.store)
+  const running = await startMonitor({ ...setup.right, ...location, logger, logPosition, earlyPorts })()
   if (E.isLeft(running)) {
     removePidFile()
     return failed(logger, { code: 1, text: `${running.left}${addrsRemedy(setup.right)}` })

@@ -102,7 +102,7 @@ class Runtime {
     })
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
     this.tasks = system.backgroundTasks(setup, (unstamped) => this.post(unstamped))
-    this.clusterLog = new ClusterLog(() => optionsOf(this.state), setup.logger)
+    this.clusterLog = new ClusterLog(() => optionsOf(this.state), logger, setup.logPosition)
     const config = configOf(system, setup, this.trace.isOpen)
     const log = (text: string): void => logger.log('mon', 0, text)
     if (options.string('monclave_recorder') !== '')
@@ -137,9 +137,8 @@ class Runtime {
   }
 
   listen(): TE.TaskEither<string, RunningMonitor> {
-    const { bindAddrs, monmap, earlyPorts } = this.setup
     return async () => {
-      const listening = await listenOn(this.messenger, bindAddrs, monmap.ranks.length <= 1, earlyPorts)()
+      const listening = await listenOn(this.messenger, this.setup, this.system.scheduler)()
       if (E.isLeft(listening)) {
         await this.recorder?.close()
         return listening
@@ -260,7 +259,7 @@ class Runtime {
         return
       case 'WriteClusterLog':
       case 'ClusterLogSent':
-        this.clusterLog.run(effect)
+        this.clusterLog.run(effect, this.state.services.logm.lastCommitted)
         return
       case 'ReadAhead':
         this.readAhead(effect)

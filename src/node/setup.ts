@@ -7,6 +7,7 @@ import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { EarlyPort } from '../net/early-port.ts'
 import type { Kv } from '../store/kv.ts'
 import type { StoreView } from '../store/view.ts'
+import type { LogPosition } from './log/log-position.ts'
 import type { Logger } from './log/logger.ts'
 
 export interface MonitorSetup {
@@ -30,6 +31,8 @@ export interface MonitorSetup {
   readonly keyring: KeyMap
   readonly metadata: ReadonlyMap<string, string>
   readonly logger: Logger
+  /** Without it, a start repeats the last lines of the cluster log. */
+  readonly logPosition?: LogPosition
   /** Open already; the runtime closes those that are not among `bindAddrs`. */
   readonly earlyPorts?: readonly EarlyPort[]
 }

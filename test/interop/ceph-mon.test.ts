@@ -171,6 +171,7 @@ describe('our ceph-mon, compared with the real one', () => {
       ],
       ['-c', conf, '-i', 'x', '--public-addr', '10.0.0.1', '--show-config-value', 'public_addr'],
       ['-c', conf, '-i', 'x', '--show-config-value', 'nosuch'],
+      ['-c', conf, '-i', 'x', '--show-config-value', 'mon osd down out interval'],
       ['-c', conf, '-i', 'x', '--show-config-value', 'mon_lease', '--mon-lease', 'long'],
       ['-c', conf, '-i', 'x', '--inject-monmap'],
       ['-c', conf, '-i', 'x', '--force-sync'],
@@ -201,6 +202,30 @@ describe('our ceph-mon, compared with the real one', () => {
     assert.equal(ours.code, 0)
     const own = ours.text.split('\n').filter((line) => !OWN_OPTION.test(line))
     assert.deepEqual(own, real.text.split('\n'))
+  })
+
+  it('prints no error when the reader of its output has ended', () => {
+    const script = '"$0" -c "$1" -i x --show-config | true'
+    assert.deepEqual(run('sh', '-c', script, OURS, conf), { code: 0, text: '' })
+  })
+
+  it('creates no folder for one of several monitors that has only a v1 address', () => {
+    const members = ['--addv', 'a', '[v1:127.0.0.1:6789]', '--addv', 'b', '[v1:127.0.0.1:6790]']
+    assert.equal(run('monmaptool', '--create', ...members, at('v1-map')).code, 0)
+    const { code, text } = run(
+      OURS,
+      '--mkfs',
+      '-i',
+      'a',
+      '-c',
+      conf,
+      '--mon-data',
+      at('v1'),
+      '--monmap',
+      at('v1-map'),
+    )
+    assert.deepEqual([code, existsSync(at('v1', 'store.db'))], [1, false])
+    assert.match(text, /no v2 address among v1:127\.0\.0\.1:6789/)
   })
 
   it('names the unknown user of --setuser, and exits with 1', () => {
@@ -265,6 +290,12 @@ describe('our ceph-mon, compared with the real one', () => {
       assert.ok(existsSync(at('mon.a.pid')))
       try {
         await until('it leads', () => leads('a'))
+        // `pidof` compares the first word.
+        const words = readFileSync(
+          `/proc/${Number(readFileSync(at('mon.a.pid'), 'utf8'))}/cmdline`,
+          'utf8',
+        ).split('\0')
+        assert.deepEqual(words.slice(0, 5), ['ceph-mon', '-c', conf, '-i', 'a'])
         const second = run(OURS, '-c', conf, '-i', 'a', '--mon-data', at(data), '--extract-monmap', at('no'))
         assert.equal(second.code, 1)
         assert.match(second.text, /error opening mon data directory at/)

@@ -123,7 +123,10 @@ describe('a monitor that cannot run', () => {
     const log = join(cluster.folder, 'mon.a.log')
     writeFileSync(log, '')
     const [command, args] = cluster.program('a', as)
-    const { status, stderr } = spawnSync(command, [...args, '-f'], { encoding: 'utf8', timeout: 50_000 })
+    const { status, stderr } = spawnSync(command, [...args, '-f', '--ms-bind-retry-delay', '0'], {
+      encoding: 'utf8',
+      timeout: 50_000,
+    })
     return { code: status, text: stderr + readFileSync(log, 'utf8') }
   }
 

@@ -16,6 +16,7 @@ import { channelSetting, isLevelWritten, SEVERITY } from '../../service/log/chan
 import { LEVEL_NAMES } from '../../service/log/level.ts'
 import { printLogEntry } from '../../service/log/print.ts'
 import { ClusterLogFile } from './cluster-log-file.ts'
+import type { LogPosition } from './log-position.ts'
 import { LINE_CHARS_MAX, type Logger } from './logger.ts'
 import { Receivers, type PLACES } from './receivers.ts'
 
@@ -42,21 +43,28 @@ export class ClusterLog {
   private readonly toStderr: Logger['toStderr']
   private readonly file: ClusterLogFile
   private readonly receivers: Receivers
+  private readonly position: LogPosition | undefined
 
   constructor(
     options: () => OptionsView,
     { error, toStderr }: Pick<Logger, 'error' | 'toStderr'>,
+    position?: LogPosition,
     places?: typeof PLACES,
   ) {
+    this.position = position
     this.options = options
     this.toStderr = toStderr
     this.file = new ClusterLogFile(options, error)
     this.receivers = new Receivers(error, places)
   }
 
-  run({ _tag, entry }: Extract<MonitorEffect, { _tag: 'WriteClusterLog' | 'ClusterLogSent' }>): void {
-    if (_tag === 'WriteClusterLog') this.write(entry)
-    else this.sent(entry)
+  /** `version` is the last one of the log that the monitor has read. */
+  run(
+    { _tag, entry }: Extract<MonitorEffect, { _tag: 'WriteClusterLog' | 'ClusterLogSent' }>,
+    version: bigint,
+  ): void {
+    if (_tag === 'ClusterLogSent') this.sent(entry)
+    else if (this.position?.admit(entry, version) !== false) this.write(entry)
   }
 
   /** A line that the quorum has committed. */
@@ -81,6 +89,7 @@ export class ClusterLog {
 
   async close(): Promise<void> {
     await Promise.all([this.file.close(), this.receivers.close()])
+    await this.position?.close()
   }
 
   private setting(name: string, { channel }: Line): string {

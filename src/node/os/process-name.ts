@@ -2,8 +2,8 @@
  * The name by which tools find this process: `ceph-mon` instead of `node`. Ceph's logrotate configuration sends SIGHUP to all
  * processes of that name, so a process takes it when it handles this signal.
  *
- * The process is named after its first thread, which must be the caller. Its arguments stay as they are, unlike with
- * `process.title`. A process that has changed its user may not write /proc/self/comm, but may still call this function.
+ * The process is named after its first thread, which must be the caller. Its arguments are left to
+ * command-line.ts. A process that has changed its user may not write /proc/self/comm, but may still call this function.
  *
  * Source: ceph src/logrotate.conf; pthread_setname_np(3).
  */

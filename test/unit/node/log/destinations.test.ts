@@ -83,6 +83,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
     return new ClusterLog(
       () => options,
       { error: (text) => assert.fail(text), toStderr: (text) => assert.fail(text) },
+      undefined,
       places,
     )
   }

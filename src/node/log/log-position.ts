@@ -1,0 +1,79 @@
+/**
+ * `external_log_to` in the data directory: the last version of the cluster log whose lines this monitor has written to its files and
+ * receivers. A start reads versions from the store again, and must not repeat their lines. A crash repeats those of two seconds.
+ *
+ * Differs (output): a start does not repeat lines of the cluster log in any release; Ceph 16 repeats those since its last summary.
+ * Source: ceph src/mon/LogMonitor.cc LogMonitor::log_external_backlog.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { readFileSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { LogEntry } from '../../codec/type/log-entry.ts'
+import { entryKey } from '../../service/log/summary.ts'
+import { logValueOf } from '../../service/log/value.ts'
+import type { StoreView } from '../../store/view.ts'
+import { systemError } from '../os/system-error.ts'
+
+const FILE_MODE = 0o600
+/** A version is saved so long after its lines were queued, so that they are in their files first. */
+const SAVE_MS = 1000
+
+export class LogPosition {
+  private readonly path: string
+  /** The store's last version at the start. */
+  private readonly startVersion: bigint
+  /** The lines up to `startVersion` that were not written before; undefined if that is not known. */
+  private readonly unwritten: ReadonlySet<string> | undefined
+  private version: bigint | undefined
+  private timer: NodeJS.Timeout | undefined
+  private saving = Promise.resolve()
+  private isClosed = false
+
+  constructor(directory: string, store: StoreView) {
+    this.path = join(directory, 'external_log_to')
+    this.startVersion = store.u64('logm', 'last_committed')
+    const text = E.getOrElse(() => '')(systemError(() => readFileSync(this.path, 'latin1')))
+    this.unwritten = /^\d+\n?$/.test(text) ? keysAfter(store, BigInt(text), this.startVersion) : undefined
+  }
+
+  /** Whether `entry` must be written. `version` is the last one that the monitor has read. */
+  admit(entry: LogEntry, version: bigint): boolean {
+    this.version = version
+    if (this.timer === undefined) this.saveLater(version)
+    return version !== this.startVersion || (this.unwritten?.has(entryKey(entry)) ?? true)
+  }
+
+  /** To be called when all lines are in their files. */
+  async close(): Promise<void> {
+    this.isClosed = true
+    clearTimeout(this.timer)
+    await this.saving
+    if (this.version !== undefined) await this.save(this.version)
+  }
+
+  // One write at a time: while the disk hangs, further ones would occupy all threads of libuv's pool.
+  private saveLater(version: bigint): void {
+    const next = (): void => {
+      this.timer = undefined
+      if (this.version !== undefined && this.version !== version) this.saveLater(this.version)
+    }
+    if (!this.isClosed)
+      this.timer = setTimeout(() => (this.saving = this.save(version).then(next)), SAVE_MS).unref()
+  }
+
+  /** The only effect of a failure is that the next start repeats lines. */
+  private save(version: bigint): Promise<void> {
+    return writeFile(this.path, `${version}\n`, { mode: FILE_MODE }).catch(() => undefined)
+  }
+}
+
+/** A start reads only the versions after the last full summary. */
+const keysAfter = (store: StoreView, written: bigint, last: bigint): ReadonlySet<string> => {
+  const full = store.u64('logm', 'full_latest')
+  const keys = new Set<string>()
+  for (let version = last; version > written && version > full; version--)
+    if (store.has('logm', version.toString()))
+      for (const entry of logValueOf(store, version).entries) keys.add(entryKey(entry))
+  return keys
+}

@@ -1,0 +1,33 @@
+/**
+ * The command line that tools see: `ceph-mon -i a`, without Node.js, its options and the script. `pidof` compares the first word,
+ * not the name of the process. `process.title` would join all words into one.
+ *
+ * Source: proc_pid_cmdline(5); proc_pid_stat(5), field `arg_start`.
+ */
+import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs'
+import { systemError } from './system-error.ts'
+
+/** The index of `arg_start` among the fields after the name of the process. */
+const ARG_START = 45
+
+/**
+ * Shows `program` and the last `argumentCount` words. Node.js has its own copy of them. A process that has changed its user may not
+ * do this. Where it is not possible, the command line stays as it is.
+ */
+export const showCommandLine = (program: string, argumentCount: number): void =>
+  void systemError(() => {
+    const before = readFileSync('/proc/self/cmdline')
+    const words = before.toString('latin1').split('\0').slice(0, -1)
+    const shown = `${[program, ...words.slice(words.length - argumentCount)].join('\0')}\0`
+    if (shown.length > before.length) return
+    const stat = readFileSync('/proc/self/stat', 'latin1')
+    const address = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[ARG_START])
+    const memory = openSync('/proc/self/mem', 'r+')
+    try {
+      const found = Buffer.alloc(before.length)
+      readSync(memory, found, 0, found.length, address)
+      if (found.equals(before)) writeSync(memory, shown.padEnd(before.length, '\0'), address, 'latin1')
+    } finally {
+      closeSync(memory)
+    }
+  })

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
+import { LogPosition } from '../../../../src/node/log/log-position.ts'
+import { logValueBytes } from '../../../../src/service/log/value.ts'
+import { put, putU64, transactionOf } from '../../../../src/store/transaction.ts'
+import { StoreView } from '../../../../src/store/view.ts'
+import { until } from '../../net/loopback.ts'
+
+/** The only line of a version. */
+const lineOf = (version: bigint): LogEntry => ({
+  name: { type: 1, id: 'a' },
+  rank: { type: 1, num: 0n },
+  addrs: [],
+  stamp: { sec: 1_700_000_000, nsec: 0 },
+  seq: version,
+  prio: CLOG.info,
+  msg: `line ${version}`,
+  channel: 'cluster',
+})
+
+const STORED = [1n, 2n, 3n]
+const STORE = StoreView.empty.apply(
+  transactionOf([
+    ...STORED.map((version) => put('logm', String(version), logValueBytes({ entries: [lineOf(version)] }))),
+    putU64('logm', 'last_committed', 3n),
+  ]),
+)
+
+describe('the position in the cluster log', () => {
+  let directory: string
+  const file = (): string => join(directory, 'external_log_to')
+
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'position-'))
+  })
+  afterEach(() => {
+    rmSync(directory, { recursive: true })
+  })
+
+  for (const [what, saved, written] of [
+    ['no line after a shutdown', '3\n', []],
+    ['the lines after the saved version after a crash', '1\n', [2n, 3n]],
+    ['no line if the store has gone back', '9\n', []],
+    ['all lines if the file is empty', '', STORED],
+    ['all lines if there is no file', undefined, STORED],
+  ] as const)
+    it(`lets a start write ${what}, and then each new line`, async () => {
+      if (saved !== undefined) writeFileSync(file(), saved)
+      const position = new LogPosition(directory, STORE)
+      assert.deepEqual(
+        STORED.filter((version) => position.admit(lineOf(version), 3n)),
+        written,
+      )
+      assert.ok(position.admit(lineOf(4n), 4n))
+      await position.close()
+      assert.equal(readFileSync(file(), 'utf8'), '4\n')
+    })
+
+  it('is saved while the monitor runs', async () => {
+    writeFileSync(file(), '3\n')
+    const position = new LogPosition(directory, STORE)
+    for (const version of [4n, 5n]) position.admit(lineOf(version), version)
+    await until(() => readFileSync(file(), 'utf8') === '5\n', 'the last version in the file')
+    await position.close()
+  })
+})

@@ -29,11 +29,7 @@ const STDERR = 2
 
 /** The reader of a pipe may end early, as `head` does. */
 const say = (text: string, fd = STDERR): void => {
-  try {
-    writeSync(fd, `${text}\n`)
-  } catch (error) {
-    if (!(error instanceof Error && 'code' in error && error.code === 'EPIPE')) throw error
-  }
+  E.tryCatch(() => writeSync(fd, `${text}\n`), String)
 }
 
 /** Runs `ceph-mon argv`; gives its exit code, once the monitor has ended. */

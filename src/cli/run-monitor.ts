@@ -142,12 +142,14 @@ const runDaemon = async (
   const { earlyPorts = [], onRunning } = context
   const location = args.crushLocation === undefined ? {} : { location: locationOf(args.crushLocation) }
   const logPosition = new LogPosition(options.string('mon_data'), open.store)
+  const isSeedObsolete = open.store.u64('monmap', 'last_committed') > 0n && open.store.has('mkfs', 'monmap')
   const running = await startMonitor({ ...setup.right, ...location, logger, logPosition, earlyPorts })()
   if (E.isLeft(running)) {
     removePidFile()
     return failed(logger, { code: 1, text: `${running.left}${addrsRemedy(setup.right)}` })
   }
   process.on('uncaughtException', running.right.crash)
+  if (isSeedObsolete) forgetSeedMonmap(open)
   noteLastPorts(setup.right, logger)
   writeRelease({ options, logger }, releaseName(offeredRelease(setup.right.monmap, options)))
   onRunning()
@@ -183,6 +185,14 @@ const forgetNewerMonmap = ({ kv, store }: OpenStore): TE.TaskEither<StartProblem
         kv.commit(transactionOf([erase('mon_sync', 'temp_newer_monmap')]), { sync: true }),
       )
     : TE.right(undefined)
+
+/**
+ * Only a store without a committed monmap needs that of `--mkfs`. If this write fails or is lost, the next start repeats it.
+ *
+ * Differs (timing): the monmap of `--mkfs` is erased at the first start after a commit; Ceph erases it with that commit.
+ */
+const forgetSeedMonmap = ({ kv }: OpenStore): void =>
+  void kv.commit(transactionOf([erase('mkfs', 'monmap')]), { sync: false })()
 
 /** `datacenter=east`, or several pairs with blanks between; empty when the text has none. */
 export const locationOf = (text: string): ReadonlyMap<string, string> =>

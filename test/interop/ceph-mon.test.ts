@@ -304,4 +304,23 @@ describe('our ceph-mon, compared with the real one', () => {
       }
       assert.equal(existsSync(at('ceph-mon.a.asok')), false)
     })
+
+  it('erases the monmap of mkfs when it starts on a store with a committed one', async () => {
+    const hasSeed = async (): Promise<boolean> =>
+      [...(await contentsOf(at('seeded', 'store.db'))).keys()].some((key) => /^mkfs.monmap$/s.test(key))
+    assert.equal(mkfs(OURS, at('seeded')).code, 0)
+    assert.ok(await hasSeed())
+    for (let starts = 0; starts < 2; starts++) {
+      assert.equal(run(OURS, '-c', conf, '-i', 'a', '--mon-data', at('seeded')).code, 0)
+      try {
+        await until('it has committed a monmap', async () => {
+          const answer = await askAdminSocket(at('ceph-mon.a.asok'), { prefix: 'mon_status' })()
+          return E.isRight(answer) && answer.right.includes('"epoch": 1,')
+        })
+      } finally {
+        await stop('a')
+      }
+    }
+    assert.equal(await hasSeed(), false)
+  })
 })

@@ -66,7 +66,7 @@ export const COPIES: MutantKind = {
   title: 'store copies',
   checks: [['test/long/sim/long-copy.test.ts'], world('copy'), ['test/unit/monitor/store-sync.test.ts']],
   mutants: [
-    requester('NotMarked', "    putU64('mon_sync', 'in_sync', 1n),\n", ''),
+    requester('NotMarked', "putU64('mon_sync', 'in_sync', 1n), ", ''),
     drop(
       'NotDropped',
       '  ...ERASE_SYNCED,\n',

@@ -1,7 +1,7 @@
 /**
  * MonmapMonitor: the cluster's monitors. Its first version turns the map of mkfs into epoch 1, with all features on.
  *
- * Keys: monmap/N = MonMap; monitor/cluster_fingerprint with the first; mkfs/monmap is erased once there is one.
+ * Keys: monmap/N = MonMap; monitor/cluster_fingerprint with the first.
  * Source: ceph src/mon/MonmapMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -13,7 +13,7 @@ import { raisedTo } from '../../map/mon-map/edit.ts'
 import { newMonFeatures } from '../../map/release.ts'
 import { decodeMonMap, monMapBytes, monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import { decodeMonMetadata } from '../../codec/type/mon-metadata.ts'
-import { erase, put, type Op } from '../../store/transaction.ts'
+import { put, type Op } from '../../store/transaction.ts'
 import type { PaxosService, Context } from '../contract.ts'
 import { printMonMapSummary } from '../../map/mon-map/print.ts'
 import { putHealth, putVersion } from '../encode.ts'
@@ -90,8 +90,6 @@ export const monmapService: PaxosService<'monmap'> = {
   initial: INITIAL_MONMAP_STATE,
   reads: ['monmap', 'monitor_store'],
   updateFromPaxos,
-  localOps: ({ store, committed }) =>
-    committed.monmap.lastCommitted > 0n && store.has('mkfs', 'monmap') ? [erase('mkfs', 'monmap')] : [],
   createInitial,
   createPending,
   encodePending,

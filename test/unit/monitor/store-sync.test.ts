@@ -265,9 +265,11 @@ describe('a monitor that is behind', () => {
   it('starts again after an ordered copy has emptied its store, although the monmap of mkfs is erased', () => {
     const quorum = formed(8, {})
     const stored = quorum.mon(2).state.store
-    assert.equal(stored.has('mkfs', 'monmap'), false)
     for (const index of [0, 1, 2]) quorum.crash(index)
-    quorum.start(2, stored.apply(transactionOf([putU64('mon_sync', 'force_sync', 1n)])))
+    quorum.start(
+      2,
+      stored.apply(transactionOf([erase('mkfs', 'monmap'), putU64('mon_sync', 'force_sync', 1n)])),
+    )
     quorum.wait(1000)
     assert.equal(quorum.mon(2).state.store.u64('monmap', 'last_committed'), 0n)
     quorum.crash(2)

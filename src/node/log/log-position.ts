@@ -59,7 +59,7 @@ export class LogPosition {
       if (this.version !== undefined && this.version !== version) this.saveLater(this.version)
     }
     if (!this.isClosed)
-      this.timer = setTimeout(() => (this.saving = this.save(version).then(next)), SAVE_MS).unref()
+      this.timer = setTimeout(() => void (this.saving = this.save(version).then(next)), SAVE_MS).unref()
   }
 
   /** The only effect of a failure is that the next start repeats lines. */

@@ -7,12 +7,18 @@ import { invariant } from '../base/assert.ts'
 import { jsonFloat, type Json } from '../base/json.ts'
 import { parseAddr, parseAddrvec, printAddr, printAddrvec } from '../codec/type/entity-addr.ts'
 import type { Option, OptionValue } from './option.ts'
-import { parseBool, parseFloatValue, parseSeconds, parseSi, parseSize } from './parse-number.ts'
+import {
+  parseBool,
+  parseFloatValue,
+  parseMilliseconds,
+  parseSeconds,
+  parseSi,
+  parseSize,
+} from './parse-number.ts'
 
 // With all dashes or none, and possibly in braces.
 const UUID = /^([0-9a-f]{8})(-?)([0-9a-f]{4})\2([0-9a-f]{4})\2([0-9a-f]{4})\2([0-9a-f]{12})$/i
 const BRACED = /^\{(.*)\}$/
-const MILLISECONDS = /^\+?\d+$/
 const DEBUG_LEVEL_MAX = 99
 /** The one refusal whose errno is ERANGE; all others are EINVAL. */
 export const OUT_OF_RANGE = `value must be in range [0, ${DEBUG_LEVEL_MAX}]`
@@ -37,9 +43,7 @@ const parseOfType = (option: Option, text: string): E.Either<string, OptionValue
     case 'secs':
       return parseSeconds(text)
     case 'millisecs':
-      return MILLISECONDS.test(text)
-        ? E.right(BigInt(text.replace('+', '')))
-        : E.left('bad lexical cast: source type value could not be interpreted as target')
+      return parseMilliseconds(text)
     case 'str':
       return option.subsystem === true ? parseDebugLevel(text) : E.right(text)
     case 'uuid':
@@ -139,7 +143,9 @@ const blankOf = (option: Option): OptionValue => {
 /** The text that Ceph prints for a value: floats with six decimals. Source: ceph src/common/options.cc printer. */
 export const printOptionValue = (value: OptionValue): string => {
   if (typeof value !== 'number') return String(value)
-  return Number.isFinite(value) ? value.toFixed(6) : String(value).toLowerCase().replace('infinity', 'inf')
+  if (!Number.isFinite(value)) return String(value).toLowerCase().replace('infinity', 'inf')
+  // From 1e21 on, toFixed prints an exponent.
+  return Math.abs(value) < 1e21 ? value.toFixed(6) : `${BigInt(value)}.000000`
 }
 
 /** The JSON that `config diff` prints. Source: ceph src/common/options.cc Option::dump_value. */

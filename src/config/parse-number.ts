@@ -113,6 +113,18 @@ export const parseBool = (text: string): Parsed<boolean> => {
   )
 }
 
+/**
+ * The number at the start of `text`, as C++'s stoull reads it. A unit is ignored.
+ * Differs (accepts): options in milliseconds are read as Ceph 18 reads them. Ceph 16 refuses text after the number, and every value of
+ * an option that has a minimum.
+ */
+export const parseMilliseconds = (text: string): Parsed<bigint> => {
+  const [, sign, digits] = /^\s*([+-]?)(\d+)/.exec(text) ?? []
+  return digits === undefined || BigInt(digits) >= 1n << 64n
+    ? E.left(`'${text}' is not a number of milliseconds`)
+    : E.right(BigInt.asIntN(64, sign === '-' ? -BigInt(digits) : BigInt(digits)))
+}
+
 const MINUTE = 60n
 const HOUR = 60n * MINUTE
 const DAY = 24n * HOUR

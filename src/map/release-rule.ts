@@ -69,6 +69,8 @@ export const SINCE = {
   flatConfigDump: RELEASE.reef,
   /** The tiebreaker ignores election proposals from a site that is down. */
   tiebreakerIgnoresLostSite: RELEASE.reef,
+  /** The refusal of a CRUSH rule for another type of pool names the rule. */
+  ruleTypeText: RELEASE.reef,
 
   // Squid
   /** `node ls` omits destroyed OSDs. */

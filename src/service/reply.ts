@@ -27,7 +27,10 @@ export const output = (data: Buffer | string, text = ''): CommandReply => ({
   data: typeof data === 'string' ? wireBytes(data) : data,
 })
 
-/** Failure: an errno (positive here, negative in the reply) and what is wrong. */
+/**
+ * Failure: an errno (positive here, negative in the reply) and what is wrong.
+ * Differs (output): messages leave out remarks of Ceph's libraries and plugins, such as `load: jerasure`, `[buffer:2]` and `stoull`.
+ */
 export const failed = (
   errno: (typeof ERRNO)[keyof typeof ERRNO],
   text: string,

@@ -23,6 +23,7 @@ const table = (text: string): ReadonlyMap<string, string> =>
 const ROOTS = table(`
   auth export, auth get, auth get-key, auth print-key, auth print_key, auth ls, auth list → auth
   auth get-or-create, auth get-or-create-key, fs authorize → auth
+  auth dump-keys → keys
   config dump, config get → config
   config help → option
   config log → changesets
@@ -45,6 +46,7 @@ const ROOTS = table(`
   mon dump, mon stat → monmap
   mon feature ls → features
   mon metadata → mon_metadata
+  osd create, osd new → created_osd
   osd crush class ls → crush_classes
   osd crush class ls-osd, osd ls, osd ls-tree, osd numa-status → osds
   osd crush dump → crush_map
@@ -96,6 +98,7 @@ const ITEMS = table(`
   always_on_modules, always_on_modules/*, available_modules, disabled_modules, enabled_modules, modules → module
   auth, auth_dump → auth_entities
   blocklist, range_blocklist → entry
+  auth/caps → cap
   buckets → bucket
   by_rank → mds
   cephfs_features → feature
@@ -108,6 +111,8 @@ const ITEMS = table(`
   crush_classes → class
   crush_node_flags/*, device_class_flags/*, flags_set → flag
   damaged, failed, in, stopped → mds
+  data/secrets, secrets/keys → secret
+  data/rotating_secrets → rotating_secret
   data_pool_ids → data_pool_id
   data_pools → pool
   detail → detail_item

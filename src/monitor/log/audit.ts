@@ -24,12 +24,9 @@ const auditSource = ({ session }: Request): string => {
   return `from='${source}' entity='${entityName === undefined ? '' : printEntityName(entityName)}' `
 }
 
-/** `from='client.? 127.0.0.1:0/1' entity='client.admin' cmd=[{"prefix": …}]`; without the brackets from release 20 on. */
+/** `from='client.? 127.0.0.1:0/1' entity='client.admin' cmd=[{"prefix": …}]`; Ceph 20.2.4 has no brackets, and a blank after it. */
 export const auditSubject = (request: Request, release: number): string =>
-  `${auditSource(request)}cmd=${commandList(request, release)}`
-
-const commandList = (request: Request, release: number): string =>
-  release >= RELEASE.tentacle ? textOf(request) : `[${textOf(request)}]`
+  `${auditSource(request)}cmd=${release >= RELEASE.tentacle ? `${textOf(request)} ` : `[${textOf(request)}]`}`
 
 // Every monitor stores the line, so a client without permissions must not be able to fill their disks.
 export const shortened = (text: string): string =>
@@ -39,9 +36,9 @@ const textOf = ({ command }: Request): string =>
   command === undefined ? '' : shortened(commandForLog(command))
 
 /** The audit line of a committed change, without the command if that may hold a secret. */
-export const auditFinished = (request: Request, release: number): string => {
+export const auditFinished = (request: Request): string => {
   const prefix = request.command?.prefix ?? ''
-  return auditSource(request) + (isAudited(prefix) ? `cmd='${commandList(request, release)}': finished` : '')
+  return auditSource(request) + (isAudited(prefix) ? `cmd='[${textOf(request)}]': finished` : '')
 }
 
 /** The text of a command for logs. Only for commands that exist: the name of an unknown one may be a secret. */

@@ -5,7 +5,6 @@ import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
 import { auditFinished, replyForLog } from '../log/audit.ts'
-import { releaseOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
 import { holdReport } from './held-report.ts'
 import { awaitJob, jobWithKey, TELL_JOBS_MAX } from './job.ts'
@@ -106,7 +105,7 @@ const answerCommand = (
   })
   const service = definition?.service
   if (definition?.update !== undefined && outcome.code === 0 && turn.state.phase === 'leader')
-    turn.clusterLog('audit', 'info', auditFinished(request, releaseOf(turn.state)))
+    turn.clusterLog('audit', 'info', auditFinished(request))
   reply(turn, request, {
     _tag: 'MMonCommandAck',
     version: service === undefined ? 0n : turn.state.services[service].lastCommitted,

@@ -46,6 +46,19 @@ export const answerFrom = (store: StoreView, prefix: string): ReadonlyMap<string
   return answer
 }
 
-/** Output of config-key's lists: indented JSON when no format was requested, and a newline also after the compact form. */
+/** Output of config-key's lists: indented JSON when no format was requested, and one newline at the end of every form. */
 export const listOutput = (command: Command, value: Json): Work<CommandReply> =>
-  outputOf(command, structuredPieces(command, value), /^(json|xml)$/.test(command.format) ? '\n' : '')
+  outputOf(
+    command,
+    withoutEmptyLine(structuredPieces(command, value)),
+    /^(json|xml)$/.test(command.format) ? '\n' : '',
+  )
+
+/** Indented XML and HTML end with an empty line, which is a piece of its own. */
+function* withoutEmptyLine(pieces: Iterable<string>): Generator<string> {
+  let last = ''
+  for (const piece of pieces) {
+    if (piece !== '\n' || !last.endsWith('\n')) yield piece
+    last = piece
+  }
+}

@@ -2,6 +2,7 @@
  * `injectargs --NAME=VALUE…`: changes options of this monitor until its next start.
  *
  * Differs (refuses): when one option of `injectargs` is invalid, this monitor sets none of them; Ceph sets those before it.
+ * Differs (accepts): `injectargs --NAME=VALUE` takes the same booleans as `config set`; Ceph takes only `true`, `false`, `1` and `0`.
  * Source: ceph src/common/config.cc md_config_t::injectargs.
  */
 import * as E from 'fp-ts/lib/Either.js'

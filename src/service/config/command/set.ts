@@ -45,7 +45,9 @@ export const specialOption = (name: string): CommandReply =>
 const normalizedValue = (context: Context, name: string, text: string): E.Either<CommandReply, string> => {
   const option = findOption(context, name)
   if (option === undefined) return E.left(failed(ERRNO.EINVAL, `unrecognized config option '${name}'`))
-  const value = parseOptionValue(option, text)
+  // In ceph.conf, an empty text is the blank address.
+  const isEmptyAddr = text === '' && (option.type === 'addr' || option.type === 'addrvec')
+  const value = isEmptyAddr ? E.left('') : parseOptionValue(option, text)
   if (E.isLeft(value))
     return E.left(
       failed(value.left === OUT_OF_RANGE ? ERRNO.ERANGE : ERRNO.EINVAL, `error parsing value: ${value.left}`),

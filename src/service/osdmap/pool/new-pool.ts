@@ -171,7 +171,7 @@ const poolOf = (
 ): Planned<Pool> => {
   const refused =
     checkPgNum(context, { ...shape, id: undefined, pgNum }) ??
-    checkRuleFits(context.committed.osdmap.map, shape.crushRule, shape.type, shape.size)
+    checkRuleFits(context, shape.crushRule, shape.type, shape.size)
   if (refused !== undefined) return E.left(refused)
   return E.right({
     ...poolDefaults(context, args.bulk ?? false),

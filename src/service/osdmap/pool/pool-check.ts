@@ -2,7 +2,7 @@
 import type { OptionsView } from '../../../config/view.ts'
 import { poolTypeOfRule } from '../../../map/crush/crush-map.ts'
 import { devicesOfRule } from '../../../map/crush/location.ts'
-import { countInOsds, type OsdMap } from '../../../map/osd-map/osd-map.ts'
+import { countInOsds } from '../../../map/osd-map/osd-map.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
@@ -80,14 +80,19 @@ const checkOfAll = (context: Context, { id: pool, pgNum, size }: PoolShape): Com
  * CrushWrapper::check_crush_rule.
  */
 export const checkRuleFits = (
-  map: OsdMap,
+  { committed, release }: Context,
   ruleId: number,
   type: number,
   size: number,
 ): CommandReply | undefined => {
-  const rule = map.crush.rules[ruleId]
+  const rule = committed.osdmap.map.crush.rules[ruleId]
   if (rule === undefined || poolTypeOfRule(rule) !== type)
-    return failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL))
+    return failed(
+      ERRNO.EINVAL,
+      release >= SINCE.ruleTypeText
+        ? `crush rule ${ruleId} type does not match pool`
+        : printErrno(ERRNO.EINVAL),
+    )
   // Differs (refuses): a pool's size must be in its CRUSH rule's range. From release 17 on, that is 1 to 100 for new rules, and
   // Ceph ignores it.
   if (size < rule.minSize) return failed(ERRNO.EINVAL, 'pool size is smaller than the crush rule min size')

@@ -37,7 +37,7 @@ const size: PoolSetter = (pool, input) => {
   if (pool.type === POOL_TYPE.erasure)
     return refuse(ERRNO.ENOTSUP, 'can not change the size of an erasure-coded pool')
   return withInteger(input, (n) => {
-    const { options, committed } = input.context
+    const { options } = input.context
     if (n <= 0 || n > SIZE_MAX) return invalid(`pool size must be between 1 and ${SIZE_MAX}`)
     if (n === 1 && !options.bool('mon_allow_pool_size_one'))
       return refuse(ERRNO.EPERM, 'configuring pool size as 1 is disabled by default.')
@@ -48,7 +48,7 @@ const size: PoolSetter = (pool, input) => {
           'If you are *ABSOLUTELY CERTAIN* that is what you want, pass the flag --yes-i-really-mean-it.',
       )
     const refused =
-      checkRuleFits(committed.osdmap.map, pool.crushRule, pool.type, n) ??
+      checkRuleFits(input.context, pool.crushRule, pool.type, n) ??
       (n > pool.size || input.context.release < SINCE.pgLimitByRule
         ? checkPgNum(input.context, { ...pool, id: input.poolId, size: n })
         : undefined)
@@ -196,7 +196,7 @@ const crushRule: PoolSetter = (pool, { text, context }) => {
   const { map } = context.committed.osdmap
   const rule = [...map.crush.ruleNames].find(([, name]) => name === text)?.[0]
   if (rule === undefined) return refuse(ERRNO.ENOENT, `crush rule ${text} does not exist`)
-  const refused = checkRuleFits(map, rule, pool.type, pool.size)
+  const refused = checkRuleFits(context, rule, pool.type, pool.size)
   return refused === undefined ? E.right({ ...pool, crushRule: rule }) : E.left(refused)
 }
 

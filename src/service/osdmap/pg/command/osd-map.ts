@@ -3,6 +3,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import { pgKey, printPgKey } from '../../../../codec/type/pg-key.ts'
+import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import { objectHash, placementOf, stableMod } from '../../../../map/osd-map/placement.ts'
 import { EMPTY_POOL } from '../../../../map/osd-map/pool.ts'
@@ -10,6 +11,9 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { failed } from '../../../reply.ts'
 import { linesOrJson } from '../../output.ts'
+
+const printOsds = (osds: readonly number[]): string =>
+  osds.map((osd) => (osd === CRUSH_ITEM_NONE ? 'NONE' : osd)).join(',')
 
 export const osdMap = serviceCommand({
   service: 'osdmap',
@@ -46,7 +50,7 @@ export const osdMap = serviceCommand({
       }),
       () =>
         `osdmap e${map.epoch} pool '${poolName}' (${id}) object '${name}' -> pg ${raw} (${pg})` +
-        ` -> up ([${up.join(',')}], p${upPrimary}) acting ([${acting.join(',')}], p${actingPrimary})`,
+        ` -> up ([${printOsds(up)}], p${upPrimary}) acting ([${printOsds(acting)}], p${actingPrimary})`,
     )
   },
 })

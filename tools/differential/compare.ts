@@ -8,9 +8,10 @@ export interface Mismatch {
   readonly real: unknown
 }
 
-const VOLATILE_FIELD =
+export const VOLATILE_FIELD =
   /^(.*epoch|.*_last_committed|e|fsid|crush_version|last_change|up_from|up_thru|down_at|lost_at|last_clean_.*|incarnation|last_failure|laggy_.*|last_force_op_resend.*|.*uptime|quorum_age|version|new_removed_snaps|.*_since|last-seen|rotating_.*)$/
-const VOLATILE_TEXT = /\d{4}-\d\d-\d\dT[\d:.]+(\+0000|Z)?|A[Qg][\w+/]{36,}=*|127\.0\.0\.1:\d{5}/g
+export const VOLATILE_TEXT =
+  /\d{4}-\d\d-\d\dT[\d:.]+(\+0000|Z)?|A[Qg][\w+/]{36,}=*|127\.0\.0\.1:\d{5}|(?!0{8})[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|quorum-\w{6}/g
 
 export const parsed = (data: Buffer): unknown => {
   const text = data.toString().replace(VOLATILE_TEXT, '*').replaceAll(' path=/', ' path=')

@@ -9,6 +9,7 @@ import { monCommands } from '../../src/monitor/command/registry.ts'
 import { parseSignature, type Signature } from '../../src/service/command-signature.ts'
 import { CLIENTS, type Model, type Step, uuidOf, type Value } from './step.ts'
 import { type Dice, newPool, valueOf } from './values.ts'
+import { wideSteps } from './wide-step.ts'
 
 const LEFT_OUT = [
   // They describe the process or the machine.
@@ -114,8 +115,7 @@ const mgrStep = ({ pick, chance }: Dice): Step =>
         ...(chance(20) ? { broken: 'nfs' } : {}),
       }
 
-export const generator = (release: number, seed: number): ((model: Model) => Step) => {
-  const dice = diceOf(seed)
+const plainGenerator = (release: number, dice: Dice): ((model: Model) => Step) => {
   const commands = commandsOf(release).flatMap((entry) => {
     const weight = WEIGHTS.find(([pattern]) => pattern.test(entry.prefix))?.[1] ?? (entry.isWrite ? 2 : 1)
     return Array.from({ length: weight }, () => entry)
@@ -128,6 +128,18 @@ export const generator = (release: number, seed: number): ((model: Model) => Ste
     if (dice.chance(1)) return osdStep(dice)
     const step = dice.chance(3) ? poolOp(dice, model) : commandStep(dice.pick(commands), dice, model)
     return dice.chance(10) ? { ...step, as: dice.pick(Object.keys(CLIENTS)) } : step
+  }
+}
+
+export const generator = (release: number, seed: number, isWide = false): ((model: Model) => Step) => {
+  const dice = diceOf(seed)
+  const generate = plainGenerator(release, dice)
+  if (!isWide) return generate
+  const wide = wideSteps(release, dice)
+  const queue: Step[] = []
+  return (model) => {
+    if (queue.length === 0 && dice.chance(15)) queue.push(...wide())
+    return queue.shift() ?? generate(model)
   }
 }
 

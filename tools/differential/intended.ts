@@ -9,7 +9,10 @@ export interface Intended {
 export const REFUSALS: readonly Intended[] = [
   { file: 'service/mdsmap/fs-variable.ts', pattern: /^fs set: max_xattr_size requires.*"val":"-1"/ },
   { file: 'service/mdsmap/command/fs-new.ts', pattern: /^fs new: file system ID 0 / },
-  { file: 'service/mdsmap/command/mds-set-state.ts', pattern: /^mds set_state: (?!access)/ },
+  {
+    file: 'service/mdsmap/command/mds-set-state.ts',
+    pattern: /^mds set_state: .*(holds no rank|is no state of a rank)/,
+  },
   { file: 'service/osdmap/osd/command/osd-in.ts', pattern: /^(osd in|fs compat): access denied/ },
   { file: 'service/mgr/command/set.ts', pattern: /^mgr set: .* is not true or false/ },
   { file: 'map/crush/swap.ts', pattern: /^osd crush swap-bucket: failed to swap/ },
@@ -23,6 +26,7 @@ export const REFUSALS: readonly Intended[] = [
     file: 'service/osdmap/stretch/disable.ts',
     pattern: /^mon disable_stretch_mode: (?!This gives).*crush rule/,
   },
+  { file: 'monitor/tell/command/injectargs.ts', pattern: /^\w+ injectargs: [^]* failed to parse arguments/ },
   { file: 'service/monmap/change.ts', pattern: /: no monitor could lead/ },
   { file: 'service/osdmap/tier/tier.ts', pattern: /cannot be a tier of itself/ },
   {
@@ -33,6 +37,24 @@ export const REFUSALS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
+  {
+    file: 'service/auth/fs-caps.ts',
+    pattern: /^fs authorize: \S+ output: .* path=\/([ab]).*, Ceph .* path=\1/,
+  },
+  {
+    file: 'service/reply.ts',
+    pattern: /^[^:]*: (error )?text: .*, Ceph ".*(load: \w+ |\[buffer:\d\]|stoull|bad lexical cast)/,
+  },
+  {
+    file: 'config/parse-number.ts',
+    pattern:
+      /^config set: (code 0, Ceph -22|error text): .*(bad lexical cast|is below minimum).*, release 16 .*"name":"(cephsqlite_lock_renewal|immutable_object_cache_qos_schedule)/,
+  },
+  {
+    file: 'monitor/tell/option-change.ts',
+    pattern:
+      /^\w+ (config set|injectargs): (text|\S+ output): .*, Ceph .* = (''|&apos;&apos;) .*, release (18|20)/,
+  },
   {
     file: 'service/osdmap/stretch/transition.ts',
     pattern: /no reply from Ceph: .*while we have dead monitor buckets/,
@@ -159,7 +181,8 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'service/osdmap/tier/tier-propagation.ts',
-    pattern: /^after (?!fs|osd tier|osd pool (app|create))[^:]*: osd dump .pools...application_metadata/,
+    pattern:
+      /^after (?!fs|osd tier|osd pool (app|create))[^:]*: osd dump .pools...application_metadata.*, with a tier/,
   },
   {
     file: 'service/osdmap/tier/tier-propagation.ts',
@@ -197,13 +220,17 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern:
       /^(after )?osd crush (rm|remove): (code -39, Ceph 0|osd crush dump).*"name":"(?!osd)\w+","ancestor"/,
   },
-  { file: 'service/mdsmap/fs-variable.ts', pattern: /^fs set: code 0, Ceph 1:/ },
+  {
+    file: 'service/mdsmap/fs-variable.ts',
+    pattern: /^fs set: code 0, Ceph 1:.*"var":"(balancer|bal_rank_mask)"/,
+  },
   {
     file: 'service/mdsmap/command/mds-rm.ts',
     pattern: /^after mds rm: osd dump .(blocklist|\w*full_ratio: .*Ceph 0,)/,
   },
   {
     file: 'auth/cap/mon-cap-profile.ts',
-    pattern: /^(after )?config rm: (code -?\d+, Ceph -13|config dump).*"client.as-osd"/,
+    pattern:
+      /^(after )?config rm: (code -?\d+, Ceph -13|config dump).*, release 16 .*"name":"osd_(max_backfills|recovery_max_active|mclock_scheduler).*"client.as-osd"/,
   },
 ]

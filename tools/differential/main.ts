@@ -18,6 +18,7 @@ const { values: options } = parseArgs({
     port: { type: 'string', default: '19800' },
     stretch: { type: 'boolean', default: false },
     ticks: { type: 'boolean', default: false },
+    wide: { type: 'boolean', default: false },
     daemons: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     replay: { type: 'string' },
@@ -48,6 +49,7 @@ const report = async (setting: Setting, found: Finding, name: string): Promise<v
 const explore = async (setting: Setting, release: number): Promise<void> => {
   const never = new Set(commandsOf(release).map(({ prefix }) => prefix))
   const intended = new Map<string, number>()
+  const kinds = new Set<string>()
   const count = { sent: 0, succeeded: 0 }
   for (let seed = numberOf('seed'); count.sent < numberOf('commands') && !interrupt.signal.aborted; seed++) {
     const findings = await runSeed(setting, seed, numberOf('length'), ({ prefix }, outcome) => {
@@ -58,7 +60,6 @@ const explore = async (setting: Setting, release: number): Promise<void> => {
       count.succeeded++
       never.delete(prefix)
     })
-    const kinds = new Set<string>()
     for (const finding of findings) {
       // A difference of derived output shows again after each step.
       const kind = finding.kind.replace(/^.*?(?=\.checks|\.mutes|\.read_balance)/, '')
@@ -98,6 +99,7 @@ for (const release of options.releases.split(',')) {
     port: numberOf('port'),
     isStretched: options.stretch,
     hasTicks: options.ticks,
+    isWide: options.wide,
     signal: interrupt.signal,
   }
   if (options.daemons) {

@@ -4,10 +4,11 @@ import type { CephRelease } from '../harness/real/ceph-release.ts'
 import type { MonitorProgram } from '../harness/real/quorum-cluster.ts'
 import { circumstances, isUnlinked } from './circumstance.ts'
 import { mismatches, parsed } from './compare.ts'
+import { logLines, textMismatch } from './compare-text.ts'
 import { commandsOf } from './generate.ts'
 import { DIFFERENCES, REFUSALS } from './intended.ts'
 import { NO_REPLY, type Reply } from './session.ts'
-import { SETTINGS, Side } from './side.ts'
+import { SETTINGS, Side, TOLD } from './side.ts'
 import { CLIENTS, type CrushDump, type FsDump, type Model, type OsdDump, type Step } from './step.ts'
 
 export interface Setting {
@@ -18,6 +19,8 @@ export interface Setting {
   readonly isStretched: boolean
   /** The monitors tick after each write, instead of never. */
   readonly hasTicks?: boolean
+  /** Also compares texts, other formats and the cluster log, and adds the steps of wide-step.ts. */
+  readonly isWide?: boolean
   /** Ends a random sequence early. */
   readonly signal?: AbortSignal
 }
@@ -39,6 +42,10 @@ export interface Outcome {
 
 /** The commands that show what a write may have changed; the first match counts. */
 const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
+  [
+    /^mon restart/,
+    ['mon dump', 'osd dump', 'osd crush dump', 'fs dump', 'mgr dump', 'auth ls', 'config dump', 'health'],
+  ],
   [/^(auth|fs authorize)/, ['auth ls']],
   [/^config-key/, ['config-key ls']],
   [/^config/, ['config dump']],
@@ -52,6 +59,15 @@ const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
     ['osd crush dump', 'osd dump', 'health'],
   ],
   [/^/, ['osd dump', 'health']],
+]
+/** Each output is also compared in these formats; the first is that of `ceph` without `--format`. */
+const FORMATS = ['', 'json-pretty', 'xml', 'xml-pretty']
+const WIDE_SETTINGS = [
+  'mon client log interval = 0.05',
+  'clog to monitors = true',
+  'mon cluster log to file = true',
+  'mon cluster log file level = info',
+  'mon cluster log level = info',
 ]
 const NO_QUORUM = 'no full quorum'
 /** Source: ceph src/mon/HealthMonitor.cc HealthMonitor::tick. */
@@ -83,16 +99,25 @@ export class Pair {
   private readonly ours: Side
   private readonly real: Side
   private readonly hasTicks: boolean
+  private readonly isWide: boolean
+  private stepCount = 0
+  /** Prefixes of the commands that Ceph did not get. */
+  private readonly withheld = new Set<string>()
   private readonly reads: ReadonlySet<string>
   private readonly views = new Map<string, unknown>()
   private readonly compared = new Map<string, { ours: Buffer; real: Buffer; found: readonly Difference[] }>()
   private before = this.model
 
-  constructor({ port, ceph, isStretched, hasTicks = false }: Setting) {
-    const settings = [...SETTINGS, `mon tick interval = ${hasTicks ? 1 : 100_000}`]
+  constructor({ port, ceph, isStretched, hasTicks = false, isWide = false }: Setting) {
+    const settings = [
+      ...SETTINGS.filter((line) => !isWide || !/^(clog to|mon (cluster|client) log)/.test(line)),
+      ...(isWide ? WIDE_SETTINGS : []),
+      `mon tick interval = ${hasTicks ? 1 : 100_000}`,
+    ]
     const side = (first: number, program: MonitorProgram): Side =>
       new Side(first, ceph, isStretched ? [program, program, program] : [program], settings)
     this.hasTicks = hasTicks
+    this.isWide = isWide
     this.real = side(port + 5, ceph.programs)
     this.ours = side(port, 'ours')
     this.reads = new Set(
@@ -138,22 +163,58 @@ export class Pair {
     await Promise.all([this.ours.stop(), this.real.stop()])
   }
 
-  async run(step: Step): Promise<Outcome> {
+  /** The lines that only one cluster log has. */
+  async compareLogs(): Promise<readonly Difference[]> {
+    await sleep(TICK_MS)
+    const [ours, real] = [logLines(this.ours.clusterLog()), logLines(this.real.clusterLog())]
+    const only = (
+      side: string,
+      lines: ReadonlySet<string>,
+      other: ReadonlySet<string>,
+    ): readonly Difference[] =>
+      [...lines]
+        .filter(
+          (line) => !other.has(line) && ![...this.withheld].some((prefix) => line.includes(`"${prefix}"`)),
+        )
+        .map((line) =>
+          this.described({
+            kind: `log of ${side}: ${line.replace(/\{.*\}|\d+|entity='.*?'/g, '*')}`,
+            detail: line,
+          }),
+        )
+    return [...only('ours', ours, real), ...only('Ceph', real, ours)].filter(
+      (each) => noteOf({ prefix: '' }, each) === undefined,
+    )
+  }
+
+  async run(given: Step): Promise<Outcome> {
     this.before = this.model
-    const early = this.reads.has(step.prefix) ? this.real.run(step) : undefined
+    // A monitor that is killed loses the lines that are not in its log file yet.
+    if (given.prefix === 'mon restart') await sleep(TICK_MS)
+    const isRead = this.reads.has(given.prefix) || (TOLD.test(given.prefix) && given.prefix.endsWith(' get'))
+    // A write can be sent only once, so writes take turns with the formats.
+    const formats = ['', 'json', '', 'xml']
+    const step: Step =
+      this.isWide && !isRead ? { format: formats[this.stepCount++ % formats.length] ?? '', ...given } : given
+    const early = isRead ? this.real.run(step) : undefined
     const ours = await this.ours.run(step)
     const { code } = ours
     const refusal =
       code < 0
         ? REFUSALS.find(({ pattern }) => pattern.test(`${step.prefix}: ${ours.text} ${JSON.stringify(step)}`))
         : undefined
-    if (refusal !== undefined) return { code, differences: [], intended: [refusal.file], hasDiverged: false }
+    if (refusal !== undefined) {
+      this.withheld.add(step.prefix)
+      return { code, differences: [], intended: [refusal.file], hasDiverged: false }
+    }
     const real = await (early ?? this.real.run(step))
     const isLost = code === NO_REPLY || real.code === NO_REPLY
-    const isWrite = !this.reads.has(step.prefix) && (code >= 0 || real.code >= 0)
+    const isWrite = !isRead && (code >= 0 || real.code >= 0)
     if (isWrite) this.writes.push(step)
-    const state = isWrite && !isLost ? await this.compareState(step) : []
-    const replies = this.compareReplies(step, ours, real)
+    const state = isWrite && !isLost && !TOLD.test(step.prefix) ? await this.compareState(step) : []
+    const plain = this.compareReplies(step, ours, real)
+    const replies =
+      this.isWide && plain.length === 0 ? await this.compareTexts(step, ours, real, isRead) : plain
     // Different codes explain different states.
     const isExplained = code < 0 !== real.code < 0
     const all = [...replies, ...(isExplained ? [] : state)].map((each) => this.described(each))
@@ -168,7 +229,7 @@ export class Pair {
     const isEqual = (!isCrush && state.every(isDerived)) || (await this.realign(step, isCrush))
     return {
       code,
-      differences: all.filter((each) => noteOf(step, each) === undefined).slice(0, 1),
+      differences: all.filter((each) => noteOf(step, each) === undefined).slice(0, this.isWide ? 3 : 1),
       intended: all.flatMap((each) => noteOf(step, each) ?? []),
       hasDiverged: isLost || !isEqual,
     }
@@ -193,7 +254,7 @@ export class Pair {
       .map((m) => ({ kind: `${what} ${m.path}`, detail: `ours ${shown(m.ours)}, Ceph ${shown(m.real)}` }))
   }
 
-  private compareReplies({ prefix }: Step, ours: Reply, real: Reply): readonly Difference[] {
+  private compareReplies({ prefix, format = 'json' }: Step, ours: Reply, real: Reply): readonly Difference[] {
     if (real.code === NO_REPLY)
       return [
         {
@@ -208,19 +269,57 @@ export class Pair {
           detail: `ours ${shown(ours.text)}, Ceph ${shown(real.text)}`,
         },
       ]
-    return ours.code < 0 || BINARY.test(prefix)
+    return ours.code < 0 || BINARY.test(prefix) || format !== 'json' || TOLD.test(prefix)
       ? []
       : this.compareOutput(prefix, parsed(ours.data), parsed(real.data))
   }
 
-  /** Lets a sequence continue after a difference of the CRUSH maps or of one key. True if the clusters are equal again. */
+  /** For replies that compareReplies finds equal. A read is repeated in the other formats. */
+  private async compareTexts(
+    step: Step,
+    ours: Reply,
+    real: Reply,
+    isRead: boolean,
+  ): Promise<readonly Difference[]> {
+    const differing = (format: string, a: Reply, b: Reply): readonly Difference[] => {
+      const parts = [
+        ['code', String(a.code), String(b.code)],
+        [a.code < 0 ? 'error text' : 'text', a.text, b.text],
+        ...(BINARY.test(step.prefix)
+          ? []
+          : [[`${format || 'plain'} output`, a.data.toString(), b.data.toString()]]),
+      ]
+      return parts.flatMap(([part = '', x = '', y = '']) => {
+        const detail = textMismatch(x, y)
+        return detail === undefined ? [] : [{ kind: `${step.prefix}: ${part}`, detail }]
+      })
+    }
+    const found = [...differing(step.format ?? 'json', ours, real)]
+    for (const format of isRead && ours.code >= 0 ? FORMATS : []) {
+      const [a, b] = await Promise.all([
+        this.ours.run({ ...step, format }),
+        this.real.run({ ...step, format }),
+      ])
+      found.push(...differing(format, a, b))
+    }
+    // The indented form repeats a difference of the compact one.
+    const kinds = found.map(({ kind }) => kind.replace('-pretty', ''))
+    return found.filter((_, at) => kinds.indexOf(kinds[at] ?? '') === at)
+  }
+
+  /** Lets a sequence continue after a difference of the CRUSH maps or of one key or option. True if the clusters are equal again. */
   private async realign(step: Step, isCrush: boolean): Promise<boolean> {
-    if (!isCrush && step['entity'] === undefined) return false
+    const isOption = step.prefix === 'config set'
+    if (!isCrush && !isOption && step['entity'] === undefined) return false
     const { data } = await this.ours.run({ prefix: 'osd getcrushmap' })
     const repair = (side: Side): Promise<Reply> =>
       isCrush
         ? side.run({ prefix: 'osd setcrushmap' }, data)
-        : side.run({ prefix: 'auth rm', entity: step['entity'] })
+        : side.run(
+            isOption
+              ? { prefix: 'config rm', who: step['who'], name: step['name'] }
+              : { prefix: 'auth rm', entity: step['entity'] },
+          )
     await Promise.all([this.ours, this.real].map(repair))
     return (await this.compareViews(step)).every(isDerived)
   }

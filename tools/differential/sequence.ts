@@ -31,8 +31,11 @@ const run = async (
           steps: [...pair.writes.slice(0, before), step],
           logs: outcome.hasDiverged ? pair.logs() : undefined,
         })
-      if (outcome.hasDiverged) break
+      if (outcome.hasDiverged) return findings
     }
+    if (setting.isWide === true)
+      for (const each of await pair.compareLogs())
+        findings.push({ ...each, steps: pair.writes, logs: undefined })
   } finally {
     await pair.stop()
   }
@@ -53,7 +56,7 @@ export const runSeed = (
 ): Promise<readonly Finding[]> => {
   const outage = OUTAGE.slice(0, seed % (OUTAGE.length + 1)).flat()
   const first = [...OSD_STEPS, ...(setting.isStretched ? [...STRETCH_STEPS, ...outage] : [])]
-  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed)
+  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed, setting.isWide)
   return run(
     setting,
     (index, model) =>

@@ -93,7 +93,8 @@ export class Session {
     const decoded = decodeMessage(event.message)
     if (E.isLeft(decoded)) throw new Error(`a message of type ${event.message.type} cannot be decoded`)
     const m = decoded.right
-    if (m._tag === 'MMonCommandAck') finish({ code: m.result, text: m.text, data: m.data })
+    if (m._tag === 'MMonCommandAck' || m._tag === 'MCommandReply')
+      finish({ code: m.result, text: m.text, data: m.data })
     if (m._tag === 'MPoolOpReply') finish({ code: m.code, text: '', data: m.response ?? NOTHING })
   }
 }

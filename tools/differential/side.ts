@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { askAdminSocket } from '../../src/admin/client.ts'
 import { type CryptoKey, parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { parseKeyring } from '../../src/auth/keyring.ts'
 import { known } from '../../src/base/assert.ts'
@@ -64,6 +65,8 @@ const ADMIN = 'client.admin'
 const BARRIER: Step = { prefix: 'config-key set', key: 'barrier', val: '' }
 const DONE: Reply = { code: 0, text: '', data: NOTHING }
 const START_MS = 60_000
+/** Of the prefixes of commands for one monitor. */
+export const TOLD = /^(tell|daemon) /
 
 export class Side {
   readonly cluster: QuorumCluster
@@ -116,7 +119,12 @@ export class Side {
     return this.cluster.names.map(this.cluster.log).join('')
   }
 
-  async run({ as = ADMIN, input = '', ...step }: Step, bytes?: Buffer): Promise<Reply> {
+  /** The cluster log file, with all channels. */
+  clusterLog(): string {
+    return readFileSync(join(this.cluster.folder, 'ceph.log'), 'utf8')
+  }
+
+  async run({ as = ADMIN, input = '', format = 'json', ...step }: Step, bytes?: Buffer): Promise<Reply> {
     const sender = SENDERS[step.prefix]
     if (sender !== undefined) {
       // The last step may have caused a further commit, which changes the daemon's state.
@@ -126,7 +134,19 @@ export class Side {
       return sent === undefined ? DONE : this.sendAs(sent)
     }
     if (step.prefix === 'mon toggle') return this.toggle(String(step['name']))
+    if (step.prefix === 'mon restart') {
+      for (const name of this.cluster.names.filter((one) => !this.killed.has(one))) {
+        this.toggle(name)
+        this.toggle(name)
+      }
+      await this.closeSessions()
+      return DONE
+    }
+    const fields = { ...(format === '' ? {} : { format }), ...step, prefix: step.prefix.replace(TOLD, '') }
+    if (step.prefix.startsWith('daemon ')) return this.askSocket(fields)
     const session = await this.sessionOf(as)
+    if (step.prefix.startsWith('tell '))
+      return session.ask({ _tag: 'MCommand', fsid: this.fsid, cmd: [JSON.stringify(fields)], data: NOTHING })
     const head = { version: 0n, fsid: this.fsid }
     if (step.prefix === 'pool-op') {
       const [pool, op, name] = [Number(step['pool']), Number(step['op']), String(step['name'])]
@@ -137,10 +157,7 @@ export class Side {
       bytes ??
       (input === 'crushmap' ? (await this.run({ prefix: 'osd getcrushmap' })).data : Buffer.from(input))
     // Ceph 16 takes no integer for an argument of type CephFloat.
-    const json = JSON.stringify({ format: 'json', ...step }).replace(
-      /((?:weight|ratio)":\[?\d+)(?=[,}\]])/g,
-      '$1.0',
-    )
+    const json = JSON.stringify(fields).replace(/((?:weight|ratio)":\[?\d+)(?=[,}\]])/g, '$1.0')
     return session.ask({ _tag: 'MMonCommand', ...head, cmd: [json], data })
   }
 
@@ -170,9 +187,23 @@ export class Side {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.sessions.values()].map((session) => session.close()))
+    await this.closeSessions()
     for (const [path, content] of this.pidFiles) writeFileSync(path, content)
     this.cluster.stop()
+  }
+
+  private async closeSessions(): Promise<void> {
+    await Promise.all([...this.sessions.values()].map((session) => session.close()))
+    this.sessions.clear()
+  }
+
+  /** The admin socket's errors are part of its output. */
+  private async askSocket(fields: Readonly<Record<string, unknown>>): Promise<Reply> {
+    const reply = await askAdminSocket(this.cluster.adminSocket('a'), fields)()
+    if (E.isLeft(reply)) return { ...DONE, code: NO_REPLY, text: reply.left.cause.message }
+    const text = reply.right.toString()
+    const errno = /^ERROR: \((\d+)\)/.exec(text)?.[1]
+    return errno === undefined ? { ...DONE, data: reply.right } : { ...DONE, code: -Number(errno), text }
   }
 
   private keepPidFile(name: string): void {

@@ -4,7 +4,8 @@ export type Value = string | number | boolean | readonly (string | number)[]
 
 /**
  * A command as JSON, or a message of daemon-step.ts. `pool-op` is a pool operation of librados; `mon toggle` kills monitor
- * `name`, or starts it again.
+ * `name`, or starts it again; `mon restart` does both for all. A prefix that begins with `tell` or `daemon` is a command for the first
+ * monitor, by a message or through its admin socket.
  */
 export interface Step {
   readonly prefix: string
@@ -12,6 +13,8 @@ export interface Step {
   readonly as?: string
   /** The command's input; `crushmap` stands for the current CRUSH map. */
   readonly input?: string
+  /** The default is `json`; empty for a command that names no format. */
+  readonly format?: string
   readonly [argument: string]: Value | undefined
 }
 

@@ -1,0 +1,44 @@
+/** Compares what compare.ts leaves out: the text of any output, with its layout, its order and its repeated keys. */
+import { VOLATILE_FIELD, VOLATILE_TEXT } from './compare.ts'
+
+/** Epochs, versions, times and addresses in plain text, after the words that introduce them. */
+const VOLATILE_NUMBER =
+  /\b(e|v|epoch:?\s+|_version |last_change |up_from |up_thru |down_at |lost_at |lfor |incarnation |last_failure\w*\s+|version |\(was )\d+(\/\d+\/\d+)?\b/g
+const VOLATILE_PHRASE =
+  /\((since|age) [\w.]+\)|(?<=since )\d\w+|(?<=last_clean_interval )\S+|(?<=\d+:)\d{5}\b/g
+const JSON_FIELD = /"([^"]+)": ?("[^"]*"|[\d.e+-]+)/g
+const XML_FIELD = /<([\w-]+)>[^<\n]*(?=<\/)/g
+
+/** `text` with `*` for all that differs between any two clusters. */
+export const masked = (text: string): string =>
+  text
+    .replace(VOLATILE_TEXT, '*')
+    .replace(JSON_FIELD, (all, name: string) => (VOLATILE_FIELD.test(name) ? `"${name}":*` : all))
+    .replace(XML_FIELD, (all, name: string) => (VOLATILE_FIELD.test(name) ? `<${name}>*` : all))
+    .replace(VOLATILE_NUMBER, '$1*')
+    .replace(VOLATILE_PHRASE, '*')
+
+const BEFORE_CHARS = 60
+const AFTER_CHARS = 100
+
+/** Both texts around their first difference; undefined if they have none. */
+export const textMismatch = (oursText: string, realText: string): string | undefined => {
+  if (oursText === realText) return undefined
+  const [ours, real] = [masked(oursText), masked(realText)]
+  if (ours === real) return undefined
+  let at = 0
+  while (ours[at] === real[at]) at++
+  const around = (text: string): string =>
+    JSON.stringify(text.slice(Math.max(0, at - BEFORE_CHARS), at + AFTER_CHARS))
+  return `ours ${around(ours)}, Ceph ${around(real)}`
+}
+
+/** The different lines of a cluster log file, without their times, sequence numbers and the addresses of clients. */
+export const logLines = (file: string): ReadonlySet<string> =>
+  new Set(
+    file.split('\n').map((line) =>
+      masked(line)
+        .replace(/\) \d+ : /, ') * : ')
+        .replace(/(?<=from='\S+ )[^']+(?=' entity)/, '*'),
+    ),
+  )

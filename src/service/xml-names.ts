@@ -99,6 +99,7 @@ const ITEMS = table(`
   auth, auth_dump → auth_entities
   blocklist, range_blocklist → entry
   auth/caps → cap
+  auth_allowed_ciphers → key_type
   buckets → bucket
   by_rank → mds
   cephfs_features → feature

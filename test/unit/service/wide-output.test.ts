@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { auditFinished, auditSubject } from '../../../src/monitor/log/audit.ts'
 import type { Request } from '../../../src/service/contract.ts'
+import { structured } from '../../../src/service/reply.ts'
 import { goodCommand } from '../../../tools/harness/service/command-of.ts'
 import { withOsdsUp } from '../../../tools/harness/service/osds.ts'
 import { freshOsdmap } from '../../../tools/harness/service/transcript.ts'
@@ -21,6 +22,14 @@ describe('as in Ceph,', () => {
   it('a new OSD is `created_osd` in XML', () => {
     const { data } = freshOsdmap().command({ prefix: 'osd create', format: 'xml' })
     assert.equal(data.toString(), '<created_osd><osdid>0</osdid></created_osd>')
+  })
+
+  it('an allowed cipher of the monmap is `key_type` in XML', () => {
+    const { command } = goodCommand({ prefix: 'mon dump', format: 'xml' })
+    assert.equal(
+      structured(command, { auth_allowed_ciphers: [{ value: 1 }] }),
+      '<monmap><auth_allowed_ciphers><key_type><value>1</value></key_type></auth_allowed_ciphers></monmap>',
+    )
   })
 
   it('a rule of another pool type is named from release 18 on', () => {

@@ -33,6 +33,7 @@ export interface EventLimits {
   readonly missesMax: number
   readonly valuesMax: number
   readonly laneEventsMax: number
+  readonly laneBytesMax: number
   readonly rangeBytesMax: number
 }
 
@@ -40,6 +41,7 @@ export const EVENT_LIMITS: EventLimits = {
   missesMax: MISSES_MAX,
   valuesMax: VALUES_MAX,
   laneEventsMax: LANE_EVENTS_MAX,
+  laneBytesMax: LANE_BYTES_MAX,
   rangeBytesMax: RANGE_BYTES_MAX,
 }
 
@@ -151,7 +153,7 @@ export class EventQueue {
         return
       }
       waiting.push(event)
-      if (waiting.length > this.limits.laneEventsMax || bytesBehind(waiting) > LANE_BYTES_MAX)
+      if (waiting.length > this.limits.laneEventsMax || bytesBehind(waiting) > this.limits.laneBytesMax)
         this.resume(lane, WAITS)
     })
   }

@@ -100,7 +100,7 @@ export interface Database extends Pick<
   readonly cursor: (from: Buffer) => Pick<Cursor, 'key' | 'value' | 'next' | 'close'>
 }
 
-export class RocksDb {
+class RocksDb {
   private readonly library: RocksdbLibrary
   private readonly db: Pointer
   private readonly cache: Pointer

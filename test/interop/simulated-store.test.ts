@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { openKv } from '../../src/node/open-kv.ts'
 import { erase, put, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
-import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
-import { FaultRun } from '../../tools/sim/fault-run.ts'
+import { endure } from '../../tools/sim/fault-run.ts'
+import { Cluster } from '../../tools/sim/system/cluster.ts'
 import { worldOf } from '../../tools/sim/world.ts'
 import { copyOf } from '../../tools/harness/store/entries.ts'
 import { firstPort } from './ports.ts'
@@ -43,11 +43,11 @@ describe('real monitors on the disks of simulated ones', () => {
 
   afterEach(() => cluster?.stop())
 
-  const takeOver = async (simulated: SimulatedQuorum): Promise<QuorumCluster> => {
+  const takeOver = async ({ mons }: Cluster): Promise<QuorumCluster> => {
     assert.ok(cluster)
-    for (const { index, name } of simulated.mons) {
-      simulated.crash(index)
-      await swapStore(cluster, name, simulated.mon(index).disk.synced)
+    for (const mon of mons) {
+      mon.crash()
+      await swapStore(cluster, mon.name, mon.disk.synced)
     }
     for (const name of cluster.names) cluster.start(name)
     await waitForQuorum(cluster)
@@ -58,26 +58,21 @@ describe('real monitors on the disks of simulated ones', () => {
   // The first value is the monmap, the second has all other maps.
   for (const version of [1n, 2n])
     it(`finish a cluster whose power failed when the leader had committed version ${version}`, async () => {
-      const simulated = new SimulatedQuorum({ size: 3, seed: 1, firstStore, followsMonmap: true })
-      simulated.startAll()
-      simulated.until(() => simulated.mon(0).state.paxos.stored.lastCommitted >= version)
+      const simulated = new Cluster({ size: 3, seed: 1, firstStore })
+      for (const mon of simulated.mons) mon.start()
+      await simulated.until(() => simulated.mon(0).state.paxos.stored.lastCommitted >= version)
       assert.match((await takeOver(simulated)).ok(['auth', 'ls']), /client\.admin/)
     })
 
   it('have every acknowledged write after crashes, trims and store copies', async () => {
     const world = worldOf('copy', 1)
-    const run = new FaultRun({
-      ...world,
-      simulation: { ...world.simulation, size: 3, firstStore, followsMonmap: true },
-    })
-    for (let round = 0; round < 15; round++) run.round()
-    run.settle()
-    assert.ok(run.quorum.log.some((line) => line.includes('store sync finished')))
-    const real = await takeOver(run.quorum)
+    const run = await endure({ ...world, simulation: { ...world.simulation, size: 3, firstStore } }, 15)
+    assert.ok(run.cluster.log.some((line) => line.includes('store sync finished')))
+    const real = await takeOver(run.cluster)
     const keys = new Set(JSON.parse(real.ok(['config-key', 'ls'])) as string[])
     assert.ok(run.acknowledged.length > 20)
     assert.deepEqual(
-      run.acknowledged.filter((key) => !keys.has(key)),
+      run.acknowledged.filter(({ key }) => !keys.has(key)),
       [],
     )
     for (const command of ['status', 'report']) real.ok([command])

@@ -28,9 +28,10 @@ const SHELL = /^src\/(node|net|admin|cli|library)\//
 const BANS: readonly Ban[] = [
   {
     pattern: /\bsetTimeout\(|\bsetInterval\(/,
-    instead: 'node/timer.ts',
+    instead: 'node/timer.ts, or the scheduler of net/system.ts',
     // The store's adapter batches writes, and repeats calls that koffi refuses.
-    allowed: /^src\/(node|net|admin|watch|cli|client|launch|library|store\/(rocks-kv|rocksdb-call)\.ts)\b/,
+    allowed:
+      /^src\/(node|net\/system\.ts|admin|watch|cli|client|launch|library|store\/(rocks-kv|rocksdb-call)\.ts)\b/,
   },
   { pattern: /\bsetImmediate\(|\bqueueMicrotask\(/, instead: 'an effect', allowed: SHELL },
   { pattern: /\bnew Date\(\)/, instead: 'the `now` of the event', allowed: /^src\/(node|cli)\// },

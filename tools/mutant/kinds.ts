@@ -1,4 +1,5 @@
 import { LEASES } from './lease.ts'
+import { DISASTERS, LIMITS } from './limit.ts'
 import type { MutantKind } from './mutant.ts'
 import { CONSENSUS, MONMAPS, PHASES, REQUESTS } from './quorum.ts'
 import { CACHES, COPIES, SYNCS } from './store.ts'
@@ -12,4 +13,6 @@ export const KINDS: readonly MutantKind[] = [
   CONSENSUS,
   PHASES,
   REQUESTS,
+  LIMITS,
+  DISASTERS,
 ]

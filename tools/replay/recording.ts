@@ -16,6 +16,7 @@ import type { SimulatedQuorum } from '../harness/simulated/simulated-quorum.ts'
 import { Random } from '../harness/random.ts'
 import { faultyDisk } from '../harness/store/faulty-disk.ts'
 import { memoryKv } from '../harness/store/memory-kv.ts'
+import type { Watcher } from '../sim/system/monitor.ts'
 
 /** One process from its start. */
 export interface Life {
@@ -41,6 +42,21 @@ export const livesOf = (quorum: SimulatedQuorum): readonly Life[] => {
     current.get(name)?.events.push({ ...unstamped, ...known(stamp, 'a stamp') })
   }
   return lives
+}
+
+/** The same for the whole program: the watcher adds each process that starts to `lives`. */
+export const lifeWatcher = (lives: Life[]): Watcher => {
+  const current = new Map<string, Life>()
+  return {
+    stepped: ({ name, disk }, before, _effects, event) => {
+      if (event._tag === 'Started') {
+        const life = { first: before, store: disk.current, events: [] }
+        current.set(name, life)
+        lives.push(life)
+      }
+      current.get(name)?.events.push(event)
+    },
+  }
 }
 
 interface Settings {

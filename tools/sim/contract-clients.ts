@@ -1,17 +1,14 @@
 /** The clients that check spec/MonContract.tla in a random run: conflicting commands, a steady writer and a subscriber. */
 import assert from 'node:assert/strict'
-import { known } from '../../src/base/assert.ts'
 import type { Message } from '../../src/message/message.ts'
 import { assertLinearizable } from '../harness/contract/history.ts'
-import { assertReferences } from '../harness/contract/reference.ts'
 import type { Operation } from '../harness/contract/violation.ts'
 import { CLIENTS, isRead, readsOf, roundsOf, type Topic } from '../harness/contract/workload.ts'
-import type { SimulatedClient } from '../harness/simulated/simulated-client.ts'
-import { adminPeer } from '../harness/simulated/simulated-peer.ts'
-import type { SimulatedQuorum } from '../harness/simulated/simulated-quorum.ts'
 import type { Random } from '../harness/random.ts'
 import { RoamingClient } from './roaming-client.ts'
 import type { LeaseRules } from './rule/lease.ts'
+import type { Client, Session } from './system/client.ts'
+import type { Cluster } from './system/cluster.ts'
 
 export interface Workload {
   readonly topics: readonly Topic[]
@@ -36,7 +33,7 @@ export class ContractClients {
   readonly history: Operation[] = []
   /** How many writes the steady writer has begun. */
   writes = 0
-  private readonly quorum: SimulatedQuorum
+  private readonly cluster: Cluster
   private readonly random: Random
   private readonly leases: LeaseRules
   private readonly workload: Workload
@@ -44,42 +41,44 @@ export class ContractClients {
   private readonly writer: RoamingClient
   private readonly rounds: ReturnType<typeof roundsOf>
   private readonly dueMs = { round: 0, write: 0, move: 0 }
-  private subscriber: SimulatedClient | undefined
+  private readonly follower: Client
+  private subscriber: Session | undefined
   private readonly seen = new Map<string, number>()
 
-  constructor(quorum: SimulatedQuorum, random: Random, leases: LeaseRules, workload: Workload) {
-    this.quorum = quorum
+  constructor(cluster: Cluster, random: Random, leases: LeaseRules, workload: Workload) {
+    this.cluster = cluster
     this.random = random
     this.leases = leases
     this.workload = workload
-    this.clients = Array.from({ length: CLIENTS }, (_, i) => new RoamingClient(quorum, random, 101 + i))
-    this.writer = new RoamingClient(quorum, random, 100)
+    this.clients = Array.from({ length: CLIENTS }, () => new RoamingClient(cluster, random))
+    this.writer = new RoamingClient(cluster, random)
+    this.follower = cluster.client()
     this.rounds = roundsOf(random, workload.topics)
-    quorum.watchers.push({ stepped: (mon, before) => assertReferences(before, mon.state) })
   }
 
   turn(): void {
-    const { quorum, dueMs, writer } = this
-    if (this.poll() && quorum.now >= dueMs.round) {
+    const { cluster, dueMs, writer } = this
+    if (this.poll() && cluster.now >= dueMs.round) {
       for (const [i, fields] of this.rounds.next().value.entries()) this.clients[i]?.begin(fields)
-      dueMs.round = quorum.now + this.random.below(ROUND_PAUSE_MS_MAX)
+      dueMs.round = cluster.now + this.random.below(ROUND_PAUSE_MS_MAX)
     }
-    if (writer.isIdle && quorum.now >= dueMs.write) {
+    if (writer.isIdle && cluster.now >= dueMs.write) {
       writer.begin({ prefix: 'config set', who: 'client', name: COUNTER, value: String(++this.writes) })
-      dueMs.write = quorum.now + this.workload.pauseMs
+      dueMs.write = cluster.now + this.workload.pauseMs
     }
     writer.poll()
     this.follow()
   }
 
   /** When the faults have ended: every request is answered, and the history with a last read of everything is linearizable. */
-  check(name: string): void {
+  async check(name: string): Promise<void> {
     const { topics } = this.workload
-    const drain = (): void => this.quorum.until(() => this.poll(), 60_000, 'a reply to every request')
-    drain()
+    const drain = (): Promise<void> =>
+      this.cluster.until(() => this.poll(), 60_000, 'a reply to every request')
+    await drain()
     for (const fields of readsOf(topics)) {
       this.clients[0]?.begin(fields)
-      drain()
+      await drain()
     }
     assertLinearizable(this.history, topics, name)
     assert.ok(this.seen.has('osdmap') && (this.seen.get('config') ?? 0) > 0, 'the subscriber has got nothing')
@@ -97,10 +96,8 @@ export class ContractClients {
 
   /** The subscriber goes from monitor to monitor, and asks each for what Ceph's clients ask. */
   private follow(): void {
-    const { quorum, random, seen, subscriber } = this
-    for (const [what, version] of subscriber?.received
-      .splice(0)
-      .flatMap(({ message }) => versionsIn(message)) ?? []) {
+    const { cluster, random, seen, subscriber } = this
+    for (const [what, version] of subscriber?.pushed.splice(0).flatMap(versionsIn) ?? []) {
       const last = seen.get(what) ?? 0
       assert.ok(
         version >= last || this.leases.outlastedCount > 0,
@@ -108,12 +105,11 @@ export class ContractClients {
       )
       seen.set(what, version)
     }
-    const mon = random.pick(quorum.mons)
-    if (quorum.now < this.dueMs.move || !mon.up) return
-    this.dueMs.move = quorum.now + random.below(2000)
-    if (subscriber !== undefined) quorum.leave(subscriber)
-    const identity = { ...known(adminPeer(0).identity, 'an identity'), globalIdStatus: 'RECLAIM_OK' } as const
-    this.subscriber = quorum.client(mon.index, { identity })
+    const mon = random.pick(cluster.mons)
+    if (cluster.now < this.dueMs.move || !mon.up) return
+    this.dueMs.move = cluster.now + random.below(2000)
+    subscriber?.close()
+    this.subscriber = this.follower.connect(mon)
     for (const what of ['config', 'mgrmap']) this.subscriber.subscribe(what, 0n)
     for (const what of ['osdmap', 'kv:test/'])
       this.subscriber.subscribe(what, BigInt((seen.get(what) ?? -1) + 1))

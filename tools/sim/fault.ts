@@ -1,106 +1,171 @@
-/** What can happen to a simulated quorum, and what its operator can do. */
-import { printAddr, printAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
+/** What can happen to a simulated cluster, and what its operator can do. */
+import assert from 'node:assert/strict'
 import { known } from '../../src/base/assert.ts'
 import { rank as toRank } from '../../src/base/brand.ts'
-import type { SimulatedMon } from '../harness/simulated/simulated-mon.ts'
+import { printAddr, printAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
+import { isWithdrawn } from '../../src/monitor/disk/state.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
-import { peerOf } from '../harness/service/osds.ts'
 import type { FaultRun } from './fault-run.ts'
+import { loseAll, loseMajority } from './operator.ts'
+import { OSD } from './system/keys.ts'
+import type { Monitor } from './system/monitor.ts'
 import { secondPlace } from './world.ts'
 
 /** `victim` is a random monitor of the newest monmap. */
-type Fault = (run: FaultRun, victim: SimulatedMon) => void
+type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>
 
 const FEWEST = 2
 const MOST = 5
+/** Several syncs of the slowest disk. */
+const COPY_MS_MAX = 30_000
+/** Otherwise the machine's system closes the sockets, and refuses new connections. */
+const SILENT_CRASH_CHANCE = 0.3
 
 /** A firewall refuses connections between a running monitor and the others, so the others continue at once. */
-const shutOut: Fault = ({ quorum }, victim) => {
-  quorum.partition(victim.index)
-  for (const mon of quorum.mons) if (mon.up && mon !== victim) quorum.refuse(mon, victim)
+const shutOut = ({ cluster }: FaultRun, victim: Monitor): void => {
+  cluster.partition(victim)
+  for (const mon of cluster.mons) if (mon !== victim) cluster.network.refuse(mon.index, victim.index)
 }
 
-const restart = (run: FaultRun, mon: SimulatedMon): void => {
-  run.quorum.crash(mon.index)
+const restart = (run: FaultRun, mon: Monitor): void => {
+  mon.crash()
   run.start(mon)
 }
 
 /** A machine that has never been a monitor, if the monmap has room. */
-const unused = (run: FaultRun): SimulatedMon | undefined =>
+const unused = (run: FaultRun): Monitor | undefined =>
   run.members.length >= MOST
     ? undefined
-    : run.quorum.mons.find((mon) => mon.life === 0 && !run.members.includes(mon))
+    : run.cluster.mons.find((mon) => !mon.isCreated && !run.members.includes(mon))
 
-const move: Fault = (run, { name, index, addrs }) => {
+const move = (run: FaultRun, { name, index, addrs }: Monitor): void => {
   const place = sameAddrvec(addrs, addrsOf(index)) ? secondPlace(index) : index
   run.command({ prefix: 'mon set-addrs', name, addrs: printAddrvec(addrsOf(place)) })
 }
 
 /** Lets time pass while a client of each monitor reads, so that all have leases. */
-const passReading = (run: FaultRun, ms: number): void => {
-  for (const { up, index } of run.members) if (up) run.quorum.client(index).getKey('x')
-  run.pass(ms)
+const passReading = (run: FaultRun, ms: number): Promise<void> => {
+  for (const mon of run.members) if (mon.up) run.cluster.admin.at(mon).getKey('x')
+  return run.pass(ms)
 }
 
-export const FAULTS = {
+/** The victim misses so many versions that it has to copy a store; the next faults strike during that copy. */
+const fallBehind: Fault = async (run, victim) => {
+  run.startAll()
+  run.cluster.heal()
+  victim.crash()
+  await run.pass(1500 + run.random.below(6000))
+  run.start(victim)
+  await run.cluster.waitFor(() => victim.state.phase === 'synchronizing', 3000)
+}
+
+const OF_PROCESSES = {
   none: () => undefined,
-  crash: ({ quorum }, { index }) => quorum.crash(index),
-  stop: ({ quorum }, { index }) => quorum.stop(index),
-  suspend: (run, { index }) => {
-    run.quorum.suspend(index)
-    run.pass(run.random.below(3000))
-    run.quorum.resume(index)
+  crash: ({ random }, victim) => victim.crash(random.chance(SILENT_CRASH_CHANCE)),
+  shutdown: (_, victim) => victim.shutdown(),
+  stop: (_, victim) => victim.stop(),
+  suspend: async (run, victim) => {
+    victim.suspend()
+    await run.pass(run.random.below(3000))
+    victim.resume()
   },
   startAll: (run) => run.startAll(),
-  partition: (run, { index }) => run.quorum.partition(index, run.anyMember().index),
-  cutPair: (run, { index }) => run.quorum.cutPair(index, run.anyMember().index),
-  cutWire: (run, { index }) => run.quorum.cutWire(index, run.anyMember().index),
-  heal: ({ quorum }) => quorum.heal(),
-  shutOut,
 
-  /** All lose power at the moment when a client has its answer, and the leader stays down: the write must be on other disks. */
-  powerFailure: (run) => {
-    const { quorum } = run
-    const lost = quorum.leader()
-    run.untilAcknowledged()
-    for (const { index } of quorum.mons) quorum.crash(index)
+  /** All lose power at the moment when a client has its reply, and the leader stays down: the write must be on other disks. */
+  powerFailure: async (run) => {
+    const lost = run.cluster.leader()
+    await run.untilAcknowledged()
+    for (const mon of run.cluster.mons) mon.crash(run.random.chance(SILENT_CRASH_CHANCE))
     for (const mon of run.members) if (mon !== lost) run.start(mon)
   },
 
+  fallBehind,
+
+  /** The victim is cut off while it copies. */
+  stallCopy: async (run, victim) => {
+    await fallBehind(run, victim)
+    run.cluster.partition(victim)
+    await run.pass(3000)
+    run.cluster.heal()
+  },
+
+  /** Hundreds of requests of an OSD at every monitor, and more writes at one than a step takes. */
+  overload: (run, victim) => {
+    const osd = run.cluster.client(OSD)
+    for (const mon of run.members.filter(({ up }) => up))
+      for (let i = 0; i < 300; i++) osd.at(mon).send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })
+    const writer = victim.up ? run.cluster.client().at(victim) : undefined
+    for (let i = 0; i < 300; i++) writer?.setKey('load', String(i))
+  },
+} satisfies Record<string, Fault>
+
+const OF_NETWORK = {
+  partition: (run, victim) => run.cluster.partition(victim, run.anyMember()),
+  cutPair: (run, victim) => run.cluster.cutPair(victim, run.anyMember()),
+  cutWire: (run, { index }) => run.cluster.network.cutWire(index, run.anyMember().index),
+  heal: ({ cluster }) => cluster.heal(),
+  shutOut,
+
+  /** Sockets break again and again, so sessions reconnect and send their last messages again. */
+  resetSockets: async (run) => {
+    for (let i = 0; i < 10; i++) {
+      run.cluster.network.resetSockets(run.anyMember().index, run.anyMember().index)
+      await run.pass(run.random.below(200))
+    }
+  },
+
+  /** From now on, round trips to the victim, or between all, may be longer than a lease. */
+  far: (run, { index }) => {
+    const [ms, areAll] = [run.random.pick([0, 125, 225, 450]), run.random.chance(0.5)]
+    run.cluster.network.delayMs = (from, to) => (areAll || from === index || to === index ? ms : 0)
+    run.startAll()
+    return run.pass(5000)
+  },
+
+  /** The victim keeps its clients' requests while the others go on without it. */
+  isolate: async (run, victim) => {
+    run.startAll()
+    run.cluster.partition(run.random.chance(0.5) ? (run.cluster.leader() ?? victim) : victim)
+    await run.pass(2000 + run.random.below(6000))
+    run.cluster.heal()
+    await run.pass(2000)
+  },
+} satisfies Record<string, Fault>
+
+const OF_LEASES = {
   /** The victim reads on, while all that have promised to wait for it forget their promises. */
   restartOthers: (run, victim) => {
-    run.quorum.partition(victim.index)
+    run.cluster.partition(victim)
     for (const mon of run.members) if (mon !== victim) restart(run, mon)
     shutOut(run, victim)
   },
 
   /** Two monitors are lost within one lease, so that the waits for them end at different times; then in the other order. */
-  oneAfterAnother: (run, victim) => {
-    const { quorum } = run
+  oneAfterAnother: async (run, victim) => {
+    const { cluster } = run
     if (run.members.length < FEWEST) return
     const pair = [victim, run.random.pick(run.members.filter((mon) => mon !== victim))]
     for (const order of [pair, pair.toReversed()]) {
       run.startAll()
-      passReading(run, 1200)
-      for (const { index } of order) {
-        quorum.crash(index)
-        quorum.waitFor(() => quorum.leader()?.state.quorum.ranks.includes(toRank(index)) === false, 300)
-        passReading(run, 50)
+      await passReading(run, 1200)
+      for (const mon of order) {
+        mon.crash()
+        await cluster.waitFor(
+          () => cluster.leader()?.state.quorum.ranks.includes(toRank(mon.index)) === false,
+          300,
+        )
+        await passReading(run, 50)
       }
-      run.pass(600)
+      await run.pass(600)
     }
   },
 
   /** The victim starts again at once, just after it has acknowledged a lease that is longer than its own. */
-  restartUnderLongLease: (run, victim) => {
+  restartUnderLongLease: async (run, victim) => {
     run.startAll()
-    run.command({
-      prefix: 'config set',
-      who: `mon.${run.quorum.leader()?.name ?? 'a'}`,
-      name: 'monclave_lease',
-      value: '1',
-    })
-    passReading(run, 1500)
+    const who = `mon.${run.cluster.leader()?.name ?? 'a'}`
+    run.command({ prefix: 'config set', who, name: 'monclave_lease', value: '1' })
+    await passReading(run, 1500)
     restart(run, victim)
   },
 
@@ -114,51 +179,103 @@ export const FAULTS = {
     run.command({ prefix: 'config set', who: `mon.${name}`, name: 'monclave_lease', value })
   },
 
-  /** Messages that have arrived arrive again, a while later. */
-  repeat: (run) => {
-    for (let i = 0; i < 20; i++) {
-      run.quorum.repeat(run.anyMember().index, run.anyMember().index, 1 + run.random.below(4))
-      run.pass(run.random.below(100))
-    }
-  },
-
   /** The victim starts again with the other rule for leases, as when Ceph's monitor replaces this one, or the reverse. */
   otherRule: (run, victim) => {
     const isStrict = victim.options['monclave_strict_lease'] === 'false'
     victim.options = { monclave_strict_lease: String(isStrict) }
     restart(run, victim)
   },
+} satisfies Record<string, Fault>
 
-  /** The victim misses so many versions that it has to copy a store; the next faults strike during that copy. */
-  fallBehind: (run, victim) => {
+const OF_DISKS = {
+  slowDisk: ({ random }, { disk }) => {
+    disk.writeMsMax = random.pick([4, 60, 600])
+  },
+
+  slowSyncs: async (run, { disk }) => {
     run.startAll()
-    run.quorum.heal()
-    run.quorum.crash(victim.index)
-    run.pass(1500 + run.random.below(6000))
+    disk.syncMs = run.random.pick([1200, 2500, Infinity])
+    await run.pass(run.random.below(6000))
+    disk.syncMs = run.random.pick([0, 0, 300])
+  },
+
+  /** In a healthy cluster that takes writes, the victim starts again with a disk that stays slow. Its copies slow the leader down. */
+  restartWithSlowDisk: async (run, victim) => {
+    run.endFaults()
+    run.cluster.network.delayMs = () => 0
+    await run.untilWhole()
+    victim.crash()
+    await run.write(1500)
+    victim.disk.syncMs = run.random.pick([1500, 3000, 3000, 5000])
     run.start(victim)
-    run.quorum.waitFor(() => victim.state.phase === 'synchronizing', 3000)
+    let settledMs = run.cluster.now
+    await run.write(COPY_MS_MAX + 5000, () => {
+      if (victim.state.quorum.ranks.length > 0 || isWithdrawn(victim.state)) settledMs = run.cluster.now
+      assert.ok(
+        run.cluster.now - settledMs < COPY_MS_MAX,
+        `mon.${victim.name} copies without end, and neither joins nor withdraws`,
+      )
+    })
+    victim.disk.syncMs = 0
+  },
+} satisfies Record<string, Fault>
+
+const OF_SIZES = {
+  largeWrites: ({ large, random }, victim) =>
+    large.write(victim, 1 + random.below(6), random.pick([0.1, 0.5, 1])),
+
+  tooLarge: ({ large }, victim) => large.writeTooLarge(victim),
+
+  /** Many writes wait while all disks pause, and are then ready for one proposal. */
+  burst: async (run, victim) => {
+    const { members, random } = run
+    for (const { disk } of members) disk.syncMs = Infinity
+    run.large.write(victim, random.pick([20, 60]), random.pick([0.05, 0.3]))
+    await run.pass(random.below(1000))
+    for (const { disk } of members) disk.syncMs = 0
   },
 
-  slowDisk: ({ random }, victim) => {
-    victim.writeMsMax = random.pick([4, 60, 600])
+  /** Clients ask for large values and stop reading, so the replies stay in the victim's memory. Others must be served meanwhile. */
+  stoppedReaders: async (run, victim) => {
+    const { cluster, large } = run
+    large.write(victim, 1, 1)
+    await run.pass(500)
+    const readers = Array.from({ length: 8 }, () => cluster.client())
+    for (const reader of readers) reader.at(victim).getKey('x')
+    await run.pass(300)
+    for (const reader of readers) for (let i = 0; i < 6; i++) reader.at(victim).getKey(large.lastKey)
+    await cluster.wait(0)
+    for (const { process } of readers) process.stop()
+    await run.pass(6000)
+    for (const reader of readers) {
+      reader.process.resume()
+      reader.closeAll()
+    }
   },
 
-  /** For a few seconds, or until the victim's next start. */
-  slowSyncs: (run, victim) => {
+  /** The victim is alone for minutes, and its probes pile up in the queues for its peers. */
+  longOutage: async (run, victim) => {
+    for (const mon of run.members) if (mon !== victim) mon.crash()
+    await run.cluster.wait(run.random.pick([60_000, 300_000]))
     run.startAll()
-    victim.disk.syncMs = run.random.pick([1200, 2500, Infinity])
-    run.pass(run.random.below(6000))
-    victim.disk.syncMs = run.random.pick([0, 0, 300])
   },
 
-  /** From now on, round trips to the victim, or between all, may be longer than a lease. */
-  far: (run, { index }) => {
-    const [ms, areAll] = [run.random.pick([0, 125, 225, 450]), run.random.chance(0.5)]
-    run.quorum.delayMs = (from, to) => (areAll || from === index || to === index ? ms : 0)
-    run.startAll()
-    run.pass(5000)
+  /** The victim misses few versions, but large ones. The others must go on, and it must join them. */
+  missLargeWrites: async (run, victim) => {
+    const { cluster, random } = run
+    if (run.members.length <= FEWEST) return
+    run.endFaults()
+    await run.untilWhole(() => run.large.isIdle)
+    victim.crash()
+    const other = random.pick(run.members.filter((mon) => mon !== victim))
+    run.large.write(other, 2 + random.below(5), 1)
+    await cluster.until(() => run.large.isIdle)
+    await run.untilWhole()
+    assert.equal((await cluster.ask(victim, { prefix: 'config-key set', key: 'after', val: 'x' })).result, 0)
   },
+} satisfies Record<string, Fault>
 
+const OF_MONMAPS = {
   add: (run) => {
     const mon = unused(run)
     if (mon !== undefined)
@@ -177,13 +294,13 @@ export const FAULTS = {
 
   move,
 
-  /** The victim learns of its new addresses from a peer's answer to its probe, not from a commit. */
-  moveWhileDown: (run, victim) => {
+  /** The victim learns of its new addresses from a peer's reply to its probe, not from a commit. */
+  moveWhileDown: async (run, victim) => {
     run.startAll()
-    run.quorum.crash(victim.index)
-    run.pass(2000)
+    victim.crash()
+    await run.pass(2000)
     move(run, victim)
-    run.pass(2000)
+    await run.pass(2000)
     run.start(victim)
   },
 
@@ -194,28 +311,15 @@ export const FAULTS = {
     restart(run, victim)
   },
 
-  /** Hundreds of requests of OSDs at every monitor, and more writes at one than a step takes. */
-  overload: (run, victim) => {
-    const { type, num, identity } = peerOf(0)
-    for (const { index } of run.members.filter(({ up }) => up)) {
-      const osd = run.quorum.client(index, { type, num, identity })
-      for (let i = 0; i < 300; i++) osd.send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })
-    }
-    const writer = victim.up ? run.quorum.client(victim.index) : undefined
-    for (let i = 0; i < 300; i++) writer?.setKey('load', String(i))
-  },
-
-  /** The victim keeps its clients' requests while the others go on without it. */
-  isolate: (run, victim) => {
-    run.startAll()
-    run.quorum.partition((run.random.chance(0.5) ? (run.quorum.leader() ?? victim) : victim).index)
-    run.pass(2000 + run.random.below(6000))
-    run.quorum.heal()
-    run.pass(2000)
-  },
-
   rank: (run, { name }) =>
     run.command({ prefix: 'mon set-rank', name, rank: run.random.below(run.members.length) }),
+
+  loseMajority: (run, victim) => loseMajority(run, victim),
+  loseAll: (run, victim) => loseAll(run, victim),
 } satisfies Record<string, Fault>
 
-export type FaultName = keyof typeof FAULTS
+const ALL = { ...OF_PROCESSES, ...OF_NETWORK, ...OF_LEASES, ...OF_DISKS, ...OF_SIZES, ...OF_MONMAPS }
+
+export type FaultName = keyof typeof ALL
+
+export const FAULTS: Readonly<Record<FaultName, Fault>> = ALL

@@ -1,10 +1,10 @@
 /**
  * `make sim`: random runs of whole quorums on all processors, until the time is over; prints how much time they have simulated.
  *
- *   npx tsx tools/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N] [--limit SECONDS]
+ *   npx tsx tools/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N] [--limit SECONDS] [--log]
  *
  * With `--runs N` instead of the time, it ends after N seeds of each kind. Without `--seed` the seeds are new ones. A run that
- * takes longer than the limit is ended, and has failed.
+ * takes longer than the limit is ended, and has failed. `--log` prints the options and limits of each run, and its monitors' logs.
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'
@@ -12,7 +12,8 @@ import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { START_MS } from '../harness/simulated/simulated-network.ts'
 import { wholeNumber } from '../harness/whole-number.ts'
-import { endure } from './fault-run.ts'
+import { POINTS } from './coverage.ts'
+import { endure, FaultRun } from './fault-run.ts'
 import { WORLD_KINDS, type WorldKind, worldOf } from './world.ts'
 
 interface Order {
@@ -25,6 +26,8 @@ interface Outcome extends Order {
   readonly versions: number
   /** Whether a lease of Ceph's rule has outlasted an election; see rule/lease.ts. */
   readonly hasOutlasted: boolean
+  /** Points of coverage.ts. */
+  readonly reached: readonly string[]
   readonly failure?: string
 }
 
@@ -40,28 +43,38 @@ const { values: options } = parseArgs({
     seed: { type: 'string', default: String(randomInt(1, 1_000_000)) },
     rounds: { type: 'string', default: '25' },
     limit: { type: 'string', default: '600' },
+    log: { type: 'boolean', default: false },
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
 })
 
-for (const [option, text] of Object.entries(options)) if (option !== 'kinds') wholeNumber(option, text)
+for (const [option, text] of Object.entries(options))
+  if (option !== 'kinds' && typeof text === 'string') wholeNumber(option, text)
 
 const failed = (order: Order, failure: string): Outcome => ({
   ...order,
   simulatedMs: 0,
   versions: 0,
   hasOutlasted: false,
+  reached: [],
   failure,
 })
 
-const simulate = (order: Order): Outcome => {
+const simulate = async (order: Order): Promise<Outcome> => {
+  const world = worldOf(order.kind, order.seed)
+  const run = new FaultRun(world)
+  if (options.log) {
+    console.log(JSON.stringify(world.simulation))
+    run.cluster.onLine = console.log
+  }
   try {
-    const { quorum, leases } = endure(worldOf(order.kind, order.seed), Number(options.rounds))
+    const { cluster, rules } = await endure(world, Number(options.rounds), run)
     return {
       ...order,
-      simulatedMs: quorum.now - START_MS,
-      versions: quorum.agreement.chosen.size,
-      hasOutlasted: leases.outlastedCount > 0,
+      simulatedMs: cluster.now - START_MS,
+      versions: rules.agreement.chosen.size,
+      hasOutlasted: rules.leases.outlastedCount > 0,
+      reached: [...cluster.coverage.reached],
     }
   } catch (error) {
     const failure =
@@ -78,10 +91,19 @@ function* ordersOf(kinds: readonly WorldKind[]): Generator<Order> {
     for (const kind of kinds) yield { kind, seed: Number(options.seed) + i }
 }
 
+const reportCoverage = (outcomes: readonly Outcome[]): void => {
+  const runsOf = (point: string): number => outcomes.filter(({ reached }) => reached.includes(point)).length
+  console.log('\n  runs  have reached')
+  for (const point of POINTS)
+    if (runsOf(point) > 0) console.log(`${String(runsOf(point)).padStart(6)}  ${point}`)
+  const unreached = POINTS.filter((point) => runsOf(point) === 0)
+  console.log(unreached.length === 0 ? '' : `\nno run has reached:\n  ${unreached.join('\n  ')}\n`)
+}
+
 const report = (kinds: readonly WorldKind[], outcomes: readonly Outcome[], tookMs: number): void => {
   const sum = (of: readonly Outcome[], field: 'simulatedMs' | 'versions'): number =>
     of.reduce((all, one) => all + one[field], 0)
-  console.log('world      runs  failed  simulated hours  commits')
+  console.log('world       runs  failed  simulated hours  commits')
   for (const kind of kinds) {
     const own = outcomes.filter((outcome) => outcome.kind === kind)
     const failed = own.filter(({ failure }) => failure !== undefined).length
@@ -92,8 +114,9 @@ const report = (kinds: readonly WorldKind[], outcomes: readonly Outcome[], tookM
       hours.padStart(15),
       String(sum(own, 'versions')).padStart(7),
     ]
-    console.log([kind.padEnd(7), ...cells].join('  '))
+    console.log([kind.padEnd(8), ...cells].join('  '))
   }
+  reportCoverage(outcomes)
   const outlasted = outcomes.filter(({ hasOutlasted }) => hasOutlasted).length
   if (outlasted > 0)
     console.log(
@@ -156,4 +179,4 @@ const lead = async (): Promise<void> => {
 }
 
 if (process.send === undefined) await lead()
-else process.on('message', (order: Order) => process.send?.(simulate(order)))
+else process.on('message', (order: Order) => void simulate(order).then((outcome) => process.send?.(outcome)))

@@ -3,14 +3,16 @@
  * goes deeper than one with all of them. In `all` and `live` the seed draws from everything.
  */
 import { ELECTION_STRATEGY } from '../../src/map/mon-map/mon-map.ts'
-import type { SimulationOptions } from '../harness/simulated/simulation-options.ts'
 import { Random } from '../harness/random.ts'
 import { ALL_TOPICS, type Fields, OPTIONS, usesOsdmap } from '../harness/contract/workload.ts'
 import type { Workload } from './contract-clients.ts'
 import type { FaultName } from './fault.ts'
+import { LARGE_OPTIONS } from './large-writes.ts'
+import { drawLimits } from './limits.ts'
+import type { ClusterOptions } from './system/options.ts'
 
 export interface World {
-  readonly simulation: SimulationOptions
+  readonly simulation: ClusterOptions
   /** Each round has one of them; one that is listed twice is twice as likely. */
   readonly faults: readonly FaultName[]
   /** Writes, and reads, in a round. */
@@ -20,6 +22,8 @@ export interface World {
   readonly setup?: readonly Fields[]
   /** After the last round only a majority is healed, and it must serve. */
   readonly checksLiveness?: boolean
+  /** The share of the usual number of rounds, in a world whose faults take long. */
+  readonly roundsShare?: number
   readonly lateness?: { readonly chance: number; readonly msMax: number }
 }
 
@@ -33,6 +37,9 @@ export const WORLD_KINDS = [
   'overlap',
   'move',
   'slow',
+  'restart',
+  'large',
+  'disaster',
   'all',
   'live',
 ] as const
@@ -42,7 +49,15 @@ export type WorldKind = (typeof WORLD_KINDS)[number]
 export const MACHINES = 7
 export const secondPlace = (index: number): number => MACHINES + index
 
-const OUTAGES: readonly FaultName[] = ['crash', 'startAll', 'startAll', 'powerFailure', 'stop', 'none']
+const OUTAGES: readonly FaultName[] = [
+  'crash',
+  'startAll',
+  'startAll',
+  'powerFailure',
+  'stop',
+  'shutdown',
+  'none',
+]
 const CUTS: readonly FaultName[] = ['partition', 'heal', 'heal', 'cutPair', 'cutWire', 'shutOut', 'shutOut']
 const OF_LEASES: readonly FaultName[] = [
   'suspend',
@@ -50,7 +65,7 @@ const OF_LEASES: readonly FaultName[] = [
   'restartOthers',
   'leaseLength',
   'leaseLength',
-  'repeat',
+  'resetSockets',
   'startAll',
   'heal',
 ]
@@ -68,6 +83,17 @@ const OF_MONMAPS: readonly FaultName[] = [
   'heal',
 ]
 
+const OF_SIZES: readonly FaultName[] = [
+  'largeWrites',
+  'tooLarge',
+  'burst',
+  'missLargeWrites',
+  'stoppedReaders',
+  'longOutage',
+  'fallBehind',
+  'overload',
+]
+
 /** Keeps few versions, and copies stores in small chunks. */
 const small = (keys: number): Readonly<Record<string, string>> => ({
   paxos_min: '5',
@@ -77,7 +103,7 @@ const small = (keys: number): Readonly<Record<string, string>> => ({
 })
 
 /** Each clock is as fast or as slow as the option allows. */
-const drifting = (random: Random, size: number): Pick<SimulationOptions, 'options' | 'clockRates'> => {
+const drifting = (random: Random, size: number): Pick<ClusterOptions, 'options' | 'clockRates'> => {
   const drift = random.pick([0.01, 0.1, 0.2])
   return {
     options: { monclave_clock_drift: String(drift) },
@@ -86,18 +112,17 @@ const drifting = (random: Random, size: number): Pick<SimulationOptions, 'option
 }
 
 /** More machines than monitors, and two places for each. */
-const movable = (random: Random, seed: number, founders: number): SimulationOptions => ({
+const movable = (random: Random, seed: number, founders: number): ClusterOptions => ({
   size: MACHINES,
   founders,
   seed,
   options: random.chance(0.5) ? small(7) : {},
   monmap: { strategy: random.pick([ELECTION_STRATEGY.classic, ELECTION_STRATEGY.connectivity]) },
   hosts: Array.from({ length: 2 * MACHINES }, (_, place) => place),
-  followsMonmap: true,
 })
 
 /** Two sites, and the last monitor as their tiebreaker. */
-const stretchSetup = (size: number): readonly Fields[] => {
+export const stretchSetup = (size: number): readonly Fields[] => {
   const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
   return [
     ...[0, 1].flatMap((id) => [
@@ -131,6 +156,8 @@ const OF_ANY: readonly FaultName[] = [
   'slowSyncs',
   'far',
   'overload',
+  'largeWrites',
+  'burst',
 ]
 
 /** Options are the defaults, except that half of the seeds keep few versions, so that full copies occur. */
@@ -153,7 +180,6 @@ const everything = (random: Random, seed: number, size: number): World => {
       ...simulation,
       options: { ...OPTIONS, ...(random.chance(0.5) && small(random.pick([50, 2000]))) },
       haveMoved: true,
-      missChance: random.pick([0, 0, 0, 0.02]),
       clockRates: Array.from({ length: MACHINES }, () => random.pick([0.99, 1.01])),
     },
     faults: [...faults, ...(own[shape] ?? []), 'startAll', 'heal'],
@@ -167,13 +193,37 @@ const everything = (random: Random, seed: number, size: number): World => {
 export const worldOf = (kind: WorldKind, seed: number): World => {
   const random = new Random(seed * 31 + WORLD_KINDS.indexOf(kind))
   const size = random.pick([3, 3, 5])
-  if (kind === 'all' || kind === 'live')
-    return { ...everything(random, seed, size), checksLiveness: kind === 'live' }
-  return focused(kind, random, seed, size)
+  const world =
+    kind === 'all' || kind === 'live'
+      ? { ...everything(random, seed, size), checksLiveness: kind === 'live' }
+      : kind === 'disaster'
+        ? disaster(random, seed)
+        : focused(kind, random, seed, size)
+  const { limits, options } = drawLimits(random, random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]))
+  const { simulation } = world
+  return {
+    ...world,
+    simulation: { ...simulation, limits, options: { ...LARGE_OPTIONS, ...options, ...simulation.options } },
+  }
+}
+
+/** For each limit, the chance that it is small; a seed draws one of them. */
+const SMALL_CHANCES: Partial<Record<WorldKind, readonly number[]>> = { large: [0.9, 1, 1], cold: [0.9, 1] }
+
+const disaster = (random: Random, seed: number): World => {
+  const isStretched = random.chance(0.4)
+  const size = isStretched ? random.pick([3, 5]) : random.pick([1, 2, 3, 3, 4, 5])
+  return {
+    simulation: { size, seed, options: random.chance(0.5) ? small(50) : {} },
+    faults: ['loseMajority', 'loseMajority', 'loseAll', 'crash', 'startAll', 'partition', 'heal'],
+    requests: 2,
+    roundsShare: 0.25,
+    setup: isStretched ? stretchSetup(size) : [],
+  }
 }
 
 const focused = (
-  kind: Exclude<WorldKind, 'all' | 'live'>,
+  kind: Exclude<WorldKind, 'all' | 'live' | 'disaster'>,
   random: Random,
   seed: number,
   size: number,
@@ -202,7 +252,7 @@ const focused = (
           seed,
           options: { ...small(random.pick([1, 2, 7])), mon_sync_timeout: random.pick(['2', '60']) },
         },
-        faults: [...faults, 'fallBehind', 'fallBehind', 'fallBehind', 'slowDisk', 'startAll'],
+        faults: [...faults, 'fallBehind', 'fallBehind', 'stallCopy', 'slowDisk', 'startAll'],
         requests: 4,
         lateness: { chance: random.pick([0, 0.01]), msMax: 3000 },
       }
@@ -214,14 +264,14 @@ const focused = (
       }
     case 'cold':
       return {
-        simulation: { size: 3, seed, options: small(7), missChance: 0.1 },
+        simulation: { size: 3, seed, options: small(7), readMsMax: 30 },
         faults: [...faults, 'fallBehind'],
         requests: 3,
       }
     case 'overlap':
       return {
         simulation: { size: 5, seed, ...drifting(random, 5), writeMsMax: [4, 4, 4, 4, 4] },
-        faults: ['oneAfterAnother', 'restartUnderLongLease', 'leaseLength', 'repeat'],
+        faults: ['oneAfterAnother', 'restartUnderLongLease', 'leaseLength', 'resetSockets'],
         requests: 2,
       }
     case 'slow':
@@ -234,11 +284,25 @@ const focused = (
           'slowSyncs',
           'slowSyncs',
           'slowSyncs',
-          'repeat',
+          'resetSockets',
           'startAll',
           'heal',
         ],
         requests: 3,
+      }
+    case 'restart':
+      return {
+        simulation: { size, seed },
+        faults: ['restartWithSlowDisk', 'restartWithSlowDisk', 'crash', 'slowSyncs'],
+        requests: 2,
+        roundsShare: 0.12,
+      }
+    case 'large':
+      return {
+        simulation: { size, seed, options: random.chance(0.3) ? small(2000) : {} },
+        faults: [...faults, ...OF_SIZES, ...OF_SIZES],
+        requests: 1,
+        roundsShare: 0.6,
       }
     case 'move':
       return {

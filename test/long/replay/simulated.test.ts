@@ -6,7 +6,7 @@ import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quor
 import { startWithMap } from '../../unit/monitor/start-with-map.ts'
 import { FaultRun } from '../../../tools/sim/fault-run.ts'
 import { worldOf } from '../../../tools/sim/world.ts'
-import { assertReplays, type Life, livesOf, Recording } from '../../../tools/replay/recording.ts'
+import { assertReplays, type Life, lifeWatcher, livesOf, Recording } from '../../../tools/replay/recording.ts'
 
 const assertAllReplay = (lives: readonly Life[], stepsPerFile: number): void => {
   const recordings = lives.map((life) => new Recording(life, { stepsPerFile, missChance: 0.1 }))
@@ -18,12 +18,12 @@ const assertAllReplay = (lives: readonly Life[], stepsPerFile: number): void => 
 
 describe('the recording of a simulated quorum replays', () => {
   for (const kind of ['lease', 'copy', 'monmap'] as const)
-    it(`under the faults of the world "${kind}"`, () => {
+    it(`under the faults of the world "${kind}"`, async () => {
       const run = new FaultRun(worldOf(kind, 1))
-      const lives = livesOf(run.quorum)
-      for (const { index } of run.quorum.mons) run.quorum.crash(index)
-      run.startAll()
-      for (let round = 0; round < 4; round++) run.round()
+      const lives: Life[] = []
+      run.watch(lifeWatcher(lives))
+      await run.begin()
+      for (let round = 0; round < 4; round++) await run.round()
       assertAllReplay(lives, 97)
     })
 

@@ -1,7 +1,7 @@
 /** Copies of one key a chunk, over a slow network and onto a slow disk, while clients write: every timer fires during one. */
 import assert from 'node:assert/strict'
-import type { SimulatedMon } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { FaultRun } from '../../../tools/sim/fault-run.ts'
+import type { Monitor } from '../../../tools/sim/system/monitor.ts'
 
 const TIMEOUT_S = 2
 const OPTIONS = {
@@ -12,7 +12,7 @@ const OPTIONS = {
 /** The provider's timeout, and its tick, which looks at it. */
 const ALL_TIMERS_MS = 2 * TIMEOUT_S * 1000 + 5000
 
-const alone = (seed: number, keysOfChunk: number, timeoutS = TIMEOUT_S): FaultRun => {
+const alone = async (seed: number, keysOfChunk: number, timeoutS = TIMEOUT_S): Promise<FaultRun> => {
   const simulation = {
     size: 5,
     founders: 1,
@@ -22,84 +22,85 @@ const alone = (seed: number, keysOfChunk: number, timeoutS = TIMEOUT_S): FaultRu
       mon_sync_timeout: String(timeoutS),
       mon_sync_max_payload_keys: String(keysOfChunk),
     },
-    followsMonmap: true,
     writeMsMax: [30, 60, 4, 60, 4],
   }
-  const run = new FaultRun({ simulation, faults: ['none'], requests: 1 })
-  run.pass(10_000)
+  const run = await new FaultRun({ simulation, faults: ['none'], requests: 1 }).begin()
+  await run.pass(10_000)
   return run
 }
 
 /** Starts a new monitor, and returns how long it has copied when it is in the quorum. */
-const grow = (run: FaultRun, mon: SimulatedMon): number => {
+const grow = async (run: FaultRun, mon: Monitor): Promise<number> => {
   const size = run.members.length + 1
   let copiedMs = 0
   run.start(mon)
   for (let ms = 0; mon.state.quorum.ranks.length < size; ms += 100) {
-    assert.ok(ms < 300_000, `mon.${mon.name} does not join\n${run.quorum.describe()}`)
+    assert.ok(ms < 300_000, `mon.${mon.name} does not join\n${run.cluster.describe()}`)
     if (mon.state.phase === 'synchronizing') copiedMs += 100
-    run.pass(100)
+    await run.pass(100)
   }
   return copiedMs
 }
 
-const copiesOf = ({ quorum }: FaultRun, { name }: SimulatedMon): number =>
-  quorum.log.filter((line) => line.includes(`mon.${name} store sync (full)`)).length
+const copiesOf = ({ cluster }: FaultRun, { name }: Monitor): number =>
+  cluster.log.filter((line) => line.includes(`mon.${name}@`) && line.includes('store sync (full)')).length
 
 describe('a store copy that takes long', () => {
-  it('ends at its first try, while a monitor alone grows to three and to five', () => {
-    const run = alone(1, 1)
-    run.quorum.lateness = { chance: 1, msMax: 30 }
+  it('ends at its first try, while a monitor alone grows to three and to five', async () => {
+    const run = await alone(1, 1)
+    run.cluster.network.lateness = { chance: 1, msMax: 30 }
     // Keys that only make the copy long.
-    for (let i = 0; i < 300; i++) run.command({ prefix: 'config-key set', key: `filler${i}`, val: 'x' })
-    run.pass(1000)
-    for (const mon of run.quorum.mons.slice(1)) {
-      assert.ok(grow(run, mon) > ALL_TIMERS_MS)
+    for (let i = 0; i < 200; i++) run.command({ prefix: 'config-key set', key: `filler${i}`, val: 'x' })
+    await run.pass(1000)
+    for (const mon of run.cluster.mons.slice(1)) {
+      assert.ok((await grow(run, mon)) > ALL_TIMERS_MS)
       assert.equal(copiesOf(run, mon), 1)
     }
-    run.settle()
+    await run.settle()
   })
 
-  it('begins again when the provider has trimmed values that it has not sent yet', () => {
-    const run = alone(1, 1, 10)
-    const [provider, mon] = [run.quorum.mon(0), run.quorum.mon(1)]
-    const writer = run.quorum.client(0)
-    const commitUntil = (holds: () => boolean): void => {
+  it('begins again when the provider has trimmed values that it has not sent yet', async () => {
+    const run = await alone(1, 1, 10)
+    const [provider, mon] = [run.cluster.mon(0), run.cluster.mon(1)]
+    const writer = run.cluster.client().at(run.cluster.mon(0))
+    const commitUntil = async (holds: () => boolean): Promise<void> => {
       for (let i = 0; !holds(); i++) {
-        assert.ok(i < 1000, run.quorum.describe())
-        writer.setKey('k', `${run.quorum.now}`)
-        run.pass(20)
+        assert.ok(i < 1000, run.cluster.describe())
+        writer.setKey('k', `${run.cluster.now}`)
+        await run.pass(20)
       }
     }
-    commitUntil(() => provider.state.paxos.stored.firstCommitted > 1n)
+    await commitUntil(() => provider.state.paxos.stored.firstCommitted > 1n)
     run.start(mon)
-    run.quorum.until(() => (mon.state.sync.requester?.cookie ?? 0n) !== 0n)
+    await run.cluster.until(() => (mon.state.sync.requester?.cookie ?? 0n) !== 0n)
     const { lastCommitted } = provider.state.paxos.stored
     // Its machine sleeps, so its own timer does not end the copy.
-    run.quorum.suspend(mon.index)
-    commitUntil(() => provider.state.paxos.stored.firstCommitted > lastCommitted + 5n)
+    mon.suspend()
+    await commitUntil(() => provider.state.paxos.stored.firstCommitted > lastCommitted + 5n)
     assert.equal(provider.state.sync.providers.size, 1)
-    run.quorum.resume(mon.index)
-    grow(run, mon)
+    mon.resume()
+    await grow(run, mon)
     assert.equal(copiesOf(run, mon), 2)
   })
 
   // A monitor alone syncs each commit, and its store is ahead of Paxos meanwhile.
-  it('is right at whichever point of a commit it begins and ends, from a monitor alone', () => {
+  it('is right at whichever point of a commit it begins and ends, from a monitor alone', async () => {
     for (let seed = 2; seed <= 13; seed++) {
       // In one chunk, the services' keys are read in the same step as the last version.
-      const run = alone(seed, seed % 2 === 0 ? 3 : 2000)
-      const writer = run.quorum.client(0)
+      const run = await alone(seed, seed % 2 === 0 ? 3 : 2000)
+      const writer = run.cluster.client().at(run.cluster.mon(0))
       // The next proposal is always waiting.
-      run.quorum.onStep = ({ index, state }, before) => {
-        if (index === 0 && state.paxos.stored.lastCommitted > before.paxos.stored.lastCommitted)
-          writer.setKey(`k${run.random.below(5)}`, `${run.quorum.now}`)
-      }
+      run.watch({
+        stepped: ({ index, state }, before) => {
+          if (index === 0 && state.paxos.stored.lastCommitted > before.paxos.stored.lastCommitted)
+            writer.setKey(`k${run.random.below(5)}`, `${run.cluster.now}`)
+        },
+      })
       writer.setKey('k0', 'first')
-      run.pass(200)
-      run.start(run.quorum.mon(1))
-      run.quorum.until(() => run.quorum.log.some((line) => line.includes('store sync finished')))
-      assert.ok(copiesOf(run, run.quorum.mon(1)) > 0, `seed ${seed} makes no full copy`)
+      await run.pass(200)
+      run.start(run.cluster.mon(1))
+      await run.cluster.until(() => run.cluster.log.some((line) => line.includes('store sync finished')))
+      assert.ok(copiesOf(run, run.cluster.mon(1)) > 0, `seed ${seed} makes no full copy`)
     }
   })
 })

@@ -13,7 +13,9 @@ export class Agreement {
   check(name: string, before: MonitorState, after: MonitorState): void {
     if (after.paxos.mode === 'leader.active' && before.paxos.mode !== 'leader.active')
       this.checkLeader(name, after.quorum.epoch)
-    for (let v = before.paxos.stored.lastCommitted + 1n; v <= after.paxos.stored.lastCommitted; v++)
+    const { firstCommitted, lastCommitted } = after.paxos.stored
+    const next = before.paxos.stored.lastCommitted + 1n
+    for (let v = next > firstCommitted ? next : firstCommitted; v <= lastCommitted; v++)
       this.checkValue(name, v, after.store.get('paxos', v.toString()))
     if (after.quorum.ranks.length > 0 && after.paxos.stored.lastCommitted > before.paxos.stored.lastCommitted)
       this.checkServices(name, after)

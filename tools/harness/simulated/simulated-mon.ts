@@ -58,6 +58,9 @@ export interface SimulatedMon {
   exited: string | undefined
 }
 
+/** What the monitors of tools/sim have too. */
+type Observed = Pick<SimulatedMon, 'up' | 'name' | 'state' | 'exited'>
+
 /** A monitor before its first start. */
 export const stoppedMon = (
   own: Pick<SimulatedMon, 'index' | 'name' | 'state' | 'disk' | 'writeMsMax' | 'machine'>,
@@ -121,8 +124,8 @@ export const stopTimer = ({ timers, events }: SimulatedMon, timer: TimerName): v
 
 /** Whether `members`, and no others, are in one quorum whose leader can write. */
 export const isQuorumOf = (
-  leader: SimulatedMon | undefined,
-  members: readonly SimulatedMon[],
+  leader: Observed | undefined,
+  members: readonly Observed[],
   now: number,
 ): boolean =>
   leader !== undefined &&
@@ -194,7 +197,7 @@ export const eventsOf = (
 }
 
 /** Whether the monitor is this leader, or follows it and has a lease. */
-const isMember = ({ up, name, state }: SimulatedMon, leader: SimulatedMon, now: number): boolean => {
+const isMember = ({ up, name, state }: Observed, leader: Observed, now: number): boolean => {
   const { phase, quorum, paxos } = state
   const { epoch, ranks } = leader.state.quorum
   if (!ranks.includes(leader.state.monmap.ranks.indexOf(name))) return false
@@ -202,7 +205,7 @@ const isMember = ({ up, name, state }: SimulatedMon, leader: SimulatedMon, now: 
   return up && quorum.epoch === epoch && hasLease
 }
 
-export const describeMon = ({ name, up, state, exited }: SimulatedMon): string => {
+export const describeMon = ({ name, up, state, exited }: Observed): string => {
   const { phase, election, paxos, quorum } = state
   const { mode, stored } = paxos
   return `mon.${name} ${up ? 'up' : (exited ?? 'down')} ${phase} e${election.epoch} [${quorum.ranks.join()}] ${mode} v${stored.lastCommitted}`

@@ -79,12 +79,6 @@ export abstract class SimulatedNetwork {
       else for (let i = this.wires.count(from, to); i > 0; i--) this.deliverSoon(this.mon(from), this.mon(to))
   }
 
-  /** The last `count` messages of a wire arrive again, as after a reset of the connection. */
-  repeat(from: number, to: number, count: number): void {
-    for (let i = this.wires.repeat(from, to, count); i > 0; i--)
-      this.deliverSoon(this.mon(from), this.mon(to))
-  }
-
   /** `mon` connects to a peer, and is refused. */
   refuse(mon: SimulatedMon, { index, addrs }: SimulatedMon): void {
     const connection = mon.peers.get(index) ?? this.nextConnection++

@@ -1,6 +1,7 @@
 /**
- * Whole monitors in one process, without sockets and files: the production `step`, services and store views, on simulated
- * disks, clocks and connections. A seed decides everything that varies, so a run can be repeated.
+ * The cores of several monitors, for unit tests and for the comparisons with TLC: the production `step`, services and store views,
+ * with whole messages in place of sockets. So a test can hand any event to a monitor, from any peer, and needs no promises. Random
+ * faults are the job of tools/sim, which runs the whole program.
  *
  * Every step is checked: an epoch has one active leader, a Paxos version one value. `watchers` can check more.
  */
@@ -74,7 +75,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
         state: this.process({ name, index, options: {} }, this.store),
         disk: new SimulatedDisk(this.store),
         writeMsMax: options.writeMsMax?.[index] ?? this.random.pick(WRITE_MS_MAX),
-        machine: new SimulatedMachine(index, options.clockRates?.[index] ?? 1, this.now),
+        machine: new SimulatedMachine(index, 1, this.now),
       }),
     )
   }

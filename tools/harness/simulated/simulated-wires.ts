@@ -4,14 +4,10 @@
  */
 import type { RawMessage } from '../../../src/message/raw.ts'
 
-/** Messages that have arrived and can arrive again. */
-const REPEATED_MAX = 8
-
 interface Wire {
   readonly from: number
   readonly to: number
   queue: RawMessage[]
-  arrived: RawMessage[]
   isCut: boolean
   stalledUntil: number
 }
@@ -25,18 +21,8 @@ export class SimulatedWires {
 
   /** The oldest message, unless the wire is cut or empty. */
   shift(from: number, to: number): RawMessage | undefined {
-    const { isCut, queue, arrived } = this.wire(from, to)
-    const raw = isCut ? undefined : queue.shift()
-    if (raw !== undefined && arrived.push(raw) > REPEATED_MAX) arrived.shift()
-    return raw
-  }
-
-  /** Puts up to `count` of the last messages back in front of the queue; returns how many. */
-  repeat(from: number, to: number, count: number): number {
-    const { queue, arrived } = this.wire(from, to)
-    const again = arrived.splice(Math.max(0, arrived.length - count))
-    queue.unshift(...again)
-    return again.length
+    const { isCut, queue } = this.wire(from, to)
+    return isCut ? undefined : queue.shift()
   }
 
   count(from: number, to: number): number {
@@ -46,7 +32,7 @@ export class SimulatedWires {
   /** Ends the session of two monitors; the messages in flight are lost. */
   drop(one: number, other: number): void {
     for (const wire of [this.wire(one, other), this.wire(other, one)])
-      Object.assign(wire, { queue: [], arrived: [], stalledUntil: 0 })
+      Object.assign(wire, { queue: [], stalledUntil: 0 })
   }
 
   /** Messages that are sent from now on do not arrive before `untilMs`. */
@@ -76,7 +62,7 @@ export class SimulatedWires {
 
   private wire(from: number, to: number): Wire {
     const name = `${from}>${to}`
-    const wire = this.wires.get(name) ?? { from, to, queue: [], arrived: [], isCut: false, stalledUntil: 0 }
+    const wire = this.wires.get(name) ?? { from, to, queue: [], isCut: false, stalledUntil: 0 }
     this.wires.set(name, wire)
     return wire
   }

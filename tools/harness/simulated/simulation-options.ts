@@ -18,8 +18,6 @@ export interface SimulationOptions {
   readonly writeMsMax?: readonly number[]
   /** Fraction of the store reads that have to wait for the disk. */
   readonly missChance?: number
-  /** How fast each monitor's clocks run: 1.1 is a tenth too fast. */
-  readonly clockRates?: readonly number[]
   /** Monitors whose addresses are in everyone's `mon_host`; none when left out. */
   readonly hosts?: readonly number[]
   /** Whether a monitor whose monmap has it elsewhere believes that its machine has moved. */

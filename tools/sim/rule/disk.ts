@@ -13,9 +13,8 @@ import type { MonitorState } from '../../../src/monitor/state.ts'
 import { isHalfCopied } from '../../../src/monitor/sync/drop.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { decoded } from '../../harness/decoded.ts'
-import type { SimulatedMon } from '../../harness/simulated/simulated-mon.ts'
-import type { SimulatedQuorum } from '../../harness/simulated/simulated-quorum.ts'
-import type { Watcher } from '../../harness/simulated/watcher.ts'
+import type { Cluster } from '../system/cluster.ts'
+import type { Monitor, Watcher } from '../system/monitor.ts'
 
 /** Keys that decide what the next start does, whether of this program or of ceph-mon. A write of one of them is synced. */
 const DECIDING: ReadonlySet<string> = new Set([
@@ -35,15 +34,15 @@ const hasValue = (disk: StoreView, version: bigint): boolean =>
   (disk.u64('paxos', 'pending_v') === version && disk.has('paxos', version.toString()))
 
 export class DiskRules implements Watcher {
-  private readonly quorum: SimulatedQuorum
+  private readonly cluster: Cluster
   /** Name → the highest proposal number that this monitor has sent as its promise. */
   private readonly promised = new Map<string, bigint>()
 
-  constructor(quorum: SimulatedQuorum) {
-    this.quorum = quorum
+  constructor(cluster: Cluster) {
+    this.cluster = cluster
   }
 
-  readonly stepped = (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]): void => {
+  readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { name, state } = mon
     const { acceptedPn, lastCommitted } = state.paxos.stored
     assert.ok(
@@ -69,7 +68,7 @@ export class DiskRules implements Watcher {
       )
   }
 
-  readonly sent = (mon: SimulatedMon, message: Message): void => {
+  readonly sent = (mon: Monitor, message: Message): void => {
     const { name, disk } = mon
     if (message._tag === 'MMonElection')
       assert.ok(
@@ -79,7 +78,7 @@ export class DiskRules implements Watcher {
     if (message._tag === 'MMonPaxos') this.sentPaxos(mon, message)
   }
 
-  private sentPaxos({ name, disk: { synced } }: SimulatedMon, m: MMonPaxos): void {
+  private sentPaxos({ name, disk: { synced } }: Monitor, m: MMonPaxos): void {
     const says = (what: string): string => `SentIsStored: mon.${name} ${what} before that is on its disk`
     if (m.op === PAXOS_OP.COLLECT || m.op === PAXOS_OP.LAST) {
       assert.ok(synced.u64('paxos', 'accepted_pn') >= m.pn, says(`promises number ${m.pn}`))
@@ -96,7 +95,7 @@ export class DiskRules implements Watcher {
 
   private committedIsOnDisks({ quorum, monmap }: MonitorState, version: bigint): void {
     const members = quorum.ranks.map((rank) => monmap.ranks[rank])
-    for (const { name, disk } of this.quorum.mons)
+    for (const { name, disk } of this.cluster.mons)
       assert.ok(
         !members.includes(name) || hasValue(disk.synced, version) || isHalfCopied(disk.synced),
         `CommittedIsOnDisks: version ${version} is committed, and not on the disk of mon.${name}`,

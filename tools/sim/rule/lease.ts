@@ -11,12 +11,11 @@ import type { Message } from '../../../src/message/message.ts'
 import { ELECTION_OP } from '../../../src/message/mon-election.ts'
 import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
-import type { SimulatedMon } from '../../harness/simulated/simulated-mon.ts'
-import type { SimulatedQuorum } from '../../harness/simulated/simulated-quorum.ts'
-import type { Watcher } from '../../harness/simulated/watcher.ts'
+import type { Cluster } from '../system/cluster.ts'
+import type { Monitor, Watcher } from '../system/monitor.ts'
 
-/** Sums of times are not exact. */
-const ROUNDING_MS = 0.01
+/** Sums of times are not exact, and a step reads its clocks a moment before it is checked. */
+const ROUNDING_MS = 0.1
 /** docs/leases.md: how long Ceph's timers stay in force after a quorum with Ceph's rule. */
 const CAUTION_MS = 15_000
 const CEPHS_ELECTION_MS = 5000
@@ -27,11 +26,13 @@ const isAccept = (effect: MonitorEffect): boolean =>
 const isHastyElection = (effect: MonitorEffect): boolean =>
   effect._tag === 'StartTimer' && effect.timer === 'election' && effect.ms < CEPHS_ELECTION_MS
 
+const isRunning = ({ up, state }: Monitor): boolean => up && state.election.mode !== 'down'
+
 const namesIn = ({ quorum, monmap }: MonitorState): readonly (string | undefined)[] =>
   quorum.ranks.map((rank) => monmap.ranks[rank])
 
 export class LeaseRules implements Watcher {
-  private readonly quorum: SimulatedQuorum
+  private readonly cluster: Cluster
   private newest = 0n
   /** The epoch of the quorum that has committed `newest`. */
   private newestEpoch = 0
@@ -47,13 +48,13 @@ export class LeaseRules implements Watcher {
   /** Name and number of a confirmation → `newest` when it began. */
   private readonly knownAtConfirmation = new Map<string, bigint>()
 
-  constructor(quorum: SimulatedQuorum) {
-    this.quorum = quorum
+  constructor(cluster: Cluster) {
+    this.cluster = cluster
   }
 
-  readonly stepped = (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]): void => {
+  readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { paxos, lease } = mon.state
-    const running = this.quorum.mons.filter(({ up }) => up)
+    const running = this.cluster.mons.filter(isRunning)
     const isNews = paxos.stored.lastCommitted > this.newest
     if (isNews)
       [this.newest, this.newestEpoch] = [
@@ -73,7 +74,7 @@ export class LeaseRules implements Watcher {
     if (effects.some(isHastyElection)) this.votersAllowHaste(mon)
   }
 
-  readonly sent = ({ name, state, machine }: SimulatedMon, message: Message): void => {
+  readonly sent = ({ name, state, machine }: Monitor, message: Message): void => {
     if (message._tag !== 'MMonElection' || message.op !== ELECTION_OP.ACK) return
     const cautiousMs = (this.cephsMs.get(name) ?? -Infinity) + CAUTION_MS / machine.rate
     this.hastyFromMs.set(
@@ -83,15 +84,15 @@ export class LeaseRules implements Watcher {
   }
 
   /** For how long the strict rule lets a monitor read. */
-  private readsForMs({ state, machine }: SimulatedMon): number {
+  private readsForMs({ state, machine }: Monitor): number {
     if (state.lease.rule !== 'strict') return 0
-    return (state.lease.readUntilMs - machine.bootMs(this.quorum.now)) / machine.rate
+    return (state.lease.readUntilMs - machine.bootMs(this.cluster.now)) / machine.rate
   }
 
   /** For how long `mon` accepts nothing without `reader`, at least. */
-  private holdsForMs({ state: { lease }, machine }: SimulatedMon, reader: string): number {
+  private holdsForMs({ state: { lease }, machine }: Monitor, reader: string): number {
     const untilMs = Math.max(lease.readers.get(reader) ?? 0, lease.unknownReadersUntilMs)
-    return (untilMs - machine.awakeMs(this.quorum.now)) / machine.rate
+    return (untilMs - machine.awakeMs(this.cluster.now)) / machine.rate
   }
 
   /**
@@ -102,7 +103,7 @@ export class LeaseRules implements Watcher {
     return (this.outlastingMs.get(index) ?? -Infinity) >= fromMs
   }
 
-  private noStaleRead(mon: SimulatedMon): void {
+  private noStaleRead(mon: Monitor): void {
     const { state, name, index } = mon
     const { lastCommitted } = state.paxos.stored
     const { done } = state.lease.confirmations
@@ -110,12 +111,12 @@ export class LeaseRules implements Watcher {
     const confirmation =
       lastCommitted < (this.knownAtConfirmation.get(`${name} ${done}`) ?? 0n) ? done : Infinity
     const read = { _tag: 'Readable', service: 'monmap', version: 0n, confirmation } as const
-    if (lastCommitted === this.newest || !isReadable(new Turn(state, this.quorum.stampOf(mon)), read)) return
+    if (lastCommitted === this.newest || !isReadable(new Turn(state, this.cluster.stampOf(mon)), read)) return
     assert.ok(
       state.lease.rule === 'ceph' && state.quorum.epoch < this.newestEpoch,
       `NoStaleRead: mon.${name} may read version ${lastCommitted}, and ${this.newest} is committed`,
     )
-    this.outlastingMs.set(index, this.quorum.now)
+    this.outlastingMs.set(index, this.cluster.now)
   }
 
   /** How many monitors `hasOutlasted` is true for, at any time. */
@@ -124,14 +125,14 @@ export class LeaseRules implements Watcher {
   }
 
   /** A monitor that is down backs everything; it is checked when it starts. */
-  private leaseIsBacked(reader: SimulatedMon): void {
+  private leaseIsBacked(reader: Monitor): void {
     const ms = this.readsForMs(reader)
     if (ms <= 0) return
     const { ranks } = reader.state.monmap
-    const backers = this.quorum.mons.filter(
+    const backers = this.cluster.mons.filter(
       (mon) =>
         ranks.includes(mon.name) &&
-        (mon === reader || !mon.up || this.holdsForMs(mon, reader.name) >= ms - ROUNDING_MS),
+        (mon === reader || !isRunning(mon) || this.holdsForMs(mon, reader.name) >= ms - ROUNDING_MS),
     )
     assert.ok(
       2 * backers.length > ranks.length,
@@ -140,10 +141,10 @@ export class LeaseRules implements Watcher {
   }
 
   /** Only time ends a promise: a restart does not, once the disk says that there may be any. Source: spec RestartWaitsEnough. */
-  private promisesStay(mon: SimulatedMon): void {
+  private promisesStay(mon: Monitor): void {
     const { name, state, machine } = mon
     const given = state.store.u64('monitor', 'strict_lease_epoch') > 0n ? this.promises.get(name) : undefined
-    const open = [...(given ?? [])].filter(([, untilMs]) => untilMs > machine.awakeMs(this.quorum.now))
+    const open = [...(given ?? [])].filter(([, untilMs]) => untilMs > machine.awakeMs(this.cluster.now))
     for (const [reader, untilMs] of open) {
       const earlyMs =
         untilMs - Math.max(state.lease.readers.get(reader) ?? 0, state.lease.unknownReadersUntilMs)
@@ -154,7 +155,7 @@ export class LeaseRules implements Watcher {
   }
 
   /** A grant names an answer by its number, so a number must stand for one moment. Source: spec TakeLeaseAgain. */
-  private answersOnce({ name, state }: SimulatedMon, before: MonitorState): void {
+  private answersOnce({ name, state }: Monitor, before: MonitorState): void {
     const [last, next] = [before.lease.sent.at(-1), state.lease.sent.at(-1)]
     if (last === undefined || next === undefined || state.quorum.epoch !== before.quorum.epoch) return
     assert.ok(
@@ -163,7 +164,7 @@ export class LeaseRules implements Watcher {
     )
   }
 
-  private countsOwnAccept({ state: { paxos, rank } }: SimulatedMon, before: MonitorState): boolean {
+  private countsOwnAccept({ state: { paxos, rank } }: Monitor, before: MonitorState): boolean {
     const hasOwn = ({ proposing }: typeof paxos): boolean =>
       proposing?.acceptedBy.some((by) => by === rank) === true
     const hasCommitted =
@@ -173,7 +174,7 @@ export class LeaseRules implements Watcher {
     )
   }
 
-  private mayAccept(mon: SimulatedMon): void {
+  private mayAccept(mon: Monitor): void {
     const inside = namesIn(mon.state)
     // The step has ended the quorum too. A monitor that was removed keeps its ranks, which are not those of its new monmap.
     if (inside.length === 0 || mon.state.phase === 'shutdown') return
@@ -185,7 +186,7 @@ export class LeaseRules implements Watcher {
   }
 
   /** Source: spec Mixed. */
-  private ruleFitsMembers({ state, name }: SimulatedMon): void {
+  private ruleFitsMembers({ state, name }: Monitor): void {
     if (state.lease.rule !== 'strict') return
     assert.ok(
       state.config.options.bool('monclave_strict_lease'),
@@ -193,23 +194,23 @@ export class LeaseRules implements Watcher {
     )
   }
 
-  private votersAllowHaste({ name, state: { election, monmap } }: SimulatedMon): void {
+  private votersAllowHaste({ name, state: { election, monmap } }: Monitor): void {
     for (const voter of [...election.ackedMe.keys()].map((rank) => monmap.ranks[rank]))
       assert.ok(
-        this.quorum.now >= (this.hastyFromMs.get(`${String(voter)} ${election.epoch}`) ?? 0) - ROUNDING_MS,
+        this.cluster.now >= (this.hastyFromMs.get(`${String(voter)} ${election.epoch}`) ?? 0) - ROUNDING_MS,
         `CephLease: mon.${name} shortens an election in which mon.${String(voter)} needs Ceph's timers`,
       )
   }
 
-  private isCautious(mon: SimulatedMon, before: MonitorState): void {
-    const { now } = this.quorum
+  private isCautious(mon: Monitor, before: MonitorState): void {
+    const { now } = this.cluster
     if (before.lease.rule === 'ceph' || mon.state.lease.rule === 'ceph') this.cephsMs.set(mon.name, now)
     // The election of that quorum has taken Ceph's time.
     if (mon.state.lease.rule === 'strict') this.cephsMs.delete(mon.name)
     const sinceMs = (now - (this.cephsMs.get(mon.name) ?? -Infinity)) * mon.machine.rate
     if (mon.state.lease.rule === 'ceph' || sinceMs >= CAUTION_MS - ROUNDING_MS) return
     assert.ok(
-      !isHasty(new Turn(mon.state, this.quorum.stampOf(mon))),
+      !isHasty(new Turn(mon.state, this.cluster.stampOf(mon))),
       `CephLease: mon.${mon.name} shortens its timers ${sinceMs} ms after a quorum with Ceph's rule`,
     )
   }

@@ -1,12 +1,13 @@
 /** After every step, all that a monitor keeps by rank fits its monmap, and an epoch of the monmap has the same bytes everywhere. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
+import { rightOf } from '../../../src/backup/errors.ts'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import { loadMonmap } from '../../../src/monitor/start.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import type { SimulatedMon } from '../../harness/simulated/simulated-mon.ts'
-import type { Watcher } from '../../harness/simulated/watcher.ts'
+import type { StoreView } from '../../../src/store/view.ts'
+import type { Monitor, Watcher } from '../system/monitor.ts'
 
 export class MonmapRules implements Watcher {
   private readonly bytesOfEpoch = new Map<number, Buffer>()
@@ -14,7 +15,12 @@ export class MonmapRules implements Watcher {
   /** The newest monmap that any monitor has had. */
   newest: MonitorState['monmap'] | undefined
 
-  readonly stepped = (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]): void => {
+  /** After `recover` or `restore`. */
+  beginWith(store: StoreView): void {
+    this.newest = rightOf(loadMonmap(store))
+  }
+
+  readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { monmap, phase, rank, tracker, election, paxos } = mon.state
     if (effects.some((effect) => effect._tag === 'Exit' && effect.again === true)) this.checkNextStart(mon)
     if (phase === 'shutdown') return
@@ -30,7 +36,7 @@ export class MonmapRules implements Watcher {
   }
 
   /** A monitor that starts again because of its monmap finds that monmap; with an older one it would do so for ever. */
-  private checkNextStart({ name, state: { monmap, store } }: SimulatedMon): void {
+  private checkNextStart({ name, state: { monmap, store } }: Monitor): void {
     const next = loadMonmap(store)
     assert.ok(
       E.isRight(next) && next.right.epoch >= monmap.epoch,
@@ -38,7 +44,7 @@ export class MonmapRules implements Watcher {
     )
   }
 
-  private checkBytes({ name, state: { monmap } }: SimulatedMon, before: MonitorState): void {
+  private checkBytes({ name, state: { monmap } }: Monitor, before: MonitorState): void {
     if (monmap.epoch >= (this.newest?.epoch ?? 0)) this.newest = monmap
     assert.ok(
       monmap.epoch >= before.monmap.epoch || !before.hasEverJoined,
@@ -53,7 +59,7 @@ export class MonmapRules implements Watcher {
     this.bytesOfEpoch.set(monmap.epoch, bytes)
   }
 
-  private checkRanks({ name, state }: SimulatedMon, before: MonitorState): void {
+  private checkRanks({ name, state }: Monitor, before: MonitorState): void {
     const { monmap, rank, tracker, election, paxos, phase, pings } = state
     const size = monmap.ranks.length
     const own = Math.max(rank, 0)

@@ -14,9 +14,8 @@ import { isHalfCopied } from '../../../src/monitor/sync/drop.ts'
 import { decodeTransaction } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { decoded } from '../../harness/decoded.ts'
-import type { SimulatedMon } from '../../harness/simulated/simulated-mon.ts'
-import type { SimulatedQuorum } from '../../harness/simulated/simulated-quorum.ts'
-import type { Watcher } from '../../harness/simulated/watcher.ts'
+import type { Agreement } from '../../harness/simulated/agreement.ts'
+import type { Monitor, Watcher } from '../system/monitor.ts'
 
 /** Prefixes that each monitor has for itself, or that a copy leaves out. All others are compared, also future ones. */
 const OWN: ReadonlySet<string> = new Set([
@@ -38,15 +37,23 @@ const contentsOf = (store: StoreView): ReadonlyMap<string, Buffer> => {
 }
 
 export class StoreRules implements Watcher {
-  private readonly quorum: SimulatedQuorum
+  private readonly agreement: Agreement
   /** The store at each version. */
-  private readonly stores = [StoreView.empty]
+  private readonly stores = new Map([[0n, StoreView.empty]])
 
-  constructor(quorum: SimulatedQuorum) {
-    this.quorum = quorum
+  constructor(agreement: Agreement) {
+    this.agreement = agreement
   }
 
-  readonly stepped = (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]): void => {
+  /** `recover` or `restore` has made `store` from one at `version`. Other survivors have earlier versions until they have copied it. */
+  inherit(former: StoreRules, version: bigint, store: StoreView): void {
+    for (const [at, earlier] of former.stores) if (at <= version) this.stores.set(at, earlier)
+    const first = store.u64('paxos', 'last_committed')
+    this.stores.set(first, store)
+    this.agreement.chosen.set(first, known(store.get('paxos', `${first}`), 'the first value'))
+  }
+
+  readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { paxos, sync } = mon.state
     for (const effect of effects)
       if (effect._tag === 'Send' && effect.message._tag === 'MMonSync') this.checkAnswer(mon, effect.message)
@@ -69,7 +76,7 @@ export class StoreRules implements Watcher {
   }
 
   /** Source: spec/MonSync.tla SyncStart, TakeValue, SyncFinish. */
-  private checkAnswer({ name, state: { store, sync } }: SimulatedMon, m: MMonSync): void {
+  private checkAnswer({ name, state: { store, sync } }: Monitor, m: MMonSync): void {
     const last = store.u64('paxos', 'last_committed')
     const beginsFull = m.op === SYNC_OP.COOKIE && sync.providers.get(m.cookie)?.full === true
     if (beginsFull || m.op === SYNC_OP.LAST_CHUNK)
@@ -81,12 +88,12 @@ export class StoreRules implements Watcher {
     for (const op of decoded(decodeTransaction, m.chunk).ops)
       if (op.type === 'put' && op.prefix === 'paxos' && /^\d+$/.test(op.key) && BigInt(op.key) <= last)
         assert.ok(
-          op.value.equals(this.quorum.agreement.chosen.get(BigInt(op.key)) ?? op.value),
+          op.value.equals(this.agreement.chosen.get(BigInt(op.key)) ?? op.value),
           `CopyIsOfStore: mon.${name} sends ${op.value.length} bytes that are not the value of version ${op.key}`,
         )
   }
 
-  check({ name, state: { store } }: SimulatedMon): void {
+  check({ name, state: { store } }: Monitor): void {
     if (isHalfCopied(store)) return
     const [first, last] = [store.u64('paxos', 'first_committed'), store.u64('paxos', 'last_committed')]
     const wrong = (what: string): string => `WholeOrMarked: mon.${name} at version ${last} ${what}`
@@ -112,15 +119,15 @@ export class StoreRules implements Watcher {
   }
 
   private valueOf(version: bigint): Buffer {
-    return known(this.quorum.agreement.chosen.get(version), `the committed value of version ${version}`)
+    return known(this.agreement.chosen.get(version), `the committed value of version ${version}`)
   }
 
   private storeAt(version: bigint): StoreView {
-    const { stores } = this
-    while (stores.length <= version) {
-      const transaction = decoded(decodeTransaction, this.valueOf(BigInt(stores.length)))
-      stores.push(known(stores.at(-1), 'a store').apply(transaction))
-    }
-    return known(stores[Number(version)], `the store at version ${version}`)
+    let at = version
+    while (!this.stores.has(at)) at--
+    let store = known(this.stores.get(at), 'a store')
+    while (at++ < version)
+      this.stores.set(at, (store = store.apply(decoded(decodeTransaction, this.valueOf(at)))))
+    return store
   }
 }

@@ -1,27 +1,26 @@
 /** Monitors do not answer each other's probes and votes without end. Such a run would never finish, and so show nothing. */
 import assert from 'node:assert/strict'
 import type { Message } from '../../../src/message/message.ts'
-import type { SimulatedMon } from '../../harness/simulated/simulated-mon.ts'
-import type { SimulatedQuorum } from '../../harness/simulated/simulated-quorum.ts'
-import type { Watcher } from '../../harness/simulated/watcher.ts'
+import type { Cluster } from '../system/cluster.ts'
+import type { Monitor, Watcher } from '../system/monitor.ts'
 
 const WINDOW_MS = 1000
 /** Above what the worlds of world.ts send without a storm. */
 const MESSAGES_MAX = 1500
 
 export class StormRules implements Watcher {
-  private readonly quorum: SimulatedQuorum
+  private readonly cluster: Cluster
   private beganMs = -Infinity
   private count = 0
   private epoch = 0
 
-  constructor(quorum: SimulatedQuorum) {
-    this.quorum = quorum
+  constructor(cluster: Cluster) {
+    this.cluster = cluster
   }
 
-  readonly sent = ({ name, state: { monmap } }: SimulatedMon, { _tag: tag }: Message): void => {
+  readonly sent = ({ name, state: { monmap } }: Monitor, { _tag: tag }: Message): void => {
     if (tag !== 'MMonProbe' && tag !== 'MMonElection' && tag !== 'MMonJoin') return
-    const { now } = this.quorum
+    const { now } = this.cluster
     // Each monmap needs an election, and clients may ask for many in a second.
     if (now - this.beganMs >= WINDOW_MS || monmap.epoch > this.epoch) [this.beganMs, this.count] = [now, 0]
     this.epoch = Math.max(this.epoch, monmap.epoch)

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict'
+import { brokenRelation, LIMITS, type Limits } from '../../../src/node/limits.ts'
+import { Random } from '../../../tools/harness/random.ts'
+import { drawLimits } from '../../../tools/sim/limits.ts'
+
+const numbersOf = (limits: Limits): ReadonlyMap<string, unknown> => {
+  const { monitor, net, store, events, ...others } = limits
+  return new Map(Object.entries({ ...monitor, ...net, ...store, ...events, ...others }))
+}
+
+describe('the limits that a simulation draws', () => {
+  it('keep all relations', () => {
+    for (let seed = 1; seed <= 200; seed++)
+      assert.equal(brokenRelation(drawLimits(new Random(seed), seed / 200).limits), undefined)
+  })
+
+  it('include every limit', () => {
+    const drawn = numbersOf(drawLimits(new Random(1), 1).limits)
+    assert.deepEqual(
+      [...numbersOf(LIMITS)].filter(([name, value]) => drawn.get(name) === value),
+      [],
+    )
+  })
+})

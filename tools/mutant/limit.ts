@@ -1,0 +1,48 @@
+/** Bugs around the core, at limits and in an operator's procedures. Each was in a release, and stopped or misled a cluster. */
+import { inFile, type MutantKind, world } from './mutant.ts'
+
+export const LIMITS: MutantKind = {
+  title: 'limits',
+  checks: [world('large'), world('restart')],
+  mutants: [
+    inFile('monitor/quorum/bootstrap.ts')('SharesByCount', ' && !lacksTooManyBytes(turn, m)', '', 'liveness'),
+    inFile('monitor/request/update.ts')(
+      'BatchesByCount',
+      'turn.state.batchBytes + bytesOf(request)',
+      '0',
+      'liveness',
+    ),
+    inFile('monitor/commit/proposal.ts')(
+      'ValueOfAnySize',
+      'value.length > limitsOf(state).valueBytesMax',
+      'false',
+      'liveness',
+    ),
+    inFile('monitor/disk/latency.ts')(
+      'CopiesWithSlowDisk',
+      'sync.requester?.full !== true',
+      'sync.requester === undefined',
+      'liveness',
+    ),
+  ],
+}
+
+export const DISASTERS: MutantKind = {
+  title: 'disasters',
+  checks: [world('disaster')],
+  mutants: [
+    inFile('service/monmap/stretch.ts')(
+      'NoJoinWithoutTiebreaker',
+      'monmap.mons.has(map.tiebreakerMon) && ',
+      '',
+      'liveness',
+    ),
+    inFile('map/mon-map/edit.ts')(
+      'TiebreakerLeads',
+      'map.stretchModeEnabled && mon.name === map.tiebreakerMon',
+      'false',
+      'liveness',
+    ),
+    inFile('monitor/quorum/lost-majority.ts')('WithdrawalEndsQuorum', ' || isWithdrawn(turn.state)', ''),
+  ],
+}

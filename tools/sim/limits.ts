@@ -1,0 +1,73 @@
+/**
+ * Each seed makes some limits very small, so that a run of seconds meets what production meets once a year. A drawn limit is raised
+ * until the relations of src/node/limits.ts hold.
+ */
+import { brokenRelation, LIMITS, type Limits } from '../../src/node/limits.ts'
+import type { Random } from '../harness/random.ts'
+
+const KIB = 1024
+/** The largest message of a simulation without large values is a VICTORY with the table of commands. */
+const MARGIN_BYTES = 128 * KIB
+/** Clients of a simulation ask for no longer output. */
+const OUTPUT_BYTES = 128 * KIB
+/** For mon_sync_max_payload_size, which the margin must have room for. */
+const SYNC_CHUNK_BYTES = [KIB, 16 * KIB, 64 * KIB]
+const RAISE = 1.1
+
+/** Sets one limit, and names the range from which it is drawn. */
+type Knob = readonly [set: (limits: Limits, value: number) => Limits, least: number, most: number]
+
+const knob = <Part extends 'monitor' | 'net' | 'store' | 'events'>(
+  part: Part,
+  name: keyof Limits[Part],
+  least: number,
+  most: number,
+): Knob => [(limits, value) => ({ ...limits, [part]: { ...limits[part], [name]: value } }), least, most]
+
+/** Each comes after those that must fit into it. */
+const KNOBS: readonly Knob[] = [
+  knob('monitor', 'batchBytesMax', KIB / 4, 32 * KIB),
+  knob('monitor', 'valueBytesMax', 128 * KIB, 256 * KIB),
+  knob('monitor', 'shareBytesMax', KIB, 256 * KIB),
+  knob('monitor', 'newsBytesMax', KIB, 256 * KIB),
+  knob('monitor', 'forwardWindow', 2, 64),
+  knob('monitor', 'requestsMax', 8, 256),
+  knob('net', 'ackBytesMax', KIB, 64 * KIB),
+  knob('net', 'chunkBytes', KIB, 32 * KIB),
+  knob('net', 'frameBytesMax', 256 * KIB, 512 * KIB),
+  knob('net', 'frontBytesMax', 8 * KIB, 64 * KIB),
+  knob('net', 'unsentBytesMax', 256 * KIB, 512 * KIB),
+  knob('net', 'heldBytesMax', 256 * KIB, 1024 * KIB),
+  knob('net', 'queueBytesMax', 256 * KIB, 1024 * KIB),
+  knob('net', 'queueMessagesMax', 64, 512),
+  knob('net', 'monFrameBytesMax', 256 * KIB, 2048 * KIB),
+  knob('net', 'handshakesMax', 2, 16),
+  knob('events', 'missesMax', 1, 8),
+  knob('events', 'valuesMax', 1, 32),
+  knob('events', 'laneEventsMax', 1, 16),
+  knob('events', 'laneBytesMax', KIB, 256 * KIB),
+  knob('events', 'rangeBytesMax', 32 * KIB, 128 * KIB),
+  knob('store', 'loadedBytesMax', 128 * KIB, 256 * KIB),
+  knob('store', 'blockCacheBytes', 256 * KIB, 512 * KIB),
+  knob('store', 'memtableBytes', KIB, 256 * KIB),
+  knob('store', 'groupBytesMax', KIB / 4, 64 * KIB),
+  [(limits, unwrittenBytesMax) => ({ ...limits, unwrittenBytesMax }), KIB, 64 * KIB],
+]
+
+/** Each limit is made small with this chance; the options go with the limits. */
+export const drawLimits = (
+  random: Random,
+  chance: number,
+): { readonly limits: Limits; readonly options: Readonly<Record<string, string>> } => {
+  if (chance === 0) return { limits: LIMITS, options: {} }
+  let limits: Limits = { ...LIMITS, marginBytes: MARGIN_BYTES, outputBytes: OUTPUT_BYTES }
+  for (const [set, least, most] of KNOBS) {
+    if (!random.chance(chance)) continue
+    // Small values are as likely as large ones.
+    let value = Math.round(least * (most / least) ** random.next())
+    while (value < LIMITS.net.monFrameBytesMax && brokenRelation(set(limits, value)) !== undefined)
+      value = Math.ceil(value * RAISE)
+    if (brokenRelation(set(limits, value)) === undefined) limits = set(limits, value)
+  }
+  return { limits, options: { mon_sync_max_payload_size: String(random.pick(SYNC_CHUNK_BYTES)) } }
+}

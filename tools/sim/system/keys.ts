@@ -1,0 +1,41 @@
+/** The keys of a simulated cluster, and the store that `ceph-mon --mkfs` makes with them. */
+import { known } from '../../../src/base/assert.ts'
+import { type CryptoKey, generateKey } from '../../../src/auth/crypto-key.ts'
+import { capsMapOf, entryOf, type KeyEntry, keyMapOf } from '../../../src/auth/entity-auth.ts'
+import { MON_ENTITY } from '../../../src/auth/key-server.ts'
+import { parseKeyring, printKeyring } from '../../../src/auth/keyring.ts'
+import { rightOf } from '../../../src/backup/errors.ts'
+import { identityOps } from '../../../src/cli/mkfs.ts'
+import { ENTITY_TYPE, type EntityName, printEntityName } from '../../../src/codec/type/entity-name.ts'
+import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
+import { type MonMap, monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
+import { put, transactionOf } from '../../../src/store/transaction.ts'
+import { StoreView } from '../../../src/store/view.ts'
+
+export const ADMIN: EntityName = { type: ENTITY_TYPE.client, id: 'admin' }
+export const OSD: EntityName = { type: ENTITY_TYPE.osd, id: '0' }
+
+const entry = (name: EntityName, mon: string): KeyEntry => ({
+  name,
+  auth: { key: generateKey(Buffer.alloc(32), printEntityName(name), UTIME_ZERO), caps: capsMapOf({ mon }) },
+})
+
+/** The keyring of each monitor's data directory. */
+export const MON_KEYRING = keyMapOf([entry(MON_ENTITY, 'allow *')])
+
+const FIRST_KEYS = printKeyring(keyMapOf([entry(ADMIN, 'allow *'), entry(OSD, 'allow profile osd')]))
+
+export const mkfs = (monmap: MonMap): StoreView =>
+  StoreView.empty.apply(
+    transactionOf([
+      ...identityOps(monmap.fsid),
+      put('mkfs', 'monmap', monMapBytes(monmap)),
+      put('mkfs', 'keyring', Buffer.from(FIRST_KEYS)),
+    ]),
+  )
+
+/** The key that `--mkfs` has put into this store. */
+export const firstKeyOf = (store: StoreView, name: EntityName): CryptoKey => {
+  const keyring = rightOf(parseKeyring(known(store.get('mkfs', 'keyring'), 'a keyring')), JSON.stringify)
+  return known(entryOf(keyring, name), `a key of ${printEntityName(name)}`).key
+}

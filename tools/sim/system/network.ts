@@ -1,0 +1,192 @@
+/** Simulated TCP between machines, which are known by their numbers: latency, bandwidth, partitions, firewalls and power failures. */
+import * as E from 'fp-ts/lib/Either.js'
+import { KERNEL_UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
+import type { Network, Server, Socket } from '../../../src/net/system.ts'
+import type { Random } from '../../harness/random.ts'
+import type { Loop } from './loop.ts'
+import type { Process } from './process.ts'
+import { type Route, SimulatedSocket, systemError } from './socket.ts'
+
+/** The machine of all clients, which no partition cuts off. */
+export const CLIENT_MACHINE = -1
+
+const LATENCY_MS_MAX = 3
+/** One gigabit a second. */
+const BYTES_PER_MS = 125_000
+/** TCP repeats a lost segment after a while. */
+const RETRANSMIT_MS_MAX = 200
+const FIRST_CLIENT_PORT = 10_000
+
+interface Listener {
+  readonly owner: Process
+  readonly accept: (socket: Socket) => void
+}
+
+interface Ends {
+  readonly own: number
+  readonly remote: number
+}
+
+const wire = (from: number, to: number): string => `${from}>${to}`
+
+export class SimulatedNetwork {
+  /** The share of the segments between monitors that are late, and by how much at most. Later ones wait behind them. */
+  lateness = { chance: 0, msMax: 0 }
+  /** The time that a segment takes from one monitor to another, beyond that of a local network. */
+  delayMs: (from: number, to: number) => number = () => 0
+  private readonly loop: Loop
+  private readonly random: Random
+  private readonly windowBytes: number
+  private readonly listeners = new Map<string, Listener>()
+  /** An address belongs to the machine that has listened there last. */
+  private readonly machineAt = new Map<string, number>()
+  private readonly sockets = new Map<SimulatedSocket, Ends>()
+  private readonly cut = new Set<string>()
+  /** Cut wires on which a firewall refuses connections. */
+  private readonly refusing = new Set<string>()
+  private readonly withoutPower = new Set<number>()
+  /** For each route that waits for its wire, a new attempt. */
+  private stalled: (() => void)[] = []
+  private nextPort = FIRST_CLIENT_PORT
+
+  constructor(loop: Loop, random: Random, windowBytes: number) {
+    this.loop = loop
+    this.random = random
+    this.windowBytes = windowBytes
+  }
+
+  get isWhole(): boolean {
+    return this.cut.size === 0
+  }
+
+  /** The network as a process on this machine sees it. */
+  of(owner: Process, machine: number): Network {
+    if (this.withoutPower.delete(machine)) this.retry()
+    return {
+      connect: (host, port) => this.connect(owner, machine, host, port),
+      listen: (host, port, accept) => Promise.resolve(this.listen({ owner, accept }, machine, host, port)),
+    }
+  }
+
+  /** The process has ended. Its system closes its sockets, unless the machine has lost power: then nothing answers there. */
+  end(owner: Process, machine: number, hasLostPower: boolean): void {
+    if (hasLostPower) this.withoutPower.add(machine)
+    for (const [place, listener] of this.listeners) if (listener.owner === owner) this.listeners.delete(place)
+    for (const socket of this.sockets.keys())
+      if (socket.owner === owner && this.sockets.delete(socket)) socket.forget(hasLostPower)
+  }
+
+  /** Nothing passes in this direction until `heal`. */
+  cutWire(from: number, to: number): void {
+    if (from !== to) this.cut.add(wire(from, to))
+  }
+
+  /** A firewall resets the connections of `from` with `to`, and refuses new ones, until `heal`. `to` notices nothing. */
+  refuse(from: number, to: number): void {
+    this.cutWire(from, to)
+    this.refusing.add(wire(from, to))
+    this.resetSockets(from, to)
+  }
+
+  /** The sockets of `own` with `remote` break; the remote ends learn that when they send. */
+  resetSockets(own: number, remote: number): void {
+    for (const [socket, ends] of this.sockets)
+      if (ends.own === own && ends.remote === remote) this.loop.after(this.latencyMs(), () => socket.reset())
+  }
+
+  heal(among: readonly number[]): void {
+    for (const from of among)
+      for (const to of among) {
+        this.cut.delete(wire(from, to))
+        this.refusing.delete(wire(from, to))
+      }
+    this.retry()
+  }
+
+  private retry(): void {
+    const { stalled } = this
+    this.stalled = []
+    for (const attempt of stalled) this.loop.after(this.random.next() * RETRANSMIT_MS_MAX, attempt)
+  }
+
+  private listen(listener: Listener, machine: number, host: string, port: number): E.Either<Error, Server> {
+    const place = `${host}:${port}`
+    if (this.listeners.has(place)) return E.left(systemError('listen', 'EADDRINUSE'))
+    this.listeners.set(place, listener)
+    this.machineAt.set(place, machine)
+    return E.right({
+      address: () => ({ address: host, family: 'IPv4', port }),
+      close: (closed = () => undefined) => {
+        this.listeners.delete(place)
+        listener.owner.scheduler.defer(closed)
+      },
+      on: () => undefined,
+    })
+  }
+
+  private connect(owner: Process, own: number, host: string, port: number): Socket {
+    const place = `${host}:${port}`
+    const remote = this.machineAt.get(place) ?? CLIENT_MACHINE
+    const socket = this.register(new SimulatedSocket(owner, host, port), { own, remote })
+    const refused = (): void => owner.run(() => socket.destroy(systemError('connect', 'ECONNREFUSED')))
+    const [there, back] = [this.route(own, remote), this.route(remote, own)]
+    if (this.refusing.has(wire(own, remote))) this.loop.after(this.latencyMs(), refused)
+    else
+      there.carry(0, () => {
+        const listener = this.listeners.get(place)
+        if (socket.destroyed || !owner.isAlive) return
+        if (listener === undefined) return back.carry(0, refused)
+        const accepted = new SimulatedSocket(listener.owner, '127.0.0.1', this.newPort())
+        this.register(accepted, { own: remote, remote: own }).establish(socket, back)
+        back.carry(0, () => {
+          socket.establish(accepted, there)
+          owner.run(() => socket.emit('connect'))
+          there.carry(0, () =>
+            listener.owner.run(() => listener.accept(accepted.on('error', () => undefined))),
+          )
+        })
+      })
+    return socket
+  }
+
+  private register(socket: SimulatedSocket, ends: Ends): SimulatedSocket {
+    this.sockets.set(socket, ends)
+    return socket.once('close', () => this.sockets.delete(socket))
+  }
+
+  private newPort(): number {
+    this.nextPort = this.nextPort === 0xffff ? FIRST_CLIENT_PORT : this.nextPort + 1
+    return this.nextPort
+  }
+
+  private route(from: number, to: number): Route {
+    const { loop, random } = this
+    const windowBytes = to === CLIENT_MACHINE ? KERNEL_UNSENT_BYTES_MAX : this.windowBytes
+    const name = wire(from, to)
+    const segments: { readonly atMs: number; readonly arrive: () => void }[] = []
+    let lastMs = 0
+    const deliver = (): void => {
+      if (this.cut.has(name) || this.withoutPower.has(to)) return void this.stalled.push(deliver)
+      const [first, next] = segments
+      segments.shift()
+      if (next !== undefined) loop.after(Math.max(0, next.atMs - loop.now), deliver)
+      first?.arrive()
+    }
+    const carry: Route['carry'] = (bytes, arrive) => {
+      lastMs = Math.max(lastMs, loop.now + this.transitMs(from, to)) + bytes / BYTES_PER_MS
+      if (segments.push({ atMs: lastMs, arrive }) === 1) loop.after(lastMs - loop.now, deliver)
+    }
+    return { random, windowBytes, carry }
+  }
+
+  private transitMs(from: number, to: number): number {
+    if (from === CLIENT_MACHINE || to === CLIENT_MACHINE) return this.latencyMs()
+    const { chance, msMax } = this.lateness
+    const lateMs = chance > 0 && this.random.chance(chance) ? this.random.next() * msMax : 0
+    return this.latencyMs() + this.delayMs(from, to) + lateMs
+  }
+
+  private latencyMs(): number {
+    return this.random.next() * LATENCY_MS_MAX
+  }
+}

@@ -99,7 +99,11 @@ describe('a write that is sent again', () => {
       quorum.client(mon, {
         type: ENTITY_TYPE.mgr,
         addrs: ADDRS,
-        identity: { ...known(adminPeer(0).identity, 'an identity'), globalId },
+        identity: {
+          ...known(adminPeer(0).identity, 'an identity'),
+          entityName: { type: ENTITY_TYPE.mgr, id: 'x' },
+          globalId,
+        },
       })
     const setBy = (client: SimulatedClient): string => {
       overwrite(quorum)

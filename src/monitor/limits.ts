@@ -1,12 +1,19 @@
 /** The limits of the core that a simulation may change. node/limits.ts relates them to those of the messenger and the store. */
-import { BATCH_BYTES_MAX, NEWS_BYTES_MAX, SHARE_BYTES_MAX, VALUE_BYTES_MAX } from './commit/limit.ts'
+import {
+  BATCH_BYTES_MAX,
+  CHUNK_BYTES_MAX,
+  NEWS_BYTES_MAX,
+  SHARE_BYTES_MAX,
+  VALUE_BYTES_MAX,
+} from './commit/limit.ts'
 
 export interface MonitorLimits {
-  /** commit/limit.ts explains these four, at the constants of the same names. */
+  /** commit/limit.ts explains these five, at the constants of the same names. */
   readonly batchBytesMax: number
   readonly valueBytesMax: number
   readonly shareBytesMax: number
   readonly newsBytesMax: number
+  readonly chunkBytesMax: number
   /** How many small requests a peon forwards ahead of the leader; see request/forward.ts. The windows of two peons fill a proposal. */
   readonly forwardWindow: number
   /**
@@ -21,6 +28,7 @@ export const MONITOR_LIMITS: MonitorLimits = {
   valueBytesMax: VALUE_BYTES_MAX,
   shareBytesMax: SHARE_BYTES_MAX,
   newsBytesMax: NEWS_BYTES_MAX,
+  chunkBytesMax: CHUNK_BYTES_MAX,
   forwardWindow: 1024,
   requestsMax: 60_000,
 }

@@ -18,7 +18,7 @@ export interface Limits {
   readonly unwrittenBytesMax: number
   /** Not enforced by this value, but the others must have room for it: the longest output of a command. */
   readonly outputBytes: number
-  /** Likewise: the other fields of a message, and a chunk of mon_sync_max_payload_size. */
+  /** Likewise: the other fields of a message. */
   readonly marginBytes: number
 }
 
@@ -42,7 +42,7 @@ const relationsOf = ({ monitor, net, store, events, outputBytes }: Limits): read
     // Earlier versions of Monclave accept no larger frames from monitors than from clients.
     ["a value fits a client's frame", value, frame],
     ['shared values and an accepted one fit a queue', ack + Math.max(share, value) + value, queue],
-    ['a chunk of a store copy fits a queue', ack + news + 2 * value, queue],
+    ['a chunk of a store copy fits a queue', ack + monitor.chunkBytesMax + news + 2 * value, queue],
     ['a forwarded request fits a queue', ack + frame, queue],
     ['a routed reply fits a queue', ack + outputBytes, queue],
     ['a reply fits the unsent bytes of a client', outputBytes, net.unsentBytesMax],

@@ -93,7 +93,7 @@ export class Coverage {
           m.op === PAXOS_OP.BEGIN &&
           [...m.values.values()].some(({ length }) => length > limitsOf(state).batchBytesMax)
         if (isLarge && state.waiters.size > 0) this.reach('a batch is full')
-        const newsBytes = limitsOf(state).newsBytesMax + state.config.options.int('mon_sync_max_payload_size')
+        const newsBytes = limitsOf(state).newsBytesMax + limitsOf(state).chunkBytesMax
         if (m._tag === 'MMonSync' && m.op === SYNC_OP.CHUNK && m.chunk.length > newsBytes)
           this.reach('a chunk is full of new values')
       },

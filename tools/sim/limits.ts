@@ -10,8 +10,6 @@ const KIB = 1024
 const MARGIN_BYTES = 128 * KIB
 /** Clients of a simulation ask for no longer output. */
 const OUTPUT_BYTES = 128 * KIB
-/** For mon_sync_max_payload_size, which the margin must have room for. */
-const SYNC_CHUNK_BYTES = [KIB, 16 * KIB, 64 * KIB]
 const RAISE = 1.1
 
 /** Sets one limit, and names the range from which it is drawn. */
@@ -30,6 +28,7 @@ const KNOBS: readonly Knob[] = [
   knob('monitor', 'valueBytesMax', 128 * KIB, 256 * KIB),
   knob('monitor', 'shareBytesMax', KIB, 256 * KIB),
   knob('monitor', 'newsBytesMax', KIB, 256 * KIB),
+  knob('monitor', 'chunkBytesMax', KIB, 64 * KIB),
   knob('monitor', 'forwardWindow', 2, 64),
   knob('monitor', 'requestsMax', 8, 256),
   knob('net', 'ackBytesMax', KIB, 64 * KIB),
@@ -54,12 +53,9 @@ const KNOBS: readonly Knob[] = [
   [(limits, unwrittenBytesMax) => ({ ...limits, unwrittenBytesMax }), KIB, 64 * KIB],
 ]
 
-/** Each limit is made small with this chance; the options go with the limits. */
-export const drawLimits = (
-  random: Random,
-  chance: number,
-): { readonly limits: Limits; readonly options: Readonly<Record<string, string>> } => {
-  if (chance === 0) return { limits: LIMITS, options: {} }
+/** Each limit is made small with this chance. */
+export const drawLimits = (random: Random, chance: number): Limits => {
+  if (chance === 0) return LIMITS
   let limits: Limits = { ...LIMITS, marginBytes: MARGIN_BYTES, outputBytes: OUTPUT_BYTES }
   for (const [set, least, most] of KNOBS) {
     if (!random.chance(chance)) continue
@@ -69,5 +65,5 @@ export const drawLimits = (
       value = Math.ceil(value * RAISE)
     if (brokenRelation(set(limits, value)) === undefined) limits = set(limits, value)
   }
-  return { limits, options: { mon_sync_max_payload_size: String(random.pick(SYNC_CHUNK_BYTES)) } }
+  return limits
 }

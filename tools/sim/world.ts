@@ -199,11 +199,11 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
       : kind === 'disaster'
         ? disaster(random, seed)
         : focused(kind, random, seed, size)
-  const { limits, options } = drawLimits(random, random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]))
+  const limits = drawLimits(random, random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]))
   const { simulation } = world
   return {
     ...world,
-    simulation: { ...simulation, limits, options: { ...LARGE_OPTIONS, ...options, ...simulation.options } },
+    simulation: { ...simulation, limits, options: { ...LARGE_OPTIONS, ...simulation.options } },
   }
 }
 

@@ -16,7 +16,6 @@ import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { put, transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
-import { CHUNK_BYTES_MAX } from '../commit/limit.ts'
 import { limitsOf } from '../limits.ts'
 import { REQUEST_PREFIX } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
@@ -122,7 +121,7 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
 }
 
 const bytesMaxOf = (turn: Turn): number =>
-  Math.min(turn.state.config.options.int('mon_sync_max_payload_size'), CHUNK_BYTES_MAX)
+  Math.min(turn.state.config.options.int('mon_sync_max_payload_size'), limitsOf(turn.state).chunkBytesMax)
 
 /** Reads `bytes` more from the disk while a chunk is being sent. */
 const readAhead = (turn: Turn, { lastKey, lastCommitted }: SyncProvider, bytes: number): void => {

@@ -31,12 +31,12 @@ describe('a simulated cluster with small limits', function () {
       let missing = points
       for (let seed = 1; missing.length > 0; seed++) {
         assert.ok(seed <= SEEDS_MAX, `never reached: ${missing.join(', ')}`)
-        const { limits, options } = drawLimits(new Random(seed), 1)
+        const limits = drawLimits(new Random(seed), 1)
         const simulation = {
           size: 3,
           seed,
           limits,
-          options: { ...LARGE_OPTIONS, ...options, mon_sync_timeout: '2' },
+          options: { ...LARGE_OPTIONS, mon_sync_timeout: '2' },
         }
         const { cluster } = await endure({ simulation, faults: [fault], requests: 1, ...more }, 1)
         missing = missing.filter((point) => !cluster.coverage.reached.has(point))

@@ -11,11 +11,11 @@ const numbersOf = (limits: Limits): ReadonlyMap<string, unknown> => {
 describe('the limits that a simulation draws', () => {
   it('keep all relations', () => {
     for (let seed = 1; seed <= 200; seed++)
-      assert.equal(brokenRelation(drawLimits(new Random(seed), seed / 200).limits), undefined)
+      assert.equal(brokenRelation(drawLimits(new Random(seed), seed / 200)), undefined)
   })
 
   it('include every limit', () => {
-    const drawn = numbersOf(drawLimits(new Random(1), 1).limits)
+    const drawn = numbersOf(drawLimits(new Random(1), 1))
     assert.deepEqual(
       [...numbersOf(LIMITS)].filter(([name, value]) => drawn.get(name) === value),
       [],

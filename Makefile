@@ -137,6 +137,7 @@ generate: install ### generate the statecharts' transitions and the counterexamp
 
 nightly: install ### compare whole monitors with large models, then continue the two largest: make nightly [ARGS="--minutes 480"]
 	$(TSX) conformance/quorum/graph.ts MonQuorum-strict-any MonQuorum-return MonQuorum
+	NIGHTLY=1 mocha test/long/monitor/lease
 	$(TSX) spec/long-run.ts $(ARGS)
 
 sim: install ## simulate quorums under random faults

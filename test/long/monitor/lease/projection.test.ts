@@ -75,11 +75,6 @@ const MODELS: Readonly<Record<string, Model>> = {
     constants: { ...OF_LOST, Lengths: '{2}', Drift: '2', Clocks: '"apart"' },
     counts: [4464, 16_890],
   },
-  'leases differ in length': {
-    bounds: { ...LOST, lengths: [1, 2] },
-    constants: { ...OF_LOST, Lengths: '{1, 2}' },
-    counts: [33_042, 142_431],
-  },
   'a monitor restarts': {
     bounds: { ...LOST, lengths: [2], maxRestarts: 1 },
     constants: { ...OF_LOST, Lengths: '{2}', MaxRestarts: '1' },
@@ -99,6 +94,15 @@ const MODELS: Readonly<Record<string, Model>> = {
     bounds: { ...CHANGING, elections: [...CHANGING.elections, []], maxRestarts: 1 },
     constants: { ...OF_CHANGING, MaxEpoch: '4', MaxVersion: '0', MaxRestarts: '1' },
     counts: [17_525, 65_294],
+  },
+}
+
+/** `make nightly` adds these; each takes about five minutes. */
+const NIGHTLY: Readonly<Record<string, Model>> = {
+  'leases differ in length, and the leader is lost': {
+    bounds: { ...LOST, lengths: [1, 2] },
+    constants: { ...OF_LOST, Lengths: '{1, 2}' },
+    counts: [33_042, 142_431],
   },
 }
 
@@ -149,7 +153,8 @@ describe('leases and their specification have the same states and steps', functi
     if (E.isLeft(await tla2toolsJar())) this.skip()
   })
 
-  for (const [title, { bounds, constants, counts }] of Object.entries(MODELS))
+  const models = process.env['NIGHTLY'] === undefined ? MODELS : { ...MODELS, ...NIGHTLY }
+  for (const [title, { bounds, constants, counts }] of Object.entries(models))
     it(`when ${title}`, async () => {
       const found = await specGraph({
         module: 'MCMonLease',

@@ -33,7 +33,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
     seeds: 2,
     reaches: ['a batch is full', 'a monitor lacks too many bytes to join', 'the block cache is full'],
   },
-  disaster: { seeds: 4, rounds: 12, reaches: ['recover asks for --accept-loss'] },
+  disaster: { seeds: 4, rounds: 12, reaches: [] },
   all: { seeds: 2, rounds: 12, reaches: ['a repeated request is only answered'] },
   live: { seeds: 1, rounds: 8, reaches: [] },
 }

@@ -19,7 +19,7 @@ const SCENARIOS: readonly (readonly [fault: FaultName, points: readonly Point[],
   ['overload', ['the window of forwarded requests is full', 'too many requests wait']],
   ['longOutage', ['the queue to a peer monitor is full']],
   ['stallCopy', ['a copy times out']],
-  ['loseMajority', ['recover in stretch mode'], { setup: stretchSetup(3) }],
+  ['loseMajority', ['recover in stretch mode', 'recover asks for --accept-loss'], { setup: stretchSetup(3) }],
   ['loseAll', ['restore in stretch mode'], { setup: stretchSetup(3) }],
 ]
 

@@ -137,12 +137,14 @@ export class SimulatedNetwork {
         if (socket.destroyed || !owner.isAlive) return
         if (listener === undefined) return back.carry(0, refused)
         const accepted = new SimulatedSocket(listener.owner, '127.0.0.1', this.newPort())
+        // A connection that is reset before it is accepted never reaches the program.
+        accepted.on('error', () => undefined)
         this.register(accepted, { own: remote, remote: own }).establish(socket, back)
         back.carry(0, () => {
           socket.establish(accepted, there)
           owner.run(() => socket.emit('connect'))
           there.carry(0, () =>
-            listener.owner.run(() => listener.accept(accepted.on('error', () => undefined))),
+            listener.owner.run(() => (accepted.destroyed ? undefined : listener.accept(accepted))),
           )
         })
       })

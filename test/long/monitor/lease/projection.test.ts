@@ -90,19 +90,19 @@ const MODELS: Readonly<Record<string, Model>> = {
     constants: { ...OF_CHANGING, MaxEpoch: '3', MaxVersion: '1' },
     counts: [14_715, 49_582],
   },
-  "the quorum changes to Ceph's rule and back, and a monitor restarts with either rule": {
-    bounds: { ...CHANGING, elections: [...CHANGING.elections, []], maxRestarts: 1 },
-    constants: { ...OF_CHANGING, MaxEpoch: '4', MaxVersion: '0', MaxRestarts: '1' },
-    counts: [17_525, 65_294],
-  },
 }
 
-/** `make nightly` adds these; each takes about five minutes. */
+/** `make nightly` adds these; each takes minutes. */
 const NIGHTLY: Readonly<Record<string, Model>> = {
   'leases differ in length, and the leader is lost': {
     bounds: { ...LOST, lengths: [1, 2] },
     constants: { ...OF_LOST, Lengths: '{1, 2}' },
     counts: [33_042, 142_431],
+  },
+  "the quorum changes to Ceph's rule and back, and a monitor restarts with either rule": {
+    bounds: { ...CHANGING, elections: [...CHANGING.elections, []], maxRestarts: 1 },
+    constants: { ...OF_CHANGING, MaxEpoch: '4', MaxVersion: '0', MaxRestarts: '1' },
+    counts: [17_525, 65_294],
   },
 }
 

@@ -127,7 +127,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.heardMs = pool.pump.awakeMs()
     let cause = 'peer closed the socket'
     socket.setNoDelay(true)
-    socket.on('data', (chunk) => this.receive(chunk))
+    socket.on('data', (chunk: Buffer) => this.receive(chunk))
     socket.on('error', (error) => (cause = error.message))
     socket.on('close', () => {
       this.endCause = cause

@@ -108,7 +108,8 @@ export class SimulatedDatabase implements Database {
         const { disk, process, random } = this.around
         const ops = batch.map(opOf)
         const finish = (syncedMs: number): void => {
-          if (sync && syncedMs < disk.syncMs) return process.after(POLL_MS, () => finish(syncedMs + POLL_MS))
+          if (sync && syncedMs < disk.syncMs)
+            return void process.after(POLL_MS, () => finish(syncedMs + POLL_MS))
           disk.complete(sync)
           for (const op of ops) this.remember(op)
           resolve(DONE)
@@ -131,7 +132,13 @@ export class SimulatedDatabase implements Database {
   readonly close: Database['close'] = () => this.later(0, () => this.around.disk.complete(true))
 
   private later(ms: number, run: () => void): () => Promise<E.Either<Error, void>> {
-    return () => new Promise((resolve) => this.around.process.after(ms, () => resolve(E.right(run()))))
+    return () =>
+      new Promise((resolve) =>
+        this.around.process.after(ms, () => {
+          run()
+          resolve(DONE)
+        }),
+      )
   }
 
   private readMs(): number {

@@ -44,10 +44,10 @@ export class Loop {
     const endMs = this.now + ms
     return new Promise((resolve, reject) => {
       const turn = (): void => {
-        if (this.failure !== undefined) return reject(this.failure)
+        if (this.failure !== undefined) return void reject(this.failure)
         try {
-          if (holds()) return resolve(true)
-          if (!this.runNext(endMs)) return resolve(false)
+          if (holds()) return void resolve(true)
+          if (!this.runNext(endMs)) return void resolve(false)
         } catch (error) {
           this.fail(error)
         }

@@ -203,15 +203,19 @@ export class Monitor {
       network: network.of(process, this.index),
       backgroundTasks: (_, post) => ({
         run: () => Promise.resolve(),
-        measureDisk: () =>
-          Promise.resolve(process.after(1, () => post({ _tag: 'DiskMeasured', disk: ROOMY_DISK }))),
+        measureDisk: () => {
+          process.after(1, () => post({ _tag: 'DiskMeasured', disk: ROOMY_DISK }))
+          return Promise.resolve()
+        },
         storeChanged: () => undefined,
       }),
       watchMemory: () => () => undefined,
       writeRelease: () => undefined,
       // An exit that the core has asked for has a sentence in place of an error.
-      reportCrash: (_setup, _version, error) =>
-        Promise.resolve(error instanceof Error ? loop.fail(error) : undefined),
+      reportCrash: (_setup, _version, error) => {
+        if (error instanceof Error) loop.fail(error)
+        return Promise.resolve()
+      },
       tellReady: () => undefined,
       observer: this.observer(),
     }

@@ -135,7 +135,7 @@ export class SimulatedNetwork {
       there.carry(0, () => {
         const listener = this.listeners.get(place)
         if (socket.destroyed || !owner.isAlive) return
-        if (listener === undefined) return back.carry(0, refused)
+        if (listener === undefined) return void back.carry(0, refused)
         const accepted = new SimulatedSocket(listener.owner, '127.0.0.1', this.newPort())
         // A connection that is reset before it is accepted never reaches the program.
         accepted.on('error', () => undefined)

@@ -6,6 +6,17 @@ import { StoreMeasures } from '../../../src/store/store-measures.ts'
 import { mustRead } from '../../../src/store/unread.ts'
 import { StoreView } from '../../../src/store/view.ts'
 
+/** Combined keys with their values, from the first key that is not below `from`. */
+export function* entriesFrom(
+  view: StoreView,
+  from: string,
+): Generator<readonly [key: string, value: Buffer]> {
+  const position = from.includes('\0') ? splitKey(from) : ([from, ''] as const)
+  const first = view.get(...position)
+  if (first !== undefined) yield [combinedKey(...position), first]
+  for (const [prefix, key, value] of view.after(position)) yield [combinedKey(prefix, key), value]
+}
+
 /** A store with the contents of `view`, empty by default. */
 export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
   let current = view
@@ -27,11 +38,7 @@ export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
       has: (key) => read(() => current.has(...splitKey(key))),
       *entries(from) {
         const view = mustRead(whenOpen(() => current))
-        const position = from.includes('\0') ? splitKey(from) : ([from, ''] as const)
-        const first = view.get(...position)
-        if (first !== undefined) yield { key: combinedKey(...position), value: () => first }
-        for (const [prefix, key, value] of view.after(position))
-          yield { key: combinedKey(prefix, key), value: () => value }
+        for (const [key, value] of entriesFrom(view, from)) yield { key, value: () => value }
       },
     },
     readsWait: () => undefined,

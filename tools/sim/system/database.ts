@@ -9,8 +9,8 @@ import type { StoreLimits } from '../../../src/store/limit.ts'
 import type { BatchOp, Database } from '../../../src/store/rocks-db.ts'
 import { StoreMeasures } from '../../../src/store/store-measures.ts'
 import { erase, eraseRange, type Op, put, transactionOf } from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
 import type { Random } from '../../harness/random.ts'
+import { entriesFrom } from '../../harness/store/memory-kv.ts'
 import type { Coverage } from '../coverage.ts'
 import type { Disk } from './disk.ts'
 import type { Process } from './process.ts'
@@ -27,13 +27,6 @@ const opOf = (op: BatchOp): Op => {
     return eraseRange(...splitKey(textOf(op.from)), splitKey(textOf(op.until))[1])
   const [prefix, key] = splitKey(textOf(op.key))
   return op.type === 'put' ? put(prefix, key, op.value) : erase(prefix, key)
-}
-
-function* entriesFrom(view: StoreView, from: string): Generator<readonly [key: string, value: Buffer]> {
-  const position = from.includes('\0') ? splitKey(from) : ([from, ''] as const)
-  const first = view.get(...position)
-  if (first !== undefined) yield [combinedKey(...position), first]
-  for (const [prefix, key, value] of view.after(position)) yield [combinedKey(prefix, key), value]
 }
 
 interface Surroundings {

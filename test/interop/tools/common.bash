@@ -2,6 +2,7 @@
 # order and with its arguments and files, on a machine of its own (machine.sh). It fails at the first command that does.
 # shellcheck disable=SC2034
 set -euo pipefail
+trap 'echo "failed: $BASH_COMMAND" >&2' ERR
 FSID=01234567-89ab-cdef-0123-456789abcdef
 HOST=$(hostname)
 ALL=(--cap mon 'allow *' --cap osd 'allow *' --cap mds 'allow *' --cap mgr 'allow *')

@@ -19,8 +19,9 @@ for _ in first again; do
     --public-bind-addr=10.9.0.1:3300 2>/tmp/stderr &
   has '"state":"leader"' env -i /usr/bin/ceph --admin-daemon /run/ceph/ceph-mon.a.asok mon_status
   has '10.9.0.1:3300' ss -ltn
+  # A line of the cluster log is written when it is committed.
+  has '[INF]' grep '^cluster ' /tmp/stderr
   ends $!
   grep -q '^debug .* starting mon.a' /tmp/stderr
-  grep -q '^cluster .*\[INF\]' /tmp/stderr
   [ ! -e /var/log/ceph/ceph.log ]
 done

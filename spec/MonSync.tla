@@ -20,6 +20,7 @@ CONSTANTS
   KeyCount,
   MaxVersion,
   MaxTroubles,  \* crashes of the requester, and copies that are given up
+  InSteps,      \* whether the values of a full copy may be applied in several writes; ceph-mon uses one
   MutantId      \* "none", or the name of an injected bug
 
 VARIABLES
@@ -120,6 +121,15 @@ TakeKey ==
   /\ copy' = [copy EXCEPT !.next = @ + 1]
   /\ UNCHANGED <<log, first, offered, troubles>>
 
+\* When all keys have been copied, the values are applied in their order. The store stays marked until the last write.
+ApplyValue ==
+  /\ InSteps
+  /\ copy.kind = "full" /\ copy.next > KeyCount + 1
+  /\ copy.start + 1 < copy.sent
+  /\ Write([store EXCEPT !.data = Applied(@, store.values, copy.start + 1, copy.start + 1)], FALSE)
+  /\ copy' = [copy EXCEPT !.start = @ + 1]
+  /\ UNCHANGED <<log, first, offered, troubles>>
+
 SyncFinish ==
   /\ copy # NoCopy /\ ~ IsTrimmed
   /\ copy.sent = Len(log)
@@ -164,6 +174,7 @@ Next ==
   \/ SyncStart
   \/ TakeValue
   \/ TakeKey
+  \/ ApplyValue
   \/ SyncFinish
   \/ GiveUp
   \/ Crash

@@ -69,6 +69,7 @@ export type WrittenEvent = ({ readonly _tag: 'BeginWritten' } | { readonly _tag:
 export type WriteThen =
   | { readonly machine: 'election'; readonly event: ElectionEvent }
   | { readonly machine: 'paxos'; readonly event: WrittenEvent }
+  | { readonly machine: 'sync' }
 
 /** The store and its disk: changed by `write` of a turn, and by step.ts when a write is done. */
 interface StoreState {

@@ -68,7 +68,7 @@ import { closeSession, openSession, resetSession, touchSession } from './session
 import { pushBehind, pushUnsent } from './session/subscription.ts'
 import { shutdown, start } from './start.ts'
 import type { MonitorState, Owner, WrittenEvent } from './state.ts'
-import { providerLost, providerReset, resetRequester, syncStart } from './sync/requester.ts'
+import { applyValues, providerLost, providerReset, resetRequester, syncStart } from './sync/requester.ts'
 import type { Task } from './task.ts'
 import { handleAdminRequest } from './tell/tell.ts'
 import { withAmounts, withCounted } from './tell/tally.ts'
@@ -315,6 +315,7 @@ const handleWriteDone = (turn: Whole, write: number): void => {
   if (done.durable) syncDone(turn, turn.awakeMs - done.sinceMs)
   if (done.then === undefined) return
   if (done.then.machine === 'election') turn.defer({ _tag: 'Election', event: done.then.event })
+  else if (done.then.machine === 'sync') applyValues(turn)
   else if (!isHeld(turn, done.then.event))
     turn.defer({ _tag: 'Paxos', event: { ...done.then.event, now: turn.now } })
 }

@@ -38,6 +38,7 @@ const OTHERS = [
   'a batch is full',
   'a monitor lacks too many bytes to join',
   'a chunk is full of new values',
+  'a copy applies its values in several writes',
   'the window of forwarded requests is full',
   'too many requests wait',
   'too many bytes are not written yet',
@@ -79,6 +80,8 @@ export class Coverage {
         if (state.batchBytes >= batchBytesMax) this.reach('a batch is full')
         if (state.forwarding.firstUnsent !== undefined) this.reach('the window of forwarded requests is full')
         if (state.waiters.size + state.routed.size >= requestsMax) this.reach('too many requests wait')
+        if (state.sync.requester?.lastVersion !== undefined)
+          this.reach('a copy applies its values in several writes')
         if (event._tag === 'RemoteReset') this.reach('a session with a peer monitor is reset')
         for (const effect of effects)
           if (effect._tag === 'Write' && !effect.durable && effect.transaction.bytes > unwrittenBytesMax)

@@ -9,16 +9,20 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { append } from '../../base/append.ts'
+import { version } from '../../base/brand.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
+import { putLastCommitted } from '../../paxos/value.ts'
 import { decodeTransaction, erase, type Op, putU64, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { testDiskBeforeCopy } from '../disk/peer.ts'
+import { limitsOf } from '../limits.ts'
 import { sendToAddrs } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import { dropStore, endCopy } from './drop.ts'
+import type { SyncRequester } from './state.ts'
 import { paxosValues } from './values.ts'
 
 export const syncStart = (turn: Turn<'sync'>, provider: EntityAddrvec, full: boolean): void => {
@@ -55,8 +59,11 @@ const restartTimeout = (turn: Turn, msMax = Infinity): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'sync', ms })
 }
 
+/** After the last chunk, a copy no longer depends on its provider. */
 const isProvider = ({ state: { sync } }: Turn, addrs: EntityAddrvec): boolean =>
-  sync.requester !== undefined && sameAddrvec(addrs, sync.requester.provider)
+  sync.requester !== undefined &&
+  sync.requester.lastVersion === undefined &&
+  sameAddrvec(addrs, sync.requester.provider)
 
 /**
  * A socket to a peer monitor was lost. If it is the provider, the copy ends when the process is gone or does not answer soon.
@@ -116,60 +123,90 @@ export const handleSyncAnswer = (turn: Turn<'sync'>, connection: number, m: MMon
       return
     case SYNC_OP.CHUNK:
     case SYNC_OP.LAST_CHUNK:
-      if (m.cookie === requester.cookie) takeChunk(turn, m)
+      if (m.cookie === requester.cookie) takeChunk(turn, requester, m)
       return
     case SYNC_OP.NO_COOKIE:
       turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not know our cookie' })
   }
 }
 
-const takeChunk = (turn: Turn<'sync'>, m: MMonSync): void => {
+const takeChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): void => {
   const decoded = decodeFrom(decodeTransaction, m.chunk)
   if (E.isLeft(decoded)) {
     turn.defer({ _tag: 'Bootstrap', reason: 'a sync chunk cannot be decoded' })
     return
   }
-  const { store } = turn.state
-  const { requester } = turn.state.sync
   const chunk = decoded.right.ops.filter((op) => op.prefix !== PAXOS_PREFIX || !PROVIDERS_OWN.has(op.key))
-  const isFull = requester?.full === true
   const isLast = m.op === SYNC_OP.LAST_CHUNK
-  // Before the write, for which it would wait: the provider reads the next chunk meanwhile.
-  if (!isLast) send(turn, { op: SYNC_OP.GET_CHUNK })
-  if (isFull && !isLast) turn.write(chunk, false)
-  else {
-    const from = (isFull ? requester.startVersion : store.u64(PAXOS_PREFIX, 'last_committed')) + 1n
-    // A chunk of a recent copy has all values that it needs.
-    const values = valuesApplied(
-      (isFull ? store : StoreView.empty).apply(transactionOf(chunk)),
-      from,
-      m.lastCommitted,
-    )
-    if (values === undefined) {
-      turn.defer({ _tag: 'Bootstrap', reason: `sync lacks values up to ${m.lastCommitted}` })
-      return
-    }
-    turn.write([...chunk, ...values, ...(isFull ? [notAccepted(m.lastCommitted)] : [])], true)
-    if (!isFull) turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
+  if (!isLast) {
+    // Before the write, for which it would wait: the provider reads the next chunk meanwhile.
+    send(turn, { op: SYNC_OP.GET_CHUNK })
+    restartTimeout(turn)
   }
-  if (isLast) finish(turn)
-  else restartTimeout(turn)
+  if (!requester.full) return takeRecent(turn, chunk, m)
+  turn.write(chunk, false)
+  if (!isLast) return
+  turn.emit({ _tag: 'StopTimer', timer: 'sync' })
+  turn.update({ sync: { ...turn.state.sync, requester: { ...requester, lastVersion: m.lastCommitted } } })
+  applyValues(turn)
+}
+
+/** A chunk of a recent copy has all values that it needs. */
+const takeRecent = (turn: Turn<'sync'>, chunk: readonly Op[], { op, lastCommitted }: MMonSync): void => {
+  const after = turn.state.store.u64(PAXOS_PREFIX, 'last_committed')
+  const values = valuesAfter(StoreView.empty.apply(transactionOf(chunk)), after, lastCommitted, Infinity)
+  if (values === undefined) return lacksValues(turn, lastCommitted)
+  turn.write([...chunk, ...values.ops, putLastCommitted(version(lastCommitted))], true)
+  turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
+  if (op === SYNC_OP.LAST_CHUNK) finish(turn)
 }
 
 /**
- * The operations of the copied Paxos values from..to, which the copied state does not contain yet; undefined when a value is
- * missing.
+ * Applies the values that were committed during a full copy: SHARE_BYTES_MAX and one more value, and the next ones when those are
+ * written. They cannot be applied as they arrive, because ceph-mon reads all keys from a snapshot of the first version.
+ *
+ * Source: spec/MonSync.tla ApplyValue, SyncFinish; ceph src/mon/MonitorDBStore.h get_synchronizer.
  */
-const valuesApplied = (copied: StoreView, from: bigint, to: bigint): readonly Op[] | undefined => {
+export const applyValues = (turn: Turn<'sync'>): void => {
+  const { sync, store } = turn.state
+  const { requester } = sync
+  if (requester?.lastVersion === undefined) return
+  const { startVersion, lastVersion } = requester
+  const values = valuesAfter(store, startVersion, lastVersion, limitsOf(turn.state).shareBytesMax)
+  if (values === undefined) return lacksValues(turn, lastVersion)
+  if (values.last < lastVersion) {
+    turn.update({ sync: { ...sync, requester: { ...requester, startVersion: values.last } } })
+    turn.write(values.ops, false, { machine: 'sync' })
+    return
+  }
+  turn.write([...values.ops, putLastCommitted(version(lastVersion)), notAccepted(lastVersion)], true)
+  finish(turn)
+}
+
+const lacksValues = (turn: Turn, last: bigint): void =>
+  turn.defer({ _tag: 'Bootstrap', reason: `sync lacks values up to ${last}` })
+
+/**
+ * The operations of the copied Paxos values that follow version `after`: up to `to`, or up to the first one that exceeds `bytesMax`.
+ * Undefined when a value is missing.
+ */
+const valuesAfter = (
+  copied: StoreView,
+  after: bigint,
+  to: bigint,
+  bytesMax: number,
+): { readonly ops: readonly Op[]; readonly last: bigint } | undefined => {
   const ops: Op[] = []
-  let last = from - 1n
-  for (const [version, value] of paxosValues(copied, from, to)) {
+  let [last, bytes] = [after, 0]
+  for (const [next, value] of paxosValues(copied, after + 1n, to)) {
     const decoded = decodeFrom(decodeTransaction, value)
     if (E.isLeft(decoded)) return undefined
     append(ops, decoded.right.ops)
-    last = version
+    last = next
+    bytes += value.length
+    if (bytes > bytesMax) return { ops, last }
   }
-  return last < to ? undefined : [...ops, putU64(PAXOS_PREFIX, 'last_committed', to)]
+  return last < to ? undefined : { ops, last }
 }
 
 // A full copy may bring the value that the provider was about to commit. This monitor has not accepted it, so it is erased.

@@ -10,8 +10,9 @@
  * Source: spec/MonPaxos.tla Bootstrap; ceph src/mon/Monitor.cc handle_probe_probe, which bootstraps at such a probe.
  */
 import { withEntry } from '../../base/ordered.ts'
+import { monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { type MMonPaxos, PAXOS_OP } from '../../message/mon-paxos.ts'
-import { PROBE_OP } from '../../message/mon-probe.ts'
+import { type MMonProbe, PROBE_OP } from '../../message/mon-probe.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { limitsOf } from '../limits.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
@@ -30,8 +31,6 @@ export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): 
   const from = rankOfConnection(turn, connection)
   const name = monmap.ranks[from]
   if (name === undefined || sync.sentBack?.get(from) === m.lastCommitted) return false
-  // Ceph's monitor would not copy: after its own bootstrap, this monitor names its true last version.
-  if (isCephs(turn.state, name) && isWithinDrift(turn, m.lastCommitted)) return false
   if (!isTooMuch(turn, m.lastCommitted + 1n)) return false
   const reason = `mon.${name} lacks the versions after ${m.lastCommitted}, which are too large for one message`
   turn.log(0, `${reason}: it must copy them first`)
@@ -39,8 +38,26 @@ export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): 
     sync: { ...sync, sentBack: withEntry(sync.sentBack ?? new Map<number, bigint>(), from, m.lastCommitted) },
   })
   turn.send(connection, probeMessage(turn, PROBE_OP.PROBE, { paxosFirstVersion: lastCommitted }))
+  if (isCephs(turn.state, name) && isWithinDrift(turn, m.lastCommitted))
+    turn.send(connection, replyForCopy(turn, m.lastCommitted))
   turn.defer({ _tag: 'Bootstrap', reason })
   return true
+}
+
+/**
+ * Ceph's monitor copies only if it lacks more than paxos_max_join_drift versions, and after the bootstrap every peer names its true
+ * version. This reply names a later one, and arrives before theirs. The peer has just been in an election, so it has no interrupted
+ * copy for which the true version would matter (lacking.ts).
+ *
+ * Source: ceph src/mon/Monitor.cc handle_probe_reply, which does not ask whether it has sent a probe.
+ */
+const replyForCopy = (turn: Turn, peersLast: bigint): MMonProbe => {
+  const { monmap, paxos, config } = turn.state
+  return probeMessage(turn, PROBE_OP.REPLY, {
+    monmapBytes: monMapBytes(monmap),
+    paxosFirstVersion: paxos.stored.firstCommitted,
+    paxosLastVersion: peersLast + BigInt(config.options.int('paxos_max_join_drift')) + 1n,
+  })
 }
 
 /** It reads the values by their keys, as Paxos would next, and at most SHARE_BYTES_MAX and one more value. */

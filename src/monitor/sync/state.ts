@@ -4,16 +4,7 @@ import { eraseRange, type Op } from '../../store/transaction.ts'
 
 export interface SyncState {
   /** Set while this monitor copies a peer's store. */
-  readonly requester:
-    | {
-        readonly provider: EntityAddrvec
-        readonly full: boolean
-        /** 0 until the provider has sent it. */
-        readonly cookie: bigint
-        /** First Paxos version that the copied state does not contain yet. */
-        readonly startVersion: bigint
-      }
-    | undefined
+  readonly requester: SyncRequester | undefined
   /** Peers that copy from us, by cookie. */
   readonly providers: ReadonlyMap<bigint, SyncProvider>
   /** How many cookies this process has made. */
@@ -26,6 +17,17 @@ export interface SyncState {
   readonly sentBack?: ReadonlyMap<number, bigint>
   /** On the leader: who last asked for a chunk, its `steadyMs`, and the time since the one before; see back-pressure.ts. */
   readonly lastChunk: { readonly addrs: string; readonly atMs: number; readonly roundMs: number } | undefined
+}
+
+export interface SyncRequester {
+  readonly provider: EntityAddrvec
+  readonly full: boolean
+  /** 0 until the provider has sent it. */
+  readonly cookie: bigint
+  /** The values after this Paxos version are not applied to the copied keys yet. */
+  readonly startVersion: bigint
+  /** The last Paxos version of a full copy. Absent until its last chunk has arrived. */
+  readonly lastVersion?: bigint
 }
 
 export interface SyncProvider {

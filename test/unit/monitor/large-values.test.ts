@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
+import { PROBE_OP } from '../../../src/message/mon-probe.ts'
 import { SYNC_OP } from '../../../src/message/mon-sync.ts'
 import {
   BATCH_BYTES_MAX,
@@ -17,8 +18,9 @@ import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quor
 
 const MIB = 1 << 20
 
-const formed = (size: number): SimulatedQuorum => {
-  const quorum = new SimulatedQuorum({ size, seed: 1, options: { mon_config_key_max_entry_size: '64M' } })
+const formed = (size: number, more: Readonly<Record<string, string>> = {}): SimulatedQuorum => {
+  const options = { mon_config_key_max_entry_size: '64M', ...more }
+  const quorum = new SimulatedQuorum({ size, seed: 1, options })
   quorum.startAll()
   quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
   quorum.wait(5000)
@@ -150,6 +152,26 @@ describe('a monitor that comes to an election without a probe', () => {
     assert.deepEqual([sentBack, copies, sharedBytes > SHARE_BYTES_MAX - MIB], [0, 0, true])
   })
 
+  it('is told a version that makes it copy if it is a monitor of Ceph', () => {
+    const told: bigint[] = []
+    resume(0, TOO_LARGE, (quorum) => {
+      const last = quorum.mon(0).state.paxos.stored.lastCommitted
+      const mon = quorum.mon(1)
+      const { services } = mon.state
+      const monmap = { ...services.monmap, metadata: new Map([[0, new Map<string, string>()]]) }
+      mon.state = { ...mon.state, services: { ...services, monmap } }
+      let wasSentBack = false
+      quorum.onEffect = (_mon, effect) => {
+        const probe =
+          effect._tag === 'Send' && effect.message._tag === 'MMonProbe' ? effect.message : undefined
+        if (wasSentBack && probe?.op === PROBE_OP.REPLY) told.push(probe.paxosLastVersion - last)
+        wasSentBack = probe?.op === PROBE_OP.PROBE && probe.paxosFirstVersion > last
+      }
+    })
+    // paxos_max_join_drift is 10.
+    assert.deepEqual(told, [11n])
+  })
+
   it('gets them in one message if it comes again without having copied', () => {
     const { sentBack, copies, sharedBytes } = resume(0, TOO_LARGE, (quorum) => {
       // With this floor it copies from no peer.
@@ -157,6 +179,42 @@ describe('a monitor that comes to an election without a probe', () => {
       mon.state = { ...mon.state, sync: { ...mon.state.sync, lastCommittedFloor: 1_000_000n } }
     })
     assert.deepEqual([sentBack, copies, sharedBytes > SHARE_BYTES_MAX], [2, 0, true])
+  })
+})
+
+describe('the values that are committed during a full copy', () => {
+  /** How many of three values of this size each write of the requester applies. */
+  const applied = (valueBytes: number): readonly number[] => {
+    const quorum = formed(3, { paxos_min: '20', paxos_trim_min: '3', mon_sync_max_payload_keys: '11' })
+    quorum.crash(2)
+    for (let i = 0; i < 40; i++) write(quorum, 0, [1])
+    quorum.start(2)
+    const mon = quorum.mon(2)
+    quorum.until(() => (mon.state.sync.requester?.cookie ?? 0n) !== 0n)
+    quorum.suspend(2)
+    for (const less of [0, 1, 2]) write(quorum, 0, [valueBytes / 2 - less])
+    const sizes: number[] = []
+    quorum.onEffect = ({ index }, effect) => {
+      if (index !== 2 || effect._tag !== 'Write') return
+      const puts = effect.transaction.ops.flatMap((op) =>
+        op.type === 'put' && op.prefix === 'mon_config_key' && op.value.length > MIB ? [op.value] : [],
+      )
+      if (puts.length > 0) sizes.push(puts.length)
+    }
+    quorum.resume(2)
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    assert.equal(quorum.log.filter((line) => line.includes('store sync (full)')).length, 1)
+    assert.equal(mon.state.store.get('mon_config_key', 'k0')?.length, valueBytes / 2 - 2)
+    // The first of these writes is the chunk with the key itself.
+    return sizes.slice(1)
+  }
+
+  it('are applied in one write up to the limit', () => {
+    assert.deepEqual(applied(SHARE_BYTES_MAX / 2 - MIB / 8), [3])
+  })
+
+  it('are applied in several writes beyond it', () => {
+    assert.deepEqual(applied(SHARE_BYTES_MAX / 2 + MIB / 8), [2, 1])
   })
 })
 

@@ -11,10 +11,10 @@ import { decodeMonMap } from '../map/mon-map/mon-map.ts'
 import type { Message } from '../message/message.ts'
 import type { MMonCommandAck } from '../message/mon-command.ts'
 import type { LogLevel } from '../service/contract.ts'
-import { errnoName } from '../service/errno.ts'
+import { ERRNO, errnoName } from '../service/errno.ts'
 import { LogFeed, type LogLine } from './log-feed.ts'
 import { MapFeed, type Maps } from './map-feed.ts'
-import { MonSession } from './mon-session.ts'
+import { MonSession, REQUEST_BYTES_MAX } from './mon-session.ts'
 import { RESULTS, type ResultOf, type Results } from './result.ts'
 
 export interface ConnectOptions {
@@ -144,6 +144,11 @@ class MonClient implements Client {
   /** Rejects when the command is refused. */
   private async answerTo(prefix: string, args: CommandArguments, data: Buffer): Promise<MMonCommandAck> {
     const cmd = [JSON.stringify({ prefix, ...args })]
+    const bytes = Buffer.byteLength(cmd.join('')) + data.length
+    if (bytes > REQUEST_BYTES_MAX) {
+      const why = `command of ${bytes} bytes exceeds ${REQUEST_BYTES_MAX}: send less at once`
+      return Promise.reject(new CommandError(prefix, -ERRNO.EFBIG, why))
+    }
     const answer = await settled(
       this.session.ask({
         message: () => ({ _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data }),

@@ -3,7 +3,7 @@
  * silent. Requests without an answer are sent again there, under the same number, by which monitors recognize them; see
  * monitor/request/once.ts.
  *
- * Limits: At most REQUESTS_MAX requests wait for an answer.
+ * Limits: At most REQUESTS_MAX requests wait for an answer. They are sent in their order, SENT_BYTES_MAX at a time.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
@@ -11,8 +11,11 @@ import { known } from '../base/assert.ts'
 import { clientMessenger, type MonTarget } from '../client/mon-client.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
+import type { RawMessage } from '../message/raw.ts'
 import type { ConnectionId, NetEvent } from '../net/contract.ts'
+import { UNSENT_BYTES_MAX } from '../net/limit.ts'
 import type { Messenger } from '../net/messenger.ts'
+import { messageBytes } from '../net/msgr2/session.ts'
 import { awakeMs } from '../node/os/clock.ts'
 
 interface Request<A> {
@@ -23,7 +26,7 @@ interface Request<A> {
 }
 
 interface Pending {
-  readonly message: Message
+  readonly raw: RawMessage
   /** False when the message does not answer this request. */
   readonly take: (message: Message, tid: bigint) => boolean
   readonly fail: (why: string) => void
@@ -37,6 +40,10 @@ interface MonSessionHost {
 }
 
 const REQUESTS_MAX = 10_000
+/** Of requests that have been sent and have no reply; a larger request is sent alone. It fills several proposals of the leader. */
+export const SENT_BYTES_MAX = 16 * 1024 * 1024
+/** The messenger closes a connection with more unsent bytes, so a larger request could never be sent. */
+export const REQUEST_BYTES_MAX = UNSENT_BYTES_MAX - SENT_BYTES_MAX
 /** A monitor that does not shake hands within this time may be stopped; the next one is tried. */
 const READY_TIMEOUT_MS = 2000
 const KEEPALIVE_MS = 1000
@@ -53,7 +60,10 @@ export class MonSession {
   private readonly targets: readonly MonTarget[]
   private readonly host: MonSessionHost
   private readonly messenger: Messenger
-  private readonly pending = new Map<bigint, Pending>()
+  /** Each request without a reply is in one of these two, by its number. */
+  private sent = new Map<bigint, Pending>()
+  private unsent = new Map<bigint, Pending>()
+  private sentBytes = 0
   private readonly heartbeat: NodeJS.Timeout
   private redial: NodeJS.Timeout | undefined
   /** When the last monitor was lost. */
@@ -80,17 +90,20 @@ export class MonSession {
   ask<A>({ message, answerOf, timeoutMs }: Request<A>): TE.TaskEither<string, A> {
     return () =>
       new Promise((resolve) => {
-        if (this.isClosed || this.pending.size >= REQUESTS_MAX) {
+        if (this.isClosed || this.sent.size + this.unsent.size >= REQUESTS_MAX) {
           resolve(
             E.left(this.isClosed ? 'the client is closed' : `${REQUESTS_MAX} requests are already waiting`),
           )
           return
         }
         const tid = ++this.lastTid
+        const raw = encodeMessage(message(tid), { tid })
         const finish = (answer: E.Either<string, A>): void => {
           clearTimeout(timer)
-          this.pending.delete(tid)
+          if (this.sent.delete(tid)) this.sentBytes -= messageBytes(raw)
+          else this.unsent.delete(tid)
           resolve(answer)
+          this.sendRequests()
         }
         const fail = (why: string): void => finish(E.left(why))
         const timer = setTimeout(
@@ -102,15 +115,14 @@ export class MonSession {
           if (found !== undefined) finish(E.right(found))
           return found !== undefined
         }
-        const request = { message: message(tid), take, fail }
-        this.pending.set(tid, request)
-        this.send(request.message, tid)
+        this.unsent.set(tid, { raw, take, fail })
+        this.sendRequests()
       })
   }
 
   /** Sends a message that has no answer; it is lost if the connection is lost. */
   tell(message: Message): void {
-    if (!this.isClosed) this.send(message, 0n)
+    if (!this.isClosed) this.send(message)
   }
 
   async close(): Promise<void> {
@@ -118,19 +130,33 @@ export class MonSession {
     this.isClosed = true
     clearInterval(this.heartbeat)
     clearTimeout(this.redial)
-    for (const { fail } of [...this.pending.values()]) fail('the client is closed')
+    for (const { fail } of [...this.sent.values(), ...this.unsent.values()]) fail('the client is closed')
     await this.messenger.shutdown()()
   }
 
-  private send(message: Message, tid: bigint): void {
-    this.messenger.send(this.connection, encodeMessage(message, { tid }))
+  private send(message: Message): void {
+    this.messenger.send(this.connection, encodeMessage(message, { tid: 0n }))
+  }
+
+  private sendRequests(): void {
+    for (const [tid, request] of this.unsent) {
+      const bytes = this.sentBytes + messageBytes(request.raw)
+      if (this.isClosed || (bytes > SENT_BYTES_MAX && this.sent.size > 0)) return
+      this.unsent.delete(tid)
+      this.sent.set(tid, request)
+      this.sentBytes = bytes
+      this.messenger.send(this.connection, request.raw)
+    }
   }
 
   private dial(): void {
     const { addrs } = known(this.targets[this.dialled++ % this.targets.length], 'a monitor')
     this.connection = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs })
-    for (const message of this.host.greeting()) this.send(message, 0n)
-    for (const [tid, { message }] of this.pending) this.send(message, tid)
+    for (const message of this.host.greeting()) this.send(message)
+    this.unsent = new Map([...this.sent, ...this.unsent])
+    this.sent = new Map()
+    this.sentBytes = 0
+    this.sendRequests()
   }
 
   private beat(): void {
@@ -148,8 +174,10 @@ export class MonSession {
       this.isReady = false
       const ms = Math.min(Math.max((awakeMs() - this.lostMs) * REDIAL_PART, REDIAL_MS), REDIAL_MS_MAX)
       this.redial = setTimeout(() => this.dial(), ms)
-    } else if (event._tag === 'ConnectionReady') this.isReady = true
-    else if (event._tag === 'MessageReceived') this.receive(event)
+    } else if (event._tag === 'ConnectionReady') {
+      this.isReady = true
+      this.lastProblem = 'the monitor is connected, but has not replied'
+    } else if (event._tag === 'MessageReceived') this.receive(event)
   }
 
   private receive({ message: raw }: Extract<NetEvent, { _tag: 'MessageReceived' }>): void {
@@ -159,7 +187,9 @@ export class MonSession {
       return
     }
     const message = decoded.right
-    const isTaken = [...this.pending.values()].some(({ take }) => take(message, raw.tid))
+    // The reply to MMonGetMap has no number; it is the first request of a client.
+    const request = this.sent.get(raw.tid) ?? this.sent.values().next().value
+    const isTaken = request?.take(message, raw.tid) === true
     if (!isTaken) this.host.onMessage(message)
   }
 }

@@ -3,7 +3,9 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { REQUEST_BYTES_MAX, SENT_BYTES_MAX } from '../../../src/library/mon-session.ts'
 import { startCluster, type Cluster } from '../../../src/library/monclave.ts'
+import { UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
 import { until } from '../../unit/net/loopback.ts'
 
 const LIBRARY = new URL('../../../dist/library/monclave.js', import.meta.url)
@@ -41,6 +43,33 @@ describe('a cluster in threads of the program', () => {
     await cluster.heal()
     await cluster.quorum()
   })
+})
+
+describe('the client of a cluster', () => {
+  let cluster: Cluster
+
+  before(async () => {
+    cluster = await startCluster({ monitors: 1 })
+  })
+
+  after(() => cluster.stop())
+
+  it('gets all replies to concurrent commands with more bytes than a connection may hold', async () => {
+    const input = Buffer.alloc(SENT_BYTES_MAX / 4)
+    const commands = Array.from({ length: UNSENT_BYTES_MAX / input.length + 8 }, () =>
+      cluster.client.commandBytes('fsid', {}, input),
+    )
+    for (const reply of await Promise.all(commands)) assert.equal(reply.toString().trim(), cluster.fsid)
+  })
+
+  for (const [who, bytes, text] of [
+    ['the monitor', REQUEST_BYTES_MAX - 100, /message of \d+ bytes/],
+    ['the client', REQUEST_BYTES_MAX, /command of \d+ bytes/],
+  ] as const)
+    it(`gets EFBIG from ${who} for a command of ${bytes} bytes`, async () => {
+      const refused = cluster.client.commandBytes('fsid', {}, Buffer.alloc(bytes))
+      await assert.rejects(refused, { code: 'EFBIG', message: text })
+    })
 })
 
 describe('a program with a cluster in its threads', () => {

@@ -200,12 +200,20 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
         ? disaster(random, seed)
         : focused(kind, random, seed, size)
   const limits = drawLimits(random, random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]))
+  const maps = random.pick(MAPS_PER_MESSAGE)
   const { simulation } = world
   return {
     ...world,
-    simulation: { ...simulation, limits, options: { ...LARGE_OPTIONS, ...simulation.options } },
+    simulation: { ...simulation, limits, options: { ...LARGE_OPTIONS, ...maps, ...simulation.options } },
   }
 }
+
+/** The limits of a subscription to the osdmap are options. */
+const MAPS_PER_MESSAGE: readonly Readonly<Record<string, string>>[] = [
+  {},
+  { osd_map_message_max: '2' },
+  { osd_map_message_max_bytes: '1' },
+]
 
 /** For each limit, the chance that it is small; a seed draws one of them. */
 const SMALL_CHANCES: Partial<Record<WorldKind, readonly number[]>> = { large: [0.9, 1, 1], cold: [0.9, 1] }

@@ -92,7 +92,7 @@ export const COPIES: MutantKind = {
       'lastCommitted } = turn.state.paxos.stored',
     ),
     provider('EndsBeforeLastValue', '!more && lastCommitted >= paxosLast', '!more'),
-    requester('ChunkDoesNotExtendTimeout', '  else restartTimeout(turn)\n', '', 'liveness'),
+    requester('ChunkDoesNotExtendTimeout', '    restartTimeout(turn)\n  }', '  }', 'liveness'),
     provider(
       'ProviderForgetsSlowPeer',
       '{ ...chunk.provider, deadlineMs: deadlineMs(turn) }',

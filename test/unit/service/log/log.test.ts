@@ -160,6 +160,16 @@ describe('log- subscriptions', () => {
     assert.deepEqual(subscribed(context, 'log-info', 1n), [3n, [`mkfs ${FSID}`, 'line 1', 'line 2']])
   })
 
+  it('get the versions that they lack in several messages when the lines are long', () => {
+    const isPartial = (lineBytes: number): boolean | undefined => {
+      const context = new SmallMonitor(FSID)
+      for (let seq = 1; seq <= 40; seq++)
+        context.message('logm', mlog(entry(seq, { msg: 'x'.repeat(lineBytes) })))
+      return context.subscribe('logm', { what: 'log-info', start: 1n, onetime: false })?.isPartial
+    }
+    assert.deepEqual([1000, 1_000_000].map(isPartial), [false, true])
+  })
+
   it('leave out lines below their level, and send no message when no lines remain', () => {
     const context = new SmallMonitor(FSID)
     context.message('logm', mlog(entry(1), entry(2, { prio: CLOG.warn })))

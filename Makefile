@@ -22,6 +22,7 @@ OSDS ?=
 CEPH_QA ?=
 ONLY ?=
 # For `make spec`: a model's name, or all models up to a tier: check, everyday (default) or nightly.
+# `make ci TIER=nightly` adds the long variants of tests.
 MODEL ?=
 TIER ?=
 # For `make ci` and `make check-cluster`: INSTALL=1 lets them install system packages, as they do in CI.
@@ -66,7 +67,7 @@ check: build ## model checking: the specifications, the code and a real trace; n
 	@tools/ci/fetch-rocksdb
 	@$(TSX) conformance/check/main.ts
 
-ci: ## run all tests and checks, for about an hour; as root, make ci INSTALL=1 installs the programs that they need
+ci: ## run the tests and checks of CI, for up to an hour: make ci [TIER=nightly]; as root, INSTALL=1 installs the programs that they need
 	@.ci/run
 
 check-cluster: build ### run the tests with Ceph's own daemons, for every available release; prints a table
@@ -137,7 +138,7 @@ generate: install ### generate the statecharts' transitions and the counterexamp
 
 nightly: install ### compare whole monitors with large models, then continue the two largest: make nightly [ARGS="--minutes 480"]
 	$(TSX) conformance/quorum/graph.ts MonQuorum-strict-any MonQuorum-return MonQuorum
-	NIGHTLY=1 mocha test/long/monitor/lease
+	mocha --grep @nightly test/long
 	$(TSX) spec/long-run.ts $(ARGS)
 
 sim: install ## simulate quorums under random faults

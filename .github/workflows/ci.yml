@@ -34,7 +34,7 @@ jobs:
           node-version: 20
       - run: make test
 
-  # All tests and checks, as `make ci` runs them: about an hour.
+  # The tests and checks of `make ci`: up to an hour.
   ci:
     runs-on: ubuntu-latest
     container:

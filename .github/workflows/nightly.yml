@@ -40,3 +40,40 @@ jobs:
         with:
           node-version: 20
       - run: make bench-steps
+
+  # The job of ci.yml, with the long variants of tests.
+  ci:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:bookworm
+      # Tests make mount and network namespaces, and daemons that have ended must be reaped.
+      options: --init --privileged
+    timeout-minutes: 300
+    env:
+      TIER: nightly
+      # The public corpus lacks the streams recorded between Ceph's programs, so their tests are skipped here.
+      CI: 'false'
+      CEPH_OBJECT_CORPUS: ${{ github.workspace }}/.cache/ceph-object-corpus
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: actions/checkout@v4
+        with:
+          repository: ceph/ceph-object-corpus
+          path: .cache/ceph-object-corpus
+      # The checkout belongs to another user: github.com/actions/checkout/issues/1048.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ci
+          # The log of each step, and the page of a trace that does not match the specification.
+          path: |
+            .cache/results/*.log
+            .cache/conformance
+          include-hidden-files: true
+          if-no-files-found: ignore

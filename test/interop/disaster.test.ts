@@ -18,7 +18,7 @@ const SIZE = {
 }
 const LIMIT_MS = 120_000
 
-describe('a cluster of sixty OSDs', function () {
+describe('a cluster of sixty OSDs @nightly', function () {
   this.timeout(3 * LIMIT_MS)
   let cluster: QuorumCluster | undefined
   let fleet: Fleet | undefined

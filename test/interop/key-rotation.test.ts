@@ -158,7 +158,7 @@ class Stage {
   }
 }
 
-describe('the rotation of service keys in a busy cluster', () => {
+describe('the rotation of service keys in a busy cluster @nightly', () => {
   let ours: Stage
   const stages: Stage[] = []
 

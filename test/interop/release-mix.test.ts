@@ -11,6 +11,6 @@ const port = firstPort(import.meta.filename)
 const [oldest, ...newer] = haveCeph() ? cephReleases() : []
 const newest = newer.at(-1)
 if (oldest !== undefined && newest !== undefined) {
-  wholeCluster(`a cluster of Ceph ${oldest.version} and ${newest.version}`, port, oldest, newest)
+  wholeCluster(`a cluster of Ceph ${oldest.version} and ${newest.version} @nightly`, port, oldest, newest)
   wholeCluster(`a cluster of release ${newest.version}, with its own daemons`, port, newest, newest, newest)
 }

@@ -82,7 +82,7 @@ describe('the package', function () {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  it('is the same when npm installs it from git', async () => {
+  it('is the same when npm installs it from git @nightly', async () => {
     const [copy, other] = [join(folder, 'copy'), emptyProject(join(folder, 'from-git'))]
     // The files as they are now, committed or not.
     for (const path of projectFiles()) cpSync(path, join(copy, path))

@@ -6,6 +6,10 @@ source tools/ci/needs.bash
 export PATH=$PWD/node_modules/.bin:$PATH
 results=.cache/results
 
+is_nightly() { [ "${TIER:-}" = nightly ]; }
+# Mocha's options for the tests of this tier: see tools/harness/nightly.ts.
+if is_nightly; then tier=(); else tier=(--grep=@nightly --invert); fi
+
 step() {
   local name=$1 began=$SECONDS log=$results/$1.log
   shift

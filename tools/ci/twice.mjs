@@ -4,7 +4,7 @@
  * test that fails both times has failed. A test that passes the second time is named before the total: that it depends on
  * the load of the machine is also a defect.
  *
- *   node tools/ci/twice.mjs PATH...       writes the counts to RESULTS_FILE: see counting-reporter.cjs
+ *   node tools/ci/twice.mjs [--OPTION=VALUE...] PATH...       writes the counts to RESULTS_FILE: see counting-reporter.cjs
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -36,7 +36,8 @@ const first = run(['--parallel', '--jobs=2', ...process.argv.slice(2)], results)
 const failing = Object.keys(first).filter((file) => first[file].failed > 0)
 if (failing.length > 0 && failing.length <= FILES_MAX && !failing.includes('')) {
   process.stdout.write(`--- run again, alone: ${failing.map((file) => basename(file)).join(' ')}\n`)
-  const second = run(failing, `${results}.second`)
+  const options = process.argv.slice(2).filter((arg) => arg.startsWith('--'))
+  const second = run([...options, ...failing], `${results}.second`)
   const files = { ...first, ...second }
   const notes = failing
     .filter((file) => second[file]?.failed === 0)

@@ -9,7 +9,7 @@ import { haveCeph } from '../real-mon.ts'
 /** A network of its own, without privileges; all its programs end with it. */
 const ALONE = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc']
 
-describe('monitors whose machines have all moved', () => {
+describe('monitors whose machines have all moved @nightly', () => {
   it('serve at their new addresses, list the OSDs that lack them, and take these along at a former one', async function () {
     if (!haveCeph()) this.skip()
     if (spawnSync('unshare', [...ALONE, 'ip', 'link']).status !== 0) {

@@ -21,6 +21,7 @@ import {
 } from '../../../tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../ports.ts'
 import { haveCeph } from '../real-mon.ts'
+import { nightlyIf } from '../../../tools/harness/nightly.ts'
 
 const PORT = firstPort(import.meta.filename)
 const PORTS = 10
@@ -28,8 +29,10 @@ const PORTS = 10
 /** Ceph's own timers, shortened: every election without one of the monitors waits for them. */
 const TIMERS = ['mon lease = 2', 'mon election timeout = 2']
 
+const newer = haveCeph() ? cephReleases().slice(1) : []
+
 const mixedQuorum = (title: string, release: CephRelease, port: number, place: number): void =>
-  void describe(`${title} of ${release.version}`, () => {
+  void describe(`${title} of ${release.version}${nightlyIf(release !== newer.at(-1))}`, () => {
     const { version, programs } = release
     const major = Number.parseInt(version, 10)
     const monitors: readonly MonitorProgram[] = ['a', 'b', 'c'].map((_, i) =>
@@ -137,7 +140,6 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
     })
   })
 
-const newer = haveCeph() ? cephReleases().slice(1) : []
 // All files define tests only for the releases that are installed; this skip stands for the others.
 if (newer.length < NEWER_SUITES.length)
   describe('newer releases of Ceph', () => {

@@ -3,7 +3,14 @@ import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
 import { firstPort } from '../ports.ts'
 import { haveCeph } from '../real-mon.ts'
 import { wholeCluster } from '../release-cluster.ts'
+import { nightlyIf } from '../../../tools/harness/nightly.ts'
 
 const port = firstPort(import.meta.filename)
-for (const release of haveCeph() ? cephReleases() : [])
-  wholeCluster(`a cluster of Ceph ${release.version}`, port, release, release)
+const releases = haveCeph() ? cephReleases() : []
+for (const release of releases)
+  wholeCluster(
+    `a cluster of Ceph ${release.version}${nightlyIf(release !== releases.at(-1))}`,
+    port,
+    release,
+    release,
+  )

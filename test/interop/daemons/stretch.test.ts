@@ -88,7 +88,7 @@ const comparable = (text: string): string =>
     .replace(/^(epoch|dumped.*epoch) \d+/gm, '$1 <epoch>')
     .replace(/(last_change|last_force_op_resend|lfor) [\d/]+/g, '$1 <epoch>')
 
-describe('a stretched cluster', () => {
+describe('a stretched cluster @nightly', () => {
   const live = async (as: Implementation, port: number): Promise<readonly string[]> => {
     const cluster: QuorumCluster = makeQuorum(port, [as, as, as], SETTINGS)
     const monitors = new MonProcesses(cluster)

@@ -8,6 +8,7 @@ import { monclave, startVault, type Vault } from '../disaster-tools.ts'
 import { firstPort } from '../ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../real-mon.ts'
+import { nightlyIf } from '../../../tools/harness/nightly.ts'
 
 const PORT = firstPort(import.meta.filename)
 const SETTINGS = [
@@ -17,7 +18,7 @@ const SETTINGS = [
 ]
 
 for (const [i, as] of (['ours', 'real'] as const).entries())
-  describe(`a vault (monitors: ${as})`, () => {
+  describe(`a vault (monitors: ${as})${nightlyIf(as === 'real')}`, () => {
     let cluster: QuorumCluster
     let daemons: Daemons
     let vault: Vault

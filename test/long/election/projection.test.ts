@@ -50,7 +50,6 @@ const BEYOND_THESE_BOUNDS = ['peon -ReceiveVictory-> candidate']
 
 describe('the election and its specification', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.
-  let spec: TextGraph = new Map()
   let long: TextGraph = new Map()
   let alone: TextGraph = new Map()
   let tiny: TextGraph = new Map()
@@ -65,12 +64,12 @@ describe('the election and its specification', function () {
       this.skip()
     }
     const graphs = []
-    for (const bounds of [BOUNDS, LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR])
+    for (const bounds of [LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR])
       graphs.push(await electionGraph(bounds))
     for (const graph of graphs) ok(E.isRight(graph), E.isLeft(graph) ? graph.left : '')
     const [first, ...others] = graphs.flatMap((graph) => (E.isRight(graph) ? [graph.right] : []))
-    spec = known(first, 'the first graph')
-    ;[long = spec, alone = spec, tiny = spec, disallowed = spec, disputed = spec, pair = spec] = others
+    long = known(first, 'the first graph')
+    ;[alone = long, tiny = long, disallowed = long, disputed = long, pair = long] = others
   })
 
   const foundArrows = (): ReadonlySet<string> =>
@@ -80,11 +79,16 @@ describe('the election and its specification', function () {
       ...[long, disallowed, disputed].flatMap((graph) => [...electionModeArrows(graph, 3)]),
     ])
 
-  it('have the same states and edges', () => {
+  it('have the same states and edges in the largest model @nightly', async () => {
+    const spec = await electionGraph(BOUNDS)
+    ok(E.isRight(spec), E.isLeft(spec) ? spec.left : '')
     const code = ours(BOUNDS)
     equal(code.size, 75_643)
     equal(edgeCountOf(code), 314_888)
-    deepEqual(graphDifference(code, spec), { onlyInLeft: [], onlyInRight: [] })
+    deepEqual(graphDifference(code, spec.right), { onlyInLeft: [], onlyInRight: [] })
+  })
+
+  it('have the same states and edges', () => {
     const longer = ours(LONG)
     equal(longer.size, 20_326)
     deepEqual(graphDifference(longer, long), { onlyInLeft: [], onlyInRight: [] })

@@ -21,7 +21,7 @@ const STEADY_HEAP = [
   '--no-flush-bytecode',
 ]
 
-describe(`a leader and a peon keep no more after ${10 * N} operations than after ${N}`, () => {
+describe(`a leader and a peon keep no more after ${10 * N} operations than after ${N} @nightly`, () => {
   let child: ChildProcess
 
   before(() => {

@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 import manifest from '../../../spec/manifest.json' with { type: 'json' }
 
-describe('a long run of a model', function () {
+describe('a long run of a model @nightly', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.
   const folder = mkdtempSync(join(tmpdir(), 'long-run-'))
 

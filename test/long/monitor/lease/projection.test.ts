@@ -75,7 +75,7 @@ const MODELS: Readonly<Record<string, Model>> = {
     constants: { ...OF_LOST, Lengths: '{2}', Drift: '2', Clocks: '"apart"' },
     counts: [4464, 16_890],
   },
-  'a monitor restarts': {
+  'a monitor restarts @nightly': {
     bounds: { ...LOST, lengths: [2], maxRestarts: 1 },
     constants: { ...OF_LOST, Lengths: '{2}', MaxRestarts: '1' },
     counts: [14_324, 65_167],
@@ -85,21 +85,17 @@ const MODELS: Readonly<Record<string, Model>> = {
     constants: { ...OF_LOST, Monitors: '{a, b, c, d, e}', Schedule: '"one shared"' },
     counts: [347, 1042],
   },
-  "the quorum changes to Ceph's rule and back, and commits": {
+  "the quorum changes to Ceph's rule and back, and commits @nightly": {
     bounds: { ...CHANGING, maxVersion: 1 },
     constants: { ...OF_CHANGING, MaxEpoch: '3', MaxVersion: '1' },
     counts: [14_715, 49_582],
   },
-}
-
-/** `make nightly` adds these; each takes minutes. */
-const NIGHTLY: Readonly<Record<string, Model>> = {
-  'leases differ in length, and the leader is lost': {
+  'leases differ in length, and the leader is lost @nightly': {
     bounds: { ...LOST, lengths: [1, 2] },
     constants: { ...OF_LOST, Lengths: '{1, 2}' },
     counts: [33_042, 142_431],
   },
-  "the quorum changes to Ceph's rule and back, and a monitor restarts with either rule": {
+  "the quorum changes to Ceph's rule and back, and a monitor restarts with either rule @nightly": {
     bounds: { ...CHANGING, elections: [...CHANGING.elections, []], maxRestarts: 1 },
     constants: { ...OF_CHANGING, MaxEpoch: '4', MaxVersion: '0', MaxRestarts: '1' },
     counts: [17_525, 65_294],
@@ -153,8 +149,7 @@ describe('leases and their specification have the same states and steps', functi
     if (E.isLeft(await tla2toolsJar())) this.skip()
   })
 
-  const models = process.env['NIGHTLY'] === undefined ? MODELS : { ...MODELS, ...NIGHTLY }
-  for (const [title, { bounds, constants, counts }] of Object.entries(models))
+  for (const [title, { bounds, constants, counts }] of Object.entries(MODELS))
     it(`when ${title}`, async () => {
       const found = await specGraph({
         module: 'MCMonLease',

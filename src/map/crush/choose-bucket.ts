@@ -4,8 +4,8 @@
  */
 import { known } from '../../base/assert.ts'
 import type { ChooseArg, CrushBucket } from './crush-map.ts'
-import { hash3, hash4 } from './hash.ts'
-import { crushLn } from './ln.ts'
+import { hash3, hash4, hashEach } from './hash.ts'
+import { crushLn, crushLnTable } from './ln.ts'
 
 type BucketOf<Alg extends CrushBucket['alg']> = Extract<CrushBucket, { readonly alg: Alg }>
 
@@ -91,8 +91,17 @@ const chooseByStraw = (bucket: BucketOf<'straw'>, x: number, r: number): number 
   return itemAt(bucket, best)
 }
 
-// Picks the longest of exponentially distributed straws, scaled by weight. A quotient of doubles is exact enough to
-// truncate: its error is smaller than its distance from an integer.
+/**
+ * The straw of an item in a straw2 bucket. A quotient of doubles is exact enough to truncate: its error is smaller than its
+ * distance from an integer.
+ */
+export const straw2Draw = (x: number, id: number, r: number, weight: number): number =>
+  weight === 0 ? -Infinity : Math.trunc(crushLn(hash3(x, id, r) & 0xffff) / weight)
+
+// eslint-disable-next-line no-restricted-syntax -- written before each read
+let hashes = new Uint16Array(0x100)
+
+// Picks the first of the longest straws, which are distributed exponentially and scaled by weight; see `straw2Draw`.
 const chooseByStraw2 = (
   bucket: BucketOf<'straw2'>,
   x: number,
@@ -100,18 +109,27 @@ const chooseByStraw2 = (
   arg: ChooseArg | undefined,
   position: number,
 ): number => {
-  const rows = arg?.weightSet ?? []
-  const weights = rows[Math.min(position, rows.length - 1)] ?? bucket.itemWeights
+  const rows = arg?.weightSet
+  const weights =
+    rows === undefined || rows.length === 0
+      ? bucket.itemWeights
+      : (rows[Math.min(position, rows.length - 1)] ?? bucket.itemWeights)
   const ids = arg !== undefined && arg.ids.length > 0 ? arg.ids : bucket.items
+  const count = bucket.items.length
+  if (hashes.length < count) hashes = new Uint16Array(count)
+  const hashed = hashes
+  const logarithms = crushLnTable()
+  hashEach(x, ids, r, hashed)
   let best = 0
   let bestDraw = -Infinity
-  for (let i = 0; i < bucket.items.length; i++) {
+  for (let i = 0; i < count; i++) {
     const weight = weights[i] ?? 0
     if (weight === 0) continue
-    const draw = Math.trunc(crushLn(hash3(x, ids[i] ?? 0, r) & 0xffff) / weight)
-    if (draw > bestDraw) {
+    // Truncation rounds a negative quotient up, so it exceeds an integer exactly when the quotient does.
+    const quotient = (logarithms[hashed[i] ?? 0] ?? 0) / weight
+    if (quotient > bestDraw) {
       best = i
-      bestDraw = draw
+      bestDraw = Math.ceil(quotient)
     }
   }
   return itemAt(bucket, best)

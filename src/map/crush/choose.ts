@@ -29,6 +29,13 @@ export interface ChooseContext {
   readonly stable: boolean
   /** Limits the work of the whole mapping; undefined for no limit. */
   readonly effort: Effort | undefined
+  readonly witness?: Witness | undefined
+}
+
+/** Is told each decision of a mapping that depends on a weight; see same-choice.ts. */
+export interface Witness {
+  readonly chose: (bucket: CrushBucket, x: number, r: number, item: number) => void
+  readonly tested: (device: number) => void
 }
 
 /** How many more items may be examined; negative once the mapping is given up. */
@@ -41,7 +48,8 @@ export const isSpent = ({ effort }: ChooseContext, items = 0): boolean =>
   effort !== undefined && (effort.left -= items + 1) < 0
 
 /** Whether a device is out for input `x`. A device with a weight below 1.0 keeps only that share of the inputs. */
-export const isOut = ({ weights, x }: ChooseContext, device: number): boolean => {
+export const isOut = ({ weights, x, witness }: ChooseContext, device: number): boolean => {
+  witness?.tested(device)
   const weight = weights[device] ?? 0
   if (weight >= WEIGHT_ONE) return false
   return weight === 0 || (hash2(x, device) & 0xffff) >= weight
@@ -104,6 +112,7 @@ const placeCopy = (
         const item = exhaustive
           ? chooseByPermutation(bucket, x, r)
           : chooseFromBucket(bucket, x, r, argOf(context, bucket), outpos)
+        context.witness?.chose(bucket, x, r, item)
         if (item >= map.maxDevices) return undefined
         if (typeOf(map, item) !== call.type) {
           const next = item >= 0 ? undefined : bucketOf(map, item)
@@ -169,7 +178,6 @@ interface Indep {
 export const chooseIndep = (context: ChooseContext, call: Indep, outpos: number, count: number): void => {
   const { out, leaves } = call
   const end = outpos + count
-  out.fill(CRUSH_ITEM_UNDEF, outpos, end)
   for (let rep = outpos; rep < end; rep++) {
     out[rep] = CRUSH_ITEM_UNDEF
     if (leaves !== undefined) leaves[rep] = CRUSH_ITEM_UNDEF
@@ -178,7 +186,7 @@ export const chooseIndep = (context: ChooseContext, call: Indep, outpos: number,
   for (let ftotal = 0; left > 0 && ftotal < call.tries && !isSpent(context); ftotal++)
     for (let rep = outpos; rep < end; rep++) {
       if (out[rep] !== CRUSH_ITEM_UNDEF) continue
-      const item = placeShard(context, call, rep, ftotal, [outpos, end])
+      const item = placeShard(context, call, rep, ftotal, outpos, end)
       if (item === undefined) continue
       out[rep] = item
       if (item === CRUSH_ITEM_NONE && leaves !== undefined) leaves[rep] = item
@@ -196,7 +204,8 @@ const placeShard = (
   call: Indep,
   rep: number,
   ftotal: number,
-  [begin, end]: readonly [number, number],
+  begin: number,
+  end: number,
 ): number | undefined => {
   const { map, x } = context
   let bucket = call.bucket
@@ -207,6 +216,7 @@ const placeShard = (
     const stride = bucket.alg === 'uniform' && size % call.numrep === 0 ? call.numrep + 1 : call.numrep
     const r = rep + call.parentR + stride * ftotal
     const item = chooseFromBucket(bucket, x, r, argOf(context, bucket), begin)
+    context.witness?.chose(bucket, x, r, item)
     if (item >= map.maxDevices) return CRUSH_ITEM_NONE
     if (typeOf(map, item) !== call.type) {
       const next = item >= 0 ? undefined : bucketOf(map, item)

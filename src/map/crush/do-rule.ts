@@ -62,7 +62,7 @@ export const doRule = (
   chooseArgs?: ReadonlyMap<number, ChooseArg>,
 ): readonly number[] => runRule({ map, x, weights, chooseArgs, effort: undefined }, ruleId, resultMax)
 
-type Input = Pick<ChooseContext, 'map' | 'x' | 'weights' | 'chooseArgs' | 'effort'>
+type Input = Pick<ChooseContext, 'map' | 'x' | 'weights' | 'chooseArgs' | 'effort' | 'witness'>
 
 /** Like `doRule`, but it gives up when `effort` is used up. */
 export const runRule = (input: Input, ruleId: number, resultMax: number): readonly number[] => {
@@ -118,7 +118,7 @@ const applySetting = (settings: Settings, { op, arg1 }: CrushRuleStep): Settings
 // Chooses below every item of the working set; the results together are the next working set. It runs for every placement,
 // so objects are written out field by field: spreading them would take a third of the total time.
 const chooseStep = (
-  { map, x, weights, chooseArgs, effort }: Input,
+  { map, x, weights, chooseArgs, effort, witness }: Input,
   settings: Settings,
   step: CrushRuleStep,
   working: readonly number[],
@@ -135,6 +135,7 @@ const chooseStep = (
     weights,
     chooseArgs,
     effort,
+    witness,
     localRetries,
     localFallbackRetries,
     varyR,

@@ -53,6 +53,72 @@ export const hash3 = (a: number, b: number, c: number): number => {
   return outC >>> 0
 }
 
+/**
+ * Writes the low 16 bits of `hash3(first, id, third)` for each of `ids` to `out`. Nearly all of CRUSH's time is spent here, so the
+ * five rounds of `mix` are written out: their integers then stay in registers.
+ */
+export const hashEach = (first: number, ids: readonly number[], third: number, out: Uint16Array): void => {
+  for (let i = 0; i < ids.length; i++) {
+    let a = first | 0
+    let b = (ids[i] ?? 0) | 0
+    let c = third | 0
+    let h = SEED ^ a ^ b ^ c
+    let x = X
+    let y = Y
+
+    a = (a - b - h) ^ (h >>> 13)
+    b = (b - h - a) ^ (a << 8)
+    h = (h - a - b) ^ (b >>> 13)
+    a = (a - b - h) ^ (h >>> 12)
+    b = (b - h - a) ^ (a << 16)
+    h = (h - a - b) ^ (b >>> 5)
+    a = (a - b - h) ^ (h >>> 3)
+    b = (b - h - a) ^ (a << 10)
+    h = (h - a - b) ^ (b >>> 15)
+
+    c = (c - x - h) ^ (h >>> 13)
+    x = (x - h - c) ^ (c << 8)
+    h = (h - c - x) ^ (x >>> 13)
+    c = (c - x - h) ^ (h >>> 12)
+    x = (x - h - c) ^ (c << 16)
+    h = (h - c - x) ^ (x >>> 5)
+    c = (c - x - h) ^ (h >>> 3)
+    x = (x - h - c) ^ (c << 10)
+    h = (h - c - x) ^ (x >>> 15)
+
+    y = (y - a - h) ^ (h >>> 13)
+    a = (a - h - y) ^ (y << 8)
+    h = (h - y - a) ^ (a >>> 13)
+    y = (y - a - h) ^ (h >>> 12)
+    a = (a - h - y) ^ (y << 16)
+    h = (h - y - a) ^ (a >>> 5)
+    y = (y - a - h) ^ (h >>> 3)
+    a = (a - h - y) ^ (y << 10)
+    h = (h - y - a) ^ (a >>> 15)
+
+    b = (b - x - h) ^ (h >>> 13)
+    x = (x - h - b) ^ (b << 8)
+    h = (h - b - x) ^ (x >>> 13)
+    b = (b - x - h) ^ (h >>> 12)
+    x = (x - h - b) ^ (b << 16)
+    h = (h - b - x) ^ (x >>> 5)
+    b = (b - x - h) ^ (h >>> 3)
+    x = (x - h - b) ^ (b << 10)
+    h = (h - b - x) ^ (x >>> 15)
+
+    y = (y - c - h) ^ (h >>> 13)
+    c = (c - h - y) ^ (y << 8)
+    h = (h - y - c) ^ (c >>> 13)
+    y = (y - c - h) ^ (h >>> 12)
+    c = (c - h - y) ^ (y << 16)
+    h = (h - y - c) ^ (c >>> 5)
+    y = (y - c - h) ^ (h >>> 3)
+    c = (c - h - y) ^ (y << 10)
+    h = (h - y - c) ^ (c >>> 15)
+    out[i] = h
+  }
+}
+
 /** crush_hash32_4. */
 export const hash4 = (a: number, b: number, c: number, d: number): number => {
   mix(a, b, SEED ^ a ^ b ^ c ^ d)

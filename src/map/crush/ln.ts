@@ -79,7 +79,12 @@ const computeLn = (u: number): number => {
 let table: Float64Array | undefined
 
 /** crush_ln(u) - 2⁴⁸ for u from 0 to 0xffff; never positive. */
-export const crushLn = (u: number): number => {
-  table ??= Float64Array.from({ length: 0x10000 }, (_, v) => computeLn(v) - TWO_48)
-  return at(table, u)
+export const crushLnTable = (): Float64Array => {
+  if (table === undefined) {
+    table = new Float64Array(0x10000)
+    for (let u = 0; u < table.length; u++) table[u] = computeLn(u) - TWO_48
+  }
+  return table
 }
+
+export const crushLn = (u: number): number => at(crushLnTable(), u)

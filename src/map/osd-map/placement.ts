@@ -9,7 +9,8 @@ import { type PgKey, pgKey, pgOfKey } from '../../codec/type/pg-key.ts'
 import { CRUSH_ITEM_NONE, type CrushMap } from '../crush/crush-map.ts'
 import { chooseArgsOf, findRule, runRule } from '../crush/do-rule.ts'
 import { hash2, hashBytes, hashBytesLinux } from '../crush/hash.ts'
-import { OSD_WEIGHT_OUT, POOL_FLAG, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
+import { sameChoice } from '../crush/same-choice.ts'
+import { OSD_STATE, OSD_WEIGHT_OUT, POOL_FLAG, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import { osdExists, osdIsUp, type OsdMap } from './osd-map.ts'
 import type { Pool } from './pool.ts'
 import { actingOfPgTemp } from './shard-order.ts'
@@ -25,7 +26,7 @@ export interface Placement {
 }
 
 const NO_OSD_ID = -1
-const NOWHERE: Placement = { up: [], upPrimary: NO_OSD_ID, acting: [], actingPrimary: NO_OSD_ID }
+export const NOWHERE: Placement = { up: [], upPrimary: NO_OSD_ID, acting: [], actingPrimary: NO_OSD_ID }
 
 /** The placement of `pg`; NOWHERE when its pool does not exist or has fewer groups. */
 export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
@@ -41,6 +42,40 @@ export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
   const actingPrimary = temp.length === 0 && tempPrimary === NO_OSD_ID ? upPrimary : tempPrimary
   return { up, upPrimary, acting, actingPrimary }
 }
+
+/**
+ * The placements of all groups of a pool, by seed; none when the pool does not exist. If those in `later` will be needed too, the
+ * groups for which CRUSH decides the same there are not mapped again.
+ */
+export const placementsOf = (map: OsdMap, poolId: bigint, later?: OsdMap): readonly Placement[] => {
+  const pool = map.pools.get(poolId)
+  if (pool === undefined) return []
+  const choose = chooserOf(map, pool, poolId, later)
+  const special = seedsWithExceptions(map).get(poolId)
+  const isPlain = plainOsds(map.osds)
+  return Array.from({ length: pool.pgNum }, (_, seed) => {
+    const up = choose(placementSeedOf(pool, poolId, seed))
+    if (special?.has(seed) === true || !up.every((osd) => isPlain[osd]))
+      return placementOf(map, pgKey({ pool: poolId, seed }))
+    const primary = firstOf(up)
+    return { up, upPrimary: primary, acting: up, actingPrimary: primary }
+  })
+}
+
+/** By id: whether the OSD is up and has the default affinity. */
+const plainOsds = memoize((osds: OsdMap['osds']): readonly boolean[] =>
+  osds.map((osd) => (osd.state & OSD_STATE.UP) !== 0 && osd.primaryAffinity === PRIMARY_AFFINITY_DEFAULT),
+)
+
+const seedsWithExceptions = memoize((map: OsdMap): ReadonlyMap<bigint, ReadonlySet<number>> => {
+  const seeds = new Map([...map.pools.keys()].map((id) => [id, new Set<number>()]))
+  for (const kind of [map.pgTemp, map.primaryTemp, map.pgUpmap, map.pgUpmapItems, map.pgUpmapPrimaries])
+    for (const pg of kind.keys()) {
+      const { pool, seed } = pgOfKey(pg)
+      seeds.get(pool)?.add(seed)
+    }
+  return seeds
+})
 
 /**
  * The OSDs that CRUSH chooses for a group, before and after upmaps, including those that are down.
@@ -162,25 +197,68 @@ const chosenIn = ({ crush, pools }: OsdMap, devices: Devices, poolId: bigint, wh
   return chosen
 }
 
-const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] => {
-  const rule = findRule(map.crush, pool.crushRule, pool.type, pool.size)
-  if (rule === undefined) return []
-  const devices = devicesOf(map)
-  // While all OSDs are out, every group is on none of them, and CRUSH would try in vain for milliseconds for each.
-  const x = devices.isAnyIn ? seed : 0
-  const chosen = chosenIn(map, devices, poolId, `${rule} ${pool.type} ${pool.size}`)
-  const kept = chosen.get(x)
-  if (kept !== undefined) return kept
-  const chooseArgs = chooseArgsOf(map.crush, poolId)
-  const all = runRule(
-    { map: map.crush, x, weights: devices.weights, chooseArgs, effort: undefined },
-    rule,
-    pool.size,
-  )
-  const osds = filtered(pool, all, (osd) => devices.exist[osd] === true)
-  chosen.set(x, osds)
-  return osds
+/** What CRUSH is given for a pool, and what it has chosen so far. */
+interface PoolMapping {
+  readonly rule: number
+  readonly devices: Devices
+  readonly chosen: Chosen
 }
+
+const mappingOf = (map: OsdMap, pool: Pool, poolId: bigint): PoolMapping | undefined => {
+  const rule = findRule(map.crush, pool.crushRule, pool.type, pool.size)
+  if (rule === undefined) return undefined
+  const devices = devicesOf(map)
+  return { rule, devices, chosen: chosenIn(map, devices, poolId, `${rule} ${pool.type} ${pool.size}`) }
+}
+
+/** The pool's mapping in `later`, if it has the same rule and size but is another one. */
+const laterMapping = (
+  own: PoolMapping,
+  pool: Pool,
+  poolId: bigint,
+  later: OsdMap,
+): PoolMapping | undefined => {
+  const laterPool = later.pools.get(poolId)
+  const other = laterPool?.size === pool.size ? mappingOf(later, laterPool, poolId) : undefined
+  return other?.rule === own.rule && other.chosen !== own.chosen ? other : undefined
+}
+
+/** Input of CRUSH → the OSDs that it chooses and that exist. */
+const chooserOf = (
+  map: OsdMap,
+  pool: Pool,
+  poolId: bigint,
+  later?: OsdMap,
+): ((seed: number) => readonly number[]) => {
+  const own = mappingOf(map, pool, poolId)
+  if (own === undefined) return () => []
+  const { rule, devices, chosen } = own
+  const other = later && laterMapping(own, pool, poolId, later)
+  const inputOf = ({ crush }: OsdMap, { weights }: Devices) => ({
+    map: crush,
+    weights,
+    chooseArgs: chooseArgsOf(crush, poolId),
+  })
+  const witness = later && other && sameChoice(inputOf(map, devices), inputOf(later, other.devices), rule)
+  const existing = (osds: readonly number[], { exist }: Devices): readonly number[] =>
+    filtered(pool, osds, (osd) => exist[osd] === true)
+  return (seed) => {
+    // While all OSDs are out, every group is on none of them, and CRUSH would try in vain for milliseconds for each.
+    const x = devices.isAnyIn ? seed : 0
+    const kept = chosen.get(x)
+    if (kept !== undefined) return kept
+    const chooseArgs = chooseArgsOf(map.crush, poolId)
+    const input = { map: map.crush, x, weights: devices.weights, chooseArgs, effort: undefined, witness }
+    const all = runRule(input, rule, pool.size)
+    if (witness?.verdict() === true) other?.chosen.set(x, existing(all, other.devices))
+    const osds = existing(all, devices)
+    chosen.set(x, osds)
+    return osds
+  }
+}
+
+const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] =>
+  chooserOf(map, pool, poolId)(seed)
 
 /** Whether two maps have the same CRUSH map, weights and OSDs, so that CRUSH chooses the same. */
 export const choosesSame = (a: OsdMap, b: OsdMap): boolean =>

@@ -20,6 +20,7 @@ import { vaultCommand } from '../backup/vault/command.ts'
 import { runCommand } from './run-command.ts'
 import { awaitCluster, stopCluster } from './running-cluster.ts'
 import { top } from './top.ts'
+import { whatifCommand } from './whatif/command.ts'
 
 const STDOUT = 1
 const STDERR = 2
@@ -51,7 +52,7 @@ export const monclave = (finish: (code: number) => void): Command => {
       finish(await status(resolve(dir)))
     })
   addRunning(program, finish)
-  program.addCommand(replayCommand(finish))
+  for (const command of [whatifCommand, replayCommand]) program.addCommand(command(finish))
   program
     .command('top')
     .description('show the monitors of a running cluster, updated every two seconds')

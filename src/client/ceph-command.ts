@@ -6,6 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { askAdminSocket } from '../admin/client.ts'
@@ -75,6 +76,15 @@ export const cephCommand = async (args: CephArguments, env: Environment, input: 
   if (typeof said === 'string') return unreachable(said, args)
   return SHARED_FORMATS.includes(args.format ?? '') ? withBlankLine(said) : said
 }
+
+/** The monitors that `args` lead to. Errors: a sentence. */
+export const targetsOfArguments = (
+  args: CephArguments,
+  env: Environment,
+): TE.TaskEither<string, readonly MonTarget[]> =>
+  TE.flatMap(TE.fromEither(loadOptions(confArguments(args), env, 'client')), (loaded) =>
+    targetsOf(loaded, timeoutMsOf(args)),
+  )
 
 const timeoutMsOf = ({ connectTimeoutS }: CephArguments): number =>
   connectTimeoutS === undefined ? REPLY_TIMEOUT_MS : connectTimeoutS * 1000

@@ -16,6 +16,7 @@ const PURE = [
   'trace',
   'report',
   'replay',
+  'whatif',
 ]
 const PURE_PATHS = [
   `^src/(${PURE.join('|')})/`,
@@ -67,6 +68,15 @@ const MAY_IMPORT = {
     'paxos',
     'service',
     'monitor',
+  ],
+  whatif: [
+    'codec',
+    'map',
+    'store/(long-range|transaction|view)[.]ts',
+    'config',
+    'service',
+    'monitor/command/registry[.]ts',
+    'client/command-words[.]ts',
   ],
   admin: ['service/errno[.]ts'],
   watch: ['codec', 'message', 'map', 'auth/refusal[.]ts', 'service', 'monitor', 'store/(kv|unread)[.]ts'],

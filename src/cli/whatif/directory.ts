@@ -1,0 +1,34 @@
+/** Reads and writes a directory of dumps. */
+import * as E from 'fp-ts/lib/Either.js'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { systemError } from '../../node/os/system-error.ts'
+import { DUMP_NAMES, type Dumps } from '../../whatif/dumps.ts'
+
+/** Errors: a sentence. */
+export const readDumps = (directory: string): E.Either<string, Dumps> =>
+  E.mapLeft((why: string) => `--from ${directory}: ${why}`)(
+    systemError(() => {
+      const present = readdirSync(directory)
+      const names = DUMP_NAMES.filter((name) => present.includes(name))
+      return Object.fromEntries(names.map((name) => [name, readFileSync(join(directory, name))]))
+    }),
+  )
+
+/** Only into a new or empty directory, so that files of two moments are never mixed. Errors: a sentence. */
+export const saveDumps = (directory: string, dumps: Dumps): E.Either<string, void> =>
+  E.mapLeft((why: string) => `--save ${directory}: ${why}`)(
+    E.flatten(
+      systemError((): E.Either<string, void> => {
+        if (existsSync(directory) && readdirSync(directory).length > 0)
+          return E.left('the directory is not empty; name a new one')
+        mkdirSync(directory, { recursive: true })
+        // The osdmap is last: without it, an incomplete directory cannot be read.
+        for (const name of [...DUMP_NAMES.filter((one) => one !== 'osdmap'), 'osdmap'] as const) {
+          const bytes = dumps[name]
+          if (bytes !== undefined) writeFileSync(join(directory, name), bytes)
+        }
+        return E.right(undefined)
+      }),
+    ),
+  )

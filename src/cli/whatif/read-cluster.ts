@@ -1,0 +1,66 @@
+/** Takes the dumps of a running cluster. This is all that `monclave whatif` sends: no word of the user's steps gets here. */
+import * as E from 'fp-ts/lib/Either.js'
+import { askMonitor, askMonMap, type MonTarget } from '../../client/mon-client.ts'
+import { errnoName } from '../../service/errno.ts'
+import { configFile, type Dumps, manifestFile } from '../../whatif/dumps.ts'
+
+/** Each needs only the capability `r`. The monitor passes the last two on to the manager. */
+type Read = 'osd getmap' | 'mon getmap' | 'config dump' | 'fs ls' | 'mgr stat' | 'config show' | 'pg getmap'
+
+interface Taken {
+  readonly dumps: Dumps
+  /** Why a file is missing. */
+  readonly problems: readonly string[]
+}
+
+const JSON_FORMAT = { format: 'json' }
+
+const dumpsAt = async (target: MonTarget): Promise<E.Either<string, Taken>> => {
+  const map = await askMonMap(target)()
+  if (E.isLeft(map)) return map
+  const { fsid, ranks } = map.right
+  const read = async (prefix: Read, args = {}): Promise<E.Either<string, Buffer>> => {
+    const command = { prefix, ...args }
+    const reply = await askMonitor(target, { fsid, command, input: Buffer.alloc(0), isTell: false })()
+    if (E.isLeft(reply)) return E.left(`${prefix}: ${reply.left}`)
+    const { code, text, data } = reply.right
+    return code < 0 ? E.left(`${prefix}: Error ${errnoName(code)}: ${text}`) : E.right(data)
+  }
+  const problems: string[] = []
+  const optional = async (prefix: Read, args = {}): Promise<Buffer | undefined> => {
+    const reply = await read(prefix, args)
+    if (E.isRight(reply)) return reply.right
+    problems.push(reply.left)
+    return undefined
+  }
+  const osdmap = await read('osd getmap')
+  if (E.isLeft(osdmap)) return osdmap
+  // Without an active manager, a monitor would keep its commands waiting.
+  const managers = await optional('mgr stat', JSON_FORMAT)
+  const hasManager = /"available":\s?true/.test(managers?.toString() ?? '')
+  if (managers !== undefined && !hasManager) problems.push('no manager is active')
+  const pgmap = hasManager ? await optional('pg getmap') : undefined
+  const shown =
+    pgmap === undefined
+      ? undefined
+      : await optional('config show', { who: `mon.${ranks[0] ?? ''}`, ...JSON_FORMAT })
+  const dumps = {
+    'dumps.json': manifestFile(),
+    osdmap: osdmap.right,
+    monmap: await optional('mon getmap'),
+    pgmap,
+    'config.json': configFile(await optional('config dump', JSON_FORMAT), shown),
+    'fs.json': await optional('fs ls', JSON_FORMAT),
+  }
+  return E.right({ dumps, problems })
+}
+
+/** From the first of the monitors that gives its osdmap. Errors: why the last one did not. */
+export const readCluster = async (targets: readonly MonTarget[]): Promise<E.Either<string, Taken>> => {
+  let taken: E.Either<string, Taken> = E.left('no monitor')
+  for (const target of targets) {
+    taken = await dumpsAt(target)
+    if (E.isRight(taken)) break
+  }
+  return taken
+}

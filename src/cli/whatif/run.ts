@@ -1,0 +1,142 @@
+/** Runs `monclave whatif`: reads its arguments and the dumps, and prints the rehearsal. */
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { type CephArguments, parseCephArguments } from '../../client/ceph-arguments.ts'
+import { targetsOfArguments } from '../../client/ceph-command.ts'
+import { argumentsOf } from '../../client/find-conf.ts'
+import { argumentWord } from '../../config/argument-word.ts'
+import { optionNameOf } from '../../config/option.ts'
+import { parseSettings } from '../../launch/settings.ts'
+import { now } from '../../node/os/clock.ts'
+import { systemError } from '../../node/os/system-error.ts'
+import { type Dumps, snapshotOf } from '../../whatif/dumps.ts'
+import { rehearsalJson } from '../../whatif/json.ts'
+import { printRehearsal } from '../../whatif/print.ts'
+import { type Question, type Rehearsal, rehearse } from '../../whatif/rehearse.ts'
+import { stepsOf } from '../../whatif/step.ts'
+import { readDumps, saveDumps } from './directory.ts'
+import { readCluster } from './read-cluster.ts'
+
+const EXIT = { available: 0, unavailable: 1, refused: 2, failed: 3 } as const
+const STDIN = 0
+
+interface Arguments extends CephArguments {
+  readonly from: string | undefined
+  readonly save: string | undefined
+  readonly set: readonly string[]
+}
+
+const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> => {
+  const own = new Map<string, string[]>(['--from', '--save', '--set'].map((name) => [name, []]))
+  const rest: string[] = []
+  for (let at = 0; at < argv.length; at++) {
+    const word = argv[at] ?? ''
+    const { name, inline } = argumentWord(word)
+    const values = own.get(name)
+    const value = values === undefined ? word : (inline ?? argv[++at])
+    if (value === undefined) return E.left(`${word} needs a value`)
+    ;(values ?? rest).push(value)
+  }
+  const [from, save, set = []] = [own.get('--from')?.at(-1), own.get('--save')?.at(-1), own.get('--set')]
+  return E.flatMap(parseCephArguments(argumentsOf(process.env, rest)), (args) => {
+    if (!['plain', 'json', 'json-pretty'].includes(args.format ?? 'plain'))
+      return E.left(`--format ${args.format ?? ''}: choose from plain, json, json-pretty`)
+    return from !== undefined && save !== undefined
+      ? E.left('--save takes the dumps of a running cluster, and cannot be combined with --from')
+      : E.right({ ...args, from, save, set })
+  })
+}
+
+const questionOf = ({ words, set, inFile }: Arguments): E.Either<string, Question> =>
+  pipe(
+    E.bindTo('steps')(stepsOf(words)),
+    E.bind('given', () => parseSettings(set)),
+    E.bind('input', () =>
+      E.mapLeft((why: string) => `-i ${inFile ?? ''}: ${why}`)(
+        systemError(() =>
+          inFile === undefined ? Buffer.alloc(0) : readFileSync(inFile === '-' ? STDIN : inFile),
+        ),
+      ),
+    ),
+    E.map(({ steps, given, input }) => ({
+      steps,
+      input,
+      settings: given.map(([name, value]) => [optionNameOf(name), value] as const),
+      now: now(),
+    })),
+  )
+
+// The streams wait for a slow reader, and one that has gone must not change the exit code.
+const say = (stream: NodeJS.WriteStream, text: string): void => {
+  if (stream.listenerCount('error') === 0) stream.on('error', () => undefined)
+  stream.write(`${text}\n`)
+}
+
+const dumpsOf = (args: Arguments): TE.TaskEither<string, Dumps> =>
+  args.from === undefined
+    ? pipe(
+        targetsOfArguments(args, process.env),
+        TE.flatMap((targets) => () => readCluster(targets)),
+        TE.mapLeft((why) => `the cluster cannot be read: ${why}`),
+        TE.map(({ dumps, problems }) => {
+          for (const problem of problems) say(process.stderr, `not read: ${problem}`)
+          return dumps
+        }),
+        TE.tapEither((dumps) => (args.save === undefined ? E.right(undefined) : saveDumps(args.save, dumps))),
+      )
+    : TE.fromEither(readDumps(args.from))
+
+const report = ({ format = 'plain', outFile }: Arguments, rehearsal: Rehearsal): E.Either<string, number> => {
+  const { prediction, replies } = rehearsal
+  const last = replies.at(-1)
+  let shown = rehearsal
+  if (outFile !== undefined && outFile !== '-' && last !== undefined && prediction !== undefined) {
+    const written = systemError(() => writeFileSync(outFile, last.reply.data))
+    if (E.isLeft(written)) return E.left(`-o ${outFile}: ${written.left}`)
+    const reply = { ...last.reply, data: Buffer.alloc(0) }
+    shown = { ...rehearsal, replies: replies.with(-1, { ...last, reply }) }
+  }
+  const indent = format === 'json' ? undefined : 2
+  say(
+    process.stdout,
+    format === 'plain' ? printRehearsal(shown) : JSON.stringify(rehearsalJson(shown), undefined, indent),
+  )
+  if (prediction === undefined) return E.right(EXIT.refused)
+  return E.right(prediction.unavailable.length === 0 ? EXIT.available : EXIT.unavailable)
+}
+
+const answer = async (args: Arguments, help: string): Promise<E.Either<string, number>> => {
+  if (args.help) {
+    say(process.stdout, help.trimEnd())
+    return E.right(EXIT.available)
+  }
+  if (args.words.length === 0 && args.save === undefined) return E.left(help.trimEnd())
+  const question = questionOf(args)
+  if (E.isLeft(question)) return question
+  const dumps = await dumpsOf(args)()
+  if (E.isLeft(dumps)) return dumps
+  if (args.save !== undefined) say(process.stderr, `saved the dumps in ${args.save}`)
+  if (args.words.length === 0) return E.right(EXIT.available)
+  return pipe(
+    snapshotOf(dumps.right),
+    E.mapLeft((why) => (args.from === undefined ? why : `--from ${args.from}: ${why}`)),
+    E.flatMap((snapshot) => rehearse(snapshot, question.right)),
+    E.flatMap((rehearsal) => report(args, rehearsal)),
+  )
+}
+
+/** Gives the exit code. */
+export const runWhatif = async (argv: readonly string[], help: string): Promise<number> => {
+  const args = parseArguments(argv)
+  // Node.js ends with 1 after an exception, which here would mean a prediction.
+  const result = E.isLeft(args)
+    ? args
+    : await answer(args.right, help).catch((error: unknown) =>
+        E.left(error instanceof Error ? (error.stack ?? error.message) : String(error)),
+      )
+  if (E.isRight(result)) return result.right
+  say(process.stderr, result.left)
+  return EXIT.failed
+}

@@ -1,0 +1,265 @@
+/** A monitor's services on a copy of a cluster's maps. It has no quorum and no disk: a proposal is committed at once. */
+import * as E from 'fp-ts/lib/Either.js'
+import { known } from '../base/assert.ts'
+import { BLANK_ADDR } from '../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
+import { RELEASE } from '../codec/type/release.ts'
+import { Options } from '../config/options.ts'
+import { optionsOfRelease } from '../config/release-defaults.ts'
+import { type FsMap, INITIAL_FS_MAP } from '../map/fs-map/fs-map.ts'
+import { EMPTY_MDS_MAP } from '../map/fs-map/mds-map.ts'
+import { NO_MIRROR } from '../map/fs-map/mirror-info.ts'
+import { EMPTY_MON_MAP } from '../map/mon-map/mon-map.ts'
+import { osdMapBytes } from '../map/osd-map/codec.ts'
+import type { Incremental } from '../map/osd-map/incremental.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { NO_OBJECTS } from '../map/pg-map-digest/object-stat-sum.ts'
+import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '../map/pg-map-digest/pg-map-digest.ts'
+import { NO_POOL_STAT } from '../map/pg-map-digest/pool-stat.ts'
+import { factsOfRelease } from '../map/release.ts'
+import { findKnown, withArguments } from '../monitor/command/registry.ts'
+import { parseCommand } from '../service/command-parse.ts'
+import type { ServiceCommand } from '../service/command.ts'
+import type {
+  Command,
+  CommandReply,
+  Context,
+  Request,
+  ServiceEffect,
+  ServicePendings,
+} from '../service/contract.ts'
+import { ERRNO } from '../service/errno.ts'
+import { completed } from '../service/long-reply.ts'
+import { encodePending } from '../service/osdmap/encode.ts'
+import { createPending, withInc } from '../service/osdmap/pending.ts'
+import { type CreatingPgs, NO_CREATING_PGS } from '../service/osdmap/pg/creating-pgs/creating-pgs.ts'
+import { updateFromPaxos } from '../service/osdmap/refresh.ts'
+import type { OsdmapPending } from '../service/osdmap/state.ts'
+import { INITIAL_SERVICES, SERVICES } from '../service/registry.ts'
+import { failed } from '../service/reply.ts'
+import { identified, MON_IDENTITY, type Session } from '../service/sender.ts'
+import { finishedOn } from '../store/long-range.ts'
+import { put, transactionOf } from '../store/transaction.ts'
+import { StoreView } from '../store/view.ts'
+import type { Setting, Snapshot } from './dumps.ts'
+
+/** A command as clients send it: its prefix and its arguments. */
+export type CommandJson = Readonly<Record<string, unknown>>
+
+export const mapOf = (copy: Context): OsdMap => copy.committed.osdmap.map
+
+/** The release whose rules apply. */
+const releaseOfSnapshot = ({ map, monmap }: Snapshot): number =>
+  factsOfRelease(Math.max(monmap?.minMonRelease ?? map.requireOsdRelease, RELEASE.pacific)).release
+
+const allCreated = ({ epoch, pools }: OsdMap): CreatingPgs => ({
+  ...NO_CREATING_PGS,
+  lastScanEpoch: epoch,
+  createdPools: new Set(pools.keys()),
+})
+
+// Commands on the osdmap only ask which pools a file system uses.
+const fsMapOf = ({ fileSystems = [] }: Snapshot): FsMap => ({
+  ...INITIAL_FS_MAP,
+  filesystems: new Map(
+    fileSystems.map(({ metadata_pool_id: metadata, data_pool_ids: data }, fscid) => {
+      const mdsMap = { ...EMPTY_MDS_MAP, metadataPool: BigInt(metadata), dataPools: data.map(BigInt) }
+      return [fscid, { fscid, mdsMap, mirrorInfo: NO_MIRROR }]
+    }),
+  ),
+})
+
+const digestOf = ({ statistics }: Snapshot): PgMapDigest => ({
+  ...EMPTY_PG_MAP_DIGEST,
+  poolSums: new Map(
+    [...(statistics?.pgs ?? [])].map(([pool, pgs]) => {
+      let [objects, bytes] = [0, 0]
+      for (const size of pgs.values()) {
+        objects += size.objects
+        bytes += size.bytes
+      }
+      const stats = { ...NO_OBJECTS, numObjects: BigInt(objects), numBytes: BigInt(bytes) }
+      return [Number(pool), { ...NO_POOL_STAT, stats }]
+    }),
+  ),
+})
+
+const IDENTITY = { cluster: 'ceph', type: 'mon', id: 'whatif', host: '', pid: 0, home: '' } as const
+
+/** The leader of a quorum of one that has committed `snapshot`. `settings` replace the cluster's options. */
+export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: number): Context => {
+  const { map, monmap = EMPTY_MON_MAP } = snapshot
+  const release = releaseOfSnapshot(snapshot)
+  const { connectionFeatures: conFeatures, monFeatures } = factsOfRelease(release)
+  const { options } = Options.of(IDENTITY).withAll('override', [...(snapshot.settings ?? []), ...settings])
+  const versions = { firstCommitted: BigInt(map.epoch), lastCommitted: BigInt(map.epoch) }
+  const { osdmap, mdsmap, mgrstat } = INITIAL_SERVICES
+  const ranks = [...monmap.ranks.keys()]
+  return {
+    now,
+    steadyMs: 0,
+    // Only keys are made from it, and those are not kept.
+    entropy: Buffer.alloc(32),
+    options: optionsOfRelease(options, release),
+    store: StoreView.empty.apply(transactionOf([put('osdmap', `full_${map.epoch}`, osdMapBytes(map))])),
+    fsid: map.fsid,
+    self: { name: IDENTITY.id, rank: 0, isLeader: true, addrs: [] },
+    quorum: {
+      ranks,
+      epoch: 0,
+      leader: 0,
+      sinceMs: 0,
+      metadata: new Map(),
+      conFeatures,
+      monFeatures,
+      minRelease: release,
+    },
+    committed: {
+      ...INITIAL_SERVICES,
+      osdmap: { ...osdmap, ...versions, map, creatingPgs: allCreated(map) },
+      monmap: { ...INITIAL_SERVICES.monmap, map: monmap },
+      mdsmap: { ...mdsmap, map: fsMapOf(snapshot) },
+      mgrstat: { ...mgrstat, digest: digestOf(snapshot) },
+    },
+    monmap: { ...monmap, minMonRelease: release },
+    release,
+    monKeyring: new Map(),
+    globalIds: { lastAllocated: 0n, max: 0n },
+    usedPendingKeys: new Map(),
+    sessions: [],
+    disk: undefined,
+    backup: { newestMs: undefined, triedMs: undefined, failure: undefined },
+    connections: { rank: 0, epoch: 0, version: 0n, halfLife: 0, reports: new Map() },
+    clocks: { skews: new Map(), latencies: new Map(), allowed: 0 },
+    otherQuorum: new Map(),
+    slowDisks: new Map(),
+    moves: new Map(),
+    osdsAhead: new Map(),
+    load: 'usual',
+  }
+}
+
+/** The next epoch. New PGs count as created at once. */
+const committed = (copy: Context, pending: OsdmapPending): Context => {
+  const ops = finishedOn(copy.store, encodePending(copy, pending))
+  const store = copy.store.apply(transactionOf(ops))
+  const { firstCommitted } = copy.committed.osdmap
+  const state = updateFromPaxos({ store }, copy.committed.osdmap)
+  const osdmap = { ...state, firstCommitted, creatingPgs: allCreated(state.map) }
+  return { ...copy, store, committed: { ...copy.committed, osdmap } }
+}
+
+/** An epoch with what a daemon would have asked for. */
+export const withEpoch = (copy: Context, change: Partial<Incremental>): Context =>
+  committed(copy, withInc(createPending(copy), change))
+
+const pendingsOf = (copy: Context): ServicePendings => ({
+  mdsmap: SERVICES.mdsmap.createPending(copy),
+  monmap: SERVICES.monmap.createPending(copy),
+  osdmap: SERVICES.osdmap.createPending(copy),
+  logm: SERVICES.logm.createPending(copy),
+  auth: SERVICES.auth.createPending(copy),
+  mgr: SERVICES.mgr.createPending(copy),
+  mgrstat: SERVICES.mgrstat.createPending(copy),
+  health: SERVICES.health.createPending(copy),
+  config: SERVICES.config.createPending(copy),
+  kv: SERVICES.kv.createPending(copy),
+  nvmeofgw: SERVICES.nvmeofgw.createPending(copy),
+})
+
+const SESSION: Session = {
+  id: 0,
+  ...identified(
+    { type: ENTITY_TYPE.client, num: 0n },
+    { ...MON_IDENTITY, entityName: { type: ENTITY_TYPE.client, id: 'admin' } },
+  ),
+  addrs: [BLANK_ADDR],
+  socketAddr: BLANK_ADDR,
+  features: factsOfRelease(RELEASE.tentacle).connectionFeatures,
+  isRouted: false,
+}
+
+interface Found {
+  readonly definition: ServiceCommand
+  readonly command: Command
+  readonly request: Request
+}
+
+const find = (copy: Context, json: CommandJson, data: Buffer): E.Either<CommandReply, Found> => {
+  const cmd = [JSON.stringify(json)]
+  return E.flatMap(parseCommand(cmd, data), (parsed) => {
+    const definition = findKnown(parsed, copy.release)
+    if (definition?.service !== 'osdmap') return E.left(failed(ERRNO.EINVAL, 'command not known'))
+    return E.map((command: Command): Found => {
+      const message = { _tag: 'MMonCommand', version: 0n, fsid: copy.fsid, cmd, data } as const
+      return { definition, command, request: { session: SESSION, message, tid: 0n, command } }
+    })(withArguments(definition, parsed))
+  })
+}
+
+/** The copy, and what has been prepared on it. */
+interface Leader {
+  readonly copy: Context
+  readonly pendings: ServicePendings | undefined
+}
+
+// Changes of keys, such as those of `osd purge`, are dropped: the copy has no keys.
+const proposed = ({ copy, pendings }: Leader): Leader => ({
+  copy: pendings === undefined ? copy : committed(copy, pendings.osdmap),
+  pendings: undefined,
+})
+
+const replyIn = (effects: readonly ServiceEffect[]): CommandReply =>
+  known(
+    effects.flatMap((effect) => (effect._tag === 'CommandAnswer' ? [effect.reply] : []))[0],
+    'the reply to a command',
+  )
+
+/** A command commits a profile and a rule before its pool. One that needs more epochs waits for a daemon. */
+const RETRIES_MAX = 8
+
+const dispatch = (leader: Leader, found: Found, retries = 0): readonly [Leader, CommandReply] => {
+  const { copy } = leader
+  const { definition, request, command } = found
+  const output = definition.query?.(copy, request, command)
+  if (output !== undefined) return [leader, finishedOn(copy.store, completed(output))]
+  const before = leader.pendings ?? pendingsOf(copy)
+  const update = known(definition.update, `an update of ${command.prefix}`)
+  const result = update(copy, before, request, command)
+  const next = { copy, pendings: { ...before, ...result.pendings } }
+  switch (result._tag) {
+    case 'Answered':
+      return [leader, replyIn(result.effects)]
+    case 'Prepared':
+      return [next, replyIn([...result.effects, ...result.afterCommit])]
+    case 'NeedsJob': {
+      const loaded = { value: finishedOn(copy.store, result.work) }
+      return dispatch(leader, { ...found, request: { ...request, loaded } }, retries)
+    }
+    case 'RetryAfterCommit':
+      return retries < RETRIES_MAX
+        ? dispatch(proposed(next), found, retries + 1)
+        : [leader, failed(ERRNO.EAGAIN, `${command.prefix} still waits after ${RETRIES_MAX} epochs`)]
+  }
+}
+
+export interface Answered {
+  readonly copy: Context
+  readonly reply: CommandReply
+}
+
+/** Runs `commands` up to the first that is refused, and gives the last reply. They share an epoch where the services allow it. */
+export const withCommands = (
+  copy: Context,
+  commands: readonly CommandJson[],
+  input: Buffer = Buffer.alloc(0),
+): Answered => {
+  let leader: Leader = { copy, pendings: undefined }
+  let reply: CommandReply = { code: 0, text: '', data: Buffer.alloc(0) }
+  for (const json of commands) {
+    const found = find(leader.copy, json, input)
+    ;[leader, reply] = E.isLeft(found) ? [leader, found.left] : dispatch(leader, found.right)
+    if (reply.code < 0) break
+  }
+  return { copy: proposed(leader).copy, reply }
+}

@@ -1,0 +1,106 @@
+/** How full each OSD is before a change, and when all data has moved. */
+import { itemWeight } from '../map/crush/crush-map.ts'
+import { parentOf } from '../map/crush/location.ts'
+import { osdExists, osdIsUp, type OsdMap } from '../map/osd-map/osd-map.ts'
+import { mapOf } from './copy.ts'
+import type { Change, PoolChange } from './movement.ts'
+import type { OsdUsage, Statistics } from './statistics.ts'
+
+/** Emptiest first. */
+export const LEVELS = ['ok', 'nearfull', 'backfillfull', 'full'] as const
+export type Level = (typeof LEVELS)[number]
+
+export const ratioOf = (map: OsdMap, level: Level): number => (level === 'ok' ? 0 : map[`${level}Ratio`])
+
+/** Source: ceph src/osd/OSD.cc OSDService::recalc_full_state. A ratio of 0 has not been set. */
+export const levelOf = (map: OsdMap, ratio: number): Level =>
+  LEVELS.findLast((level) => ratioOf(map, level) > 0 && ratio > ratioOf(map, level)) ?? 'ok'
+
+/** Units: bytes. */
+export interface Usage {
+  readonly total: number
+  /** True if the OSD reports no size: it is then derived from its CRUSH weight. */
+  readonly isEstimated: boolean
+  readonly before: number
+  readonly after: number
+  /** If it got all new copies before it gave up any. */
+  readonly peak: number
+  readonly levelBefore: Level
+  readonly levelAfter: Level
+}
+
+export interface OsdChange {
+  readonly id: number
+  readonly isUp: boolean
+  readonly pgsBefore: number
+  readonly pgsAfter: number
+  /** The bytes of the copies that it gets and gives up. */
+  readonly gained: number
+  readonly released: number
+  /** Undefined without statistics, and for an OSD of unknown size. */
+  readonly usage: Usage | undefined
+}
+
+/** The bytes that OSDs allocate for one byte of a pool's copies: more with small objects, less with compression. */
+const allocationOf = ({ id, osds }: PoolChange, statistics: Statistics | undefined): number => {
+  let [allocated, held] = [0, 0]
+  for (const [osd, bytes] of statistics?.allocated.get(id) ?? []) {
+    if (statistics?.osds.has(osd) !== true) continue
+    allocated += bytes
+    held += osds.held[osd] ?? 0
+  }
+  return allocated > 0 && held > 0 ? allocated / held : 1
+}
+
+const crushWeightOf = ({ crush }: OsdMap, osd: number): number => {
+  const parent = parentOf(crush, osd)
+  return parent === undefined ? 0 : itemWeight(parent, parent.items.indexOf(osd))
+}
+
+/** Among the OSDs that report their size. */
+const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): number => {
+  let [bytes, weights] = [0, 0]
+  for (const [osd, { total }] of usages) {
+    const weight = crushWeightOf(map, osd)
+    if (weight > 0) bytes += total
+    weights += weight
+  }
+  return weights === 0 ? 0 : bytes / weights
+}
+
+/** For the OSDs that exist before or after the change, by id. */
+export const osdChanges = (change: Change, pools: readonly PoolChange[]): readonly OsdChange[] => {
+  const [before, after, { statistics }] = [mapOf(change.before), mapOf(change.after), change]
+  const allocations = pools.map((pool) => allocationOf(pool, statistics))
+  const scale = statistics === undefined ? 0 : bytesPerWeight(before, statistics.osds)
+  return [...Array(Math.max(before.osds.length, after.osds.length)).keys()].flatMap((id): OsdChange[] => {
+    if (!osdExists(before, id) && !osdExists(after, id)) return []
+    const sum = (what: keyof PoolChange['osds'], factors?: readonly number[]): number =>
+      pools.reduce((all, { osds }, i) => all + (osds[what][id] ?? 0) * (factors?.[i] ?? 1), 0)
+    const reported = statistics?.osds.get(id)
+    const total = reported?.total ?? Math.round(scale * crushWeightOf(after, id))
+    const used = reported?.used ?? sum('held', allocations)
+    const peak = (change.wiped.has(id) ? 0 : used) + sum('gained', allocations)
+    const end = Math.max(0, peak - sum('released', allocations))
+    const usage = {
+      total,
+      isEstimated: reported === undefined,
+      before: used,
+      after: end,
+      peak,
+      levelBefore: levelOf(before, used / total),
+      levelAfter: levelOf(after, end / total),
+    }
+    return [
+      {
+        id,
+        isUp: osdIsUp(after, id),
+        pgsBefore: Math.round(sum('pgsBefore')),
+        pgsAfter: Math.round(sum('pgsAfter')),
+        gained: sum('gained'),
+        released: sum('released'),
+        usage: total > 0 ? usage : undefined,
+      },
+    ]
+  })
+}

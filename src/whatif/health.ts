@@ -1,0 +1,97 @@
+/** The health checks that a change raises, alters or clears: those of the osdmap service, and the manager's about PGs. */
+import { HEALTH, type HealthCheck, type HealthCheckMap } from '../codec/type/health.ts'
+import { OSD_STATE } from '../map/osd-map/constant.ts'
+import { countInOsds, osdOf } from '../map/osd-map/osd-map.ts'
+import type { Context } from '../service/contract.ts'
+import { checkOfRelease } from '../service/osdmap/health-release.ts'
+import { checkOsdMapHealth } from '../service/osdmap/health.ts'
+import { mapOf, withEpoch } from './copy.ts'
+import { type Level, levelOf, type OsdChange } from './fullness.ts'
+import type { Change, Conditions, PoolChange } from './movement.ts'
+
+export interface HealthChange {
+  readonly code: string
+  readonly change: 'raised' | 'altered' | 'cleared'
+  readonly check: HealthCheck
+}
+
+const BITS: Readonly<Record<Level, number>> = {
+  ok: 0,
+  nearfull: OSD_STATE.NEARFULL,
+  backfillfull: OSD_STATE.BACKFILLFULL,
+  full: OSD_STATE.FULL,
+}
+const FULLNESS = BITS.nearfull | BITS.backfillfull | BITS.full
+
+/** Whether the OSD would stop to accept backfill before it has all its copies. */
+const refusesBackfill = ({ gained, usage }: OsdChange): boolean =>
+  gained > 0 && (usage?.levelAfter === 'backfillfull' || usage?.levelAfter === 'full')
+
+/** The copy after the OSDs have reported their new fullness, from which the service derives that of the pools. */
+export const withFullness = (copy: Context, osds: readonly OsdChange[]): Context => {
+  const map = mapOf(copy)
+  const newState = new Map<number, number>()
+  for (const osd of osds) {
+    const { id, isUp, usage } = osd
+    if (!isUp || usage === undefined || usage.levelAfter === usage.levelBefore) continue
+    const isStopped = refusesBackfill(osd) && levelOf(map, usage.before / usage.total) !== 'full'
+    const flips = (osdOf(map, id).state & FULLNESS) ^ BITS[isStopped ? 'backfillfull' : usage.levelAfter]
+    if (flips !== 0) newState.set(id, flips)
+  }
+  return newState.size === 0 ? copy : withEpoch(copy, { newState })
+}
+
+type Check = readonly [code: string, check: HealthCheck]
+
+const warning = (code: string, count: number, summary: string): readonly Check[] =>
+  count === 0 ? [] : [[code, { severity: HEALTH.WARN, summary, detail: [], count: BigInt(count) }]]
+
+export const sumOf = <A>(items: readonly A[], count: (item: A) => number): number =>
+  items.reduce((sum, item) => sum + count(item), 0)
+
+/** Source: ceph src/mon/PGMap.cc PGMap::get_health_checks, for the codes and their conditions. */
+const checksOf = (copy: Context, pools: readonly Conditions[]): HealthCheckMap => {
+  const map = mapOf(copy)
+  const inactive = sumOf(pools, (pgs) => pgs.inactive + pgs.down)
+  const undersized = sumOf(pools, (pgs) => pgs.degraded + pgs.inactive)
+  const copies = sumOf([...map.pools.values()], ({ pgNum, size }) => pgNum * size)
+  const perOsd = countInOsds(map) === 0 ? 0 : Math.floor(copies / countInOsds(map))
+  const max = copy.options.int('mon_max_pg_per_osd')
+  return new Map([
+    ...checkOsdMapHealth(copy.options, map),
+    ...checkOfRelease(copy, map),
+    ...warning('PG_AVAILABILITY', inactive, `Reduced data availability: ${inactive} pgs inactive`),
+    ...warning('PG_DEGRADED', undersized, `Degraded data redundancy: ${undersized} pgs degraded`),
+    ...warning(
+      'TOO_MANY_PGS',
+      max > 0 && perOsd > max ? perOsd - max : 0,
+      `too many PGs per OSD (${perOsd} > max ${max})`,
+    ),
+  ])
+}
+
+/** Worst first. `after` of the change has the new fullness. */
+export const healthChanges = (
+  { before, after }: Change,
+  pools: readonly PoolChange[],
+  osds: readonly OsdChange[],
+): readonly HealthChange[] => {
+  const stopped = osds.filter(refusesBackfill).length
+  const conditions = (when: 'before' | 'atOnce'): readonly Conditions[] => pools.map((pool) => pool[when])
+  const old = checksOf(before, conditions('before'))
+  const next = new Map([
+    ...checksOf(after, conditions('atOnce')),
+    ...warning('PG_BACKFILL_FULL', stopped, `Low space hindering backfill to ${stopped} osd(s)`),
+  ])
+  const present = [...next].flatMap(([code, check]): readonly HealthChange[] =>
+    old.get(code)?.summary === check.summary
+      ? []
+      : [{ code, change: old.has(code) ? 'altered' : 'raised', check }],
+  )
+  return [
+    ...present.sort((a, b) => a.check.severity - b.check.severity),
+    ...[...old].flatMap(([code, check]): readonly HealthChange[] =>
+      next.has(code) ? [] : [{ code, change: 'cleared', check }],
+    ),
+  ]
+}

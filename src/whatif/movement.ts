@@ -1,0 +1,286 @@
+/**
+ * Compares the OSDs that hold each PG now with those that a changed map assigns to it.
+ *
+ * A copy is a replica or a shard. An OSD that is up serves its copies until they have been moved, even if it is out. If CRUSH
+ * finds too few OSDs, those copies stay. Source: ceph src/osd/PeeringState.cc calc_replicated_acting, calc_ec_acting.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { byBigint, sameNumbers } from '../base/ordered.ts'
+import { CRUSH_ITEM_NONE } from '../map/crush/crush-map.ts'
+import { OSD_STATE, POOL_TYPE } from '../map/osd-map/constant.ts'
+import { osdIsUp, type OsdMap } from '../map/osd-map/osd-map.ts'
+import { NOWHERE, type Placement, placementsOf, stableMod } from '../map/osd-map/placement.ts'
+import type { Pool } from '../map/osd-map/pool.ts'
+import type { Context } from '../service/contract.ts'
+import { erasureCodeOf } from '../service/osdmap/erasure/erasure-rule.ts'
+import { mapOf } from './copy.ts'
+import type { PgSize, Statistics } from './statistics.ts'
+
+/** Best first. `inactive`: fewer copies than min_size. `down`: too few to read or to recover the data. */
+const CONDITIONS = ['whole', 'degraded', 'inactive', 'down'] as const
+type Condition = (typeof CONDITIONS)[number]
+export type Conditions = Record<Condition, number>
+
+/** Objects and bytes are counted once for each copy. */
+export interface Amount {
+  pgs: number
+  objects: number
+  bytes: number
+}
+
+/** A PG that moves, or whose condition or up set changes. When pg_num changes, it is one of the larger number. */
+interface PgChange {
+  readonly seed: number
+  readonly before: Placement
+  readonly up: readonly number[]
+  /** Right after the change, and when recovery has ended. */
+  readonly atOnce: Condition
+  readonly inTheEnd: Condition
+  /** To be written. */
+  readonly bytes: number
+}
+
+export interface PoolChange {
+  readonly id: bigint
+  readonly name: string
+  readonly fate: 'kept' | 'created' | 'deleted'
+  /** The pool's data, counted once. */
+  readonly stored: Amount
+  /** What is written to OSDs that lack it, and what would be without the change. */
+  readonly moved: Amount
+  readonly movingAlready: Amount
+  /** As `ceph -s` counts them, right after the change. */
+  readonly objects: { misplaced: number; degraded: number }
+  /** The number of PGs in each condition. `worse` has those of `atOnce` that were better before. */
+  readonly before: Conditions
+  readonly atOnce: Conditions
+  readonly worse: Conditions
+  readonly inTheEnd: Conditions
+  /** `stuck`: PGs that keep a copy elsewhere because their up set is too small. */
+  readonly counts: { stuck: number; unknown: number; recovering: number }
+  readonly pgs: PgChange[]
+  readonly osds: OsdShares
+}
+
+/** By OSD: the number of its copies, and the bytes of those that it holds, gets and gives up. */
+type OsdShares = Readonly<Record<'pgsBefore' | 'pgsAfter' | 'held' | 'gained' | 'released', Float64Array>>
+
+export interface Change {
+  readonly before: Context
+  readonly after: Context
+  /** OSDs that were destroyed or removed on the way: one with the same id starts empty. */
+  readonly wiped: ReadonlySet<number>
+  readonly statistics: Statistics | undefined
+}
+
+const NO_SIZE: PgSize = { objects: 0, bytes: 0, isKnown: false, isRecovering: false }
+
+/** How many copies are needed to read the data. */
+const dataChunksOf = (copy: Context, pool: Pool): number => {
+  if (pool.type === POOL_TYPE.replicated) return 1
+  const code = erasureCodeOf(copy, pool.erasureCodeProfile)
+  if (E.isRight(code)) return code.right.dataChunks
+  // A plugin that this monitor does not know.
+  const k = Number(mapOf(copy).erasureCodeProfiles.get(pool.erasureCodeProfile)?.get('k'))
+  return k >= 1 ? k : Math.max(1, pool.minSize - 1)
+}
+
+const conditionOf = ({ size, minSize }: Pool, chunks: number, copies: number): Condition =>
+  copies < chunks ? 'down' : copies < minSize ? 'inactive' : copies < size ? 'degraded' : 'whole'
+
+/** The part of all hashes that belongs to PG `seed` of `pgNum`. */
+const widthOf = (seed: number, pgNum: number): number => {
+  const half = 2 ** (31 - Math.clz32(pgNum))
+  return seed >= half || seed + half < pgNum ? 1 / (2 * half) : 1 / half
+}
+
+const isOsd = (osd: number | undefined): osd is number => osd !== undefined && osd !== CRUSH_ITEM_NONE
+
+const countOsds = (osds: readonly number[]): number => {
+  let count = 0
+  for (const osd of osds) if (osd !== CRUSH_ITEM_NONE) count++
+  return count
+}
+
+/** Those of `osds` whose copy `others` lack. */
+const notIn = (pool: Pool, osds: readonly number[], others: readonly number[]): readonly number[] =>
+  osds.filter((osd, i) =>
+    pool.type === POOL_TYPE.replicated ? !others.includes(osd) : isOsd(osd) && others[i] !== osd,
+  )
+
+/** The OSDs that have the PG when recovery has ended. */
+const finalOsds = (pool: Pool, up: readonly number[], live: readonly number[]): readonly number[] =>
+  pool.type === POOL_TYPE.replicated
+    ? [...up, ...notIn(pool, live, up)].slice(0, pool.size)
+    : Array.from({ length: pool.size }, (_, i) => [up[i], live[i]].find(isOsd) ?? CRUSH_ITEM_NONE)
+
+/** One PG, or the part of it that a split makes a PG. */
+interface Piece {
+  readonly seed: number
+  readonly before: Placement
+  /** `before.acting`, with the OSDs that the change starts again. */
+  readonly holders: readonly number[]
+  readonly up: readonly number[]
+  readonly objects: number
+  /** Of one copy. */
+  readonly bytes: number
+  /** Its part of the PG that it is before and after the change. */
+  readonly partBefore: number
+  readonly partAfter: number
+}
+
+interface Tally {
+  readonly result: PoolChange
+  readonly old: Pool
+  readonly pool: Pool
+  readonly chunks: number
+  readonly serves: readonly boolean[]
+}
+
+const add = (amount: Amount, copies: number, { objects, bytes }: Piece): void => {
+  if (copies === 0) return
+  amount.pgs++
+  amount.objects += copies * objects
+  amount.bytes += copies * bytes
+}
+
+const addEach = (shares: Float64Array, osds: readonly number[], amount: number): void => {
+  for (const osd of osds) if (osd < shares.length) shares[osd] = (shares[osd] ?? 0) + amount
+}
+
+const countPiece = ({ result, old, pool, chunks, serves }: Tally, piece: Piece): void => {
+  const { before, holders, up, bytes } = piece
+  const isStill =
+    sameNumbers(holders, up) && up.length <= pool.size && up.every((osd) => serves[osd] ?? !isOsd(osd))
+  const live = isStill
+    ? up
+    : pool.type === POOL_TYPE.replicated
+      ? holders.filter((osd) => serves[osd])
+      : holders.map((osd) => (serves[osd] === true ? osd : CRUSH_ITEM_NONE))
+  const copies = Math.min(countOsds(live), pool.size)
+  const was = conditionOf(old, chunks, countOsds(before.acting))
+  const atOnce = conditionOf(pool, chunks, copies)
+  const final = isStill || atOnce === 'down' ? live : finalOsds(pool, up, live)
+  const inTheEnd = conditionOf(pool, chunks, countOsds(final))
+  result.before[was]++
+  result.atOnce[atOnce]++
+  result.inTheEnd[inTheEnd]++
+  if (atOnce !== was && CONDITIONS.indexOf(atOnce) > CONDITIONS.indexOf(was)) result.worse[atOnce]++
+  result.objects.degraded += (pool.size - copies) * piece.objects
+  addEach(result.osds.held, holders, bytes)
+  addEach(result.osds.pgsBefore, before.acting, piece.partBefore)
+  addEach(result.osds.pgsAfter, final, piece.partAfter)
+  if (before.acting !== before.up && was !== 'down')
+    add(result.movingAlready, notIn(old, before.up, before.acting).length, piece)
+  if (isStill && atOnce === was && sameNumbers(before.up, up)) return
+  const targets = notIn(pool, final, live)
+  add(result.moved, targets.length, piece)
+  addEach(result.osds.gained, targets, bytes)
+  addEach(result.osds.released, notIn(pool, live, final), bytes)
+  const inPlace = countOsds(up) - notIn(pool, up, live).length
+  result.objects.misplaced += Math.max(0, copies - inPlace) * piece.objects
+  if (atOnce !== 'down' && countOsds(final) > countOsds(up)) result.counts.stuck++
+  result.pgs.push({ seed: piece.seed, before, up, atOnce, inTheEnd, bytes: targets.length * bytes })
+}
+
+const noAmount = (): Amount => ({ pgs: 0, objects: 0, bytes: 0 })
+const noConditions = (): Conditions => ({ whole: 0, degraded: 0, inactive: 0, down: 0 })
+
+const unchanged = (change: Change, id: bigint, fate: PoolChange['fate']): PoolChange => {
+  const [before, after] = [mapOf(change.before), mapOf(change.after)]
+  const none = (): Float64Array => new Float64Array(Math.max(before.osds.length, after.osds.length))
+  return {
+    id,
+    name: after.poolNames.get(id) ?? before.poolNames.get(id) ?? '',
+    fate,
+    stored: noAmount(),
+    moved: noAmount(),
+    movingAlready: noAmount(),
+    objects: { misplaced: 0, degraded: 0 },
+    before: noConditions(),
+    atOnce: noConditions(),
+    worse: noConditions(),
+    inTheEnd: noConditions(),
+    counts: { stuck: 0, unknown: 0, recovering: 0 },
+    pgs: [],
+    osds: { pgsBefore: none(), pgsAfter: none(), held: none(), gained: none(), released: none() },
+  }
+}
+
+const createdPool = (change: Change, id: bigint, pool: Pool): PoolChange => {
+  const { after } = change
+  const result = unchanged(change, id, 'created')
+  const chunks = dataChunksOf(after, pool)
+  result.stored.pgs = pool.pgNum
+  for (const [seed, { up }] of placementsOf(mapOf(after), id).entries()) {
+    const condition = conditionOf(pool, chunks, countOsds(up))
+    for (const counts of [result.atOnce, result.worse, result.inTheEnd]) counts[condition]++
+    addEach(result.osds.pgsAfter, up, 1)
+    result.pgs.push({ seed, before: NOWHERE, up, atOnce: condition, inTheEnd: condition, bytes: 0 })
+  }
+  result.worse.whole = 0
+  return result
+}
+
+/** `before`, in which the OSDs are up that have kept their data and are up in `after`. */
+const withReturned = (before: OsdMap, serves: readonly boolean[]): OsdMap => {
+  const returns = (id: number): boolean => serves[id] === true && !osdIsUp(before, id)
+  if (!before.osds.some((_, id) => returns(id))) return before
+  const osds = before.osds.map((osd, id) => (returns(id) ? { ...osd, state: osd.state | OSD_STATE.UP } : osd))
+  return { ...before, osds }
+}
+
+const formerPool = (change: Change, id: bigint, old: Pool): PoolChange => {
+  const [before, after] = [mapOf(change.before), mapOf(change.after)]
+  const pool = after.pools.get(id)
+  const result = unchanged(change, id, pool === undefined ? 'deleted' : 'kept')
+  const serves = before.osds.map((_, osd) => osdIsUp(after, osd) && !change.wiped.has(osd))
+  const chunks = dataChunksOf(change.before, old)
+  const tally = pool && { result, old, pool, chunks, serves }
+  const placed = placementsOf(before, id, after)
+  const returned = withReturned(before, serves)
+  const held = returned === before ? placed : placementsOf(returned, id)
+  const wanted = placementsOf(after, id)
+  const sizes = change.statistics?.pgs.get(id)
+  const pgNum = pool?.pgNum ?? old.pgNum
+  const pieces = Math.max(old.pgNum, pgNum)
+  for (let seed = 0; seed < pieces; seed++) {
+    const from = pieces === old.pgNum ? seed : stableMod(seed, old.pgNum)
+    const to = pieces === pgNum ? seed : stableMod(seed, pgNum)
+    const size = sizes?.get(from) ?? NO_SIZE
+    const partBefore = pieces === old.pgNum ? 1 : widthOf(seed, pieces) / widthOf(from, old.pgNum)
+    const piece: Piece = {
+      seed,
+      before: placed[from] ?? NOWHERE,
+      holders: held[from]?.acting ?? [],
+      up: wanted[to]?.up ?? [],
+      objects: size.objects * partBefore,
+      bytes: (size.bytes * partBefore) / chunks,
+      partBefore,
+      partAfter: pieces === pgNum ? 1 : widthOf(seed, pieces) / widthOf(to, pgNum),
+    }
+    result.stored.pgs++
+    result.stored.objects += piece.objects
+    result.stored.bytes += piece.bytes * chunks
+    if (!size.isKnown) result.counts.unknown++
+    if (size.isRecovering) result.counts.recovering++
+    if (tally !== undefined) countPiece(tally, piece)
+    else {
+      addEach(result.osds.pgsBefore, piece.before.acting, 1)
+      addEach(result.osds.held, piece.holders, piece.bytes)
+      addEach(result.osds.released, piece.holders, piece.bytes)
+    }
+  }
+  return result
+}
+
+/** For the pools of both maps, by id. */
+export const poolChanges = (change: Change): readonly PoolChange[] => {
+  const [before, after] = [mapOf(change.before), mapOf(change.after)]
+  return [
+    ...[...before.pools].map(([id, pool]) => formerPool(change, id, pool)),
+    ...[...after.pools].flatMap(([id, pool]) =>
+      before.pools.has(id) ? [] : [createdPool(change, id, pool)],
+    ),
+  ].sort((a, b) => byBigint(a.id, b.id))
+}

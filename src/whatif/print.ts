@@ -1,0 +1,177 @@
+/** A rehearsal on one screen. Each list is cut to its most important entries, and says how many it leaves out. */
+import { isUtf8 } from 'node:buffer'
+import { printBytes, printCount } from '../base/si-units.ts'
+import { type Column, printTable } from '../base/text-table.ts'
+import { healthStatusName } from '../codec/type/health.ts'
+import { releaseName } from '../codec/type/release.ts'
+import { ancestorName } from '../map/crush/location.ts'
+import { countOsds } from '../map/osd-map/osd-map.ts'
+import { errnoName } from '../service/errno.ts'
+import { LEVELS, type OsdChange, ratioOf, type Usage } from './fullness.ts'
+import { sumOf } from './health.ts'
+import type { PoolChange } from './movement.ts'
+import type { Prediction, Rehearsal } from './rehearse.ts'
+
+const LINE_CHARS_MAX = 100
+const POOLS_MAX = 6
+const OSDS_MAX = 5
+const NAMES_MAX = 5
+const CHECKS_MAX = 8
+
+const bytes = (count: number): string => printBytes(BigInt(Math.round(count)))
+const objects = (count: number): string => printCount(BigInt(Math.round(count)))
+const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)}%`
+
+const cut = (text: string): string =>
+  text.length <= LINE_CHARS_MAX ? text : `${text.slice(0, LINE_CHARS_MAX - 4)} ...`
+
+const someOf = (names: readonly string[], separator = ', '): string =>
+  names.slice(0, NAMES_MAX).join(separator) +
+  (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '')
+
+/** The first `left` columns hold names, the others numbers. */
+const table = (headings: readonly string[], left: number, rows: readonly (readonly string[])[]): string[] =>
+  printTable(
+    headings.map((heading, i): Column => ({ heading, align: i < left ? 'left' : 'right' })),
+    rows,
+  )
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.trimEnd())
+
+const replyLines = ({ words, reply: { code, text, data } }: Rehearsal['replies'][number]): string[] => [
+  cut(`> ${words.join(' ')}`),
+  ...(code < 0 ? [`  Error ${errnoName(code)}: ${text.trim()}`] : []),
+  ...(code >= 0 && text.trim() !== '' ? [cut(`  ${text.trim().replaceAll('\n', ' ')}`)] : []),
+  ...(data.length === 0
+    ? []
+    : [
+        isUtf8(data) && !data.includes(0)
+          ? data.toString().trimEnd()
+          : `  ${data.length} bytes of binary output; -o FILE saves those of the last command`,
+      ]),
+]
+
+const inactiveIn = ({ worse }: PoolChange): number => worse.inactive + worse.down
+
+const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
+  const concerned = pools
+    .filter((pool) => pool.fate !== 'kept' || pool.moved.pgs + pool.worse.degraded + inactiveIn(pool) > 0)
+    .sort(
+      (a, b) => inactiveIn(b) - inactiveIn(a) || b.moved.bytes - a.moved.bytes || b.moved.pgs - a.moved.pgs,
+    )
+  if (concerned.length === 0) return ['No data moves, and no PG becomes degraded or inactive.']
+  const row = (name: string, some: readonly PoolChange[]): readonly string[] => [
+    name,
+    String(sumOf(some, ({ stored }) => stored.pgs)),
+    String(sumOf(some, ({ moved }) => moved.pgs)),
+    ...(hasSizes
+      ? [objects(sumOf(some, ({ moved }) => moved.objects)), bytes(sumOf(some, ({ moved }) => moved.bytes))]
+      : []),
+    String(sumOf(some, ({ worse }) => worse.degraded)),
+    String(sumOf(some, inactiveIn)),
+  ]
+  const rest = concerned.length > POOLS_MAX ? concerned.slice(POOLS_MAX - 1) : []
+  const sizes = hasSizes ? ['OBJECTS MOVED', 'BYTES MOVED'] : []
+  return table(['POOL', 'PGS', 'PGS MOVED', ...sizes, 'NEWLY DEGRADED', 'NEWLY INACTIVE'], 1, [
+    ...concerned
+      .slice(0, concerned.length - rest.length)
+      .map((pool) => row(pool.fate === 'kept' ? pool.name : `${pool.name} (${pool.fate})`, [pool])),
+    ...(rest.length === 0 ? [] : [row(`(${rest.length} more)`, rest)]),
+    ...(pools.length > 1 ? [row('(all pools)', pools)] : []),
+  ])
+}
+
+const endLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
+  const already = sumOf(pools, ({ movingAlready }) => movingAlready.pgs)
+  const size = hasSizes ? ` (${bytes(sumOf(pools, ({ movingAlready }) => movingAlready.bytes))})` : ''
+  const left = (['degraded', 'inactive', 'down'] as const)
+    .map((condition) => [sumOf(pools, ({ inTheEnd }) => inTheEnd[condition]), condition] as const)
+    .filter(([count]) => count > 0)
+  const stuck = sumOf(pools, ({ counts }) => counts.stuck)
+  return [
+    ...(already === 0
+      ? []
+      : [`Without this change, ${already} PGs${size} would move: they are remapped now.`]),
+    ...(left.length === 0
+      ? []
+      : [`PGs that do not recover: ${left.map((pair) => pair.join(' ')).join(', ')}.`]),
+    ...(stuck === 0 ? [] : [`${stuck} PGs stay remapped, because CRUSH finds too few OSDs that are up.`]),
+  ]
+}
+
+const share = (usage: Usage | undefined, when: 'before' | 'after'): number =>
+  usage === undefined ? 0 : usage[when] / usage.total
+
+const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
+  const up = osds.filter(({ isUp }) => isUp)
+  const fullest = (when: 'before' | 'after'): readonly OsdChange[] => {
+    const pgs = when === 'before' ? 'pgsBefore' : 'pgsAfter'
+    return up.toSorted((a, b) => share(b.usage, when) - share(a.usage, when) || b[pgs] - a[pgs])
+  }
+  const sorted = fullest('after')
+  const shown = new Set([...sorted.slice(0, OSDS_MAX), ...fullest('before').slice(0, 1)])
+  const rows = [...shown].map(({ id, usage, pgsBefore, pgsAfter }) => [
+    `osd.${id}`,
+    ancestorName(map.crush, id, 'host') ?? '',
+    `${pgsBefore} -> ${pgsAfter}`,
+    ...(hasSizes
+      ? [
+          usage === undefined
+            ? '?'
+            : `${percent(share(usage, 'before'))} -> ${percent(share(usage, 'after'))}`,
+        ]
+      : []),
+  ])
+  const crossing = LEVELS.toReversed().flatMap((level) => {
+    const names = sorted
+      .filter(({ usage }) => usage?.levelAfter === level)
+      .filter(({ usage }) => LEVELS.indexOf(usage?.levelBefore ?? level) < LEVELS.indexOf(level))
+      .map(({ id }) => `osd.${id}`)
+    return names.length === 0
+      ? []
+      : [`Newly above ${level} (${percent(ratioOf(map, level))}): ${someOf(names)}`]
+  })
+  if (rows.length === 0) return []
+  return [...table(['FULLEST', 'HOST', 'PGS', ...(hasSizes ? ['USED'] : [])], 2, rows), ...crossing]
+}
+
+const healthLines = ({ health }: Prediction): string[] => [
+  ...health.slice(0, CHECKS_MAX).map(({ code, change, check }) => {
+    const label = change === 'cleared' ? 'cleared' : healthStatusName(check.severity)
+    return cut(`${label.padEnd('HEALTH_WARN'.length)} ${code}: ${check.summary}`)
+  }),
+  ...(health.length > CHECKS_MAX
+    ? [cut(`also ${someOf(health.slice(CHECKS_MAX).map(({ code }) => code))}`)]
+    : []),
+]
+
+const verdictOf = (prediction: Prediction | undefined): string => {
+  if (prediction === undefined) return 'The monitor would refuse this, so nothing is predicted.'
+  if (prediction.unavailable.length > 0)
+    return `DATA WOULD BECOME UNAVAILABLE: ${someOf(prediction.unavailable, '; ')}.`
+  return 'No data would become unavailable.'
+}
+
+/** The lines, without a last line end. */
+export const printRehearsal = ({ snapshot, release, replies, prediction }: Rehearsal): string => {
+  const { map, statistics } = snapshot
+  const pgs = sumOf([...map.pools.values()], ({ pgNum }) => pgNum)
+  const hasSizes = statistics !== undefined
+  const sections = [
+    [
+      `Cluster ${map.fsid} (${releaseName(release)}), epoch ${map.epoch}: ${countOsds(map)} OSDs, ${pgs} PGs`,
+      ...replies.flatMap(replyLines),
+    ],
+    ...(prediction === undefined
+      ? []
+      : [
+          [...poolLines(prediction, hasSizes), ...endLines(prediction, hasSizes)],
+          osdLines(prediction, hasSizes),
+          healthLines(prediction),
+          prediction.caveats,
+        ]),
+    [`${verdictOf(prediction)} The cluster was not changed.`],
+  ]
+  return sections.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n')
+}

@@ -1,0 +1,112 @@
+/** Runs steps on a copy of a cluster, and predicts what follows from them. */
+import * as E from 'fp-ts/lib/Either.js'
+import { OSDMAP_FLAG, POOL_FLAG } from '../map/osd-map/constant.ts'
+import { osdExists, osdIsDestroyed, type OsdMap } from '../map/osd-map/osd-map.ts'
+import type { CommandReply } from '../service/contract.ts'
+import { caveatsOf } from './caveats.ts'
+import { copyOf, mapOf } from './copy.ts'
+import type { Setting, Snapshot } from './dumps.ts'
+import { type OsdChange, osdChanges } from './fullness.ts'
+import { type HealthChange, healthChanges, sumOf, withFullness } from './health.ts'
+import { type Change, type PoolChange, poolChanges } from './movement.ts'
+import { withStep } from './step.ts'
+
+export interface Question {
+  readonly steps: readonly (readonly string[])[]
+  /** Each command gets it. */
+  readonly input: Buffer
+  /** Replace the monitors' options. */
+  readonly settings: readonly Setting[]
+  readonly now: number
+}
+
+export interface Prediction {
+  /** The map after all steps. */
+  readonly map: OsdMap
+  readonly pools: readonly PoolChange[]
+  readonly osds: readonly OsdChange[]
+  readonly health: readonly HealthChange[]
+  /** The reasons why clients could no longer read or write some data. */
+  readonly unavailable: readonly string[]
+  readonly caveats: readonly string[]
+}
+
+export interface Rehearsal {
+  readonly snapshot: Snapshot
+  readonly release: number
+  /** Up to the first refusal. */
+  readonly replies: readonly { readonly words: readonly string[]; readonly reply: CommandReply }[]
+  /** Undefined after a refusal. */
+  readonly prediction: Prediction | undefined
+}
+
+const PAUSED = OSDMAP_FLAG.PAUSERD | OSDMAP_FLAG.PAUSEWR
+
+const unavailableIn = (change: Change, pools: readonly PoolChange[]): readonly string[] => {
+  const [before, after] = [mapOf(change.before), mapOf(change.after)]
+  const kept = pools.filter(({ fate }) => fate === 'kept')
+  const [down, inactive] = [
+    sumOf(kept, ({ worse }) => worse.down),
+    sumOf(kept, ({ worse }) => worse.inactive),
+  ]
+  const isLasting = kept.some(({ before: old, inTheEnd }) => inTheEnd.inactive > old.inactive)
+  const named = (what: string, holds: (pool: PoolChange) => boolean): readonly string[] =>
+    pools.filter(holds).map(({ name }) => `pool ${name} ${what}`)
+  const gains = (flag: bigint) => (pool: PoolChange) =>
+    pool.fate === 'kept' &&
+    ((after.pools.get(pool.id)?.flags ?? 0n) & ~(before.pools.get(pool.id)?.flags ?? 0n) & flag) !== 0n
+  return [
+    ...(down === 0 ? [] : [`${down} PGs have too few copies left to be read or recovered`]),
+    ...(inactive === 0
+      ? []
+      : [`${inactive} PGs fall below min_size${isLasting ? '' : ' until they are recovered'}`]),
+    ...named(
+      'is deleted',
+      ({ fate, stored, counts }) => fate === 'deleted' && (stored.objects > 0 || counts.unknown > 0),
+    ),
+    ...named('is full', gains(POOL_FLAG.FULL)),
+    ...named('fails all requests', gains(POOL_FLAG.EIO)),
+    ...((after.flags & ~before.flags & PAUSED) === 0 ? [] : ['all clients are paused']),
+  ]
+}
+
+const predict = (snapshot: Snapshot, moved: Change): Prediction => {
+  const pools = poolChanges(moved)
+  const osds = osdChanges(moved, pools)
+  const change = { ...moved, after: withFullness(moved.after, osds) }
+  return {
+    map: mapOf(moved.after),
+    pools,
+    osds,
+    health: healthChanges(change, pools, osds),
+    unavailable: unavailableIn(change, pools),
+    caveats: caveatsOf(snapshot, change, pools, osds),
+  }
+}
+
+/** No data moves between the steps. Errors: why a step is not understood. */
+export const rehearse = (
+  snapshot: Snapshot,
+  { steps, input, settings, now }: Question,
+): E.Either<string, Rehearsal> => {
+  const before = copyOf(snapshot, settings, now)
+  const replies: Rehearsal['replies'][number][] = []
+  const asked = { snapshot, release: before.release, replies }
+  const wiped = new Set<number>()
+  const noteWiped = (map: OsdMap): void =>
+    snapshot.map.osds.forEach((_, osd) => {
+      if (!osdExists(map, osd) || osdIsDestroyed(map, osd)) wiped.add(osd)
+    })
+  let after = before
+  for (const words of steps) {
+    noteWiped(mapOf(after))
+    const answered = withStep(after, words, input)
+    if (E.isLeft(answered)) return E.left(`${words.join(' ')}: ${answered.left}`)
+    const { copy, reply } = answered.right
+    replies.push({ words, reply })
+    if (reply.code < 0) return E.right({ ...asked, prediction: undefined })
+    after = copy
+  }
+  const { statistics } = snapshot
+  return E.right({ ...asked, prediction: predict(snapshot, { before, after, wiped, statistics }) })
+}

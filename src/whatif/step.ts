@@ -1,0 +1,167 @@
+/** One step of a rehearsal: a command of Ceph, or something that happens to a host, a rack or an OSD. */
+import * as E from 'fp-ts/lib/Either.js'
+import { commandOfWords } from '../client/command-words.ts'
+import { NO_ADDRS } from '../codec/type/packed-addrs.ts'
+import { releaseName } from '../codec/type/release.ts'
+import { bucketOf, itemWeight, WEIGHT_ONE } from '../map/crush/crush-map.ts'
+import { devicesUnder, itemIdOfName, locationMap } from '../map/crush/location.ts'
+import { classOfItem } from '../map/crush/tree.ts'
+import { OSD_STATE, OSD_WEIGHT_IN } from '../map/osd-map/constant.ts'
+import { osdExists, osdIsDestroyed, osdIsUp, type OsdMap, osdOf } from '../map/osd-map/osd-map.ts'
+import type { Pool } from '../map/osd-map/pool.ts'
+import { monCommands } from '../monitor/command/registry.ts'
+import type { Context } from '../service/contract.ts'
+import { mgrCommands } from '../service/mgr/command-table.ts'
+import { canMarkIn, canMarkUp } from '../service/osdmap/osd/may-mark.ts'
+import { done } from '../service/reply.ts'
+import { type Answered, type CommandJson, mapOf, withCommands, withEpoch } from './copy.ts'
+
+const SEPARATOR = 'then'
+
+/** The words of each step. */
+export const stepsOf = (words: readonly string[]): E.Either<string, readonly (readonly string[])[]> => {
+  const steps: string[][] = words.length === 0 ? [] : [[]]
+  for (const word of words)
+    if (word === SEPARATOR) steps.push([])
+    else steps.at(-1)?.push(word)
+  return steps.some((step) => step.length === 0)
+    ? E.left(`\`${SEPARATOR}\` needs a command before it and one after it`)
+    : E.right(steps)
+}
+
+const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, readonly number[]> => {
+  if (names.length === 0) return E.left('name an OSD or a CRUSH bucket, such as osd.3, a host or a rack')
+  const osds = new Set<number>()
+  for (const name of names) {
+    const number = /^(?:osd\.)?(\d+)$/.exec(name)?.[1]
+    const id = itemIdOfName(map.crush, name) ?? (number === undefined ? undefined : Number(number))
+    if (id === undefined || (id >= 0 && !osdExists(map, id)))
+      return E.left(`there is no OSD or CRUSH bucket ${name}; \`osd tree\` lists them`)
+    const below = devicesUnder(map.crush, id).filter((osd) => osdExists(map, osd))
+    if (below.length === 0) return E.left(`${name} has no OSDs`)
+    for (const osd of below) osds.add(osd)
+  }
+  return E.right([...osds])
+}
+
+const osdCount = ({ length }: readonly number[]): string => `${length} OSD${length === 1 ? '' : 's'}`
+
+/** As their boots would do it. */
+const markedUp = (copy: Context, osds: readonly number[]): Answered => {
+  const map = mapOf(copy)
+  const starting = osds.filter(
+    (osd) => !osdIsUp(map, osd) && !osdIsDestroyed(map, osd) && canMarkUp(map, osd),
+  )
+  const marksIn =
+    (copy.options.bool('mon_osd_auto_mark_new_in') ? OSD_STATE.NEW : 0) |
+    (copy.options.bool('mon_osd_auto_mark_auto_out_in') ? OSD_STATE.AUTOOUT : 0) |
+    (copy.options.bool('mon_osd_auto_mark_in') ? OSD_STATE.EXISTS : 0)
+  const joining = starting.filter((osd) => (osdOf(map, osd).state & marksIn) !== 0 && canMarkIn(map, osd))
+  const weightOf = (osd: number): number => osdOf(map, osd).xinfo.oldWeight || OSD_WEIGHT_IN
+  return {
+    copy: withEpoch(copy, {
+      newUpClient: new Map(starting.map((osd) => [osd, NO_ADDRS])),
+      newWeight: new Map(joining.map((osd) => [osd, weightOf(osd)])),
+    }),
+    reply: done(`marked up ${osdCount(starting)}`),
+  }
+}
+
+/** `add NEW like OLD`: a bucket beside OLD with as many OSDs, of the same classes and weights. */
+const withHost = (copy: Context, words: readonly string[]): E.Either<string, Answered> => {
+  const [name = '', like, model = ''] = words
+  if (words.length !== 3 || like !== 'like') return E.left('expected: add NEW_HOST like HOST')
+  const map = mapOf(copy)
+  const { crush } = map
+  const bucket = bucketOf(crush, itemIdOfName(crush, model) ?? 0)
+  if (bucket === undefined || bucket.items.length === 0 || bucket.items.some((item) => item < 0))
+    return E.left(`${model} is not a CRUSH bucket that holds only OSDs; \`osd tree\` lists the hosts`)
+  if (itemIdOfName(crush, name) !== undefined) return E.left(`${name} exists already`)
+  const ids: number[] = []
+  for (let id = 0; ids.length < bucket.items.length; id++) if (!osdExists(map, id)) ids.push(id)
+  const type = crush.typeNames.get(bucket.type) ?? ''
+  const args = [[type, name], ...locationMap(crush, bucket.id)].map((pair) => pair.join('='))
+  const epochs: readonly (readonly CommandJson[])[] = [
+    ids.map(() => ({ prefix: 'osd create' })),
+    bucket.items.flatMap((item, i) => {
+      const deviceClass = classOfItem(crush, item)
+      return deviceClass === undefined
+        ? []
+        : [{ prefix: 'osd crush set-device-class', class: deviceClass, ids: [String(ids[i])] }]
+    }),
+    ids.map((id, i) => ({ prefix: 'osd crush add', id, weight: itemWeight(bucket, i) / WEIGHT_ONE, args })),
+  ]
+  let next = copy
+  for (const commands of epochs) {
+    const answered = withCommands(next, commands)
+    if (answered.reply.code < 0) return E.right(answered)
+    next = answered.copy
+  }
+  const text = `added ${type} ${name} with ${osdCount(ids)}: ${ids.join(', ')}`
+  return E.right({ copy: markedUp(next, ids).copy, reply: done(text) })
+}
+
+/** The manager passes these on to the monitor, if it finds no data on the OSD. */
+const PASSED_ON = ['osd purge', 'osd destroy']
+
+const commandOf = (release: number, words: readonly string[]): E.Either<string, CommandJson> => {
+  const all = [...monCommands(release), ...mgrCommands(release)]
+  const json = commandOfWords(
+    all.map(({ signature }) => signature),
+    words,
+  )
+  if (E.isLeft(json)) return E.left(`${json.left} (release ${releaseName(release)})`)
+  const { prefix, id } = json.right
+  const text = String(prefix)
+  if (PASSED_ON.includes(text)) return E.right({ prefix: `${text}-actual`, id, yes_i_really_mean_it: true })
+  const isOfOsdmap = monCommands(release).some(
+    ({ service, signature }) =>
+      service === 'osdmap' && (signature === text || signature.startsWith(`${text} name=`)),
+  )
+  const hint = text === 'config set' ? '; --set NAME=VALUE changes an option of the monitors' : ''
+  return isOfOsdmap
+    ? json
+    : E.left(`only the monitors' commands on OSDs, pools, PGs and CRUSH can be rehearsed${hint}`)
+}
+
+/** The numbers of PGs that the manager arrives at, in the pools whose targets differ from those in `before`. */
+const withTargetsReached = (before: OsdMap, copy: Context): Context => {
+  const changed = [...mapOf(copy).pools].flatMap(([id, { pgNumTarget, pgpNumTarget }]) => {
+    const old = before.pools.get(id)
+    return old?.pgNumTarget === pgNumTarget && old.pgpNumTarget === pgpNumTarget ? [] : [id]
+  })
+  const step = (from: Context, pgNumOf: (pool: Pool) => number): Context => {
+    const newPools = new Map<bigint, Pool>()
+    for (const [id, pool] of mapOf(from).pools) {
+      const { pgNumTarget: pgNumPending } = pool
+      const [pgNum, pgpNum] = [pgNumOf(pool), Math.min(pool.pgpNumTarget, pgNumPending)]
+      if (changed.includes(id) && (pgNum !== pool.pgNum || pgpNum !== pool.pgpNum))
+        newPools.set(id, { ...pool, pgNum, pgNumPending, pgpNum })
+    }
+    return newPools.size === 0 ? from : withEpoch(from, { newPools })
+  }
+  // The epoch that announces a merge removes the upmaps of the PGs that take part.
+  const announced = step(copy, (pool) => Math.max(pool.pgNum, pool.pgNumTarget))
+  return step(announced, (pool) => pool.pgNumTarget)
+}
+
+/** Errors: why the words are no step. A command that the monitor refuses has a reply. */
+export const withStep = (
+  copy: Context,
+  words: readonly string[],
+  input: Buffer,
+): E.Either<string, Answered> => {
+  const [verb = '', ...rest] = words
+  const map = mapOf(copy)
+  if (verb === 'add') return withHost(copy, rest)
+  if (['down', 'up', 'out', 'in'].includes(verb))
+    return E.map((osds: readonly number[]) =>
+      verb === 'up'
+        ? markedUp(copy, osds)
+        : withCommands(copy, [{ prefix: `osd ${verb}`, ids: osds.map(String) }]),
+    )(osdsNamed(map, rest))
+  return E.map((json: CommandJson): Answered => {
+    const answered = withCommands(copy, [json], input)
+    return { copy: withTargetsReached(map, answered.copy), reply: answered.reply }
+  })(commandOf(copy.release, words))
+}

@@ -102,6 +102,12 @@ bench-soak: build ### plot memory, descriptors and store size under an hour's lo
 bench-map: build ### measure the cost of an osdmap epoch: make bench-map [ARGS="--osds 1000,10000"]
 	$(TSX) tools/bench/map.ts $(ARGS)
 
+whatif-judge: build ### compare predictions of `monclave whatif` with real OSDs: make whatif-judge [ARGS="--release 20 --rounds 30"]
+	$(TSX) tools/whatif/judge.ts $(ARGS)
+
+bench-whatif: build ### measure `monclave whatif` beside osdmaptool: make bench-whatif [ARGS="--osds 1000"]
+	$(TSX) tools/whatif/bench.ts $(ARGS)
+
 bench-disaster: build ### measure how a large cluster recovers: make bench-disaster [OSDS=10000] [ARGS="--only ours --rows power"]
 	$(TSX) tools/bench/disaster.ts $(if $(OSDS),--osds $(OSDS)) $(ARGS)
 

@@ -143,7 +143,7 @@ const takeChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): v
     send(turn, { op: SYNC_OP.GET_CHUNK })
     restartTimeout(turn)
   }
-  if (!requester.full) return takeRecent(turn, chunk, m)
+  if (!requester.full) return void takeRecent(turn, chunk, m)
   turn.write(chunk, false)
   if (!isLast) return
   turn.emit({ _tag: 'StopTimer', timer: 'sync' })
@@ -155,7 +155,7 @@ const takeChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): v
 const takeRecent = (turn: Turn<'sync'>, chunk: readonly Op[], { op, lastCommitted }: MMonSync): void => {
   const after = turn.state.store.u64(PAXOS_PREFIX, 'last_committed')
   const values = valuesAfter(StoreView.empty.apply(transactionOf(chunk)), after, lastCommitted, Infinity)
-  if (values === undefined) return lacksValues(turn, lastCommitted)
+  if (values === undefined) return void lacksValues(turn, lastCommitted)
   turn.write([...chunk, ...values.ops, putLastCommitted(version(lastCommitted))], true)
   turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
   if (op === SYNC_OP.LAST_CHUNK) finish(turn)
@@ -173,7 +173,7 @@ export const applyValues = (turn: Turn<'sync'>): void => {
   if (requester?.lastVersion === undefined) return
   const { startVersion, lastVersion } = requester
   const values = valuesAfter(store, startVersion, lastVersion, limitsOf(turn.state).shareBytesMax)
-  if (values === undefined) return lacksValues(turn, lastVersion)
+  if (values === undefined) return void lacksValues(turn, lastVersion)
   if (values.last < lastVersion) {
     turn.update({ sync: { ...sync, requester: { ...requester, startVersion: values.last } } })
     turn.write(values.ops, false, { machine: 'sync' })

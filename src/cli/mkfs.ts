@@ -54,7 +54,6 @@ import { closeDirectory } from '../node/os/private-directory.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { requiredMethods } from '../service/auth/auth-options.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
-import { whyUnreachable } from '../node/listen.ts'
 import { openKv } from '../node/open-kv.ts'
 import { erase, put, transactionOf, type Op } from '../store/transaction.ts'
 import { buildMonMap, monMapOf, withOwnName } from '../client/initial-monmap.ts'
@@ -192,9 +191,7 @@ const seedMonMap = (
     const named = fsid === UUID_ZERO ? seed : { ...seed, fsid }
     if (named.fsid === UUID_ZERO)
       return end("ceph-mon: generated monmap has no fsid; use '--fsid <uuid>'", EXIT_NO_FSID)
-    const own = named.mons.get(options.identity.id)
-    const why = own === undefined ? undefined : whyUnreachable(own.publicAddrs, named)
-    return why === undefined ? E.right(named) : end(`ceph-mon: ${why}`)
+    return E.right(named)
   })(map)
 }
 

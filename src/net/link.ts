@@ -1,5 +1,7 @@
 /** One socket, read and written as frames of msgr v2. */
 import * as E from 'fp-ts/lib/Either.js'
+import { ADDR_TYPE } from '../codec/type/entity-addr.ts'
+import { SERVER_BANNER_BYTES, UPGRADE } from './msgr1/upgrade.ts'
 import { OUR_BANNER, type Banner } from './msgr2/banner.ts'
 import type { Frame } from './msgr2/frame.ts'
 import { describeFrameError } from './msgr2/frame-error.ts'
@@ -24,10 +26,15 @@ export class Link extends SocketLink<LinkHandler> {
   private bannerSeen = false
   private isSealed = false
   private readonly gcm: Gcm
+  /** We have dialled a v1 port; see msgr1/upgrade.ts. */
+  private readonly isUpgrade: boolean
+  private bytesToSkip: number
 
   constructor(socket: Socket, options: LinkOptions<LinkHandler> & { readonly gcm?: Gcm }) {
     super(socket, 'msgr2', options)
     this.gcm = options.gcm ?? NODE_GCM
+    this.isUpgrade = options.peerAddr?.type === ADDR_TYPE.legacy
+    this.bytesToSkip = this.isUpgrade ? SERVER_BANNER_BYTES : 0
     this.reader = new FrameReader(options.optionalCrcs?.data)
   }
 
@@ -38,7 +45,8 @@ export class Link extends SocketLink<LinkHandler> {
   }
 
   sendBanner(): void {
-    this.writer.writeBanner(OUR_BANNER, this.out)
+    if (this.isUpgrade && !this.bannerSeen) this.out.push(UPGRADE)
+    else this.writer.writeBanner(OUR_BANNER, this.out)
     this.scheduleFlush()
   }
 
@@ -78,7 +86,9 @@ export class Link extends SocketLink<LinkHandler> {
   }
 
   protected push(chunk: Buffer): void {
-    this.reader.push(chunk)
+    const skipped = Math.min(this.bytesToSkip, chunk.length)
+    this.bytesToSkip -= skipped
+    if (skipped < chunk.length) this.reader.push(skipped === 0 ? chunk : chunk.subarray(skipped))
   }
 
   protected get pendingBytes(): number {
@@ -91,6 +101,7 @@ export class Link extends SocketLink<LinkHandler> {
       if (E.isLeft(banner)) this.lose(describeFrameError(banner.left))
       if (E.isLeft(banner) || banner.right === undefined) return false
       this.bannerSeen = true
+      if (this.isUpgrade) this.sendBanner()
       this.handler.bannerReceived(banner.right)
       return true
     }

@@ -3,11 +3,12 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { AuthIdentity } from '../auth/contract.ts'
-import { msgr2Addr, printAddrvec, type EntityAddr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
+import { printAddrvec, type EntityAddr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { Attempt, AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
+import { peerMonitorAddr } from './msgr1/upgrade.ts'
 import type { Link, LinkHandler } from './link.ts'
 import { itemsOf } from '../base/fifo.ts'
 import type { Frame } from './msgr2/frame.ts'
@@ -156,11 +157,11 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.cancelRedial = undefined
     if (this.isCut) return
     const { peerAddrs } = this.session
-    const target = msgr2Addr(peerAddrs)
+    const target = peerMonitorAddr(peerAddrs)
     const authClient = this.net.authClientFor({ type: this.peerType, addrs: peerAddrs })
     this.session = connecting(this.session, this.net.nextGlobalSeq())
     if (target === undefined || authClient === undefined) {
-      this.lost(target === undefined ? 'peer has no msgr2 address' : 'no key to authenticate with')
+      this.lost(target === undefined ? 'peer has no address' : 'no key to authenticate with')
       return
     }
     const peer = { id: this.id, type: this.peerType, target }

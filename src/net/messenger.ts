@@ -104,7 +104,7 @@ export class Messenger {
       addLossy: (id, peerType) => this.addLossy(id, peerType),
     }
     this.acceptor = new Acceptor(this.net, host, this.handshakes)
-    this.legacyAcceptor = new LegacyAcceptor(this.net, host, this.handshakes)
+    this.legacyAcceptor = new LegacyAcceptor(this.net, host, this.handshakes, this.acceptor)
     this.sweeps = [
       scheduler.every(Math.max(1, limits.idleTimeoutMs / IDLE_SWEEPS), () => this.dropIdle()),
       scheduler.every(limits.keepaliveMs, () => this.checkSilence()),

@@ -147,6 +147,10 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return this.closed
   }
 
+  protected get hasEnded(): boolean {
+    return this.endCause !== undefined
+  }
+
   private get undeliveredBytes(): number {
     return this.pendingBytes + this.requestBytes
   }
@@ -193,6 +197,14 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.closed = true
     this.release()
     this.socket.destroy()
+  }
+
+  /** Sends what was written, and gives up the open socket for another link. The handler is not called again. */
+  protected detach(): Socket {
+    this.flush()
+    this.closed = true
+    this.release()
+    return this.socket
   }
 
   protected lose(reason: string, isTooLarge = false): void {

@@ -25,17 +25,10 @@ interface ListenSetup extends Pick<MonitorSetup, 'bindAddrs' | 'earlyPorts' | 'o
   readonly logger: Pick<Logger, 'error'>
 }
 
-/**
- * Why a monitor with `addrs` cannot be a member of `monmap`. A v1 address is enough for clients and daemons.
- *
- * Differs (refuses): monitors talk to each other over msgr v2 only, so one of several that has only a v1 address is refused, by
- * `--mkfs` and at its start.
- */
-export const whyUnreachable = (addrs: EntityAddrvec, { ranks }: Pick<MonMap, 'ranks'>): string | undefined =>
-  msgr2Addr(addrs) !== undefined || (legacyAddr(addrs) !== undefined && ranks.length <= 1)
-    ? undefined
-    : `no v2 address among ${printAddrvec(addrs)} to listen on, which monitors need to reach each other: for a new cluster, write ` +
-      `each address without a port or as [v2:IP:3300,v1:IP:6789]; in an existing one, run 'ceph mon enable-msgr2' with Ceph's monitors`
+/** See net/msgr1/upgrade.ts. */
+const V1_ONLY =
+  "this monitor has only a v1 address, so it cannot form a quorum with Ceph's own monitors; if there are any, run " +
+  "'ceph mon enable-msgr2' before you replace one"
 
 /** Errors: a sentence. Closes those of `earlyPorts` that are not in `bindAddrs`. */
 export const listenOn = (
@@ -44,10 +37,11 @@ export const listenOn = (
   scheduler: Pick<Scheduler, 'after'>,
 ): TE.TaskEither<string, void> => {
   const { bindAddrs: addrs, monmap, earlyPorts = [], options, logger } = setup
-  const why = whyUnreachable(addrs, monmap)
-  if (why !== undefined) return TE.left(why)
   const [v2, v1] = [msgr2Addr(addrs), legacyAddr(addrs)]
+  if (v2 === undefined && v1 === undefined)
+    return TE.left(`no v2 or v1 address among ${printAddrvec(addrs)} to listen on`)
   return async () => {
+    if (v2 === undefined && monmap.ranks.length > 1) logger.error(V1_ONLY)
     const places = addrs.filter(({ type }) => type === v2?.type || type === v1?.type)
     for (const early of earlyPorts) if (!places.some(isAt(early))) await early.close()
     // At a boot, the address may appear after the monitor has started. Source: ceph src/msg/async/AsyncMessenger.cc Processor::bind.

@@ -209,25 +209,6 @@ describe('our ceph-mon, compared with the real one', () => {
     assert.deepEqual(run('sh', '-c', script, OURS, conf), { code: 0, text: '' })
   })
 
-  it('creates no folder for one of several monitors that has only a v1 address', () => {
-    const members = ['--addv', 'a', '[v1:127.0.0.1:6789]', '--addv', 'b', '[v1:127.0.0.1:6790]']
-    assert.equal(run('monmaptool', '--create', ...members, at('v1-map')).code, 0)
-    const { code, text } = run(
-      OURS,
-      '--mkfs',
-      '-i',
-      'a',
-      '-c',
-      conf,
-      '--mon-data',
-      at('v1'),
-      '--monmap',
-      at('v1-map'),
-    )
-    assert.deepEqual([code, existsSync(at('v1', 'store.db'))], [1, false])
-    assert.match(text, /no v2 address among v1:127\.0\.0\.1:6789/)
-  })
-
   it('names the unknown user of --setuser, and exits with 1', () => {
     const nobody = run(OURS, '-c', conf, '-i', 'x', '--mkfs', '--setuser', 'nosuchuser')
     assert.equal(nobody.code, 1)

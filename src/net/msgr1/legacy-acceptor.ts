@@ -5,7 +5,7 @@
 import type { AuthIdentity } from '../../auth/contract.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import type { RawMessage } from '../../message/raw.ts'
-import type { AcceptorHost } from '../acceptor.ts'
+import type { Acceptor, AcceptorHost } from '../acceptor.ts'
 import type { ConnectionId } from '../contract.ts'
 import type { Handshakes } from '../handshakes.ts'
 import { LegacyAttempt, type LegacyAttemptHost } from './legacy-attempt.ts'
@@ -17,8 +17,10 @@ export class LegacyAcceptor {
   private readonly net: NetContext
   private readonly host: AcceptorHost
   private readonly handshakes: Handshakes
+  private readonly msgr2: Acceptor
 
-  constructor(net: NetContext, host: AcceptorHost, handshakes: Handshakes) {
+  constructor(net: NetContext, host: AcceptorHost, handshakes: Handshakes, msgr2: Acceptor) {
+    this.msgr2 = msgr2
     this.net = net
     this.host = host
     this.handshakes = handshakes
@@ -85,6 +87,10 @@ export class LegacyAcceptor {
       }
       this.handshakes.succeeded(attempt)
       this.host.addLossy(attempt.id, peer.type).establish(attempt.link, peer, numbering)
+    },
+    upgraded: (attempt, socket) => {
+      this.handshakes.succeeded(attempt)
+      this.msgr2.accept(socket)
     },
     failed: (attempt, reason) => this.handshakes.failed(attempt, reason),
   }

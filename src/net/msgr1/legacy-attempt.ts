@@ -13,7 +13,7 @@ import { LOGIN_MESSAGES_MAX } from '../limit.ts'
 import type { LegacyPeer } from './accept.ts'
 import type { Unit } from './unit.ts'
 import { messageFrame } from '../ready-frame.ts'
-import type { Cancel, Scheduler } from '../system.ts'
+import type { Cancel, Scheduler, Socket } from '../system.ts'
 
 /** Numbers of the last messages: the peer expects the next ones without a gap. */
 export interface Numbering {
@@ -26,6 +26,7 @@ export interface LegacyAttemptHost {
   readonly progressed: (attempt: LegacyAttempt) => void
   readonly loginMessage: (attempt: LegacyAttempt, peer: LegacyPeer, message: RawMessage) => void
   readonly adopt: (attempt: LegacyAttempt, peer: Peer, numbering: Numbering) => void
+  readonly upgraded: (attempt: LegacyAttempt, socket: Socket) => void
   readonly failed: (attempt: LegacyAttempt, reason: string) => void
 }
 
@@ -98,6 +99,11 @@ export class LegacyAttempt implements LoginHandler {
 
   refused(reason: string): void {
     this.fail(reason)
+  }
+
+  upgraded(socket: Socket): void {
+    this.cancelTimeout()
+    this.host.upgraded(this, socket)
   }
 
   frameReceived(unit: Unit): void {

@@ -6,6 +6,7 @@ import { FRAME_BYTES_MAX_BEFORE_READY, MON_FRAME_BYTES_MAX } from '../limit.ts'
 import { accept, serverBanner, type Accepting, type LegacyPeer, type LegacyServer } from './accept.ts'
 import { describeStreamError } from './stream-error.ts'
 import { unitReader, writeUnit, type Unit } from './unit.ts'
+import { UPGRADE } from './upgrade.ts'
 import type { ReadyFrame } from '../ready-frame.ts'
 import { SocketLink, type ChunkHandler, type LinkOptions } from '../socket-link.ts'
 import type { Socket } from '../system.ts'
@@ -18,6 +19,8 @@ interface LegacyHandler extends ChunkHandler {
 export interface LoginHandler extends LegacyHandler {
   readonly opened: (peer: LegacyPeer) => void
   readonly refused: (reason: string) => void
+  /** The peer has asked for msgr v2. */
+  readonly upgraded: (socket: Socket) => void
 }
 
 interface LegacyLinkOptions extends LinkOptions<LoginHandler> {
@@ -80,6 +83,12 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
   }
 
   private acceptOn(): boolean {
+    const { length } = this.bytes
+    const isShort = this.accepting.phase === 'BANNER' && length > 0 && length <= UPGRADE.length
+    if (isShort && this.bytes.peek(length).equals(UPGRADE.subarray(0, length))) {
+      if (length === UPGRADE.length && !this.hasEnded) this.login.upgraded(this.detach())
+      return false
+    }
     const progress = accept(this.accepting, this.bytes, this.server)
     if (E.isLeft(progress)) this.lose(describeStreamError(progress.left))
     if (E.isLeft(progress) || progress.right === undefined) return false

@@ -9,11 +9,11 @@
 import {
   compareAddr,
   isBlankAddr,
-  msgr2Addr,
   printAddr,
   sameAddr,
   type EntityAddrvec,
 } from '../../codec/type/entity-addr.ts'
+import { peerMonitorAddr } from '../msgr1/upgrade.ts'
 import { FLAG_LOSSY, type ClientIdent, type ServerIdent, type SessionReconnect } from './frame.ts'
 import type { SessionFrame } from './handshake-event.ts'
 import { acknowledged, newSession, reset, asReady, type Own, type Session } from './session.ts'
@@ -131,16 +131,16 @@ export const peerKey = (addrs: EntityAddrvec): string =>
   addrs.map(({ type, nonce, sockaddr }) => `${type}/${nonce}/${sockaddr.toString('hex')}`).join(',')
 
 /**
- * True when both sides are connecting to each other and our socket wins. The side with the lower msgr2 address wins. A peer
- * without such an address cannot be dialled, so there is no socket of ours.
+ * True when both sides are connecting to each other and our socket wins. The side with the lower address wins. A peer
+ * without an address cannot be dialled, so there is no socket of ours.
  *
  * Differs (timing): when two monitors connect to each other, only an attempt that is under way can win. In Ceph one that still
  *          waits to try again can win too, and the peer then waits for it for up to 15 s.
  */
 const ourSocketWins = ({ phase }: Session, peerAddrs: EntityAddrvec, own: Own): boolean => {
   if (phase !== 'CONNECTING' && phase !== 'WAIT') return false
-  const theirs = msgr2Addr(peerAddrs)
-  const ours = msgr2Addr(own.addrs)
+  const theirs = peerMonitorAddr(peerAddrs)
+  const ours = peerMonitorAddr(own.addrs)
   return theirs !== undefined && ours !== undefined && compareAddr(theirs, ours) > 0
 }
 

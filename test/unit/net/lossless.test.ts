@@ -15,9 +15,10 @@ interface Pair {
   readonly high: TestPeer
 }
 
-const pair = async (mode: Mode): Promise<Pair> => {
-  const a = await listeningPeer({ type: 'mon', num: 0n, mode })
-  const b = await listeningPeer({ type: 'mon', num: 1n, mode })
+const pair = async (mode: Mode, type: 'msgr2' | 'legacy' = 'msgr2'): Promise<Pair> => {
+  const addrs = [entityAddr(type, '127.0.0.1', 0)]
+  const a = await listeningPeer({ type: 'mon', num: 0n, mode, addrs })
+  const b = await listeningPeer({ type: 'mon', num: 1n, mode, addrs })
   const port = ({ messenger }: TestPeer): number => portOf(known(messenger.addrs[0], 'an address'))
   // memcmp of the address compares the port in network order, which is the order of the number.
   return port(a) < port(b) ? { low: a, high: b } : { low: b, high: a }
@@ -303,4 +304,24 @@ describe('lossless sessions over a network that breaks connections', () => {
       { numRuns: 15 },
     )
   })
+})
+
+describe('monitors that have only v1 addresses', () => {
+  for (const mode of ['crc', 'secure'] as const)
+    it(`exchange messages in mode ${mode}, also when both connect at once and a socket breaks`, async () => {
+      const both = await pair(mode, 'legacy')
+      try {
+        const { low, high } = both
+        const [up, down] = [join(low, high), join(high, low)]
+        for (const count of [1, 2]) {
+          low.messenger.send(up, testMessage(`up${count}`))
+          high.messenger.send(down, testMessage(`down${count}`))
+          await until(() => texts(low).length + texts(high).length === 2 * count, 'both messages')
+          low.messenger.breakSocket(up)
+        }
+        assert.deepEqual([texts(high).join(), texts(low).join()], ['up1,up2', 'down1,down2'])
+      } finally {
+        await end(both)
+      }
+    })
 })

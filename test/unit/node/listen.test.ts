@@ -41,8 +41,14 @@ describe('a monitor that begins to listen', () => {
     assert.equal(waitsMs.length, 2)
   })
 
-  it('needs a v2 address unless it is alone', async () => {
-    assert.match((await listen(0, [V1])).problem ?? '', /^no v2 address .*'ceph mon enable-msgr2'/)
-    assert.equal((await listen(0, [V1], ['a'])).problem, undefined)
+  it('warns if it has only a v1 address and is not alone', async () => {
+    const { problem, lines } = await listen(0, [V1])
+    assert.equal(problem, undefined)
+    assert.match(lines.join(), /only a v1 address.*'ceph mon enable-msgr2'/)
+    assert.deepEqual([(await listen(0, [V1], ['a'])).lines, (await listen(0, [V2])).lines], [[], []])
+  })
+
+  it('needs a v2 or v1 address', async () => {
+    assert.match((await listen(0, [])).problem ?? '', /^no v2 or v1 address/)
   })
 })

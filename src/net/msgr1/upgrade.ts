@@ -1,0 +1,26 @@
+/**
+ * How a monitor reaches a peer that has only a v1 address: it asks that port for msgr v2.
+ *
+ * Grammar: the accepting side sends its legacy banner, as to every peer, and the connecting side skips it;
+ *          the connecting side sends UPGRADE, and then waits;
+ *          the accepting side sends its banner of msgr v2, and the connecting side answers with its own.
+ *
+ * Differs (refuses): monitors talk to each other over msgr v2, also on a v1 port. So a monitor that has only a v1 address forms a
+ *          quorum with Monclave's monitors, but not with Ceph's.
+ */
+import {
+  type EntityAddr,
+  type EntityAddrvec,
+  LEGACY_ADDR_BYTES,
+  legacyAddr,
+  msgr2Addr,
+} from '../../codec/type/entity-addr.ts'
+
+export const UPGRADE = Buffer.from('monclave\n', 'latin1')
+
+/** The size of `serverBanner`. */
+export const SERVER_BANNER_BYTES = 'ceph v027'.length + 2 * LEGACY_ADDR_BYTES
+
+/** The address at which other monitors connect. */
+export const peerMonitorAddr = (addrs: EntityAddrvec): EntityAddr | undefined =>
+  msgr2Addr(addrs) ?? legacyAddr(addrs)

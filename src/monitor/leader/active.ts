@@ -5,6 +5,7 @@
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::_active; src/mon/Monitor.cc win_election.
  */
+import { MIN_GLOBAL_ID } from '../../auth/global-id.ts'
 import {
   SERVICE_ORDER,
   servicesOf,
@@ -26,7 +27,11 @@ export const becomeActive = (turn: Turn<'commit' | 'request'>): void => {
   const missing = servicesOf(context.release).filter((name) => context.committed[name].lastCommitted === 0n)
   const first = missing.includes('monmap') ? (['monmap'] as const) : missing
   for (const name of first) markDirty(turn, initialPending(context, name), [])
-  if (first.length === 0) activateServices(turn)
+  if (first.length > 0) return
+  // A rebuilt store has no maximum of global ids. Monitors assign only ids above the first maximum that they see, so a first one
+  // is committed before the increase with which the auth service becomes active.
+  if (context.committed.auth.maxGlobalId > 0n) activateServices(turn)
+  else markDirty(turn, { auth: { changes: [{ _tag: 'GlobalId', maxGlobalId: MIN_GLOBAL_ID }] } }, [])
 }
 
 const activateServices = (turn: Turn<'commit' | 'request'>): void => {

@@ -4,6 +4,7 @@ import { incrementalOf } from '../../../src/auth/auth-incremental.ts'
 import { authIncrementalsWork } from '../../../src/auth/auth-version.ts'
 import { generateKey } from '../../../src/auth/crypto-key.ts'
 import { capsMapOf, capsText, entryOf } from '../../../src/auth/entity-auth.ts'
+import { assignGlobalId } from '../../../src/auth/global-id.ts'
 import { addEntity, type RotatingByService } from '../../../src/auth/key-server-data.ts'
 import { known } from '../../../src/base/assert.ts'
 import { finished } from '../../../src/base/work.ts'
@@ -78,6 +79,11 @@ describe('monitors on a rebuilt store', () => {
         [expected, 'allow *'],
         printEntityName(name),
       )
+  })
+
+  it('have global ids for logins before their first tick', () => {
+    const { mons } = rebuilt(RELEASE.pacific)
+    for (const { state } of mons) assert.ok(assignGlobalId(state.globalIds, mons.length, state.rank))
   })
 
   it('keep a capability that an operator widens afterwards', () => {

@@ -26,8 +26,16 @@ export class JsonSections {
   }
 }
 
+/** An object in which several names may be repeated. */
+export class JsonFields {
+  readonly entries: readonly (readonly [name: string, value: Json])[]
+  constructor(entries: JsonFields['entries']) {
+    this.entries = entries
+  }
+}
+
 export type Json =
-  boolean | number | bigint | string | JsonNumber | JsonSections | readonly Json[] | JsonObject
+  boolean | number | bigint | string | JsonNumber | JsonSections | JsonFields | readonly Json[] | JsonObject
 export type JsonRecord = { readonly [name: string]: Json | undefined }
 export type JsonObject = ReadonlyMap<string, Json> | JsonRecord
 
@@ -53,14 +61,30 @@ export const printGeneral = (value: number, digits = 6): string => {
   if (!Number.isFinite(value)) return value < 0 ? '-inf' : 'inf'
   if (value === 0) return Object.is(value, -0) ? '-0' : '0'
   if (Number.isSafeInteger(value) && Math.abs(value) < 10 ** digits) return String(value)
-  const [mantissa = '', exponentText = ''] = value.toExponential(digits - 1).split('e')
+  // In a tie, one digit more is printed and cut off.
+  const cut = isTieAfterEven(value, digits) ? 1 : 0
+  const [mantissa = '', exponentText = ''] = value.toExponential(digits - 1 + cut).split('e')
   const exponent = Number(exponentText)
-  const trim = (text: string): string =>
-    text.includes('.') ? text.replace(/(?<!0)0+$/, '').replace(/\.$/, '') : text
-  if (exponent >= -4 && exponent < digits) return trim(value.toFixed(digits - 1 - exponent))
+  const trim = (long: string): string => {
+    const text = long.slice(0, long.length - cut)
+    return text.includes('.') ? text.replace(/(?<!0)0+$/, '').replace(/\.$/, '') : text
+  }
+  if (exponent >= -4 && exponent < digits) return trim(value.toFixed(digits - 1 - exponent + cut))
   const sign = exponent < 0 ? '-' : '+'
   return `${trim(mantissa)}e${sign}${String(Math.abs(exponent)).padStart(2, '0')}`
 }
+
+/** The most that toExponential gives. */
+const EXACT_DIGITS = 100
+
+/** Whether `value` is exactly halfway after `digits` digits, of which the last is even: C then rounds down, and JavaScript up. */
+const isTieAfterEven = (value: number, digits: number): boolean =>
+  /[02468]\.?5e/.test(value.toExponential(digits)) &&
+  /^50*e/.test(
+    Math.abs(value)
+      .toExponential(EXACT_DIGITS)
+      .slice(digits + 1),
+  )
 
 /**
  * The text of `value`. Compact has no spaces at all; pretty indents by four and ends in a newline.
@@ -79,7 +103,12 @@ export function* jsonPieces(value: Json, pretty: boolean): Generator<string> {
 }
 
 function* piecesOf(value: Json, newline: string | undefined): Generator<string> {
-  if (typeof value !== 'object' || value instanceof JsonNumber || value instanceof JsonSections) {
+  if (
+    typeof value !== 'object' ||
+    value instanceof JsonNumber ||
+    value instanceof JsonSections ||
+    value instanceof JsonFields
+  ) {
     yield printValue(value, newline)
     return
   }
@@ -122,13 +151,14 @@ const printValue = (value: Json, newline: string | undefined): string => {
     if (field !== undefined) items.push(`"${name}${colon}${printValue(field, inner)}`)
   }
   if (value instanceof JsonSections) for (const item of value.items) add(value.name, item)
+  else if (value instanceof JsonFields) for (const [name, field] of value.entries) add(name, field)
   else if (isMap(value)) for (const [name, field] of value) add(name, field)
   else for (const name of Object.keys(value)) add(name, value[name])
   return section('{', items, '}', newline)
 }
 
 // Array.isArray does not narrow a readonly array out of a union.
-const isArray = (value: readonly Json[] | JsonSections | JsonObject): value is readonly Json[] =>
+const isArray = (value: readonly Json[] | JsonSections | JsonFields | JsonObject): value is readonly Json[] =>
   Array.isArray(value)
 
 const section = (

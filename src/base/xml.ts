@@ -5,7 +5,7 @@
  *
  * Source: ceph src/common/Formatter.cc XMLFormatter, src/common/escape.cc xml_stream_escaper.
  */
-import { formatJson, type Json, JsonNumber, JsonSections, printGeneral } from './json.ts'
+import { formatJson, type Json, JsonFields, JsonNumber, JsonSections, printGeneral } from './json.ts'
 import { isMap } from './shared-map.ts'
 
 /** The name of an element of the list `list`, which is in the section `parent`. */
@@ -68,6 +68,7 @@ export const fieldsOf = (
   nameItems: NameItems,
 ): Iterable<Field> | undefined => {
   if (typeof value !== 'object' || value instanceof JsonNumber) return undefined
+  if (value instanceof JsonFields) return value.entries
   if (value instanceof JsonSections) return named(value.items, () => value.name)
   if (isList(value)) return named(value, (item) => nameItems(name, parent, item))
   return isMap(value)

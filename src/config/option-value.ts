@@ -6,6 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../base/assert.ts'
 import { jsonFloat, type Json } from '../base/json.ts'
 import { parseAddr, parseAddrvec, printAddr, printAddrvec } from '../codec/type/entity-addr.ts'
+import { OPTION_RULES } from './option-rule.ts'
 import type { Option, OptionValue } from './option.ts'
 import {
   parseBool,
@@ -25,8 +26,11 @@ export const OUT_OF_RANGE = `value must be in range [0, ${DEBUG_LEVEL_MAX}]`
 const BLANK_UUID = '00000000-0000-0000-0000-000000000000'
 
 /** `text` as a value of `option`; a Left has Ceph's error message, which is empty for addresses and uuids. */
-export const parseOptionValue = (option: Option, text: string): E.Either<string, OptionValue> =>
-  E.flatMap(parseOfType(option, text), (value) => validated(option, value))
+export const parseOptionValue = (option: Option, text: string): E.Either<string, OptionValue> => {
+  const ruled = OPTION_RULES.get(option.name)?.(text) ?? { text }
+  if (ruled.error !== undefined) return E.left(ruled.error)
+  return E.flatMap(parseOfType(option, ruled.text), (value) => validated(option, value))
+}
 
 const parseOfType = (option: Option, text: string): E.Either<string, OptionValue> => {
   switch (option.type) {

@@ -57,9 +57,9 @@ export class Options implements OptionsView {
     return new Options(identity, this.values)
   }
 
-  /** A copy with `name` set on `level`. */
-  with(level: Level, name: string, text: string): E.Either<OptionError, Options> {
-    const option = OPTIONS.get(name)
+  /** A copy with `name` set on `level`. `schema` has the options of a release, whose types and limits may have changed. */
+  with(level: Level, name: string, text: string, schema = OPTIONS): E.Either<OptionError, Options> {
+    const option = schema.get(name) ?? OPTIONS.get(name)
     if (option === undefined) return E.left({ _tag: 'UnknownOption', name })
     const value = parseOptionValue(option, text)
     if (E.isLeft(value)) return E.left({ _tag: 'InvalidValue', name, text, why: value.left })
@@ -71,11 +71,12 @@ export class Options implements OptionsView {
   withAll(
     level: Level,
     entries: Iterable<readonly [name: string, text: string]>,
+    schema = OPTIONS,
   ): { readonly options: Options; readonly errors: readonly OptionError[] } {
     const values = new Map(this.values)
     const errors: OptionError[] = []
     for (const [name, text] of entries) {
-      const one = this.with(level, name, text)
+      const one = this.with(level, name, text, schema)
       if (E.isLeft(one)) errors.push(one.left)
       else {
         const value = known(one.right.values.get(name)?.get(level), `the value of ${name} just set`)
@@ -98,8 +99,9 @@ export class Options implements OptionsView {
     name: string,
     text: string,
     level: 'default' | 'override' = 'override',
+    schema = OPTIONS,
   ): E.Either<OptionError, Options> {
-    return E.flatMap(this.with(level, name, text), (next) =>
+    return E.flatMap(this.with(level, name, text, schema), (next) =>
       optionNamed(name).runtime !== true && !OBSERVED.has(name) && next.rawValue(name) !== this.rawValue(name)
         ? E.left<OptionError, Options>({ _tag: 'NotAtRuntime', name })
         : E.right(next),
@@ -203,8 +205,8 @@ export class Options implements OptionsView {
   }
 
   /** `config diff`: each option whose value is not the default's, level by level. */
-  diff(): Json {
-    const options = this.changed().map((name): [string, Json] => {
+  diff(names = this.changed()): Json {
+    const options = names.map((name): [string, Json] => {
       const option = optionNamed(name)
       const json = (value: OptionValue): Json => optionValueJson(option, value)
       const levels = LEVELS.flatMap((level): readonly [string, Json][] => {

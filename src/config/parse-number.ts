@@ -56,6 +56,7 @@ const IEC_SHIFT: ReadonlyMap<string, bigint> = new Map([
 /**
  * A size in bytes: K, Ki and KiB are 1024. It has 64 bits, and may be negative only if it is signed.
  * Differs (accepts): in every release, options take sizes such as `4GiB`, which Ceph takes since 19.2.3, and `4Gx`, which it took before.
+ * Differs (output): an invalid unit of a size is described in the words of release 16.
  */
 export const parseSize = (text: string, signed = false, takesKiB = true): Parsed<bigint> => {
   if (text === '') return E.left('strict_iecstrtoll: value not specified')

@@ -10,19 +10,36 @@ const made = new Memo<Options, { readonly release: number; readonly options: Opt
 export const optionsOfRelease = (options: Options, release: number): Options => {
   const known = made.get(options)
   if (known?.release === release) return known.options
-  const changed = options.withAll('default', changedDefaults(release)).options
+  // A default from the command line, as in `--default-log-to-file`, stays.
+  const defaults = changedDefaults(release).filter(
+    ([name]) => options.values.get(name)?.has('default') !== true,
+  )
+  const changed = withStartValues(options.withAll('default', defaults, optionsIn(release)).options, release)
   made.set(options, { release, options: changed })
   return changed
+}
+
+/**
+ * Since release 18, a program enters its machine's name if it is given no `host`, and the normal form of one default.
+ * Source: `config diff` of ceph-mon 18.2.7.
+ */
+export const withStartValues = (options: Options, release: number): Options => {
+  if (release < RELEASE.reef) return options
+  const host = options.string('host') === '' ? [['host', options.identity.host] as const] : []
+  return options.withAll('override', host).options.withAll('default', [['rbd_qos_exclude_ops', '0']]).options
 }
 
 /** Since release 18, mon_cluster_log_level alone says which lines of the cluster log are written. */
 const ONE_LEVEL = [['mon_cluster_log_to_syslog_level', 'debug']] as const
 
 const changedDefaults = tabulate((release: number): readonly (readonly [name: string, text: string])[] => {
-  const changed = [...optionsIn(release).values()].flatMap(({ name, type, default: text = '' }) => {
+  const changed = [...optionsIn(release).values()].flatMap((option) => {
+    const { name, type } = option
+    const text = option.daemonDefault ?? option.default ?? ''
     const before = OPTIONS.get(name)
-    // An option whose type has changed belongs to other daemons; a monitor does not use it.
-    return before?.type !== type || (before.default ?? '') === text ? [] : [[name, text] as const]
+    return before?.type === type && (before.daemonDefault ?? before.default ?? '') === text
+      ? []
+      : [[name, text] as const]
   })
   return release >= RELEASE.reef ? [...changed, ...ONE_LEVEL] : changed
 })

@@ -71,6 +71,8 @@ export const SINCE = {
   tiebreakerIgnoresLostSite: RELEASE.reef,
   /** The refusal of a CRUSH rule for another type of pool names the rule. */
   ruleTypeText: RELEASE.reef,
+  /** The structured output of `health` ends with one line break. */
+  healthEndsLine: RELEASE.reef,
 
   // Squid
   /** `node ls` omits destroyed OSDs. */

@@ -1,7 +1,7 @@
 /** The monitor's state as its services see it. */
 import { releaseOfCluster } from '../map/release.ts'
 import { optionsOfRelease } from '../config/release-defaults.ts'
-import type { OptionsView } from '../config/view.ts'
+import type { Options } from '../config/options.ts'
 import type { Context, Session } from '../service/contract.ts'
 import { WAITING_MAX } from '../service/grace.ts'
 import { isOverloaded } from './lease/overload.ts'
@@ -15,7 +15,7 @@ import { allowedSkew } from './quorum/skew.ts'
  * Options in force: the process's own, then those of the cluster's configuration database, then the defaults of the
  * cluster's release.
  */
-export const optionsOf = (state: MonitorState): OptionsView =>
+export const optionsOf = (state: MonitorState): Options =>
   optionsOfRelease(state.config.options, releaseOf(state))
 
 /** The cluster's Ceph release. */

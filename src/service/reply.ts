@@ -30,6 +30,7 @@ export const output = (data: Buffer | string, text = ''): CommandReply => ({
 /**
  * Failure: an errno (positive here, negative in the reply) and what is wrong.
  * Differs (output): messages leave out remarks of Ceph's libraries and plugins, such as `load: jerasure`, `[buffer:2]` and `stoull`.
+ * Differs (output): some refusals say more where Ceph's message is empty, or only the errno's text.
  */
 export const failed = (
   errno: (typeof ERRNO)[keyof typeof ERRNO],

@@ -36,7 +36,9 @@ const ROOTS = table(`
   fs feature ls → cephfs_features
   fs get → filesystem
   fs ls → filesystems
+  fs lsflags → flags_state
   health → health
+  mds last-seen → mds_last-seen
   mds metadata → mds_metadata
   mds stat → mds_stat
   mds versions, mgr versions, mon versions, osd versions → ceph_version
@@ -152,7 +154,8 @@ const ITEMS = table(`
   pg_map/acting → acting_osd
   pgs_by_state → pgs_by_state_element
   pg_map/up → up_osd
-  pg_temp, primary_temp → osds
+  pg_temp → osds
+  qdb_cluster → member
   pool_snaps → pool_snap_info
   pool_weights/* → weight
   quorum, quorum_names → mon
@@ -197,11 +200,15 @@ const parameterName = (list: string, item: Json): string | undefined => {
 
 const nameItems: XmlNames['nameItems'] = (list, parent, item) =>
   parameterName(list, item) ??
+  (list === 'primary_temp' ? primaryTempName(item) : undefined) ??
   ITEMS.get(`${parent}/${list}`) ??
   (typeof item === 'object' ? SECTION_ITEMS : PLAIN_ITEMS).get(list) ??
   ITEMS.get(`${parent}/*`) ??
   ITEMS.get(list) ??
   'item'
+
+/** PG ids and OSDs alternate in that list. */
+const primaryTempName = (item: Json): string => (typeof item === 'string' ? 'pgid' : 'osd')
 
 const textField = ({ fields }: ParsedCommand, name: string): string | undefined => {
   const value = fields.get(name)

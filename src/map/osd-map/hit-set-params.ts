@@ -59,4 +59,4 @@ export const printHitSetParams = (params: HitSetParams): string =>
   params.type === 'bloom'
     ? `bloom{false_positive_probability: ${printGeneral(params.fppMicro / MICRO)}, ` +
       `target_size: ${params.targetSize}, seed: ${params.seed}}`
-    : params.type
+    : `${params.type}${params.type === 'none' ? '' : '{}'}`

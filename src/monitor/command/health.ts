@@ -1,7 +1,8 @@
 /** `health [detail]`: what is wrong with the cluster. Source: ceph src/mon/HealthMonitor.cc HealthMonitor::get_health_status. */
+import { SINCE } from '../../map/release-rule.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson, printHealth, printHealthDetail } from '../../service/health/status.ts'
-import { formatted } from '../../service/reply.ts'
+import { formatted, streamed, wantsJson } from '../../service/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const health = monitorCommand({
@@ -12,11 +13,12 @@ export const health = monitorCommand({
   answer: (_state, context, command) => {
     const checks = healthOf(context)
     const wantsDetail = command.args.detail === 'detail'
-    return formatted(
+    const reply = formatted(
       command,
       () => ({ ...healthJson(checks, wantsDetail) }),
       () =>
         `${printHealth(checks, context.now)}\n${wantsDetail ? printHealthDetail(checks, context.now) : ''}`,
     )
+    return wantsJson(command) && context.release >= SINCE.healthEndsLine ? streamed(reply) : reply
   },
 })

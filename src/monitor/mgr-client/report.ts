@@ -16,6 +16,7 @@ import { type DaemonHealthMetric, HEALTH_METRIC } from '../../codec/type/daemon-
 import type { MMgrOpen } from '../../message/mgr-open.ts'
 import type { MMgrReport } from '../../message/mgr-report.ts'
 import { ownConfig } from '../../service/config/entity-config.ts'
+import { optionsOf } from '../context.ts'
 import { writeAmount } from '../tell/counter-type.ts'
 import { countersOf } from '../tell/perf-counter.ts'
 import type { MonitorState } from '../state.ts'
@@ -27,10 +28,11 @@ const NOTHING = Buffer.alloc(0)
 const UNREPORTED: ReadonlySet<string> = new Set(['fsid', 'host', 'monclave_metrics_token'])
 
 /** This monitor's options, as the manager's `config show` needs them. */
-export const configBytes = ({ config, services }: MonitorState): Buffer => {
+export const configBytes = (state: MonitorState): Buffer => {
+  const { config, services } = state
   const { options, name } = config
   const levelTexts = new Map([...options.levelTexts()].filter(([option]) => !UNREPORTED.has(option)))
-  const ignored = [...ownConfig(services, name, options.string('host'))].filter(
+  const ignored = [...ownConfig(services, name, optionsOf(state).string('host'))].filter(
     ([option]) => !UNREPORTED.has(option) && levelTexts.get(option)?.has('mon') !== true,
   )
   return encoded((w) => {

@@ -10,6 +10,7 @@ import { OPTIONS } from '../../config/option.ts'
 import type { OptionError } from '../../config/options.ts'
 import type { ServiceStates } from '../../service/contract.ts'
 import { ownConfig } from '../../service/config/entity-config.ts'
+import { optionsOf } from '../context.ts'
 import { adoptOptions } from './adopt-options.ts'
 import type { Turn } from '../turn.ts'
 
@@ -25,7 +26,7 @@ const isAdopted = (option: string): boolean =>
 /** Called after the database has changed; `before` has its earlier content. */
 export const adoptOwnConfig = (turn: Turn<'option'>, before: ServiceStates): void => {
   const { options: current, name } = turn.state.config
-  const host = current.string('host')
+  const host = optionsOf(turn.state).string('host')
   const values = ownConfig(turn.state.services, name, host)
   const { options, errors } = current.withMonValues(
     new Map([...values].filter(([option]) => isAdopted(option))),

@@ -5,13 +5,18 @@
  */
 import { settingIn, type Setting } from '../../config/argument.ts'
 
+interface Injected extends Setting {
+  /** The word that names the option, as it was typed. */
+  readonly word: string
+}
+
 interface Injection {
-  readonly settings: readonly Setting[]
+  readonly settings: readonly Injected[]
   readonly leftovers: readonly string[]
 }
 
 export const parseInjected = (texts: readonly string[]): Injection => {
-  const settings: Setting[] = []
+  const settings: Injected[] = []
   const leftovers: string[] = []
   const words = texts
     .join(' ')
@@ -21,7 +26,7 @@ export const parseInjected = (texts: readonly string[]): Injection => {
     const word = words[at] ?? ''
     const found = settingIn(word, words[at + 1])
     if (found === undefined) leftovers.push(word)
-    else settings.push(found.setting)
+    else settings.push({ ...found.setting, word })
     at += found?.taken ?? 1
   }
   return { settings, leftovers }

@@ -1,13 +1,19 @@
 /**
- * The replies of the commands that change this monitor's options.
+ * The replies of the commands that change this monitor's options, or show the changes.
  *
  * Source: ceph src/common/ceph_context.cc CephContext::_do_command.
  */
+import * as E from 'fp-ts/lib/Either.js'
+import type { Json } from '../../base/json.ts'
+import type { Setting } from '../../config/argument.ts'
 import { type OptionError, type Options } from '../../config/options.ts'
-import { optionNamed } from '../../config/option.ts'
+import { optionNamed, optionsIn } from '../../config/option.ts'
+import { optionsOfRelease, withStartValues } from '../../config/release-defaults.ts'
 import type { CommandReply } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
+import { optionsOf, releaseOf } from '../context.ts'
+import type { MonitorState } from '../state.ts'
 
 const NOT_OBSERVED = '(not observed, change may require restart) '
 
@@ -24,6 +30,29 @@ export const changeText = (before: Options, after: Options, name: string): strin
   const option = optionNamed(name)
   if (option.subsystem === true || before.override(name) === after.override(name)) return ''
   return `${name} = '${after.text(name)}' ${option.observed === true ? '' : NOT_OBSERVED}`
+}
+
+/**
+ * The output of `config diff`.
+ * Differs (output): `config diff` includes Monclave's own options, and not `no_config_file` and `tmp_dir` unless they were set.
+ */
+export const diffOf = (state: MonitorState): Json => {
+  const release = releaseOf(state)
+  const own = withStartValues(state.config.options, release)
+  const isShown = (name: string): boolean => optionsIn(release).has(name) || own.levelOf(name) !== 'default'
+  return optionsOf(state).diff(own.changed().filter(isShown))
+}
+
+/** `options` with a change at run time, which is checked with the types and defaults of the cluster's release. */
+export const withChange = (
+  state: MonitorState,
+  options: Options,
+  { name, text, isDefault }: Setting & { readonly text: string },
+): E.Either<OptionError, Options> => {
+  const release = releaseOf(state)
+  const [level, schema] = [isDefault ? 'default' : 'override', optionsIn(release)] as const
+  const checked = optionsOfRelease(options, release).withRuntimeChange(name, text, level, schema)
+  return E.flatMap(checked, () => options.with(level, name, text, schema))
 }
 
 export const errnoOf = (error: OptionError): number =>

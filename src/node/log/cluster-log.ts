@@ -7,7 +7,7 @@
  */
 import { oneLine } from '../../base/text.ts'
 import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
-import { printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'
+import { entityTypeName, printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import type { OptionsView } from '../../config/view.ts'
 import type { MonitorEffect } from '../../monitor/effect.ts'
@@ -123,18 +123,20 @@ export class ClusterLog {
   }
 
   private toGraylog(log: string, line: Line, logger: string): void {
-    const { entry, channel, level } = line
+    const { entry, level } = line
     if (!this.isOn(`${log}_to_graylog`, line)) return
+    const rank = { type: entityTypeName(entry.rank.type), num: Number(entry.rank.num) }
     const host = this.setting(`${log}_to_graylog_host`, line)
     this.receivers.graylog(host, Number(this.setting(`${log}_to_graylog_port`, line)), {
       host: this.options().string('host'),
       short_message: messageOf(entry),
       timestamp: entry.stamp.sec + entry.stamp.nsec / 1e9,
       name: printEntityName(entry.name),
-      _who: JSON.stringify({ rank: printEntityNumber(entry.rank), addrs: addrvecJson(entry.addrs) }),
+      // Two JSON objects, as from Ceph.
+      _who: JSON.stringify(rank) + JSON.stringify(addrvecJson(entry.addrs)),
       _seq: entry.seq,
       _prio: PRIORITY_NAMES[level],
-      _channel: channel,
+      _channel: entry.channel,
       _fsid: this.options().string('fsid'),
       _logger: logger,
     })

@@ -167,7 +167,7 @@ const sendElsewhere = (receivers: Receivers, options: Options, entry: Entry, lin
     })
   if (goesTo('graylog'))
     receivers.graylog(options.string('log_graylog_host'), options.int('log_graylog_port'), {
-      host: options.string('host'),
+      host: options.string('host') || options.identity.host,
       short_message: text,
       timestamp: time / 1000,
       _thread: process.pid,

@@ -7,6 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { textOf } from '../../base/text.ts'
 import type { Option } from '../../config/option.ts'
+import { OPTION_RULES } from '../../config/option-rule.ts'
 import { parseOptionValue, printOptionValue } from '../../config/option-value.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import type { Changes } from '../../store/changes.ts'
@@ -106,9 +107,9 @@ const meaningOf = (context: Context, key: string, value: string): Meaning => {
   return { entry: [section, { key, name, value: normalized(option, value), mask: target.mask }], cleanup }
 }
 
-// A debug level may have been stored without its second half.
+// `--force` stores any text, such as a debug level without its second half.
 const normalized = (option: Option, text: string): string => {
-  if (option.subsystem !== true) return text
+  if (option.subsystem !== true) return OPTION_RULES.get(option.name)?.(text).text ?? text
   const value = parseOptionValue(option, text)
   return E.isRight(value) ? printOptionValue(value.right) : text
 }

@@ -49,6 +49,7 @@ const encodePending = (context: Context, { versionCount }: ConfigPending): reado
 
 const NOTHING_PENDING: ConfigPending = { changes: new Map(), versionCount: 0 }
 
+// Differs (timing): options that may not be stored are removed at the next tick; Ceph also removes them with the next change.
 const repair = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { cleanup } = context.committed.config
   if (cleanup.size === 0 || pendings.config.changes.size > 0) return undefined

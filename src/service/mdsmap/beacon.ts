@@ -202,6 +202,7 @@ const update = (heard: Heard, info: MdsInfo): UpdateResult => {
   )
   const change: StateChange = changeState(heard.context, present, info, m)
   if (change._tag === 'Refused') return evict(heard)
+  // Differs (output): the line about a cleared MDS health message names the daemon; Ceph prints its rank, or `?`.
   const effects = [
     ...cleared.map((old) => clusterLog('info', `MDS health message cleared (mds.${m.name}): ${old.message}`)),
     ...change.log.map((text) => clusterLog('info', text)),

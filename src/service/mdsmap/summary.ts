@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mds/FSMap.cc print_summary, print_daemon_summary, print_fs_summary.
  */
-import type { Json, JsonObject } from '../../base/json.ts'
+import { type Json, JsonFields } from '../../base/json.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
 import { printUtimeColon, UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
@@ -32,17 +32,16 @@ const countDamaged = (map: FsMap): number => sum(map, ({ mdsMap }) => mdsMap.dam
 const status = (info: MdsInfo): string =>
   `${mdsStateName(info.state)}${isLaggy(info) ? '(laggy or crashed)' : ''}`
 
-/** Ceph repeats `id`, `up`, `in` and `max` for each file system; JSON readers keep the last, so only the last is written here. */
-export const fsMapSummaryJson = (map: FsMap, release: number): JsonObject => {
-  const last = [...map.filesystems.values()].at(-1)
+/** Ceph repeats `id`, `up`, `in` and `max` for each file system; most JSON readers keep the last. */
+export const fsMapSummaryJson = (map: FsMap, release: number): Json => {
   const failed = countFailed(map)
   const damaged = countDamaged(map)
-  return new Map<string, Json>([
+  return new JsonFields([
     ['epoch', map.epoch],
     ...(release >= SINCE.btimeAndQuiesce
       ? [['btime', printUtimeColon(map.btime ?? UTIME_ZERO)] as const]
       : []),
-    ...(last === undefined ? [] : countsOf(last)),
+    ...[...map.filesystems.values()].flatMap(countsOf),
     [
       'by_rank',
       [...servedOf(map)]

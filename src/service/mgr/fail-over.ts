@@ -8,7 +8,8 @@ import { known } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { addSeconds, utimeOfMs } from '../../codec/type/utime.ts'
 import { isMgrDown, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
-import type { ServicePendings, Context } from '../contract.ts'
+import type { ServiceEffect, ServicePendings, Context } from '../contract.ts'
+import { clusterLog } from '../effects.ts'
 import { fence } from '../osdmap/osd/fence.ts'
 import type { MgrPending } from './state.ts'
 
@@ -72,3 +73,9 @@ export const promoteStandby = (context: Context, mgr: MgrPending): MgrPending =>
     standbys: withoutEntry(standbys, next.gid),
   })
 }
+
+/** The line for the cluster log if `after` has a new active manager. */
+export const promotionLog = (before: MgrPending, { map }: MgrPending): readonly ServiceEffect[] =>
+  map.activeGid === 0n || map.activeGid === before.map.activeGid
+    ? []
+    : [clusterLog('info', `Activating manager daemon ${map.activeName}`)]

@@ -9,7 +9,7 @@ import { storedHealth } from '../health/gather.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
 import { extraForOthersMs } from '../grace.ts'
-import { dropActive, dropStandby, type Managers, promoteStandby, withMap } from './fail-over.ts'
+import { dropActive, dropStandby, type Managers, promoteStandby, promotionLog, withMap } from './fail-over.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
 
@@ -63,9 +63,7 @@ const dropSilent = (context: Context, managers: Managers): Dropped => {
 
 const promoted = (context: Context, mgr: MgrPending): Pick<Dropped, 'mgr' | 'effects'> => {
   const next = promoteStandby(context, mgr)
-  return next === mgr
-    ? { mgr, effects: [] }
-    : { mgr: next, effects: [clusterLog('info', `Activating manager daemon ${next.map.activeName}`)] }
+  return { mgr: next, effects: promotionLog(mgr, next) }
 }
 
 // Its new name is `orchestrator`, which is always on.

@@ -1,15 +1,27 @@
 /** Replies of Ceph 16.2.15, 18.2.7 and 20.2.4, which `make differential ARGS=--wide` compares. */
 import assert from 'node:assert/strict'
+import { jsonFloat, printGeneral } from '../../../src/base/json.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
+import { OPTION_RULES } from '../../../src/config/option-rule.ts'
+import { printHitSetParams } from '../../../src/map/osd-map/hit-set-params.ts'
 import { auditFinished, auditSubject } from '../../../src/monitor/log/audit.ts'
 import type { Request } from '../../../src/service/contract.ts'
 import { structured } from '../../../src/service/reply.ts'
+import { erase } from '../../../src/store/transaction.ts'
 import { goodCommand } from '../../../tools/harness/service/command-of.ts'
 import { withOsdsUp } from '../../../tools/harness/service/osds.ts'
 import { freshOsdmap } from '../../../tools/harness/service/transcript.ts'
 import { FSID, testSession } from '../../../tools/harness/service/context.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { SmallMonitor } from './small-monitor.ts'
 import { monMapOf } from './small-monmap.ts'
+
+const alone = (minMonRelease: number): SimulatedQuorum => {
+  const quorum = new SimulatedQuorum({ size: 1, seed: 1, monmap: { minMonRelease } })
+  quorum.startAll()
+  quorum.until(() => quorum.isQuorum(0))
+  return quorum
+}
 
 describe('as in Ceph,', () => {
   it('`osd map` prints a missing shard as NONE', () => {
@@ -68,5 +80,110 @@ describe('as in Ceph,', () => {
       [set('public_addr', ''), set('public_addrv', ''), set('public_addr', '-')],
       [-22, -22, 0],
     )
+  })
+
+  for (const [name, value, expected, forced] of [
+    ['rbd_default_features', 'layering, fast-diff', '17', '17'],
+    ['rbd_default_features', '', '61', '61'],
+    ['rbd_default_features', '255', '255', '255'],
+    ['rbd_default_features', '256', undefined, '0'],
+    ['rbd_default_features', 'dirty-cache', '0', '2048'],
+    ['rbd_default_features', 'layering,x', undefined, '1'],
+    ['rbd_default_pool', 'a/b', 'rbd', 'rbd'],
+    ['rbd_default_data_pool', 'a@b', '', ''],
+    ['rbd_discard_granularity_bytes', '8192', '8192', '8192'],
+    ['rbd_discard_granularity_bytes', '8K', undefined, '8K'],
+  ] as const)
+    it(`${name} = '${value}' is ${expected === undefined ? 'refused' : `'${expected}'`}, and '${forced}' by force`, () => {
+      const monitor = new SmallMonitor(FSID)
+      const stored = (force: boolean): string | undefined =>
+        monitor.command({ prefix: 'config set', who: 'client', name, value, force }).code === 0
+          ? monitor.command({ prefix: 'config get', who: 'client.a', key: name }).data.toString().trimEnd()
+          : undefined
+      assert.deepEqual([stored(false), stored(true)], [expected, forced])
+    })
+
+  for (const [prefix, value, xml] of [
+    ['fs lsflags', {}, '<flags_state></flags_state>'],
+    [
+      'fs get',
+      { qdb_cluster: [8] },
+      '<filesystem><qdb_cluster><member>8</member></qdb_cluster></filesystem>',
+    ],
+    ['mds last-seen', {}, '<mds_last-seen></mds_last-seen>'],
+    [
+      'osd dump',
+      { primary_temp: ['2.0', 6] },
+      '<osdmap><primary_temp><pgid>2.0</pgid><osd>6</osd></primary_temp></osdmap>',
+    ],
+  ] as const)
+    it(`\`${prefix}\` has the XML form ${xml}`, () => {
+      const { command } = goodCommand({ prefix: 'mon dump', format: 'xml' })
+      assert.equal(structured({ ...command, prefix }, value), xml)
+    })
+
+  it('an OSD that is up without metadata has an unknown version', () => {
+    const harness = withOsdsUp(1)
+    harness.commit([erase('osd_metadata', '0')])
+    assert.equal(
+      harness.command({ prefix: 'osd versions', format: 'json' }).data.toString().trim(),
+      '{"unknown":1}',
+    )
+  })
+
+  it('a number that is exactly halfway is rounded to an even digit', () => {
+    assert.equal(jsonFloat(479_354.5 / 65_536).text, '7.3143692016601562')
+    assert.deepEqual(
+      [100_000.5, 100_001.5, -1.015_625, 1_000_005, 1.000_005_000_1].map((value) => printGeneral(value)),
+      ['100000', '100002', '-1.01562', '1e+06', '1.00001'],
+    )
+  })
+
+  it('an explicit hit set is printed with empty parameters', () => {
+    assert.equal(printHitSetParams({ type: 'explicit_hash' }), 'explicit_hash{}')
+  })
+
+  it('`status` repeats the counts of each file system', () => {
+    const quorum = alone(RELEASE.pacific)
+    for (const name of ['a', 'b']) {
+      const [metadata, data] = [`${name}m`, `${name}d`]
+      for (const pool of [metadata, data]) quorum.ask(0, { prefix: 'osd pool create', pool, pg_num: 1 })
+      assert.equal(quorum.ask(0, { prefix: 'fs new', fs_name: name, metadata, data }).code, 0)
+    }
+    const status = (format: string): string => quorum.ask(0, { prefix: 'status', format }).data
+    assert.match(status('json'), /"id":1,"up":0,"in":0,"max":1,"id":2,"up":0,/)
+    assert.match(status('xml'), /<id>1<\/id>.*<max>1<\/max><id>2<\/id>/)
+  })
+
+  it('structured `health` ends with a line break from release 18 on', () => {
+    const ends = [RELEASE.pacific, RELEASE.reef].map((release) =>
+      alone(release).ask(0, { prefix: 'health', format: 'json' }).data.slice(-2),
+    )
+    assert.deepEqual(ends, [']}', '}\n'])
+  })
+
+  it('the cluster log says how long an OSD was down before `osd out`', () => {
+    const quorum = alone(RELEASE.pacific)
+    quorum.ask(0, { prefix: 'osd create' })
+    quorum.wait(2000)
+    quorum.ask(0, { prefix: 'osd out', ids: ['0'] })
+    quorum.wait(2000)
+    assert.match(
+      quorum.ask(0, { prefix: 'log last' }).data,
+      /marked osd.0 out, after it was down for 2 seconds\n/,
+    )
+  })
+
+  it('the cluster log has no line when the default erasure code profile is made again', () => {
+    const harness = freshOsdmap()
+    harness.command({ prefix: 'osd erasure-code-profile rm', name: 'default' })
+    assert.equal(harness.command({ prefix: 'osd crush rule create-erasure', name: 'r' }).code, 0)
+    assert.deepEqual(harness.clusterLog, [])
+  })
+})
+
+describe('unlike in Ceph,', () => {
+  it('a repeated name of an RBD feature counts once', () => {
+    assert.deepEqual(OPTION_RULES.get('rbd_default_features')?.('layering,layering'), { text: '1' })
   })
 })

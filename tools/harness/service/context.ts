@@ -108,6 +108,8 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
 
 /** One service of a monitor that is alone in its quorum. */
 export class Harness<N extends ServiceName> {
+  /** The lines that updates have logged before their commits. */
+  readonly clusterLog: string[] = []
   readonly service: PaxosService<N>
   context: Context
   /** Pending values of services that this one changes too. They are not committed. */
@@ -198,6 +200,8 @@ export class Harness<N extends ServiceName> {
     const result = prepare(this.context, pendings)
     assert.ok(result)
     assert.ok(result._tag !== 'NeedsJob', 'an update that takes several steps needs a whole monitor')
+    for (const effect of result.effects ?? [])
+      if (effect._tag === 'ClusterLog') this.clusterLog.push(effect.text)
     if (result._tag === 'RetryAfterCommit') {
       this.propose(result.pendings?.[name] ?? pending)
       return this.update(prepare)

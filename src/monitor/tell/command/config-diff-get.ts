@@ -3,10 +3,11 @@
  * Source: ceph src/common/ceph_context.cc CephContext::_do_command.
  */
 import { prettyOutput } from '../../../service/reply.ts'
+import { diffOf } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configDiffGet = tellCommand({
   signature: 'config diff get name=var,type=CephString',
   help: 'dump diff get <field>: dump diff of current and default config setting <field>',
-  answer: ({ state }, command) => prettyOutput(command, state.config.options.diff()),
+  answer: ({ state }, command) => prettyOutput(command, diffOf(state)),
 })

@@ -1,9 +1,10 @@
 /** `config diff`: options that differ from their defaults. */
 import { prettyOutput } from '../../../service/reply.ts'
+import { diffOf } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configDiff = tellCommand({
   signature: 'config diff',
   help: 'dump diff of current config and default config',
-  answer: ({ state }, command) => prettyOutput(command, state.config.options.diff()),
+  answer: ({ state }, command) => prettyOutput(command, diffOf(state)),
 })

@@ -2,6 +2,7 @@
 import { OPTIONS } from '../../../config/option.ts'
 import { ERRNO, printErrno } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
+import { optionsOf } from '../../context.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configGet = tellCommand({
@@ -10,7 +11,7 @@ export const configGet = tellCommand({
   answer: ({ state }, command) => {
     const { var: name } = command.args
     return OPTIONS.has(name)
-      ? prettyOutput(command, { [name]: state.config.options.text(name) }, 'config_get')
+      ? prettyOutput(command, { [name]: optionsOf(state).text(name) }, 'config_get')
       : failed(ERRNO.ENOENT, `error getting '${name}': ${printErrno(ERRNO.ENOENT)}`)
   },
 })

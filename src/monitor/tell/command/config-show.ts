@@ -1,10 +1,11 @@
 /** `config show`: all options of this monitor. */
 import { prettyOutput } from '../../../service/reply.ts'
+import { optionsOf } from '../../context.ts'
 import { ownRelease } from '../../release.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configShow = tellCommand({
   signature: 'config show',
   help: 'dump current config settings',
-  answer: ({ state }, command) => prettyOutput(command, state.config.options.show(ownRelease(state).release)),
+  answer: ({ state }, command) => prettyOutput(command, optionsOf(state).show(ownRelease(state).release)),
 })

@@ -11,7 +11,7 @@ import { ERRNO } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
 import { adoptOptions } from '../../option/adopt-options.ts'
 import { parseInjected } from '../injection.ts'
-import { changeText, refusedOption } from '../option-change.ts'
+import { changeText, refusedOption, withChange } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const injectargs = tellCommand({
@@ -21,19 +21,19 @@ export const injectargs = tellCommand({
   answer: (turn, command) => {
     const { settings, leftovers } = parseInjected(command.args.injected_args)
     const before = turn.state.config.options
+    const unparsed = leftovers.length === 0 ? '' : ` failed to parse arguments: ${leftovers.join(',')}\n`
     let options = before
-    for (const { name, text, isDefault } of settings) {
-      const level = isDefault ? 'default' : 'override'
-      const next = text === undefined ? undefined : options.withRuntimeChange(name, text, level)
-      if (next === undefined || E.isLeft(next))
-        return refusedOption(
-          next?.left ?? { _tag: 'InvalidValue', name, text: '', why: '' },
-          `Parse error setting ${name} to '${text ?? ''}' using injectargs${whyRefused(name, next?.left)}.\n`,
-        )
+    for (const { name, text, isDefault, word } of settings) {
+      const next = text === undefined ? undefined : withChange(turn.state, options, { name, text, isDefault })
+      if (next === undefined || E.isLeft(next)) {
+        const why = `Parse error setting ${name} to '${text ?? ''}' using injectargs${whyRefused(word, next?.left)}.\n`
+        return next === undefined || unparsed !== ''
+          ? failed(ERRNO.EINVAL, why + unparsed)
+          : refusedOption(next.left, why)
+      }
       options = next.right
     }
-    if (leftovers.length > 0)
-      return failed(ERRNO.EINVAL, ` failed to parse arguments: ${leftovers.join(',')}\n`)
+    if (unparsed !== '') return failed(ERRNO.EINVAL, unparsed)
     adoptOptions(turn, options)
     const names = [...new Set(settings.map(({ name }) => name))].sort()
     const text = names.map((name) => changeText(before, options, name)).join('')
@@ -42,12 +42,12 @@ export const injectargs = tellCommand({
 })
 
 // The reason in brackets, or nothing when there is none.
-const whyRefused = (name: string, error: OptionError | undefined): string => {
+const whyRefused = (word: string, error: OptionError | undefined): string => {
   const why =
     error === undefined
-      ? `Option --${name} requires an argument.\n`
+      ? `Option ${word} requires an argument.\n`
       : error._tag === 'InvalidValue'
         ? error.why
-        : `Configuration option '${name}' may not be modified at runtime`
+        : `Configuration option '${error.name}' may not be modified at runtime`
   return why === '' ? '' : ` (${why})`
 }

@@ -16,7 +16,7 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { printUtime } from '../../../codec/type/utime.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { failed, jsonOutput, wantsJson } from '../../reply.ts'
+import { failed, jsonOutput, streamed, wantsJson } from '../../reply.ts'
 
 const nameJson = ({ type, id }: EntityName): Json => ({ type, type_str: entityTypeName(type), id })
 
@@ -61,7 +61,7 @@ export const authDumpKeys = serviceCommand({
     if (!wantsJson(command))
       return failed(ERRNO.EINVAL, 'format type "plain" not supported by this command; try json')
     const { version, rotatingVersion, secrets, rotating } = committed.auth.keys
-    return jsonOutput(command, {
+    const reply = jsonOutput(command, {
       data: {
         version,
         rotating_version: rotatingVersion,
@@ -69,5 +69,6 @@ export const authDumpKeys = serviceCommand({
         rotating_secrets: sortedEntries(rotating, byNumber).map(([service, of]) => rotatingJson(service, of)),
       },
     })
+    return streamed(reply)
   },
 })

@@ -37,6 +37,7 @@ const grantsOf = (words: readonly string[]): readonly Grant[] => {
   return [{ path, flags, rootSquash }, ...grantsOf(words.slice(rootSquash ? 3 : 2))]
 }
 
+// Differs (output): in every release, `fs authorize` refuses flags such as `w`, `rs` and `rwpp` in the words of release 16.
 const flagsProblem = (flags: string, release: number): string | undefined => {
   if (flags === '*' && release >= SINCE.freerMdsCaps) return undefined
   if (flags !== 'r' && !flags.startsWith('rw')) return "Permission flags must start with 'r' or 'rw'."

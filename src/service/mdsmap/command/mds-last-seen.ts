@@ -13,7 +13,7 @@ import { daemonNamed } from '../../../map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { failed, formatted } from '../../reply.ts'
+import { failed, formatted, streamed } from '../../reply.ts'
 import { visibleFsMap } from '../fs-access.ts'
 import { mdsInfoJson } from '../mds-map-text.ts'
 
@@ -34,10 +34,12 @@ export const mdsLastSeen = serviceCommand({
       const info = daemonNamed(visibleFsMap(map, session), name)
       const text = `${seconds}s`
       if (info !== undefined)
-        return formatted(
-          command,
-          () => ({ info: mdsInfoJson(info), 'last-seen': text, epoch: map.epoch }),
-          () => `${text}\n`,
+        return streamed(
+          formatted(
+            command,
+            () => ({ info: mdsInfoJson(info), 'last-seen': text, epoch: map.epoch }),
+            () => `${text}\n`,
+          ),
         )
       if (map.btime !== undefined)
         seconds = Math.max(0, Math.floor((context.now - msOfUtime(map.btime)) / 1000))

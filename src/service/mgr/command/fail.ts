@@ -7,7 +7,7 @@
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { done, prepared } from '../../reply.ts'
-import { dropActive, dropStandby, type Managers, promoteStandby } from '../fail-over.ts'
+import { dropActive, dropStandby, type Managers, promoteStandby, promotionLog } from '../fail-over.ts'
 
 export const mgrFail = serviceCommand({
   service: 'mgr',
@@ -20,8 +20,10 @@ export const mgrFail = serviceCommand({
     const { activeName } = mgr.map
     const name = who ?? activeName
     const without = name === '' ? undefined : fail(context, { mgr, osdmap }, name)
-    if (without !== undefined)
-      return prepared(request, { ...without, mgr: promoteStandby(context, without.mgr) }, done())
+    if (without !== undefined) {
+      const next = promoteStandby(context, without.mgr)
+      return prepared(request, { ...without, mgr: next }, done(), { effects: promotionLog(mgr, next) })
+    }
     const why = who === undefined ? 'Currently no active mgr' : `Daemon not found '${who}', already failed?`
     return prepared(request, { mgr }, done(why))
   },

@@ -9,7 +9,7 @@ import { MGR_FLAG, NO_MGR_CONTROL } from '../../../map/mgr-map/mgr-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
-import { dropActive, promoteStandby, withMap } from '../fail-over.ts'
+import { dropActive, promoteStandby, promotionLog, withMap } from '../fail-over.ts'
 
 const VALUES: ReadonlyMap<string, boolean> = new Map([
   ['true', true],
@@ -39,6 +39,6 @@ export const mgrSet = serviceCommand({
       isDown && mgr.map.activeGid !== 0n
         ? dropActive(context, { mgr, osdmap: pendings.osdmap })
         : { mgr: promoteStandby(context, mgr) }
-    return prepared(request, changes, done())
+    return prepared(request, changes, done(), { effects: promotionLog(mgr, changes.mgr) })
   },
 })

@@ -1,7 +1,6 @@
 /** The erasure code profile of pools and rules that name none. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { CommandReply, Context, UpdateResult } from '../../contract.ts'
-import { clusterLog } from '../../effects.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { withInc } from '../pending.ts'
@@ -41,6 +40,6 @@ export const defaultProfileFirst = (
     newErasureCodeProfiles: new Map([...newErasureCodeProfiles, [name, profile.right]]),
   })
   const text = `erasure code profile set ${name}=${printProfile(profile.right)}`
-  const effects = [clusterLog('info', text), { _tag: 'Log', level: 1, text } as const]
+  const effects = [{ _tag: 'Log', level: 1, text } as const]
   return E.right({ _tag: 'RetryAfterCommit', pendings: { osdmap }, effects })
 }

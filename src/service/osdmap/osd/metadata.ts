@@ -18,6 +18,7 @@ import type { Context } from '../../contract.ts'
 import { countMetadata } from '../../count-metadata.ts'
 
 const PREFIX = 'osd_metadata'
+const NO_FIELDS: StringMap = new Map()
 
 const fieldsOf = (bytes: Buffer): StringMap | undefined => {
   const fields = decodeFrom(decodeStringMap, bytes)
@@ -74,20 +75,23 @@ export const metadataOfOsds = (
     (osds) => new Map(osds.filter((osd): osd is readonly [number, StringMap] => osd[1] !== undefined)),
   )
 
-/** Value → how many OSDs that are up have it as this property. */
+/** Value → how many OSDs that are up have it as this property. In a rebuilt store they have no metadata. */
 export const countOsdMetadata = (
   context: Context,
   property: string,
 ): StoreWork<ReadonlyMap<string, number>> =>
-  afterwards(metadataOfOsds(context, property), (osds) => {
-    const up = [...osds].filter(([osd]) => osdIsUp(context.committed.osdmap.map, osd))
-    return new Map(
-      countMetadata(
-        up.map(([, fields]) => fields),
-        property,
-      ),
-    )
-  })
+  afterwards(
+    eachStored(context, (bytes) => someFieldsOf(bytes, [property])),
+    (osds) => {
+      const up = osds.filter(([osd]) => osdIsUp(context.committed.osdmap.map, osd))
+      return new Map(
+        countMetadata(
+          up.map(([, fields]) => fields ?? NO_FIELDS),
+          property,
+        ),
+      )
+    },
+  )
 
 /** The release in a daemon's metadata; undefined when it is missing or unknown. */
 export const releaseOfMetadata = (fields: StringMap): number | undefined =>

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { Options } from '../../../../src/config/options.ts'
 import type { TellTurn } from '../../../../src/monitor/tell/tell-command.ts'
 import { ask, type Said, turnOf } from './ask.ts'
 
-// These commands read only the monitor's options.
-const newTurn = (): TellTurn =>
+// These commands read only the monitor's options and release.
+const newTurn = (release: number = RELEASE.pacific): TellTurn =>
   turnOf({
+    monmap: { epoch: 1, minMonRelease: release },
     config: {
       options: Options.of({ type: 'mon', id: 'a', cluster: 'ceph', host: 'h', pid: 1, home: '/' }),
     },
@@ -113,5 +115,44 @@ describe('injectargs', () => {
       '',
     ])
     assert.equal(turn.state.config.options, before)
+  })
+})
+
+describe('as in Ceph 18.2.7 and 20.2.4, one monitor', () => {
+  const valueOf = (release: number, name: string): unknown =>
+    (JSON.parse(ask(newTurn(release), 'config get', { var: name })[2]) as Record<string, unknown>)[name]
+
+  it('has the defaults of its release, and the name of its machine', () => {
+    const names = ['host', 'rgw_ops_log_file_path', 'osd_mclock_scheduler_client_lim']
+    assert.deepEqual(
+      [RELEASE.pacific, RELEASE.reef].map((release) => names.map((name) => valueOf(release, name))),
+      [
+        ['', '', '999999'],
+        ['h', '/var/log/ceph/ops-log-ceph-mon.a.log', '0.000000'],
+      ],
+    )
+    assert.match(ask(newTurn(RELEASE.reef), 'config diff')[2], /"host":\{"default":"","override":"h",/)
+  })
+
+  it('takes the values that an option has in its release', () => {
+    const set = { var: 'osd_mclock_scheduler_client_lim', val: ['0.5'] }
+    const codes = [RELEASE.pacific, RELEASE.reef].map(
+      (release) => ask(newTurn(release), 'config set', set)[0],
+    )
+    assert.deepEqual(codes, [-22, 0])
+  })
+
+  it('takes only the default of its release for an option that is read at the start', () => {
+    const set = (value: string): number =>
+      ask(newTurn(RELEASE.reef), 'config set', { var: 'osd_op_queue', val: [value] })[0]
+    assert.deepEqual([set('wpq'), set('mclock_scheduler')], [-1, 0])
+  })
+
+  it('quotes an injected flag as it was typed, and reports stray words after an error', () => {
+    const inject = (text: string): Said => ask(newTurn(), 'injectargs', { injected_args: [text] })
+    assert.match(inject('--mon-lease')[1], /setting mon_lease .*Option --mon-lease requires/)
+    const [code, text] = inject('--mon_data a b')
+    assert.equal(code, -22)
+    assert.match(text, /modified at runtime\)\.\n failed to parse arguments: b\n$/)
   })
 })

@@ -175,6 +175,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
         ['warn', 'audit', 'mon'],
       ],
     )
+    assert.match(String(heard[0]?.['_who']), /^\{"type":"mon","num":0\}\{"addrvec":\[.*\]\}$/)
   })
 
   it('have nothing of the cluster log below mon_cluster_log_level', async () => {

@@ -135,6 +135,7 @@ describe('keys of a cluster of release 20', () => {
       'format type "plain" not supported by this command; try json',
     ])
     const text = harness.command({ ...dump, format: 'json' }).data.toString()
+    assert.match(text, /\}\n$/)
     const { data } = JSON.parse(text) as { data: { secrets: readonly unknown[] } }
     const created = '2026-11-23T00:00:00.000000+0000'
     assert.deepEqual(data.secrets.at(-1), {

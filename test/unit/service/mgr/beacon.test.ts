@@ -123,7 +123,7 @@ describe('mgr fail', () => {
   it('replaces the active manager, by name, by id or by default', () => {
     for (const who of [undefined, 'x', '10']) {
       const cluster = withTwo()
-      assert.equal(cluster.command({ prefix: 'mgr fail', who }), '')
+      assert.equal(cluster.command({ prefix: 'mgr fail', who }), 'Activating manager daemon y,')
       assert.deepEqual([names(cluster), cluster.osdmap?.inc.newBlocklist.size], [['y'], 2])
     }
   })

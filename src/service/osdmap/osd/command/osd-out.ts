@@ -11,18 +11,21 @@ export const osdOut = serviceCommand({
   help: 'set osd(s) <id> [<id>...] out, or use <any|all> to set all osds out',
   module: 'osd',
   perms: 'rw',
-  update: forEachOsd((_, osd, { context, request }) => {
+  update: forEachOsd(({ notes }, osd, { context, request }) => {
     const { map } = context.committed.osdmap
     if (osdIsOut(map, osd)) return { text: `osd.${osd} is already out. `, isNews: false }
     const { weight } = osdOf(map, osd)
     const who = printSender(request.session)
+    const downMs = context.steadyMs - (notes.downSinceMs.get(osd) ?? context.steadyMs)
     return {
       change: { weight: OSD_WEIGHT_OUT, ...(weight === 0 ? {} : { xinfo: { oldWeight: weight } }) },
       text: `marked out osd.${osd}. `,
       isNews: true,
       log:
         `Client ${who} marked osd.${osd} out` +
-        (osdIsUp(map, osd) ? ', while it was still marked up' : ', after it was down'),
+        (osdIsUp(map, osd)
+          ? ', while it was still marked up'
+          : `, after it was down for ${Math.floor(downMs / 1000)} seconds`),
     }
   }),
 })

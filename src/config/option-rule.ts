@@ -1,0 +1,56 @@
+/**
+ * The options that have a rule of their own, besides their type and limits.
+ *
+ * Differs (safe): a name that is repeated in rbd_default_features or rbd_qos_exclude_ops counts once; Ceph adds the bits, which
+ *          selects another feature.
+ * Source: ceph src/common/options/rbd.yaml.in (validator); src/librbd/Features.cc; src/librbd/io/IoOperations.cc.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { parseSi } from './parse-number.ts'
+
+interface Ruled {
+  /** The normal form; of an invalid text, the part that is valid. */
+  readonly text: string
+  /** Ceph's message for an invalid text, which may be empty. */
+  readonly error?: string
+}
+
+const NUMBER = /^[+-]?\d+$/
+
+/** A number or a list of `names`, which are in the order of their bits. A number may have only the bits of `settable`. */
+const bitMask =
+  (names: string, settable: bigint, blank: bigint) =>
+  (given: string): Ruled => {
+    const text = given.trim()
+    const ruled = (mask: bigint, isValid: boolean): Ruled => ({
+      text: String(mask),
+      ...(isValid ? {} : { error: '' }),
+    })
+    if (text === '') return ruled(blank, true)
+    if (NUMBER.test(text)) return ruled(BigInt(text) & settable, (BigInt(text) & ~settable) === 0n)
+    const bits = text.split(',').map((name) => names.split(' ').indexOf(name.trim()))
+    const mask = bits.reduce((sum, bit) => (bit < 0 ? sum : sum | (1n << BigInt(bit))), 0n)
+    return ruled(mask, !bits.includes(-1))
+  }
+
+const poolName =
+  (fallback: string) =>
+  (text: string): Ruled => ({ text: /^[^@/]+$/.test(text) ? text : fallback })
+
+const powerOfTwo = (text: string): Ruled => {
+  const number = parseSi(text, false)
+  if (E.isLeft(number)) return { text, error: number.left }
+  const isPower = number.right > 0n && (number.right & (number.right - 1n)) === 0n
+  return isPower ? { text } : { text, error: 'value must be a power of two' }
+}
+
+const FEATURES =
+  'layering striping exclusive-lock object-map fast-diff deep-flatten journaling data-pool operations migrating non-primary dirty-cache'
+
+export const OPTION_RULES: ReadonlyMap<string, (text: string) => Ruled> = new Map([
+  ['rbd_default_features', bitMask(FEATURES, 0xffn, 61n)],
+  ['rbd_qos_exclude_ops', bitMask('read write discard write_same compare_and_write', 0x1fn, 0n)],
+  ['rbd_default_pool', poolName('rbd')],
+  ['rbd_default_data_pool', poolName('')],
+  ['rbd_discard_granularity_bytes', powerOfTwo],
+])

@@ -1,13 +1,27 @@
 /** Compares what compare.ts leaves out: the text of any output, with its layout, its order and its repeated keys. */
 import { VOLATILE_FIELD, VOLATILE_TEXT } from './compare.ts'
+import { REWORDINGS } from './intended.ts'
+import type { Reply } from './session.ts'
+import type { Step } from './step.ts'
 
 /** Epochs, versions, times and addresses in plain text, after the words that introduce them. */
 const VOLATILE_NUMBER =
-  /\b(e|v|epoch:?\s+|_version |last_change |up_from |up_thru |down_at |lost_at |lfor |incarnation |last_failure\w*\s+|version |\(was )\d+(\/\d+\/\d+)?\b/g
+  /\b(e|v|epoch:?\s+|\w+_version |last_change |up_from |up_thru |down_at |lost_at |lfor |incarnation |last_failure\w*\s+|version |\(was )\d+(\/\d+\/\d+)?\b/g
 const VOLATILE_PHRASE =
-  /\((since|age) [\w.]+\)|(?<=since )\d\w+|(?<=last_clean_interval )\S+|(?<=\d+:)\d{5}\b/g
+  /\((since|age) [\w.]+\)|(?<=was down for )\d+|(?<=since )\d[\w.]+|(?<=last_clean_interval )\S+|(?<=\d+:)\d{5}\b/g
+const GRAYLOG_PORT = /(?<=graylog_port\b).*?final\W+\d+/gs
+const BLOCKLIST =
+  /(?<=blocklist": ?\{)[^}]+|(?<=<(range_)?blocklist>).*?(?=<\/(range_)?blocklist>)|(\w*blocklist \S+ expires \*\n)+/gs
 const JSON_FIELD = /"([^"]+)": ?("[^"]*"|[\d.e+-]+)/g
 const XML_FIELD = /<([\w-]+)>[^<\n]*(?=<\/)/g
+
+/** Ceph keeps the blocklist in a hash table, so the pieces of its text are sorted. */
+const sorted = (text: string): string =>
+  text
+    .split(/[,\n[\]]|(?=<)/)
+    .map((piece) => piece.trim())
+    .sort()
+    .join('\n')
 
 /** `text` with `*` for all that differs between any two clusters. */
 export const masked = (text: string): string =>
@@ -17,6 +31,18 @@ export const masked = (text: string): string =>
     .replace(XML_FIELD, (all, name: string) => (VOLATILE_FIELD.test(name) ? `<${name}>*` : all))
     .replace(VOLATILE_NUMBER, '$1*')
     .replace(VOLATILE_PHRASE, '*')
+    .replace(GRAYLOG_PORT, '*')
+    .replace(BLOCKLIST, sorted)
+
+/** Without what REWORDINGS lists. */
+const reworded = (text: string): string =>
+  REWORDINGS.reduce((rest, { pattern }) => rest.replace(pattern, ''), masked(text))
+
+export const outputText = ({ prefix }: Step, { data }: Reply): string =>
+  /^osd bl.cklist ls$/.test(prefix) ? sorted(masked(data.toString())) : data.toString()
+
+/** A message that is only a number is an epoch or a version. */
+export const messageText = ({ text }: Reply): string => text.replace(/^\d+$/, '*')
 
 const BEFORE_CHARS = 60
 const AFTER_CHARS = 100
@@ -24,7 +50,7 @@ const AFTER_CHARS = 100
 /** Both texts around their first difference; undefined if they have none. */
 export const textMismatch = (oursText: string, realText: string): string | undefined => {
   if (oursText === realText) return undefined
-  const [ours, real] = [masked(oursText), masked(realText)]
+  const [ours, real] = [reworded(oursText), reworded(realText)]
   if (ours === real) return undefined
   let at = 0
   while (ours[at] === real[at]) at++
@@ -37,7 +63,7 @@ export const textMismatch = (oursText: string, realText: string): string | undef
 export const logLines = (file: string): ReadonlySet<string> =>
   new Set(
     file.split('\n').map((line) =>
-      masked(line)
+      reworded(line)
         .replace(/\) \d+ : /, ') * : ')
         .replace(/(?<=from='\S+ )[^']+(?=' entity)/, '*'),
     ),

@@ -35,15 +35,33 @@ export const REFUSALS: readonly Intended[] = [
   },
 ]
 
+/** The parts of a text that may differ. They are removed from both texts, and the rest is compared. */
+export const REWORDINGS: readonly Intended[] = [
+  { file: 'service/auth/fs-caps.ts', pattern: /(?<= path=)\/(?=[ab]\b)/g },
+  {
+    file: 'monitor/tell/option-change.ts',
+    pattern:
+      /,\s*"(monclave_release|no_config_file|tmp_dir)": ?\{.*?\}|\s*<(monclave_release|no_config_file|tmp_dir)>.*?<\/\2>/gs,
+  },
+  { file: 'service/reply.ts', pattern: /load: \w+ | ?\[buffer:\d\]/g },
+  { file: 'service/mdsmap/beacon.ts', pattern: /(?<=MDS health message cleared \(mds\.)[^)]+/g },
+  { file: 'config/parse-number.ts', pattern: /(?<=strict_iecstrtoll: )(unit prefix not|illegal prefix).*/g },
+]
+
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
+  { file: 'service/reply.ts', pattern: /^[^:]*: error text: .*, Ceph "(\(\d+\) [A-Z][a-z ]+)?",/ },
+  { file: 'service/reply.ts', pattern: /^config set: error text: .*, Ceph ".*(stoull|bad lexical cast)/ },
   {
-    file: 'service/auth/fs-caps.ts',
-    pattern: /^fs authorize: \S+ output: .* path=\/([ab]).*, Ceph .* path=\1/,
+    file: 'service/auth/command/fs-authorize.ts',
+    pattern:
+      /^fs authorize: error text: ours "(Permission flags|mds capability parse).*, Ceph "(Permission flags|mds capability parse|Unknown permission flag)/,
   },
+  { file: 'monitor/log/audit.ts', pattern: /^log of ours: .* audit .*': finished: / },
+  { file: 'monitor/log/secret-argument.ts', pattern: /^log of Ceph: .* audit .*"prefix":"config-key put"/ },
   {
-    file: 'service/reply.ts',
-    pattern: /^[^:]*: (error )?text: .*, Ceph ".*(load: \w+ |\[buffer:\d\]|stoull|bad lexical cast)/,
+    file: 'service/osdmap/osd/command/osd-in.ts',
+    pattern: /^log of ours: .* audit .*"prefix":"(osd in|fs compat)"/,
   },
   {
     file: 'config/parse-number.ts',
@@ -218,7 +236,7 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'map/crush/remove.ts',
     pattern:
-      /^(after )?osd crush (rm|remove): (code -39, Ceph 0|osd crush dump).*"name":"(?!osd)\w+","ancestor"/,
+      /^(after )?osd crush (rm|remove): (code -39, Ceph 0|osd crush dump|text: .*does not appear in that position).*"name":"(?!osd)\w+","ancestor"/,
   },
   {
     file: 'service/mdsmap/fs-variable.ts',

@@ -1,14 +1,16 @@
 /** Sends each step to our monitors and to Ceph's, and compares the replies and the resulting state. */
+import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { optionNameOf, optionsIn } from '../../src/config/option.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import type { MonitorProgram } from '../harness/real/quorum-cluster.ts'
 import { circumstances, isUnlinked } from './circumstance.ts'
 import { mismatches, parsed } from './compare.ts'
-import { logLines, textMismatch } from './compare-text.ts'
+import { logLines, masked, messageText, outputText, textMismatch } from './compare-text.ts'
 import { commandsOf } from './generate.ts'
 import { DIFFERENCES, REFUSALS } from './intended.ts'
 import { NO_REPLY, type Reply } from './session.ts'
-import { SETTINGS, Side, TOLD } from './side.ts'
+import { commandText, SETTINGS, Side, TOLD } from './side.ts'
 import { CLIENTS, type CrushDump, type FsDump, type Model, type OsdDump, type Step } from './step.ts'
 
 export interface Setting {
@@ -63,11 +65,12 @@ const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
 /** Each output is also compared in these formats; the first is that of `ceph` without `--format`. */
 const FORMATS = ['', 'json-pretty', 'xml', 'xml-pretty']
 const WIDE_SETTINGS = [
-  'mon client log interval = 0.05',
+  'mon client log interval = 0.5',
   'clog to monitors = true',
   'mon cluster log to file = true',
   'mon cluster log file level = info',
   'mon cluster log level = info',
+  'mon cluster log to graylog = true',
 ]
 const NO_QUORUM = 'no full quorum'
 /** Source: ceph src/mon/HealthMonitor.cc HealthMonitor::tick. */
@@ -82,6 +85,10 @@ const shown = (value: unknown): string =>
 
 const noteOf = (step: Step, { kind, detail }: Difference): string | undefined =>
   DIFFERENCES.find(({ pattern }) => pattern.test(`${kind}: ${detail} ${JSON.stringify(step)}`))?.file
+
+/** The end of a step's text in the audit log. */
+const audited = ({ as: _as, input: _input, format: _format, ...fields }: Step): string =>
+  masked(commandText(fields).slice(1))
 
 /** Output that is computed from the maps, and does not influence later steps. */
 const isDerived = ({ kind }: Difference): boolean => /: (health|df|status) \.|read_balance/.test(kind)
@@ -101,19 +108,20 @@ export class Pair {
   private readonly hasTicks: boolean
   private readonly isWide: boolean
   private stepCount = 0
-  /** Prefixes of the commands that Ceph did not get. */
-  private readonly withheld = new Set<string>()
+  /** As in the audit log: the commands that Ceph did not get, or that have ended with different codes. */
+  private readonly unequal = new Set<string>()
   private readonly reads: ReadonlySet<string>
   private readonly views = new Map<string, unknown>()
   private readonly compared = new Map<string, { ours: Buffer; real: Buffer; found: readonly Difference[] }>()
   private before = this.model
 
   constructor({ port, ceph, isStretched, hasTicks = false, isWide = false }: Setting) {
+    const known = optionsIn(Number.parseInt(ceph.version, 10))
     const settings = [
       ...SETTINGS.filter((line) => !isWide || !/^(clog to|mon (cluster|client) log)/.test(line)),
       ...(isWide ? WIDE_SETTINGS : []),
       `mon tick interval = ${hasTicks ? 1 : 100_000}`,
-    ]
+    ].filter((line) => known.has(optionNameOf(line.replace(/=.*/, ''))))
     const side = (first: number, program: MonitorProgram): Side =>
       new Side(first, ceph, isStretched ? [program, program, program] : [program], settings)
     this.hasTicks = hasTicks
@@ -153,6 +161,9 @@ export class Pair {
     await Promise.all(steps.flatMap((step) => [this.ours.run(step), this.real.run(step)]))
     for (const view of ['osd dump', 'osd crush dump', 'fs dump'])
       this.views.set(view, await this.ours.json(view))
+    this.before = this.model
+    // The monitors' first messages may have come before the sinks were listening.
+    for (const side of [this.ours, this.real]) side.graylog.forms.clear()
   }
 
   logs(): string {
@@ -163,34 +174,38 @@ export class Pair {
     await Promise.all([this.ours.stop(), this.real.stop()])
   }
 
-  /** The lines that only one cluster log has. */
+  /** The lines that only one cluster log has, and the forms of Graylog's messages that only one cluster has sent. */
   async compareLogs(): Promise<readonly Difference[]> {
-    await sleep(TICK_MS)
-    const [ours, real] = [logLines(this.ours.clusterLog()), logLines(this.real.clusterLog())]
+    const files = await Promise.all([this.ours.clusterLog(), this.real.clusterLog()])
+    const [ours, real] = [logLines(files[0]), logLines(files[1])]
     const only = (
       side: string,
       lines: ReadonlySet<string>,
       other: ReadonlySet<string>,
     ): readonly Difference[] =>
       [...lines]
-        .filter(
-          (line) => !other.has(line) && ![...this.withheld].some((prefix) => line.includes(`"${prefix}"`)),
-        )
+        .filter((line) => !other.has(line) && ![...this.unequal].some((text) => line.includes(text)))
         .map((line) =>
           this.described({
             kind: `log of ${side}: ${line.replace(/\{.*\}|\d+|entity='.*?'/g, '*')}`,
             detail: line,
           }),
         )
-    return [...only('ours', ours, real), ...only('Ceph', real, ours)].filter(
-      (each) => noteOf({ prefix: '' }, each) === undefined,
-    )
+    const [sent, expected] = [this.ours.graylog.forms, this.real.graylog.forms]
+    assert.notEqual(expected.size, 0, 'Ceph has sent nothing to Graylog')
+    return [
+      ...only('ours', ours, real),
+      ...only('Ceph', real, ours),
+      ...only('ours for Graylog', sent, expected),
+      ...only('Ceph for Graylog', expected, sent),
+    ].filter((each) => noteOf({ prefix: '' }, each) === undefined)
   }
 
   async run(given: Step): Promise<Outcome> {
     this.before = this.model
     // A monitor that is killed loses the lines that are not in its log file yet.
-    if (given.prefix === 'mon restart') await sleep(TICK_MS)
+    if (this.isWide && given.prefix === 'mon restart')
+      await Promise.all([this.ours.clusterLog(), this.real.clusterLog()])
     const isRead = this.reads.has(given.prefix) || (TOLD.test(given.prefix) && given.prefix.endsWith(' get'))
     // A write can be sent only once, so writes take turns with the formats.
     const formats = ['', 'json', '', 'xml']
@@ -204,7 +219,7 @@ export class Pair {
         ? REFUSALS.find(({ pattern }) => pattern.test(`${step.prefix}: ${ours.text} ${JSON.stringify(step)}`))
         : undefined
     if (refusal !== undefined) {
-      this.withheld.add(step.prefix)
+      this.unequal.add(audited(step))
       return { code, differences: [], intended: [refusal.file], hasDiverged: false }
     }
     const real = await (early ?? this.real.run(step))
@@ -217,6 +232,7 @@ export class Pair {
       this.isWide && plain.length === 0 ? await this.compareTexts(step, ours, real, isRead) : plain
     // Different codes explain different states.
     const isExplained = code < 0 !== real.code < 0
+    if (code !== real.code) this.unequal.add(audited(step))
     const all = [...replies, ...(isExplained ? [] : state)].map((each) => this.described(each))
     // No dump shows the class that Ceph keeps for an unlinked OSD with the highest id.
     const isHidden =
@@ -284,10 +300,10 @@ export class Pair {
     const differing = (format: string, a: Reply, b: Reply): readonly Difference[] => {
       const parts = [
         ['code', String(a.code), String(b.code)],
-        [a.code < 0 ? 'error text' : 'text', a.text, b.text],
+        [a.code < 0 ? 'error text' : 'text', messageText(a), messageText(b)],
         ...(BINARY.test(step.prefix)
           ? []
-          : [[`${format || 'plain'} output`, a.data.toString(), b.data.toString()]]),
+          : [[`${format || 'plain'} output`, outputText(step, a), outputText(step, b)]]),
       ]
       return parts.flatMap(([part = '', x = '', y = '']) => {
         const detail = textMismatch(x, y)
@@ -311,6 +327,7 @@ export class Pair {
   private async realign(step: Step, isCrush: boolean): Promise<boolean> {
     const isOption = step.prefix === 'config set'
     if (!isCrush && !isOption && step['entity'] === undefined) return false
+    if (isOption) await this.ours.shareOption(step, this.real)
     const { data } = await this.ours.run({ prefix: 'osd getcrushmap' })
     const repair = (side: Side): Promise<Reply> =>
       isCrush

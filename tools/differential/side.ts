@@ -1,6 +1,7 @@
 /** One of the two clusters that are compared: its monitors, and the sessions through which steps reach them. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -21,8 +22,10 @@ import {
   startQuorum,
 } from '../harness/real/quorum-cluster.ts'
 import { SENDERS, type Sent } from './daemon-step.ts'
+import { GraylogSink } from './graylog-sink.ts'
 import { type Identity, NO_REPLY, NOTHING, type Reply, Session } from './session.ts'
 import { CLIENTS, type Step } from './step.ts'
+import { runStoreTool } from './store-tool.ts'
 
 /** Commits are not delayed, and nothing expires. */
 export const SETTINGS = [
@@ -68,9 +71,15 @@ const START_MS = 60_000
 /** Of the prefixes of commands for one monitor. */
 export const TOLD = /^(tell|daemon) /
 
+/** Ceph 16 takes no integer for an argument of type CephFloat. */
+export const commandText = (fields: object): string =>
+  JSON.stringify(fields).replace(/((?:weight|ratio)":\[?\d+)(?=[,}\]])/g, '$1.0')
+
 export class Side {
   readonly cluster: QuorumCluster
   readonly release: number
+  readonly graylog: GraylogSink
+  private readonly ceph: CephRelease
   private readonly port: number
   private readonly fsid: string
   private readonly adminKey: CryptoKey
@@ -87,9 +96,17 @@ export class Side {
     settings: readonly string[],
   ) {
     this.port = port
+    this.ceph = ceph
+    this.graylog = new GraylogSink(port)
     this.release = Number.parseInt(ceph.version, 10)
     const release = `monclave release = ${releaseName(this.release)}`
-    this.cluster = startQuorum(port, monitors, [...settings, release], 'v2', monmapMaker(ceph))
+    this.cluster = startQuorum(
+      port,
+      monitors,
+      [...settings, ...this.graylog.settings, release],
+      'v2',
+      monmapMaker(ceph),
+    )
     for (const name of this.cluster.names) this.keepPidFile(name)
     this.fsid = known(/fsid = (.*)/.exec(readFileSync(this.cluster.conf, 'utf8'))?.[1], 'an fsid')
     const keyring = parseKeyring(readFileSync(join(this.cluster.folder, 'keyring')))
@@ -119,9 +136,15 @@ export class Side {
     return this.cluster.names.map(this.cluster.log).join('')
   }
 
-  /** The cluster log file, with all channels. */
-  clusterLog(): string {
-    return readFileSync(join(this.cluster.folder, 'ceph.log'), 'utf8')
+  /** The cluster log file, with all channels, once it has all lines so far. */
+  async clusterLog(): Promise<string> {
+    const key = `end-of-log-${randomUUID()}`
+    await this.run({ prefix: 'config-key rm', key })
+    for (const end = Date.now() + START_MS; ; await sleep(50)) {
+      const text = readFileSync(join(this.cluster.folder, 'ceph.log'), 'utf8')
+      if (text.includes(key)) return text.replace(/.*end-of-log-.*\n?/g, '')
+      assert.ok(Date.now() < end, `no audit line in the cluster log:\n${this.logs()}`)
+    }
   }
 
   async run({ as = ADMIN, input = '', format = 'json', ...step }: Step, bytes?: Buffer): Promise<Reply> {
@@ -134,14 +157,7 @@ export class Side {
       return sent === undefined ? DONE : this.sendAs(sent)
     }
     if (step.prefix === 'mon toggle') return this.toggle(String(step['name']))
-    if (step.prefix === 'mon restart') {
-      for (const name of this.cluster.names.filter((one) => !this.killed.has(one))) {
-        this.toggle(name)
-        this.toggle(name)
-      }
-      await this.closeSessions()
-      return DONE
-    }
+    if (step.prefix === 'mon restart') return this.restart(step['tool'])
     const fields = { ...(format === '' ? {} : { format }), ...step, prefix: step.prefix.replace(TOLD, '') }
     if (step.prefix.startsWith('daemon ')) return this.askSocket(fields)
     const session = await this.sessionOf(as)
@@ -156,15 +172,22 @@ export class Side {
     const data =
       bytes ??
       (input === 'crushmap' ? (await this.run({ prefix: 'osd getcrushmap' })).data : Buffer.from(input))
-    // Ceph 16 takes no integer for an argument of type CephFloat.
-    const json = JSON.stringify(fields).replace(/((?:weight|ratio)":\[?\d+)(?=[,}\]])/g, '$1.0')
-    return session.ask({ _tag: 'MMonCommand', ...head, cmd: [json], data })
+    return session.ask({ _tag: 'MMonCommand', ...head, cmd: [commandText(fields)], data })
   }
 
   async json<A>(prefix: string): Promise<A> {
     const { code, text, data } = await this.run({ prefix })
     assert.equal(code, 0, `${prefix}: ${text}`)
     return parseJson(data.toString()) as A
+  }
+
+  /** After a `config set` that only this cluster has accepted: gives `other` the same value, and so the same history. */
+  async shareOption({ who, name }: Step, other: Side): Promise<void> {
+    const { code, data } = await this.run({
+      prefix: 'config-key get',
+      key: `config/${String(who)}/${String(name)}`,
+    })
+    if (code === 0) await other.run({ prefix: 'config set', who, name, value: data.toString(), force: true })
   }
 
   /** Whether one of the last elections ended without a monitor, although all were running. */
@@ -190,6 +213,19 @@ export class Side {
     await this.closeSessions()
     for (const [path, content] of this.pidFiles) writeFileSync(path, content)
     this.cluster.stop()
+    await this.graylog.close()
+  }
+
+  /** `tool` works on each store while its monitor is stopped. */
+  private async restart(tool: Step[string]): Promise<Reply> {
+    const crushmap = (await this.run({ prefix: 'osd getcrushmap' })).data
+    for (const name of this.cluster.names.filter((one) => !this.killed.has(one))) {
+      this.toggle(name)
+      if (tool !== undefined) await runStoreTool(String(tool), this.ceph, this.cluster, name, crushmap)
+      this.toggle(name)
+    }
+    await this.closeSessions()
+    return DONE
   }
 
   private async closeSessions(): Promise<void> {

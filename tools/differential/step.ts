@@ -4,7 +4,7 @@ export type Value = string | number | boolean | readonly (string | number)[]
 
 /**
  * A command as JSON, or a message of daemon-step.ts. `pool-op` is a pool operation of librados; `mon toggle` kills monitor
- * `name`, or starts it again; `mon restart` does both for all. A prefix that begins with `tell` or `daemon` is a command for the first
+ * `name`, or starts it again; `mon restart` does both for all, with a `tool` of store-tool.ts in between. A prefix that begins with `tell` or `daemon` is a command for the first
  * monitor, by a message or through its admin socket.
  */
 export interface Step {

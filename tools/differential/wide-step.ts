@@ -1,5 +1,7 @@
-/** Steps that only `--wide` has: commands to a single monitor, any option with values at its own limits, and restarts. */
+/** Steps that only `--wide` has: commands to a single monitor, options and erasure code profiles at their own limits, and restarts. */
 import { type Option, optionsIn } from '../../src/config/option.ts'
+import { OPTION_RULES } from '../../src/config/option-rule.ts'
+import { ruledProfile } from './erasure-values.ts'
 import type { Step } from './step.ts'
 import type { Dice } from './values.ts'
 
@@ -21,6 +23,10 @@ const BY_TYPE: Readonly<Record<Option['type'], string>> = {
   uuid: '00000000-0000-4000-8000-00000000000a|00000000-0000-4000-8000-00000000000A|x|',
 }
 
+/** For the options of OPTION_RULES. */
+const RULED =
+  '|1|61|256|4096|5000|8K|-1|a|a/b|a@b|layering|layering, fast-diff|layering,x|operations|read,write_same'
+
 const around = (limit: string | undefined): readonly string[] => {
   if (limit === undefined) return []
   return /^-?\d+$/.test(limit)
@@ -29,14 +35,16 @@ const around = (limit: string | undefined): readonly string[] => {
 }
 
 const valueFor = ({ pick, chance }: Dice, option: Option): string => {
+  if (OPTION_RULES.has(option.name)) return pick(RULED.split('|'))
   const own = [...(option.enumValues ?? []), ...around(option.min), ...around(option.max)]
   return own.length > 0 && chance(70)
     ? pick(own)
     : pick([option.default ?? '', ...BY_TYPE[option.type].split('|')])
 }
 
-/** An option, with each type as likely as any other. */
-const optionOf = ({ pick }: Dice, options: readonly Option[]): Option => {
+/** Sometimes an option with a rule of its own; otherwise each type is as likely as any other. */
+const optionOf = ({ pick, chance }: Dice, options: readonly Option[]): Option => {
+  if (chance(8)) return pick(options.filter(({ name }) => OPTION_RULES.has(name)))
   const type = pick([...new Set(options.map((option) => option.type))])
   return pick(options.filter((option) => option.type === type))
 }
@@ -51,8 +59,10 @@ export const wideSteps = (release: number, dice: Dice): (() => readonly Step[]) 
   const stored = (): readonly Step[] => {
     const option = optionOf(dice, all)
     const [who, key] = [dice.pick(['osd.1', 'client.u0']), option.name]
+    // Such an option is removed again at different times; see service/config/service.ts.
+    const force = dice.chance(50) && option.flags?.includes('no_mon_update') !== true
     return [
-      { prefix: 'config set', who, name: key, value: valueFor(dice, option), force: dice.chance(50) },
+      { prefix: 'config set', who, name: key, value: valueFor(dice, option), force },
       { prefix: 'config get', who, key },
       ...(dice.chance(70) ? [{ prefix: 'config rm', who, name: key }] : []),
     ]
@@ -79,5 +89,14 @@ export const wideSteps = (release: number, dice: Dice): (() => readonly Step[]) 
       { prefix: `${via} ${dice.pick(['config get', 'config diff get'])}`, var: dice.chance(90) ? name : 'x' },
     ]
   }
-  return () => (dice.chance(3) ? [{ prefix: 'mon restart' }] : dice.chance(50) ? stored() : told())
+  const profile = (): readonly Step[] => [
+    { prefix: 'osd erasure-code-profile set', name: 'w', profile: ruledProfile(dice) },
+    { prefix: 'osd erasure-code-profile get', name: 'w' },
+    { prefix: 'osd erasure-code-profile rm', name: 'w' },
+  ]
+  const restart = (): readonly Step[] => {
+    const tool = dice.pick(['', '', 'compact', 'store-copy', 'rewrite-crush', 'rebuild'])
+    return [{ prefix: 'mon restart', ...(tool === '' ? {} : { tool }) }]
+  }
+  return () => (dice.chance(1) ? restart : dice.pick([stored, stored, told, told, profile]))()
 }

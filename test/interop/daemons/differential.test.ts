@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { SINCE } from '../../../src/map/release-rule.ts'
 import { OSD_STEPS, OUTAGE, STRETCH_STEPS } from '../../../tools/differential/generate.ts'
-import { DIFFERENCES, REFUSALS } from '../../../tools/differential/intended.ts'
+import { DIFFERENCES, REFUSALS, REWORDINGS } from '../../../tools/differential/intended.ts'
 import { rareSequences } from '../../../tools/differential/rare.ts'
 import { type Finding, runSeed, runSteps } from '../../../tools/differential/sequence.ts'
 import type { Step } from '../../../tools/differential/step.ts'
@@ -12,20 +12,24 @@ import { firstPort } from '../ports.ts'
 
 const port = firstPort(import.meta.filename)
 const SEED_STEPS = 600
+const WIDE_SEED = 1
+const WIDE_STEPS = 200
 
 const texts = (findings: readonly Finding[]): readonly string[] =>
   findings.map(({ kind, detail, steps }) => `${kind}: ${detail} ${JSON.stringify(steps.at(-1))}`)
 
 describe('the differential tester', () => {
   it('excuses only differences that have a note in docs/divergence.md', () => {
-    const unlisted = [...REFUSALS, ...DIFFERENCES].filter(
+    const unlisted = [...REFUSALS, ...REWORDINGS, ...DIFFERENCES].filter(
       ({ file }) => !NOTES.some((note) => note.file === file),
     )
     assert.deepEqual(unlisted, [])
   })
 })
 
-for (const ceph of cephReleases())
+const releases = cephReleases()
+
+for (const ceph of releases)
   describe(`the same commands for ours and a monitor of ${ceph.version}`, () => {
     const setting = { ceph, port, isStretched: false }
     const release = Number.parseInt(ceph.version, 10)
@@ -42,6 +46,11 @@ for (const ceph of cephReleases())
     it('give the same results for a random sequence', async () => {
       assert.deepEqual(texts(await runSeed(setting, release, SEED_STEPS)), [])
     })
+
+    if (ceph === releases.at(-1))
+      it('give the same texts, formats and logs for a short random sequence', async () => {
+        assert.deepEqual(texts(await runSeed({ ...setting, isWide: true }, WIDE_SEED, WIDE_STEPS)), [])
+      })
 
     if (release >= SINCE.stretchWeightDelta)
       it('enable stretch mode for sites of similar weights, and follow an outage', async () => {

@@ -3,6 +3,7 @@
  *
  * Differs (safe): a name that is repeated in rbd_default_features or rbd_qos_exclude_ops counts once; Ceph adds the bits, which
  *          selects another feature.
+ * Differs (output): when `injectargs` replaces an invalid RBD pool name by the default, the reply has no "Parse error".
  * Source: ceph src/common/options/rbd.yaml.in (validator); src/librbd/Features.cc; src/librbd/io/IoOperations.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -204,11 +204,13 @@ export class Options implements OptionsView {
     return new Map([...OPTIONS.keys()].map((name) => [name, printOptionValue(this.defaultOf(name))]))
   }
 
-  /** `config diff`: each option whose value is not the default's, level by level. */
-  diff(names = this.changed()): Json {
+  /** `config diff`: each option whose value is not the default's, level by level. `notFinite` replaces `inf` and `nan`. */
+  diff(names = this.changed(), notFinite?: Json): Json {
     const options = names.map((name): [string, Json] => {
       const option = optionNamed(name)
-      const json = (value: OptionValue): Json => optionValueJson(option, value)
+      const json = (value: OptionValue): Json =>
+        (typeof value === 'number' && !Number.isFinite(value) ? notFinite : undefined) ??
+        optionValueJson(option, value)
       const levels = LEVELS.flatMap((level): readonly [string, Json][] => {
         const value = level === 'default' ? this.defaultOf(name) : this.values.get(name)?.get(level)
         return value === undefined ? [] : [[level, json(value)]]

@@ -9,7 +9,6 @@ import {
   printAddr,
   printAddrvec,
   type EntityAddr,
-  type EntityAddrvec,
 } from '../codec/type/entity-addr.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { NetError } from '../net/contract.ts'

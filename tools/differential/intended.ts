@@ -57,6 +57,10 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern:
       /^fs authorize: error text: ours "(Permission flags|mds capability parse).*, Ceph "(Permission flags|mds capability parse|Unknown permission flag)/,
   },
+  {
+    file: 'config/option-rule.ts',
+    pattern: /^\w+ injectargs: (text|\S+ output): .*, Ceph .*Parse error setting rbd_default_(data_)?pool /,
+  },
   { file: 'monitor/log/audit.ts', pattern: /^log of ours: .* audit .*': finished: / },
   { file: 'monitor/log/secret-argument.ts', pattern: /^log of Ceph: .* audit .*"prefix":"config-key put"/ },
   {

@@ -140,10 +140,11 @@ export class Side {
   async clusterLog(): Promise<string> {
     const key = `end-of-log-${randomUUID()}`
     await this.run({ prefix: 'config-key rm', key })
-    for (const end = Date.now() + START_MS; ; await sleep(50)) {
+    for (const end = Date.now() + START_MS; ;) {
       const text = readFileSync(join(this.cluster.folder, 'ceph.log'), 'utf8')
       if (text.includes(key)) return text.replace(/.*end-of-log-.*\n?/g, '')
       assert.ok(Date.now() < end, `no audit line in the cluster log:\n${this.logs()}`)
+      await sleep(50)
     }
   }
 

@@ -4,12 +4,13 @@
  * Source: ceph src/common/ceph_context.cc CephContext::_do_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Json } from '../../base/json.ts'
+import { type Json, JsonNumber } from '../../base/json.ts'
+import { RELEASE } from '../../codec/type/release.ts'
 import type { Setting } from '../../config/argument.ts'
 import { type OptionError, type Options } from '../../config/options.ts'
 import { optionNamed, optionsIn } from '../../config/option.ts'
 import { optionsOfRelease, withStartValues } from '../../config/release-defaults.ts'
-import type { CommandReply } from '../../service/contract.ts'
+import type { CommandReply, ParsedCommand } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
 import { optionsOf, releaseOf } from '../context.ts'
@@ -36,11 +37,12 @@ export const changeText = (before: Options, after: Options, name: string): strin
  * The output of `config diff`.
  * Differs (output): `config diff` includes Monclave's own options, and not `no_config_file` and `tmp_dir` unless they were set.
  */
-export const diffOf = (state: MonitorState): Json => {
+export const diffOf = (state: MonitorState, { format }: ParsedCommand): Json => {
   const release = releaseOf(state)
   const own = withStartValues(state.config.options, release)
   const isShown = (name: string): boolean => optionsIn(release).has(name) || own.levelOf(name) !== 'default'
-  return optionsOf(state).diff(own.changed().filter(isShown))
+  const hasNull = release >= RELEASE.reef && /^(plain|json)/.test(format)
+  return optionsOf(state).diff(own.changed().filter(isShown), hasNull ? new JsonNumber('null') : undefined)
 }
 
 /** `options` with a change at run time, which is checked with the types and defaults of the cluster's release. */

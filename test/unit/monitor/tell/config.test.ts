@@ -148,6 +148,12 @@ describe('as in Ceph 18.2.7 and 20.2.4, one monitor', () => {
     assert.deepEqual([set('wpq'), set('mclock_scheduler')], [-1, 0])
   })
 
+  it('shows an infinite value as null in JSON', () => {
+    const turn = newTurn(RELEASE.reef)
+    ask(turn, 'config set', { var: 'osd_recovery_sleep', val: ['inf'] })
+    assert.match(ask(turn, 'config diff')[2], /"osd_recovery_sleep":\{"default":0,"override":null,/)
+  })
+
   it('quotes an injected flag as it was typed, and reports stray words after an error', () => {
     const inject = (text: string): Said => ask(newTurn(), 'injectargs', { injected_args: [text] })
     assert.match(inject('--mon-lease')[1], /setting mon_lease .*Option --mon-lease requires/)

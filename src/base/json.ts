@@ -37,7 +37,7 @@ export class JsonFields {
 export type Json =
   boolean | number | bigint | string | JsonNumber | JsonSections | JsonFields | readonly Json[] | JsonObject
 export type JsonRecord = { readonly [name: string]: Json | undefined }
-export type JsonObject = ReadonlyMap<string, Json> | JsonRecord
+type JsonObject = ReadonlyMap<string, Json> | JsonRecord
 
 const DIGITS_FLOAT = 17
 

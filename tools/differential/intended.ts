@@ -27,6 +27,10 @@ export const REFUSALS: readonly Intended[] = [
     pattern: /^mon disable_stretch_mode: (?!This gives).*crush rule/,
   },
   { file: 'monitor/tell/command/injectargs.ts', pattern: /^\w+ injectargs: [^]* failed to parse arguments/ },
+  {
+    file: 'service/osdmap/erasure/erasure-jerasure.ts',
+    pattern: /^osd erasure-code-profile set: w=\d+ is too small/,
+  },
   { file: 'service/monmap/change.ts', pattern: /: no monitor could lead/ },
   { file: 'service/osdmap/tier/tier.ts', pattern: /cannot be a tier of itself/ },
   {

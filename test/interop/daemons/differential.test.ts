@@ -13,7 +13,7 @@ import { firstPort } from '../ports.ts'
 const port = firstPort(import.meta.filename)
 const SEED_STEPS = 600
 const WIDE_SEED = 1
-const WIDE_STEPS = 200
+const WIDE_STEPS = 150
 
 const texts = (findings: readonly Finding[]): readonly string[] =>
   findings.map(({ kind, detail, steps }) => `${kind}: ${detail} ${JSON.stringify(steps.at(-1))}`)

@@ -183,6 +183,17 @@ describe('as in Ceph,', () => {
 })
 
 describe('unlike in Ceph,', () => {
+  it('a cauchy profile with more chunks than its words can number is refused', () => {
+    const code = (words: string): number =>
+      freshOsdmap().command({
+        prefix: 'osd erasure-code-profile set',
+        name: 'e',
+        profile: `plugin=jerasure m=2 w=2 technique=${words}`.split(' '),
+      }).code
+    const profiles = ['cauchy_orig k=2', 'cauchy_orig k=3', 'cauchy_good k=3', 'cauchy_good k=4']
+    assert.deepEqual(profiles.map(code), [0, -22, 0, -22])
+  })
+
   it('a repeated name of an RBD feature counts once', () => {
     assert.deepEqual(OPTION_RULES.get('rbd_default_features')?.('layering,layering'), { text: '1' })
   })

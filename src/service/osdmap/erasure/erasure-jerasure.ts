@@ -66,15 +66,23 @@ const packetBytes = (numbers: Numbers): number => of(numbers, 'packetsize')
 // Differs (safe): invalid `w` and `packetsize` in a cauchy profile are refused; Ceph crashes.
 const WORD_MAX = 32
 
-const cauchy: Technique = {
+// Each chunk needs a word value of its own, except in the precomputed matrices of cauchy_good for two coding chunks, which need one
+// for each data chunk and a further one. Source: jerasure src/cauchy.c cauchy_original_coding_matrix, cbest_max_k.
+const wordValuesNeeded = (numbers: Numbers, hasPrecomputed: boolean): number =>
+  of(numbers, 'k') + (hasPrecomputed && of(numbers, 'm') === 2 ? 1 : of(numbers, 'm'))
+
+const cauchy = (hasPrecomputed: boolean): Technique => ({
   defaults: [...defaults(7, 3, 8), PACKET],
   hasChunkAlignment: true,
   complaints: (numbers) => [
     ...(of(numbers, 'w') >= 1 && of(numbers, 'w') <= WORD_MAX ? [] : [`w must be between 1 and ${WORD_MAX}`]),
     ...(packetBytes(numbers) >= 1 ? [] : ['packetsize must be >= 1']),
+    ...(of(numbers, 'w') >= 1 && wordValuesNeeded(numbers, hasPrecomputed) > 2 ** of(numbers, 'w')
+      ? [`w=${of(numbers, 'w')} is too small for k=${of(numbers, 'k')} and m=${of(numbers, 'm')}`]
+      : []),
   ],
   chunkBytes: chunkBytes(packetBytes),
-}
+})
 
 const isPrime = (n: number): boolean => {
   for (let divisor = 2; divisor * divisor <= n; divisor++) if (n % divisor === 0) return false
@@ -122,8 +130,8 @@ const liber8tionFirst = (numbers: Numbers): readonly string[] => {
 const TECHNIQUES: ReadonlyMap<string, Technique> = new Map([
   ['reed_sol_van', reedSolomon],
   ['reed_sol_r6_op', raid6],
-  ['cauchy_orig', cauchy],
-  ['cauchy_good', cauchy],
+  ['cauchy_orig', cauchy(false)],
+  ['cauchy_good', cauchy(true)],
   ['liberation', liberation(7, liberationWord)],
   ['blaum_roth', liberation(7, blaumRothWord)],
   ['liber8tion', liberation(8, () => [], liber8tionFirst)],

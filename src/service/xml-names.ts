@@ -22,7 +22,8 @@ const table = (text: string): ReadonlyMap<string, string> =>
 // The root of a command that is not listed is its last word.
 const ROOTS = table(`
   auth export, auth get, auth get-key, auth print-key, auth print_key, auth ls, auth list → auth
-  auth get-or-create, auth get-or-create-key, fs authorize → auth
+  auth get-or-create, auth get-or-create-key, fs authorize, auth caps → auth
+  auth get-or-create-pending, auth rotate → auth
   auth dump-keys → keys
   config dump, config get → config
   config help → option

@@ -55,7 +55,10 @@ export const REWORDINGS: readonly Intended[] = [
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
   { file: 'service/reply.ts', pattern: /^[^:]*: error text: .*, Ceph "(\(\d+\) [A-Z][a-z ]+)?",/ },
-  { file: 'service/reply.ts', pattern: /^config set: error text: .*, Ceph ".*(stoull|bad lexical cast)/ },
+  {
+    file: 'service/reply.ts',
+    pattern: /^(config set|\w+ injectargs): error text: .*, Ceph ".*(stoull|bad lexical cast)/,
+  },
   {
     file: 'service/auth/command/fs-authorize.ts',
     pattern:

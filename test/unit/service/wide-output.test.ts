@@ -110,6 +110,9 @@ describe('as in Ceph,', () => {
       { qdb_cluster: [8] },
       '<filesystem><qdb_cluster><member>8</member></qdb_cluster></filesystem>',
     ],
+    ['auth caps', [{}], '<auth><auth_entities></auth_entities></auth>'],
+    ['auth rotate', [], '<auth></auth>'],
+    ['auth get-or-create-pending', [], '<auth></auth>'],
     ['mds last-seen', {}, '<mds_last-seen></mds_last-seen>'],
     [
       'osd dump',

@@ -31,6 +31,10 @@ export const REFUSALS: readonly Intended[] = [
     file: 'service/osdmap/erasure/erasure-jerasure.ts',
     pattern: /^osd erasure-code-profile set: w=\d+ is too small/,
   },
+  {
+    file: 'service/osdmap/erasure/command/erasure-code-profile-set.ts',
+    pattern: /^osd erasure-code-profile set: blaum_roth: m=/,
+  },
   { file: 'service/monmap/change.ts', pattern: /: no monitor could lead/ },
   { file: 'service/osdmap/tier/tier.ts', pattern: /cannot be a tier of itself/ },
   {
@@ -168,7 +172,7 @@ export const DIFFERENCES: readonly Intended[] = [
   { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.mds: .* uid=1/ },
   {
     file: 'service/config/command/get.ts',
-    pattern: /^config get \S+\.(section|mask|can_update).*, release 20/,
+    pattern: /^config get( \S+\.(section|mask|can_update)|: \S+ output: (?!.*"key":)).*, release 20/,
   },
   {
     file: 'service/osdmap/osd/command/osd-rm.ts',

@@ -142,6 +142,14 @@ describe('as in Ceph,', () => {
     )
   })
 
+  it('the refusal of upmap items begins with the remarks on earlier pairs', () => {
+    const harness = withOsdsUp(1)
+    harness.command({ prefix: 'osd set-require-min-compat-client', version: 'luminous' })
+    harness.command({ prefix: 'osd pool create', pool: 'p', pg_num: 1 })
+    const { text } = harness.command({ prefix: 'osd pg-upmap-items', pgid: '1.0', id: [0, 0, 0, 7] })
+    assert.equal(text, 'from osd.0 == to osd.0, osd.7 does not exist')
+  })
+
   it('an explicit hit set is printed with empty parameters', () => {
     assert.equal(printHitSetParams({ type: 'explicit_hash' }), 'explicit_hash{}')
   })

@@ -57,8 +57,8 @@ export const whyTooOld = (map: OsdMap, kind: Kind): CommandReply | undefined => 
 
 export const invalidUpmap = (text: string): E.Either<CommandReply, never> =>
   E.left(failed(ERRNO.EINVAL, text))
-export const absentOsd = (osd: number): E.Either<CommandReply, never> =>
-  E.left(failed(ERRNO.ENOENT, `osd.${osd} does not exist`))
+export const absentOsd = (osd: number, remarks = ''): E.Either<CommandReply, never> =>
+  E.left(failed(ERRNO.ENOENT, `${remarks}osd.${osd} does not exist`))
 
 export const NOTHING_VALID = 'no valid upmap items(pairs) is specified'
 

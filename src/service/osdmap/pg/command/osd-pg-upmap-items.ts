@@ -24,8 +24,8 @@ export const osdPgUpmapItems = serviceCommand({
         notes.push(`from osd.${from} == to osd.${to}, `)
         continue
       }
-      if (!osdExists(map, from)) return absentOsd(from)
-      if (to !== CRUSH_ITEM_NONE && !osdExists(map, to)) return absentOsd(to)
+      if (!osdExists(map, from)) return absentOsd(from, notes.join(''))
+      if (to !== CRUSH_ITEM_NONE && !osdExists(map, to)) return absentOsd(to, notes.join(''))
       if (items.some(([a, b]) => a === from && b === to))
         notes.push(`osd.${from} -> osd.${to} already exists, `)
       else items.push([from, to])

@@ -23,6 +23,8 @@ export interface TlcOptions {
   readonly module: string
   /** Path of the configuration, by default beside the module. */
   readonly config?: string
+  /** A further directory with modules that the root module extends. */
+  readonly library?: string
   /** Constants that replace the configuration's, as TLA+ text: `MutantId` → `"E2"` with its quotes. */
   readonly constants?: Readonly<Record<string, string>>
   /** Checked instead of the configuration's invariants and properties. */
@@ -119,6 +121,7 @@ export const tlcArguments = (
   `-Xmx${HEAP_MB}m`,
   `-Djava.io.tmpdir=${folder}`,
   '-Dtlc2.value.impl.LazyValue.off=true',
+  ...(options.library === undefined ? [] : [`-DTLA-Library=${resolve(options.library)}`]),
   // Whenever TLC looks: after three seconds, then every minute. Until its first one it may delete what the last one needs.
   ...(options.checkpoints === undefined ? [] : ['-Dtlc2.TLCGlobals.chkpt=1']),
   '-cp',

@@ -20,6 +20,27 @@ jobs:
           java-version: 17
       - run: make check
 
+  # The proofs of spec/proof. Only the rolling pre-release of TLAPS has `--strict`; its archive changes, so no hash is pinned.
+  prove:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: |
+          curl --fail --location --output "$RUNNER_TEMP/tlapm.tar.gz" \
+            https://github.com/tlaplus/tlapm/releases/download/1.6.0-pre/tlapm-1.6.0-pre-x86_64-linux-gnu.tar.gz
+          tar -xzf "$RUNNER_TEMP/tlapm.tar.gz" -C "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/tlapm/bin" >> "$GITHUB_PATH"
+      - run: make prove
+      - run: git diff --exit-code spec/proof/accepted.json
+
   # Tests that need Linux are skipped, and listed with the reason.
   macos:
     runs-on: macos-latest

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import {
+  ACCEPTED,
+  BUGS,
+  hashesOf,
+  placeOf,
+  readSources,
+  unprovedIn,
+  withBug,
+} from '../../spec/proof/sources.ts'
+
+const sources = readSources()
+
+describe('the proofs', () => {
+  it('and their specifications are those that `make prove` last accepted', () => {
+    assert.ok(sources.has('MonLease.tla') && sources.has('MonRead.tla'))
+    assert.deepEqual(
+      hashesOf(sources),
+      JSON.parse(readFileSync(ACCEPTED, 'utf8')),
+      'a proof or its specification has changed: run make prove, and commit spec/proof/accepted.json',
+    )
+  })
+
+  it('state the properties that TLC checks, word for word', () => {
+    for (const [name, proof, model] of [
+      ['NoStaleRead', 'proof/LeaseProof.tla', 'spec/MCMonLease.tla'],
+      ['NoStaleReply', 'proof/ReadProof.tla', 'spec/MCMonRead.tla'],
+    ] as const) {
+      const definition = new RegExp(`^${name} ==(.+\n)+`, 'm')
+      const checked = definition.exec(readFileSync(model, 'utf8')) ?? assert.fail(`${model} lacks ${name}`)
+      assert.equal(definition.exec(sources.get(proof) ?? '')?.[0], checked[0])
+    }
+  })
+
+  it('take nothing for granted but their stated assumptions', () => {
+    assert.deepEqual([...sources.values()].flatMap(unprovedIn), [])
+  })
+
+  it('are refused with an omitted step, an axiom or another assumption', () => {
+    for (const [text, found] of [
+      ['LEMMA L == FALSE PROOF OMITTED', ['OMITTED']],
+      ['AXIOM A == FALSE', ['AXIOM']],
+      ['ASSUMPTION FALSE', ['ASSUMPTION']],
+      ['ASSUME Handy == FALSE', ['the assumption Handy']],
+      ['ASSUME FALSE\nLEMMA L == ASSUME NEW x PROVE x = x OBVIOUS', ['an assumption without a name']],
+      ['(* OMITTED *) LEMMA L == ASSUME NEW x PROVE x = x OBVIOUS \\* AXIOM', []],
+    ] as const)
+      assert.deepEqual(unprovedIn(text), found, text)
+  })
+
+  it('have the bugs and lemmas that `make prove` names', () => {
+    for (const { id, lemma } of BUGS) {
+      assert.ok([...sources.values()].join('').includes(`Mutant("${id}")`), id)
+      assert.ok(placeOf(sources, lemma) !== undefined, lemma)
+      assert.notDeepEqual(withBug(sources, id), sources)
+    }
+  })
+})

@@ -19,7 +19,7 @@ import { median } from '../harness/median.ts'
 import { largeDumps } from './large-dumps.ts'
 
 const MONCLAVE = resolve(import.meta.dirname, '../../bin/monclave')
-const STEPS = ['out host7', 'down rack3', 'osd crush reweight-subtree host7 0']
+const STEPS = ['out host7', 'osd crush reweight-subtree host7 0']
 
 const { values: options } = parseArgs({
   options: {

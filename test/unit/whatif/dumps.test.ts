@@ -9,7 +9,7 @@ import { predicted, recorded, recordedDumps, rehearsed } from './recorded.ts'
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
 
 describe('the dumps of a cluster', () => {
-  for (const release of [16, 20])
+  for (const release of [16, 18, 20])
     it(`of release ${release} are read, with the objects that were written`, () => {
       const snapshot = recorded({}, release)
       const { pool, osds } = predicted('osd stat', { snapshot })

@@ -105,6 +105,9 @@ bench-map: build ### measure the cost of an osdmap epoch: make bench-map [ARGS="
 whatif-judge: build ### compare predictions of `monclave whatif` with real OSDs: make whatif-judge [ARGS="--release 20 --rounds 30"]
 	$(TSX) tools/whatif/judge.ts $(ARGS)
 
+simulation-judge: build ### compare the PGs of simulated OSDs with those of real ones under the same faults
+	$(TSX) tools/whatif/simulation.ts
+
 bench-whatif: build ### measure `monclave whatif` beside osdmaptool: make bench-whatif [ARGS="--osds 1000"]
 	$(TSX) tools/whatif/bench.ts $(ARGS)
 

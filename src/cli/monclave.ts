@@ -19,6 +19,7 @@ import { restoreCommand } from '../backup/restore/command.ts'
 import { vaultCommand } from '../backup/vault/command.ts'
 import { runCommand } from './run-command.ts'
 import { awaitCluster, stopCluster } from './running-cluster.ts'
+import { simulateCommand } from './simulate-command.ts'
 import { top } from './top.ts'
 import { whatifCommand } from './whatif/command.ts'
 
@@ -104,7 +105,7 @@ export const monclave = (finish: (code: number) => void): Command => {
 const addLifecycle = (program: Command, finish: (code: number) => void): void => {
   program.addCommand(runCommand(finish))
   program.addCommand(newCommand(finish, write))
-  for (const command of [vaultCommand, recoverCommand, restoreCommand])
+  for (const command of [simulateCommand, vaultCommand, recoverCommand, restoreCommand])
     program.addCommand(command(finish, write, sayError))
 }
 

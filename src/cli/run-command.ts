@@ -16,6 +16,7 @@ import { MONITORS_MAX, type ClusterKind } from '../launch/local-cluster.ts'
 import type { OsdStore } from '../launch/make-daemons.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { parseSettings } from '../launch/settings.ts'
+import { simulatedKind } from '../launch/simulated-kind.ts'
 import { runCluster } from './run-cluster.ts'
 import { screenOn } from '../launch/screen.ts'
 import { deleteIfLeft } from '../launch/watchdog.ts'
@@ -34,6 +35,8 @@ interface RunArguments {
   readonly managers?: string
   readonly metadataServers?: string
   readonly rgw?: boolean
+  readonly simulate?: string
+  readonly like?: string
   readonly set?: readonly string[]
   readonly pool?: readonly string[]
   readonly osdStore: OsdStore['kind']
@@ -72,6 +75,11 @@ export const runCommand = (finish: (code: number) => void): Command =>
     .option('--pool <name[:application]>', 'a pool to create; may be repeated', collect)
     .option('--rgw', 'start Ceph’s S3 gateway, and set AWS_ENDPOINT_URL and the keys for the command')
     .option('--osds <number>', 'number of Ceph’s own OSDs')
+    .option(
+      '--simulate <number>',
+      'number of simulated OSDs of a new cluster; they store no objects (see monclave simulate)',
+    )
+    .option('--like <directory>', 'simulate the OSDs and pools of a cluster, from monclave whatif --save')
     .option('--managers <number>', 'number of managers (default: one if there are OSDs)')
     .option(
       '--metadata-servers <number>',
@@ -144,6 +152,15 @@ const run = async (args: RunArguments, words?: readonly string[], isTemporary = 
   if (E.isLeft(settings)) return refuse(settings.left)
   const problem = poolsProblem(pools)
   if (problem !== undefined) return refuse(problem)
+  const daemons = {
+    mgr: numberOf(args.managers),
+    osd: numberOf(args.osds),
+    mds: numberOf(args.metadataServers),
+    rgw: args.rgw === true,
+  }
+  const simulation = { simulate: numberOf(args.simulate), like: args.like }
+  const whole = simulatedKind(directory, { ...kind, settings: settings.right }, simulation, daemons)
+  if (E.isLeft(whole)) return refuse(whole.left)
   return runCluster({
     isTemporary,
     pools,
@@ -152,15 +169,10 @@ const run = async (args: RunArguments, words?: readonly string[], isTemporary = 
     needsAll: words !== undefined || args.detached === true,
     onReady,
     howToStop: args.detached === true ? `monclave stop --dir ${shellWord(directory)}` : 'Ctrl-C',
-    kind: { ...kind, settings: settings.right },
+    kind: whole.right,
     monitors: numberOf(args.monitors),
     port: numberOf(args.port),
-    daemons: {
-      mgr: numberOf(args.managers),
-      osd: numberOf(args.osds),
-      mds: numberOf(args.metadataServers),
-      rgw: args.rgw === true,
-    },
+    daemons,
     cephRoot: absolute(args.cephRoot),
     store: { kind: args.osdStore, bytes: size.right },
     traceDirectory: absolute(args.monclaveTrace),

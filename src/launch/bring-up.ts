@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { awakeMs } from '../node/os/clock.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
-import { describeStep, isDone, stateOf, stepsOf } from './cluster-state.ts'
+import { describeStep, isDone, simulationSteps, stateOf, stepsOf } from './cluster-state.ts'
 import { startGateway } from './gateway.ts'
 import { type ClusterFiles, disabledModules } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
@@ -19,6 +19,8 @@ import {
 import { makePools } from './pools.ts'
 import type { ProcessGroup } from './process-group.ts'
 import type { Screen } from './screen.ts'
+import { askSimulation, hasSimulation, startSimulation } from './simulation.ts'
+import type { SimulationStatus } from '../simulation/contract.ts'
 
 /** The planned daemons of a cluster. */
 export interface DaemonPlan {
@@ -40,7 +42,9 @@ interface BringUp {
 }
 
 const POLL_MS = 150
-/** After this time the wait ends with a report of what is missing. */
+/** Each question makes the manager count all PGs. */
+const SIMULATION_POLL_MS = 500
+/** After this time without progress, the wait ends with a report of what is missing. */
 const WAIT_MS = 180_000
 /** Warnings that remain this long after everything else is done may be permanent. */
 const WARNING_WAIT_MS = 30_000
@@ -79,6 +83,8 @@ export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.
     const isNew = osds.some((osd) => !isComplete(osd))
     const sized = isNew ? await setPoolSize(cluster, osds.length) : E.right(undefined)
     if (E.isLeft(sized)) return sized
+    const simulated = await startSimulation(cluster.directory, group, !daemons.some(isComplete))
+    if (E.isLeft(simulated)) return simulated
     const started = await Promise.all([...daemons.map(start), makePools(cluster, pools)])
     const failure =
       started.find(E.isLeft) ??
@@ -103,40 +109,53 @@ const makeFileSystem = async (
   return made.find(E.isLeft) ?? askQuorum(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 
+const simulationStatus = async ({ directory }: ClusterFiles): Promise<SimulationStatus | undefined> => {
+  const status = await askSimulation(directory, { prefix: 'status' })
+  return E.isRight(status) ? status.right : undefined
+}
+
 const awaitHealth = async (
   { cluster, group, screen, began }: BringUp,
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, void>> => {
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
   const counts = { mgr: countOf('mgr'), osd: countOf('osd'), mds: countOf('mds') }
+  const isSimulated = hasSimulation(cluster.directory)
   const said = new Set<string>()
   const seconds = (): string => secondsSince(began)
-  const end = awakeMs() + WAIT_MS
+  let end = awakeMs() + WAIT_MS
+  let doneCount = 0
   let completeSince: number | undefined
   let missing = 'an answer of the monitors'
   while (!group.isStopping() && awakeMs() < end) {
     const state = await stateOf(cluster.directory, daemons)
     if (state !== undefined) {
-      const steps = stepsOf(state, counts)
+      const steps = isSimulated
+        ? simulationSteps(state, counts.mgr, await simulationStatus(cluster))
+        : stepsOf(state, counts)
       for (const step of steps)
         if (isDone(step) && !said.has(step.what)) {
           said.add(step.what)
           screen.say(`${describeStep(step)} after ${seconds()}`)
         }
+      // Thousands of simulated OSDs take minutes on a busy machine.
+      const count = steps.reduce((sum, step) => sum + step.count, 0)
+      if (count > doneCount) [doneCount, end] = [count, awakeMs() + WAIT_MS]
       const rest = steps.filter((step) => !isDone(step))
       // Health counts only when all steps are done: until then the monitors' report may be outdated.
       if (rest.length === 0 && state.isSettled) {
         screen.say(`${state.health} after ${seconds()}`)
         return E.right(undefined)
       }
-      // The lack of a manager is a lasting warning.
-      if (rest.length === 0 && counts.mgr === 0) return E.right(undefined)
+      // The lack of a manager is a lasting warning, and a simulation may have any.
+      if (rest.length === 0 && (counts.mgr === 0 || isSimulated)) return E.right(undefined)
       missing = rest.length === 0 ? state.health : rest.map(describeStep).join(', ')
       completeSince = rest.length === 0 ? (completeSince ?? awakeMs()) : undefined
       if (awakeMs() - (completeSince ?? awakeMs()) > WARNING_WAIT_MS) break
     }
     screen.show(`${seconds()}: ${missing}`)
-    await sleep(POLL_MS)
+    if (isSimulated && group.running('osd').length === 0) return E.left('the simulated OSDs have ended')
+    await sleep(isSimulated ? SIMULATION_POLL_MS : POLL_MS)
   }
   if (group.isStopping()) return E.right(undefined)
   const how = `after ${seconds()}: ${missing}`

@@ -78,7 +78,11 @@ export const startDaemon = (
   return startProgram(programs, [`ceph-${kind}`, ...common, ...options], log)
 }
 
-export const startProgram = ({ root }: CephPrograms, words: readonly string[], log: string): ChildProcess => {
+export const startProgram = (
+  { root }: Pick<CephPrograms, 'root'>,
+  words: readonly string[],
+  log: string,
+): ChildProcess => {
   const fd = systemError(() => openSync(log, 'a'))
   const command = commandFrom(root, words)
   // Debian's daemons look for their plugins in lib/…, as seen from /.

@@ -6,14 +6,15 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { askAdminSocket } from '../admin/client.ts'
 import { askQuorum } from '../client/ceph-command.ts'
+import type { SimulationStatus } from '../simulation/contract.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
 export interface ClusterState {
   /** Number of active and standby daemons of each kind. */
   readonly ready: Readonly<Record<DaemonKind, number>>
   readonly hasFileSystem: boolean
-  /** Placement groups, and those of them that are active and clean; undefined while no manager knows. */
-  readonly pgs: { readonly total: number; readonly clean: number } | undefined
+  /** Placement groups, and those of them that are active and clean, or have any state; undefined while no manager knows. */
+  readonly pgs: { readonly total: number; readonly clean: number; readonly reported: number } | undefined
   /** `HEALTH_OK`, or why not. */
   readonly health: string
   /** No health check is left that waiting could clear: those of weak key types are permanent. */
@@ -91,7 +92,8 @@ const pgsOf = async (directory: string): Promise<ClusterState['pgs']> => {
   const stat = E.isRight(said) ? decoded(PgStat, said.right) : undefined
   if (stat?.pg_ready !== true) return undefined
   const { num_pgs: total, num_pg_by_state: states } = stat.pg_summary
-  return { total, clean: states.find(({ name }) => name === CLEAN)?.num ?? 0 }
+  const countOf = (state: string): number => states.find(({ name }) => name === state)?.num ?? 0
+  return { total, clean: countOf(CLEAN), reported: total - countOf('unknown') }
 }
 
 const healthOf = ({ status, checks }: t.TypeOf<typeof Health>): string => {
@@ -122,6 +124,21 @@ export const stepsOf = (state: ClusterState, counts: ClusterState['ready']): rea
   if (counts.osd === 0 || counts.mgr === 0) return steps
   return [...steps, { what: `PGs ${CLEAN}`, count: pgs?.clean ?? 0, wanted: pgs?.total ?? 0 }]
 }
+
+/** A simulation may have been left with any health, so it is complete when the manager knows its PGs. */
+export const simulationSteps = (
+  { ready, pgs }: ClusterState,
+  managers: number,
+  simulation: SimulationStatus | undefined,
+): readonly Step[] => [
+  { what: 'managers', count: ready.mgr, wanted: managers },
+  ...(simulation?.running === 0
+    ? []
+    : [{ what: 'simulated OSDs up', count: simulation?.up ?? 0, wanted: simulation?.running ?? 0 }]),
+  ...(simulation?.servedPgs === 0
+    ? []
+    : [{ what: 'PGs reported', count: pgs?.reported ?? 0, wanted: simulation?.servedPgs ?? 0 }]),
+]
 
 export const isDone = ({ count, wanted }: Step): boolean => wanted > 0 && count >= wanted
 

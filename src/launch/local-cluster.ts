@@ -24,6 +24,7 @@ import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { decodeMonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
 import { systemError } from '../node/os/system-error.ts'
+import { FIRST_MAP_FILE } from '../simulation/plan.ts'
 import { type Settings, withQuotes, withSettings } from './settings.ts'
 
 export interface LocalMonitor {
@@ -59,6 +60,8 @@ export interface ClusterKind {
   readonly keyType: number
   /** Further options by name, written to its ceph.conf. */
   readonly settings?: Settings
+  /** Further files for its directory, by name. */
+  readonly files?: ReadonlyMap<string, Buffer>
 }
 
 export const MONITORS_MAX = 9
@@ -91,11 +94,10 @@ export const findCluster = (directory: string): E.Either<string, LocalCluster | 
 }
 
 /** Options of `ceph-mon` with which a monitor of the cluster creates its data directory at its first start. */
-export const creationOptions = ({ monmap }: LocalCluster): readonly string[] => [
-  '--monclave-mkfs',
-  '--monmap',
-  monmap,
-]
+export const creationOptions = ({ monmap, directory }: LocalCluster): readonly string[] => {
+  const osdmap = join(directory, FIRST_MAP_FILE)
+  return ['--monclave-mkfs', '--monmap', monmap, ...(existsSync(osdmap) ? ['--osdmap', osdmap] : [])]
+}
 
 /** For the monitors of a temporary cluster. As a default, `ceph config set` can change it. */
 export const TEMPORARY_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
@@ -150,7 +152,8 @@ export const createCluster = (
   const written = systemError(() => writeCluster(cluster, kind))
   if (E.isRight(written)) return E.right(cluster)
   // Otherwise the next run would refuse the directory, as it is not empty.
-  for (const path of [cluster.conf, cluster.keyring, cluster.monmap])
+  const others = [...(kind.files?.keys() ?? [])].map((name) => join(directory, name))
+  for (const path of [cluster.conf, cluster.keyring, cluster.monmap, ...others])
     systemError(() => rmSync(path, { force: true }))
   return E.left(`cannot write the cluster's files to ${directory}: ${written.left}`)
 }
@@ -203,7 +206,7 @@ export const settleCluster = (cluster: LocalCluster): E.Either<string, string | 
   return E.map(() => former)(systemError(() => writeFileSync(conf, withQuotes(lines.join('\n')))))
 }
 
-const writeCluster = (cluster: LocalCluster, { release, keyType, settings }: ClusterKind): void => {
+const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files }: ClusterKind): void => {
   const time = utimeOfMs(now())
   const infos = cluster.monitors.map(({ name, addrs }) => monInfo(name, addrs))
   mkdirSync(dirname(cluster.directory), { recursive: true })
@@ -213,6 +216,8 @@ const writeCluster = (cluster: LocalCluster, { release, keyType, settings }: Clu
     withSettings(confOf(cluster), [...releaseSetting(release), ...(settings ?? [])]),
   )
   writeFileSync(cluster.keyring, newKeyring(keyType), { mode: SECRET_MODE })
+  for (const [name, bytes] of files ?? [])
+    writeFileSync(join(cluster.directory, name), bytes, { mode: SECRET_MODE })
   // Written last: a directory with a monmap counts as a cluster.
   writeFileSync(cluster.monmap, monMapBytes(initialMonMap(cluster.fsid, infos, time)))
 }

@@ -8,6 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemError } from '../node/os/system-error.ts'
+import { PLAN_FILE } from '../simulation/plan.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
 export type DaemonKind = 'mgr' | 'osd' | 'mds'
@@ -66,11 +67,22 @@ export const plannedDaemons = (
 ): E.Either<string, readonly LocalDaemon[]> => {
   const names = systemError(() => readdirSync(cluster.directory))
   if (E.isLeft(names)) return E.left(`${cluster.directory}: ${names.left}`)
-  const ids = plannedIds(names.right, counts)
+  const isSimulated = names.right.includes(PLAN_FILE)
+  if (isSimulated && needsOsds(counts)) return E.left(`${cluster.directory}: ${NO_REAL_OSDS}`)
+  const hasManager = names.right.some((name) => /^mgr\.\w$/.test(name))
+  const ids = plannedIds(
+    names.right,
+    isSimulated && !hasManager ? { ...counts, mgr: counts.mgr ?? 1 } : counts,
+  )
   return E.map((planned: DaemonIds) =>
     ORDER.flatMap((kind) => planned[kind].map((id) => daemonIn(cluster.directory, kind, id))),
   )(E.mapLeft((why: string) => `${cluster.directory} ${why}`)(ids))
 }
+
+export const NO_REAL_OSDS =
+  'simulated OSDs store no objects, so their cluster can have no other OSDs, metadata servers or gateway'
+
+export const needsOsds = ({ osd = 0, mds = 0, rgw = false }: DaemonCounts): boolean => osd + mds > 0 || rgw
 
 type DaemonIds = Readonly<Record<DaemonKind, readonly string[]>>
 

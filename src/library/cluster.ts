@@ -13,10 +13,12 @@ import { connect, settled, type Client } from './client.ts'
 import { eventsOf, type ClusterEvent } from './cluster-event.ts'
 import { Member } from './member.ts'
 import { comesTrue, quorumOf, type Quorum } from './quorum.ts'
+import { type SimulatedOsds, simulatedOsdsIn } from './simulation.ts'
+import type { SimulationOptions } from '../launch/simulated-kind.ts'
 import { spawn, type ChildProcess } from 'node:child_process'
 
 /** Ceph's own daemons, which must be installed. */
-export interface DaemonWishes {
+export interface DaemonWishes extends SimulationOptions {
   /** Number of OSDs. They keep their data in memory. One manager is started with them. */
   readonly osds?: number
   readonly managers?: number
@@ -67,6 +69,8 @@ export interface Cluster extends AsyncDisposable {
   readonly quorum: (members?: readonly string[]) => Promise<Quorum>
   /** Elections and new maps from now on; begins with the current quorum and maps. */
   readonly events: () => AsyncIterableIterator<ClusterEvent>
+  /** For a cluster with `simulate` or `like`. */
+  readonly simulation: SimulatedOsds
   /** Ends all processes; deletes the directory unless the caller has named it. */
   readonly stop: () => Promise<void>
 }
@@ -137,7 +141,9 @@ const startDaemons = async (
   wishes: DaemonWishes,
 ): Promise<E.Either<string, unknown>> => {
   const { osds = 0, managers = 0, metadataServers = 0, pools = [], rgw = false } = wishes
-  if (isTemporary && !rgw && osds + managers + metadataServers + pools.length === 0) return E.right(undefined)
+  const isSimulated = wishes.simulate !== undefined || wishes.like !== undefined
+  if (isTemporary && !isSimulated && !rgw && osds + managers + metadataServers + pools.length === 0)
+    return E.right(undefined)
   const { bringUpWished } = await import('./daemons.ts')
   return bringUpWished(files, group, wishes)
 }
@@ -151,6 +157,7 @@ class RunningCluster implements Cluster {
   readonly monitors: readonly string[]
   readonly client: Client
   readonly command: Client['command']
+  readonly simulation: SimulatedOsds
   private readonly parts: Parts
 
   constructor(parts: Parts) {
@@ -164,6 +171,7 @@ class RunningCluster implements Cluster {
     this.monitors = files.monitors.map(({ name }) => name)
     this.client = client
     this.command = client.command
+    this.simulation = simulatedOsdsIn(files.directory)
   }
 
   readonly kill = async (monitor: string): Promise<void> => {

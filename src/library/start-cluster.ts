@@ -4,7 +4,14 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { badPlace, freePort, PORT_MIN, takenPort } from '../launch/cluster-place.ts'
-import { createCluster, findCluster, logsOf, portsOf, type LocalCluster } from '../launch/local-cluster.ts'
+import {
+  createCluster,
+  findCluster,
+  logsOf,
+  portsOf,
+  type ClusterKind,
+  type LocalCluster,
+} from '../launch/local-cluster.ts'
 import { prepareThreads } from '../launch/monitor-thread.ts'
 import { prepareProcesses } from '../launch/reused-process.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
@@ -75,6 +82,8 @@ const filesIn = async (
   const settings = Object.entries(options).map(([name, value]) => [name, String(value)] as const)
   const problem = settingsProblem(settings) ?? poolsProblem(wishes.pools ?? [])
   if (problem !== undefined) return E.left(problem)
+  const kind = await kindOf(directory, { release: undefined, keyType: CRYPTO_TYPE.aes, settings }, wishes)
+  if (E.isLeft(kind)) return kind
   const found = findCluster(directory)
   if (E.isLeft(found)) return found
   if (found.right !== undefined) return E.as(saveSettings(found.right.conf, settings), found.right)
@@ -84,5 +93,17 @@ const filesIn = async (
   const port = portBase ?? (await freePort(monitors))
   const taken = portBase === undefined ? undefined : await takenPort(portsOf(monitors, port).flat())
   if (taken !== undefined) return E.left(taken)
-  return createCluster(directory, monitors, port, { release: undefined, keyType: CRYPTO_TYPE.aes, settings })
+  return createCluster(directory, monitors, port, kind.right)
+}
+
+/** Loads the code for simulations only when needed. */
+const kindOf = async (
+  directory: string,
+  kind: ClusterKind,
+  options: ClusterOptions,
+): Promise<E.Either<string, ClusterKind>> => {
+  const { simulate, like, osds: osd, managers: mgr, metadataServers: mds, rgw = false } = options
+  if (simulate === undefined && like === undefined) return E.right(kind)
+  const { simulatedKind } = await import('../launch/simulated-kind.ts')
+  return simulatedKind(directory, kind, options, { osd, mgr, mds, rgw })
 }

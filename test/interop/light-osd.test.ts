@@ -5,12 +5,12 @@ import { join } from 'node:path'
 import { parseAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { LIGHT_MANAGER, lightKey, osdUuid, startLightCluster } from '../../tools/light/light-cluster.ts'
 import { LightManager } from '../../tools/light/light-manager.ts'
-import { LightOsd } from '../../tools/light/light-osd.ts'
+import { SimulatedOsd } from '../../src/simulation/osd/simulated-osd.ts'
 import { managerLifeOf } from '../../tools/light/manager-life.ts'
 import { BEACON_SECONDS, HEARTBEAT_SECONDS, lifeOf, lifeSettings } from '../../tools/light/osd-life.ts'
-import { emptyDisk } from '../../tools/light/osd-state.ts'
+import { emptyDisk } from '../../src/simulation/osd/osd-state.ts'
 import { Recording } from '../../tools/light/recording.ts'
-import { SharedMaps } from '../../tools/light/shared-maps.ts'
+import { SharedMaps } from '../../src/simulation/osd/shared-maps.ts'
 import { firstPort } from './ports.ts'
 import type { QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
@@ -26,7 +26,7 @@ const recorded = (name: string): unknown =>
 describe('a light daemon', () => {
   let cluster: QuorumCluster
   let recording: Recording
-  let osds: readonly LightOsd[] = []
+  let osds: readonly SimulatedOsd[] = []
   let manager: LightManager
 
   before(async function () {
@@ -40,7 +40,7 @@ describe('a light daemon', () => {
     manager = new LightManager({ monitors, port: PORT + MANAGER_OFFSET, osds: 2, isPlain: true })
     osds = [0, 1].map(
       (id) =>
-        new LightOsd(
+        new SimulatedOsd(
           { id, key: lightKey(`osd.${id}`), ...settings, hasPgs: false, isPlain: true },
           emptyDisk(osdUuid(id)),
         ),

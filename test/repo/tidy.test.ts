@@ -31,7 +31,7 @@ const BANS: readonly Ban[] = [
     instead: 'node/timer.ts, or the scheduler of net/system.ts',
     // The store's adapter batches writes, and repeats calls that koffi refuses.
     allowed:
-      /^src\/(node|net\/system\.ts|admin|watch|cli|client|launch|library|store\/(rocks-kv|rocksdb-call)\.ts)\b/,
+      /^src\/(node|net\/system\.ts|admin|watch|cli|client|simulation|launch|library|store\/(rocks-kv|rocksdb-call)\.ts)\b/,
   },
   { pattern: /\bsetImmediate\(|\bqueueMicrotask\(/, instead: 'an effect', allowed: SHELL },
   { pattern: /\bnew Date\(\)/, instead: 'the `now` of the event', allowed: /^src\/(node|cli)\// },

@@ -77,6 +77,7 @@ const scripts = await build({
     'src/cli/ceph-mon-main.ts',
     'src/cli/library-mon-main.ts',
     'src/cli/library-mon-thread.ts',
+    'src/cli/simulation-main.ts',
     'src/cli/watchdog-main.ts',
   ],
   outExtension: { '.js': '.cjs' },

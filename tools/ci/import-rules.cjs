@@ -131,9 +131,10 @@ module.exports = {
       to: { path: '^src/monitor/(request|command|leader)/' },
     },
     ...[
-      ['node', 'client|launch|cli|backup(?!/make)'],
+      ['node', 'client|simulation|launch|cli|backup(?!/make)'],
       ['backup/make', 'client|launch|cli'],
-      ['client', 'launch|cli'],
+      ['client', 'simulation|launch|cli'],
+      ['simulation', 'launch|cli'],
       ['launch', 'cli'],
       ['library', 'cli'],
     ].map(([folder, later]) => ({

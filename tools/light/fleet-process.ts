@@ -4,10 +4,10 @@ import type { FleetOrder, FleetPlan, FleetReport } from './fleet-message.ts'
 import { LIGHT_CLIENT, lightKey, osdUuid } from './light-cluster.ts'
 import { LightClient } from './light-client.ts'
 import { LightManager } from './light-manager.ts'
-import { LightOsd } from './light-osd.ts'
-import { OSDS_PER_HOST } from './osd-boot.ts'
-import { emptyDisk } from './osd-state.ts'
-import { SharedMaps } from './shared-maps.ts'
+import { SimulatedOsd } from '../../src/simulation/osd/simulated-osd.ts'
+import { OSDS_PER_HOST } from '../../src/simulation/osd/osd-boot.ts'
+import { emptyDisk } from '../../src/simulation/osd/osd-state.ts'
+import { SharedMaps } from '../../src/simulation/osd/shared-maps.ts'
 
 const REPORT_MS = 200
 /** Longer than any grace, so that the monitor believes the reports at once. */
@@ -22,7 +22,7 @@ const { beaconSeconds, heartbeatSeconds, hasPgs, firstOsd, endOsd } = plan
 const osds = Array.from({ length: endOsd - firstOsd }, (_, i) => {
   const id = firstOsd + i
   const settings = { monitors, maps, beaconSeconds, heartbeatSeconds, hasPgs }
-  return new LightOsd({ id, key: lightKey(`osd.${id}`), ...settings }, emptyDisk(osdUuid(id)))
+  return new SimulatedOsd({ id, key: lightKey(`osd.${id}`), ...settings }, emptyDisk(osdUuid(id)))
 })
 const key = lightKey(LIGHT_CLIENT)
 const clients = Array.from({ length: plan.clients }, () => new LightClient('light', key, monitors))
@@ -32,7 +32,7 @@ const managers =
 
 /** The peers are on other hosts: the monitor wants reporters of two. */
 const losePeers = (peers: number, forMs: number): void => {
-  const notice = (each: (osd: LightOsd, peer: number) => void): void => {
+  const notice = (each: (osd: SimulatedOsd, peer: number) => void): void => {
     for (const osd of osds)
       for (let i = 1; i <= peers; i++) each(osd, (osd.id + i * (OSDS_PER_HOST + 1)) % plan.osds)
   }

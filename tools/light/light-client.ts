@@ -5,7 +5,7 @@
 import type { EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import type { CryptoKey } from '../../src/auth/crypto-key.ts'
-import { MonLink } from './mon-link.ts'
+import { MonLink } from '../../src/simulation/osd/mon-link.ts'
 
 export class LightClient {
   private readonly id: string

@@ -22,7 +22,7 @@ import {
   type QuorumCluster,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
-import { hostOf } from './osd-boot.ts'
+import { hostOf } from '../../src/simulation/osd/osd-boot.ts'
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
 

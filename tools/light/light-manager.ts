@@ -11,7 +11,7 @@ import type { MgrMap } from '../../src/map/mgr-map/mgr-map.ts'
 import type { Message } from '../../src/message/message.ts'
 import { LIGHT_MANAGER, lightKey } from './light-cluster.ts'
 import { MANAGER_MODULES, MANAGER_SUBSCRIPTIONS, managerReport } from './manager-message.ts'
-import { MonLink } from './mon-link.ts'
+import { MonLink } from '../../src/simulation/osd/mon-link.ts'
 
 export interface LightManagerOptions {
   readonly monitors: readonly EntityAddrvec[]

@@ -22,7 +22,7 @@ export type { MonCap, MonCapGrant }
 export const ALLOW_ALL: MonCap = { text: 'allow *', grants: [{ allow: CAP_ANY }] }
 
 /** Allows nothing. */
-const ALLOW_NOTHING: MonCap = { text: '', grants: [] }
+export const ALLOW_NOTHING: MonCap = { text: '', grants: [] }
 
 const isAllowAllGrant = (grant: MonCapGrant): boolean =>
   grant.allow === CAP_ANY &&

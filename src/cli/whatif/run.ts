@@ -16,7 +16,7 @@ import { rehearsalJson } from '../../whatif/json.ts'
 import { printRehearsal } from '../../whatif/print.ts'
 import { type Question, type Rehearsal, rehearse } from '../../whatif/rehearse.ts'
 import { stepsOf } from '../../whatif/step.ts'
-import { readDumps, saveDumps } from './directory.ts'
+import { readDumps, saveDumps } from '../../client/dump-directory.ts'
 import { readCluster } from './read-cluster.ts'
 
 const EXIT = { available: 0, unavailable: 1, refused: 2, failed: 3 } as const

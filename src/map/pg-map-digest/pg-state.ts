@@ -1,4 +1,5 @@
 /** States of a placement group as text. Source: ceph src/osd/osd_types.h PG_STATE_*, osd_types.cc pg_state_string. */
+import { known } from '../../base/assert.ts'
 
 // In the order in which they are joined.
 const NAMES: readonly (readonly [bit: number, name: string])[] = [
@@ -42,3 +43,11 @@ export const pgStateName = (state: bigint): string => {
   const names = NAMES.filter(([bit]) => (state & (1n << BigInt(bit))) !== 0n).map(([, name]) => name)
   return names.length === 0 ? 'unknown' : names.join('+')
 }
+
+/** The bit of a state among the first 31. */
+export const pgStateBit = (name: string): number =>
+  1 <<
+  known(
+    NAMES.find(([, other]) => other === name),
+    `a PG state ${name}`,
+  )[0]

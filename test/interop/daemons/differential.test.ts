@@ -53,7 +53,7 @@ for (const ceph of releases)
       })
 
     if (release >= SINCE.stretchWeightDelta)
-      it('enable stretch mode for sites of similar weights, and follow an outage', async () => {
+      it('enable stretch mode for sites of similar weights, and follow an outage @nightly', async () => {
         const reweigh = (weight: number): Step => ({ prefix: 'osd crush reweight', name: 'osd.0', weight })
         const steps = [...OSD_STEPS, reweigh(1.1), ...STRETCH_STEPS, reweigh(1.31), ...OUTAGE.flat()]
         const findings = await runSteps({ ...setting, isStretched: true }, steps, (_, { code, intended }) =>

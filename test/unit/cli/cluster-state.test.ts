@@ -6,7 +6,7 @@ describe('what a starting cluster waits for', () => {
     ready: { mgr: 1, osd: 3, mds: 1 },
     hasFileSystem: false,
     isSettled: false,
-    pgs: { total: 32, clean: 7 },
+    pgs: { total: 32, clean: 7, reported: 7 },
     health: 'HEALTH_OK',
   }
   const COUNTS = { mgr: 2, osd: 3, mds: 1 }

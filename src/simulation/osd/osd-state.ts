@@ -1,7 +1,8 @@
-/** What a light OSD knows, what happens to it, and what it does then. See osd-step.ts. */
-import type { PgId } from '../../src/codec/type/pg.ts'
-import type { Message } from '../../src/message/message.ts'
-import type { OsdMap } from '../../src/map/osd-map/osd-map.ts'
+/** What a simulated OSD knows, what happens to it, and what it does then. See osd-step.ts. */
+import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
+import type { PgId } from '../../codec/type/pg.ts'
+import type { Message } from '../../message/message.ts'
+import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 
 /** What an OSD keeps when its process is killed. Epochs; 0 for none. */
 export interface OsdDisk {
@@ -13,7 +14,7 @@ export interface OsdDisk {
   readonly purgedSnapsLast: number
   /** Milliseconds since 1970; 0 for never. */
   readonly purgedSnapsScrubMs: number
-  /** The placement groups that it has created. It remains their primary. */
+  /** The PGs whose primary it is: those that it has created, unless `PrimaryOf` has named others. */
   readonly pgs: readonly PgId[]
 }
 
@@ -39,6 +40,17 @@ export interface OsdSettings {
   readonly beaconSeconds: number
   /** Whether it has placement groups, which need an up_thru after each change of their OSDs. */
   readonly hasPgs: boolean
+  /** Of an OSD that listens; the others name addresses that follow from their id. */
+  readonly addrs?: EntityAddrvec
+  readonly device?: OsdDevice
+}
+
+/** What an OSD says about itself when it boots. */
+export interface OsdDevice {
+  readonly release: number
+  readonly host: string
+  readonly deviceClass: string
+  readonly bytes: number
 }
 
 export interface OsdState {
@@ -87,6 +99,7 @@ export type OsdEvent = { readonly nowMs: number } & (
   | ({ readonly _tag: 'MapsReceived' } & Maps)
   | { readonly _tag: 'PurgedSnaps'; readonly last: number }
   | { readonly _tag: 'PgsToCreate'; readonly pgs: readonly PgId[] }
+  | { readonly _tag: 'PrimaryOf'; readonly pgs: readonly PgId[] }
   | { readonly _tag: 'Manager'; readonly isActive: boolean }
   | { readonly _tag: 'PeerSilent'; readonly osd: number; readonly sinceMs: number }
   | { readonly _tag: 'PeerHeard'; readonly osd: number }

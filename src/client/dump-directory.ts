@@ -1,13 +1,13 @@
-/** Reads and writes a directory of dumps. */
+/** Reads and writes a directory of dumps, for `monclave whatif` and `monclave run --like`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemError } from '../../node/os/system-error.ts'
-import { DUMP_NAMES, type Dumps } from '../../whatif/dumps.ts'
+import { systemError } from '../node/os/system-error.ts'
+import { DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
 
-/** Errors: a sentence. */
-export const readDumps = (directory: string): E.Either<string, Dumps> =>
-  E.mapLeft((why: string) => `--from ${directory}: ${why}`)(
+/** `option` is how the user has named the directory. Errors: a sentence. */
+export const readDumps = (directory: string, option = '--from'): E.Either<string, Dumps> =>
+  E.mapLeft((why: string) => `${option} ${directory}: ${why}`)(
     systemError(() => {
       const present = readdirSync(directory)
       const names = DUMP_NAMES.filter((name) => present.includes(name))

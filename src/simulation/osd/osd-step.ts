@@ -2,19 +2,19 @@
  * What an OSD does towards the monitors, as a pure function. It boots once for each change of its state and each new session
  * with a monitor, never on a timer.
  *
- * Its placement groups have no data and do not peer: it creates those that it is told to, and calls them clean in its beacons.
+ * Its PGs do not peer (../pg-table.ts has their states): it creates those that it is told to, and calls them clean in its beacons.
  * With `hasPgs` it asks for an up_thru when it has come up, as the primaries of placement groups do for every interval.
  * Source: ceph src/osd/OSD.cc.
  */
-import { known, unreachable } from '../../src/base/assert.ts'
-import { sameAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { CLOG } from '../../src/codec/type/log-entry.ts'
-import { unpackAddrs } from '../../src/codec/type/packed-addrs.ts'
-import type { PgId } from '../../src/codec/type/pg.ts'
-import { utimeOfMs } from '../../src/codec/type/utime.ts'
-import { OSD_STATE, OSDMAP_FLAG, POOL_FLAG } from '../../src/map/osd-map/constant.ts'
-import { type OsdMap, osdExists, osdIsDestroyed, osdIsUp } from '../../src/map/osd-map/osd-map.ts'
-import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
+import { known, unreachable } from '../../base/assert.ts'
+import { sameAddrvec } from '../../codec/type/entity-addr.ts'
+import { CLOG } from '../../codec/type/log-entry.ts'
+import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
+import type { PgId } from '../../codec/type/pg.ts'
+import { utimeOfMs } from '../../codec/type/utime.ts'
+import { OSD_STATE, OSDMAP_FLAG, POOL_FLAG } from '../../map/osd-map/constant.ts'
+import { type OsdMap, osdExists, osdIsDestroyed, osdIsUp } from '../../map/osd-map/osd-map.ts'
+import { OSD_FAILURE } from '../../message/osd-failure.ts'
 import { addrsOf, bootMessage } from './osd-boot.ts'
 import type { Maps, OsdDisk, OsdEffect, OsdEvent, OsdSettings, OsdState } from './osd-state.ts'
 
@@ -75,6 +75,8 @@ const handle = (state: OsdState, event: OsdEvent, out: Out): OsdState => {
     }
     case 'PgsToCreate':
       return createPgs(state, event.pgs, out)
+    case 'PrimaryOf':
+      return { ...state, disk: { ...state.disk, pgs: event.pgs } }
     case 'Manager':
       return { ...state, hasManager: event.isActive }
     case 'PeerSilent':
@@ -121,7 +123,7 @@ const startBoot = (state: OsdState, out: Out): OsdState => {
   return { ...state, phase: 'preboot' }
 }
 
-const isNoUp = (map: OsdMap, osd: number): boolean =>
+export const isNoUp = (map: OsdMap, osd: number): boolean =>
   (map.flags & OSDMAP_FLAG.NOUP) !== 0 || ((map.osds[osd]?.state ?? 0) & OSD_STATE.NOUP) !== 0
 
 // Source: ceph OSD::_preboot.

@@ -1,13 +1,16 @@
 /**
- * The osdmaps of all light OSDs of a process. Each epoch is decoded once and shared, because ten thousand OSDs that each decode
+ * The osdmaps of all simulated OSDs of a process. Each epoch is decoded once and shared, because ten thousand OSDs that each decode
  * every map would cost more than the monitors that are tested.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { applyIncremental } from '../../src/map/osd-map/apply.ts'
-import { osdMapOf } from '../../src/map/osd-map/codec.ts'
-import { incrementalOf } from '../../src/map/osd-map/incremental-codec.ts'
-import type { OsdMap } from '../../src/map/osd-map/osd-map.ts'
-import type { MOSDMap } from '../../src/message/osd-map.ts'
+import { invariant } from '../../base/assert.ts'
+import { applyIncremental } from '../../map/osd-map/apply.ts'
+import { osdMapOf } from '../../map/osd-map/codec.ts'
+import { incrementalOf } from '../../map/osd-map/incremental-codec.ts'
+import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import { decodeMessage } from '../../message/message.ts'
+import { MMgrMap } from '../../message/mgr-map.ts'
+import type { MOSDMap } from '../../message/osd-map.ts'
 
 /** Older epochs are given as the oldest that is kept: an OSD then learns of later changes a little early. */
 const KEPT = 100
@@ -53,7 +56,7 @@ export class SharedMaps {
       // The incremental of the first epoch has a complete map.
       const next =
         this.newest === undefined ? osdMapOf(incremental.fullmap) : applyIncremental(this.newest, incremental)
-      if (E.isLeft(next)) throw new Error(`incremental osdmap ${epoch} cannot be applied`)
+      invariant(E.isRight(next), `incremental osdmap ${epoch} cannot be applied`)
       this.keep(next.right)
     }
     if (isNews && this.newestEpoch > before) this.onNews(message)
@@ -69,6 +72,16 @@ export class SharedMaps {
 
 const decoded = <A, Problem>(decode: (bytes: Buffer) => E.Either<Problem, A>, bytes?: Buffer): A => {
   const value = decode(bytes ?? Buffer.alloc(0))
-  if (E.isLeft(value)) throw new Error(`an osdmap cannot be decoded: ${JSON.stringify(value.left)}`)
+  invariant(E.isRight(value), 'an osdmap cannot be decoded')
   return value.right
+}
+
+let lastMgrMap: { readonly front: Buffer; readonly decoded: ReturnType<typeof decodeMessage> } | undefined
+
+/** All daemons of a process get the same mgrmap. Real ones would each decode it on a machine of their own. */
+export const decodeShared: typeof decodeMessage = (raw) => {
+  if (raw.type !== MMgrMap.type) return decodeMessage(raw)
+  if (lastMgrMap?.front.equals(raw.front) !== true)
+    lastMgrMap = { front: raw.front, decoded: decodeMessage(raw) }
+  return lastMgrMap.decoded
 }

@@ -1,5 +1,5 @@
 /** The subscriptions of one client of the monitors, and which of them it has to tell. Source: ceph src/mon/MonSub.cc. */
-import type { MMonSubscribe } from '../../src/message/mon-subscribe.ts'
+import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
 
 interface Wanted {
   /** 0 for the newest. */

@@ -1,5 +1,5 @@
 /**
- * The part of a light daemon or client that talks to the monitors, as Ceph's MonClient does: it tries three monitors at a
+ * The part of a simulated daemon or client that talks to the monitors, as Ceph's MonClient does: it tries three monitors at a
  * time, keeps the first that lets it in, and when that one is lost begins again.
  *
  * Each has a messenger of its own, because an OSD tells the monitor its number and addresses when it connects.
@@ -7,44 +7,60 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes, randomInt } from 'node:crypto'
-import { entityClient } from '../../src/auth/cephx/client.ts'
-import { type AuthClient, CON_MODE } from '../../src/auth/contract.ts'
-import type { CryptoKey } from '../../src/auth/crypto-key.ts'
-import type { ServiceTicket } from '../../src/auth/cephx/service-ticket.ts'
-import { decodeFrom } from '../../src/codec/reader.ts'
-import { BLANK_ADDR, type EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { ENTITY_TYPE, type EntityName } from '../../src/codec/type/entity-name.ts'
-import { FEATURES_16 } from '../../src/codec/type/feature.ts'
-import { decodeMonMap } from '../../src/map/mon-map/mon-map.ts'
-import { decodeMessage, encodeMessage, type Message } from '../../src/message/message.ts'
-import { MMgrMap } from '../../src/message/mgr-map.ts'
-import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
-import { fastestGcm } from '../../src/node/os/openssl-gcm.ts'
-import { Messenger } from '../../src/net/messenger.ts'
-import { takeTurn } from './login-turns.ts'
+import type { SecretOf } from '../../auth/cephx/authorizer.ts'
+import { authorizerClient, entityClient } from '../../auth/cephx/client.ts'
+import { type AuthClient, CON_MODE } from '../../auth/contract.ts'
+import { decodeResponseHeader } from '../../auth/cephx/protocol.ts'
+import { readSealedBlob, USAGE } from '../../auth/crypto.ts'
+import { decodeRotatingSecrets } from '../../auth/rotating-secrets.ts'
+import { append } from '../../base/append.ts'
+import { invariant, known } from '../../base/assert.ts'
+import { unshared } from '../../base/unshared.ts'
+import { addSeconds, compareUtime, UTIME_ZERO, utimeOfMs } from '../../codec/type/utime.ts'
+import { awakeMs, now } from '../../node/os/clock.ts'
+import type { CryptoKey } from '../../auth/crypto-key.ts'
+import type { ServiceTicket } from '../../auth/cephx/service-ticket.ts'
+import { decodeFrom, Reader } from '../../codec/reader.ts'
+import { BLANK_ADDR, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
+import { ENTITY_TYPE, type EntityName } from '../../codec/type/entity-name.ts'
+import { FEATURES_16 } from '../../codec/type/feature.ts'
+import { decodeMonMap } from '../../map/mon-map/mon-map.ts'
+import { encodeMessage, type Message } from '../../message/message.ts'
+import type { ConnectionId, NetError, NetEvent } from '../../net/contract.ts'
+import { fastestGcm } from '../../node/os/openssl-gcm.ts'
+import { Messenger } from '../../net/messenger.ts'
+import { queueLogin } from './login-queue.ts'
+import { decodeShared } from './shared-maps.ts'
 import { afterIdle } from './idle-timer.ts'
 import { Subscriptions } from './subscriptions.ts'
 
-export interface Credentials {
+interface Credentials {
   readonly entityName: EntityName
   readonly key: CryptoKey
   /** Bits of ENTITY_TYPE: the services that it gets tickets for. */
   readonly services: number
 }
 
-export interface LinkOptions {
+interface LinkOptions {
   readonly credentials: Credentials
   readonly monitors: readonly EntityAddrvec[]
   /** Its number and addresses; a client has neither. */
   readonly self?: { readonly num: bigint; readonly addrs: EntityAddrvec }
+  /** It listens at `self.addrs`, whose port the system chooses, and logs in only then. */
+  readonly listens?: boolean
+  readonly features?: bigint
   /** For tests that record what is sent: connections are not encrypted. */
   readonly isPlain?: boolean
 }
 
-export interface LinkHost {
+interface LinkHost {
   /** There is a new session with a monitor. What was sent to the previous one may be lost. */
   readonly opened: () => void
   readonly received: (message: Message) => void
+  /** With `listens`: its addresses, or why it cannot listen. */
+  readonly bound?: (addrs: E.Either<NetError, EntityAddrvec>) => void
+  /** The events of its messenger that do not concern the session with a monitor. */
+  readonly otherEvent?: (event: NetEvent) => void
 }
 
 interface Attempt {
@@ -73,38 +89,33 @@ const NEVER_MS = 2 ** 30
 /** Asks for the keys with which a service checks tickets. Source: ceph CephxClientHandler::build_rotating_request. */
 const ROTATING_KEYS = Buffer.from([0x00, 0x04])
 const CEPHX = 2
+/** The part of the shortest validity of its tickets after which it gets new ones. Ceph's MonClient does so without a new session. */
+const RENEW_SHARE = 0.25
 const ENTROPY_BYTES = 32
-
-let lastMgrMap: { readonly front: Buffer; readonly decoded: ReturnType<typeof decodeMessage> } | undefined
-
-/** All daemons of a process get the same mgrmap. Real ones would each decode it on a machine of their own. */
-const decodeShared: typeof decodeMessage = (raw) => {
-  if (raw.type !== MMgrMap.type) return decodeMessage(raw)
-  if (lastMgrMap?.front.equals(raw.front) !== true)
-    lastMgrMap = { front: raw.front, decoded: decodeMessage(raw) }
-  return lastMgrMap.decoded
-}
 
 export class MonLink {
   readonly subscriptions = new Subscriptions()
+  readonly messenger: Messenger
   fsid = ''
   globalId = 0n
   private readonly options: LinkOptions
   private readonly host: LinkHost
-  private readonly messenger: Messenger
   private attempts: Attempt[] = []
   private readonly tried = new Set<number>()
   private active: ConnectionId | undefined
   private waiting: Message[] = []
   private readonly commands = new Map<bigint, Command>()
   private lastTid = 0n
-  private ticket: ServiceTicket | undefined
+  private tickets: ReadonlyMap<number, ServiceTicket> = new Map()
+  /** When it logs in again, for new tickets and rotating keys. */
+  private renewAt = UTIME_ZERO
+  private rotatingReply: Buffer | undefined
   private needsRotatingKeys: boolean
   private huntMultiple = 1
   private wasConnected = false
   private lastPingMs = 0
   private cancelTick = (): void => undefined
-  private endTurn = (): void => undefined
+  private endLogin = (): void => undefined
   private isClosed = false
 
   constructor(options: LinkOptions, host: LinkHost) {
@@ -115,19 +126,37 @@ export class MonLink {
       entityType: options.credentials.entityName.type,
       num: options.self?.num ?? -1n,
       addrs: options.self?.addrs ?? [BLANK_ADDR],
-      featuresSupported: FEATURES_16,
+      featuresSupported: options.features ?? FEATURES_16,
       featuresRequired: () => 0n,
-      clock: { awakeMs: () => performance.now(), now: Date.now },
+      clock: { awakeMs, now },
       random: { bytes: randomBytes },
       log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
-      authClientFor: () => this.authClient(),
+      authClientFor: ({ type }) => (type === ENTITY_TYPE.mon ? this.authClient() : this.authorizer(type)),
       onEvent: (event) => this.onEvent(event),
       gcm: fastestGcm(),
       limits: { keepaliveMs: NEVER_MS, idleTimeoutMs: NEVER_MS, readyTimeoutMs: NEVER_MS },
     })
     this.subscriptions.want('monmap', 0n, false)
     this.subscriptions.want('config', 0n, false)
-    this.reopen()
+    if (options.listens === true) void this.listen()
+    else this.reopen()
+  }
+
+  private async listen(): Promise<void> {
+    const bound = await this.messenger.bind(known(this.messenger.addrs[0], 'an address to listen at'))()
+    if (this.isClosed) return this.messenger.shutdown()()
+    this.host.bound?.(E.map(() => this.messenger.addrs)(bound))
+    if (E.isRight(bound)) this.reopen()
+  }
+
+  /** The key that seals the tickets of its own service, by its id. */
+  readonly secretOf: SecretOf = (_service, id) => {
+    const r = new Reader(this.rotatingReply ?? Buffer.alloc(0))
+    decodeResponseHeader(r)
+    const keys = readSealedBlob(r, this.options.credentials.key, USAGE.rotatingSecrets, decodeRotatingSecrets)
+    return E.fromNullable(`the unknown key ${id}`)(
+      E.isRight(keys) ? keys.right.secrets.get(id)?.key : undefined,
+    )
   }
 
   get isConnected(): boolean {
@@ -144,7 +173,7 @@ export class MonLink {
   /** Tells the monitor of new subscriptions, if there are any. */
   renew(): void {
     const what = this.subscriptions.renew()
-    if (what !== undefined) this.send({ _tag: 'MMonSubscribe', what, hostname: 'light' })
+    if (what !== undefined) this.send({ _tag: 'MMonSubscribe', what, hostname: 'simulated' })
   }
 
   /** Sent again to every new monitor until it is answered. */
@@ -160,7 +189,7 @@ export class MonLink {
   kill(): void {
     this.isClosed = true
     this.cancelTick()
-    this.endTurn()
+    this.endLogin()
     this.abandonAttempts()
     void this.messenger.shutdown()()
   }
@@ -187,8 +216,8 @@ export class MonLink {
     this.waiting = []
     this.subscriptions.reload()
     this.renew()
-    this.endTurn()
-    this.endTurn = takeTurn(() => this.hunt())
+    this.endLogin()
+    this.endLogin = queueLogin(() => this.hunt())
   }
 
   private hunt(): void {
@@ -207,7 +236,7 @@ export class MonLink {
     const left = [...monitors.keys()].filter((rank) => !this.tried.has(rank))
     const chosen: number[] = []
     while (left.length > 0 && chosen.length < HUNT_PARALLEL)
-      chosen.push(...left.splice(randomInt(left.length), 1))
+      append(chosen, left.splice(randomInt(left.length), 1))
     for (const rank of chosen) this.tried.add(rank)
     return chosen
   }
@@ -225,7 +254,8 @@ export class MonLink {
   private authClient(): AuthClient {
     const attempt = this.dialling
     const { entityName, key, services } = this.options.credentials
-    const { globalId, ticket: oldTicket } = this
+    const { globalId } = this
+    const oldTicket = this.tickets.get(ENTITY_TYPE.auth)
     const credentials = { entityName, key, globalId, oldTicket, wantedServices: services }
     const modes = this.options.isPlain === true ? [CON_MODE.crc] : [CON_MODE.secure, CON_MODE.crc]
     const first = entityClient(credentials, modes, randomBytes(ENTROPY_BYTES))
@@ -240,7 +270,7 @@ export class MonLink {
               const secrets = next.done(frame)
               if (E.isRight(secrets) && attempt !== undefined) {
                 this.globalId = secrets.right.globalId
-                this.ticket = secrets.right.tickets.get(ENTITY_TYPE.auth)
+                this.tickets = secrets.right.tickets
                 this.admitted(attempt)
               }
               return secrets
@@ -250,16 +280,26 @@ export class MonLink {
     }
   }
 
+  private authorizer(service: number): AuthClient | undefined {
+    const ticket = this.tickets.get(service)
+    return (
+      ticket &&
+      authorizerClient(ticket, this.globalId, [CON_MODE.crc, CON_MODE.secure], randomBytes(ENTROPY_BYTES))
+    )
+  }
+
   /** The first monitor that lets us in is kept. Source: ceph MonClient::handle_auth_done, _finish_hunting. */
   private admitted(attempt: Attempt): void {
     if (!this.attempts.includes(attempt)) return
     this.abandonAttempts(attempt)
     this.active = attempt.connection
-    this.endTurn()
+    this.endLogin()
     this.scheduleTick()
     this.wasConnected = true
     this.huntMultiple = Math.max(1, this.huntMultiple / HUNT_BACKOFF)
-    this.lastPingMs = performance.now()
+    this.lastPingMs = awakeMs()
+    const seconds = Math.min(...[...this.tickets.values()].map(({ validity }) => validity.sec))
+    this.renewAt = addSeconds(utimeOfMs(now()), seconds * RENEW_SHARE)
     const { waiting } = this
     this.waiting = []
     for (const message of waiting) this.send(message)
@@ -273,7 +313,9 @@ export class MonLink {
   }
 
   private onEvent(event: NetEvent): void {
-    if (this.isClosed || !('connection' in event)) return
+    if (this.isClosed) return
+    if (!('connection' in event) || event.connection !== this.active) this.host.otherEvent?.(event)
+    if (!('connection' in event)) return
     if (event._tag === 'ConnectionClosed') {
       if (event.connection === this.active) this.reopen()
       else this.retry(event.connection)
@@ -281,7 +323,7 @@ export class MonLink {
     else if (event._tag === 'ConnectionReady') this.host.opened()
     else if (event._tag === 'MessageReceived') {
       const message = decodeShared(event.message)
-      if (E.isLeft(message)) throw new Error(`a message of type ${event.message.type} cannot be decoded`)
+      invariant(E.isRight(message), `a message of type ${event.message.type} cannot be decoded`)
       this.receive(message.right, event.message.tid)
     }
   }
@@ -300,10 +342,13 @@ export class MonLink {
       command?.done(message.result)
       return
     }
-    if (message._tag === 'MAuthReply') this.needsRotatingKeys = false
+    if (message._tag === 'MAuthReply') {
+      this.needsRotatingKeys = false
+      this.rotatingReply = unshared(message.payload)
+    }
     if (message._tag === 'MMonMap') {
       const monmap = decodeFrom(decodeMonMap, message.monmapBytes)
-      if (E.isLeft(monmap)) throw new Error('the monmap cannot be decoded')
+      invariant(E.isRight(monmap), 'the monmap cannot be decoded')
       this.fsid = monmap.right.fsid
       this.subscriptions.got('monmap', BigInt(monmap.right.epoch))
     }
@@ -325,17 +370,20 @@ export class MonLink {
 
   private tick(): void {
     const { active } = this
-    if (active === undefined) {
+    const isDue = compareUtime(utimeOfMs(now()), this.renewAt) >= 0
+    if (isDue) this.needsRotatingKeys = this.options.credentials.entityName.type !== ENTITY_TYPE.client
+    // After a long sleep of the machine, its ticket no longer proves that the global id is its own.
+    if (isDue && active === undefined) [this.globalId, this.tickets] = [0n, new Map()]
+    if (isDue || active === undefined) {
       this.reopen()
       return
     }
     this.askForRotatingKeys()
-    const now = performance.now()
-    if (now - this.lastPingMs < PING_MS) return
-    this.lastPingMs = now
+    if (awakeMs() - this.lastPingMs < PING_MS) return
+    this.lastPingMs = awakeMs()
     this.messenger.keepalive(active)
     const heardMs = this.messenger.heardMs(active)
-    if (heardMs !== undefined && now - heardMs > PING_TIMEOUT_MS) this.reopen()
+    if (heardMs !== undefined && awakeMs() - heardMs > PING_TIMEOUT_MS) this.reopen()
     else this.huntMultiple = Math.max(1, this.huntMultiple / HUNT_BACKOFF)
   }
 }

@@ -1,25 +1,33 @@
 /**
- * An OSD that only talks to the monitors: it logs in, boots, sends beacons and reports, and follows the osdmap as a real one
+ * An OSD without objects: it logs in, boots, sends beacons and failure reports, and follows the osdmap as a real one
  * does. The order of its first steps is that of ceph-osd.
  *
  * Source: ceph src/global/global_init.cc, src/osd/OSD.cc OSD::init.
  */
-import type { CryptoKey } from '../../src/auth/crypto-key.ts'
-import type { EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
-import type { LogEntry } from '../../src/codec/type/log-entry.ts'
-import { utimeOfMs } from '../../src/codec/type/utime.ts'
-import { osdIsUp } from '../../src/map/osd-map/osd-map.ts'
-import type { Message } from '../../src/message/message.ts'
-import type { MOSDMap } from '../../src/message/osd-map.ts'
+import * as E from 'fp-ts/lib/Either.js'
+import { randomInt } from 'node:crypto'
+import type { CryptoKey } from '../../auth/crypto-key.ts'
+import { entityAddr, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
+import type { LogEntry } from '../../codec/type/log-entry.ts'
+import { utimeOfMs } from '../../codec/type/utime.ts'
+import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
+import { factsOfRelease } from '../../map/release.ts'
+import { osdIsUp } from '../../map/osd-map/osd-map.ts'
+import type { Message } from '../../message/message.ts'
+import type { MOSDMap } from '../../message/osd-map.ts'
+import type { RawMessage } from '../../message/raw.ts'
+import type { ConnectionId } from '../../net/contract.ts'
+import { awakeMs, now } from '../../node/os/clock.ts'
+import { serveClient } from './serve-client.ts'
 import { MonLink } from './mon-link.ts'
 import { addrsOf, hostOf } from './osd-boot.ts'
-import type { OsdDisk, OsdEffect, OsdEvent, OsdPhase, OsdState } from './osd-state.ts'
+import type { OsdDevice, OsdDisk, OsdEffect, OsdEvent, OsdPhase, OsdState } from './osd-state.ts'
 import { startOsd, stepOsd } from './osd-step.ts'
 import { afterIdle } from './idle-timer.ts'
 import type { SharedMaps } from './shared-maps.ts'
 
-export interface LightOsdOptions {
+interface SimulatedOsdOptions {
   readonly id: number
   readonly key: CryptoKey
   readonly monitors: readonly EntityAddrvec[]
@@ -30,27 +38,37 @@ export interface LightOsdOptions {
   readonly heartbeatSeconds: number
   readonly hasPgs: boolean
   readonly isPlain?: boolean
+  /**
+   * Of an OSD of a simulated cluster. That one listens, and leaves the options, the CRUSH map and the mgrmap to the simulation. Without
+   * it, the OSD puts the same load on the monitors as a real one.
+   */
+  readonly member?: {
+    readonly fsid: string
+    readonly device: OsdDevice
+    readonly onFailure: (why: string) => void
+  }
 }
 
 type WithoutTime<Event> = Event extends unknown ? Omit<Event, 'nowMs'> : never
 
 /** Source: ceph OSD_TICK_INTERVAL, which varies by a twentieth. */
 const TICK_MS = 1000
-const TICK_SPREAD = 0.1
+const TICK_SPREAD_MS = 50
 /** Source: ceph mon_client_hunt_interval, after which the first session begins again without the options. */
 const CONFIG_TIMEOUT_MS = 3000
 const SERVICES = ENTITY_TYPE.mon | ENTITY_TYPE.osd | ENTITY_TYPE.mgr
 const CRUSH_WEIGHT = '3.6389'
-/** Nonces of light OSDs; each start takes the next one. */
+/** Nonces of simulated OSDs; each start takes the next one. */
 let lastPid = 1000
 
-export class LightOsd {
+export class SimulatedOsd {
   /** How often it has become active. */
   boots = 0
   private disk: OsdDisk
-  private readonly options: LightOsdOptions
+  private readonly options: SimulatedOsdOptions
   private state: OsdState | undefined
   private link: MonLink | undefined
+  private manager: { readonly gid: bigint; readonly connection: ConnectionId } | undefined
   private timer: NodeJS.Timeout | undefined
   private cancelStart = (): void => undefined
   private log: LogEntry[] = []
@@ -60,7 +78,7 @@ export class LightOsd {
   /** When the next ping is due. */
   private heartbeatMs = 0
 
-  constructor(options: LightOsdOptions, disk: OsdDisk) {
+  constructor(options: SimulatedOsdOptions, disk: OsdDisk) {
     this.options = options
     this.disk = disk
   }
@@ -85,7 +103,8 @@ export class LightOsd {
 
   /** First it only asks for its options, as a client, in a session of its own. */
   start(): void {
-    const { monitors, isPlain } = this.options
+    const { monitors, isPlain, member } = this.options
+    if (member !== undefined) return void this.run(member.fsid)
     const plain = isPlain === undefined ? {} : { isPlain }
     let hasConfig = false
     let hasMonMap = false
@@ -119,11 +138,38 @@ export class LightOsd {
     this.link?.kill()
     this.link = undefined
     this.state = undefined
+    this.manager = undefined
   }
 
-  /** What it notices of other OSDs. */
-  notice(event: Extract<WithoutTime<OsdEvent>, { readonly _tag: 'PeerSilent' | 'PeerHeard' }>): void {
+  /** What it learns from others than the monitors. */
+  notice(
+    event: Extract<
+      WithoutTime<OsdEvent>,
+      { readonly _tag: 'PeerSilent' | 'PeerHeard' | 'PrimaryOf' | 'Manager' }
+    >,
+  ): void {
     this.step(event)
+  }
+
+  sendToMonitor(message: Message): void {
+    if (this.isServing) this.link?.send(message)
+  }
+
+  /** `report` is told whether the connection is new, so that the manager may lack everything. */
+  sendToManager(
+    { activeGid: gid, activeAddrs: addrs }: MgrMap,
+    report: (isNew: boolean) => RawMessage | undefined,
+  ): void {
+    const messenger = this.link?.messenger
+    if (messenger === undefined || !this.isServing) return
+    const isNew = this.manager?.gid !== gid
+    if (isNew && this.manager !== undefined)
+      messenger.close(this.manager.connection, 'another manager is active')
+    if (isNew || this.manager === undefined)
+      this.manager = { gid, connection: messenger.connectTo({ type: ENTITY_TYPE.mgr, addrs, lossy: true }) }
+    const { connection } = this.manager
+    const message = report(isNew)
+    if (message !== undefined) messenger.send(connection, message)
   }
 
   /**
@@ -151,8 +197,10 @@ export class LightOsd {
   }
 
   private run(fsid: string): void {
-    const { id, maps, monitors, beaconSeconds, hasPgs, isPlain } = this.options
-    const settings = { id, pid: ++lastPid, fsid, beaconSeconds, hasPgs }
+    const { id, maps, monitors, beaconSeconds, hasPgs, isPlain, member } = this.options
+    const pid = member === undefined ? ++lastPid : randomInt(1, 2 ** 32)
+    const own = member && { device: member.device, addrs: [entityAddr('msgr2', '127.0.0.1', 0, pid)] }
+    const settings = { id, pid, fsid, beaconSeconds, hasPgs, ...own }
     this.log = []
     this.sentSeq = this.loggedSeq
     this.subscribedEpoch = 0
@@ -160,8 +208,9 @@ export class LightOsd {
     const state = startOsd(settings, this.disk, newestMap === 0 ? undefined : maps.at(newestMap))
     this.state = state
     let hasKeys = false
-    const link = new MonLink(
+    const link: MonLink = new MonLink(
       {
+        ...(member && { listens: true, features: factsOfRelease(member.device.release).connectionFeatures }),
         monitors,
         credentials: this.credentials(SERVICES),
         self: { num: BigInt(id), addrs: addrsOf(state).client },
@@ -177,6 +226,18 @@ export class LightOsd {
           hasKeys ||= message._tag === 'MAuthReply'
           this.receive(message)
         },
+        bound: (addrs) => {
+          if (E.isRight(addrs)) this.state = { ...state, settings: { ...settings, addrs: addrs.right } }
+          else
+            member?.onFailure(
+              `osd.${id} cannot listen: ${addrs.left._tag === 'CannotBind' ? addrs.left.cause.message : 'no port is free'}`,
+            )
+        },
+        otherEvent: (event) => {
+          if (event._tag === 'ConnectionClosed' && event.connection === this.manager?.connection)
+            this.manager = undefined
+          else serveClient(link, event)
+        },
       },
     )
     link.fsid = fsid
@@ -187,26 +248,29 @@ export class LightOsd {
   /** Source: ceph OSD::update_crush_device_class, update_crush_location. */
   private async enterCrushMap(link: MonLink): Promise<void> {
     const { id } = this
+    if (this.options.member !== undefined) return void this.initialized(link, ['osd_pg_creates'])
     await link.command(`{"prefix": "osd crush set-device-class", "class": "hdd", "ids": ["${id}"]}`)
     const place = `"args": ["host=${hostOf(id)}", "root=default"]`
     await link.command(
       `{"prefix": "osd crush create-or-move", "id": ${id}, "weight":${CRUSH_WEIGHT}, ${place}}`,
     )
-    if (this.link !== link) return
-    link.subscriptions.want('osd_pg_creates', 0n, false)
-    link.subscriptions.want('mgrmap', 0n, false)
+    if (this.link === link) this.initialized(link, ['osd_pg_creates', 'mgrmap'])
+  }
+
+  private initialized(link: MonLink, subscriptions: readonly string[]): void {
+    for (const what of subscriptions) link.subscriptions.want(what, 0n, false)
     link.renew()
     this.step({ _tag: 'Initialized' })
   }
 
   private tick(): void {
-    const ms = TICK_MS * (1 + TICK_SPREAD * (Math.random() - 0.5))
+    const ms = TICK_MS + randomInt(-TICK_SPREAD_MS, TICK_SPREAD_MS)
     this.timer = setTimeout(() => this.tick(), ms)
     if (this.phase === 'initializing') return
     this.step({ _tag: 'Tick' })
     this.sendLog()
-    if (Date.now() < this.heartbeatMs) return
-    this.heartbeatMs = Date.now() + Math.random() * this.options.heartbeatSeconds * 1000
+    if (awakeMs() < this.heartbeatMs) return
+    this.heartbeatMs = awakeMs() + randomInt(this.options.heartbeatSeconds * 1000)
     this.heartbeat()
   }
 
@@ -238,7 +302,7 @@ export class LightOsd {
 
   private step(event: WithoutTime<OsdEvent>): void {
     if (this.state === undefined) return
-    const [state, effects] = stepOsd(this.state, { ...event, nowMs: Date.now() })
+    const [state, effects] = stepOsd(this.state, { ...event, nowMs: now() })
     if (state.phase === 'active' && this.state.phase !== 'active') this.boots++
     this.state = state
     this.disk = state.disk
@@ -279,7 +343,7 @@ export class LightOsd {
     const addrs = addrsOf(this.state).client
     const name = { type: ENTITY_TYPE.osd, id: String(this.id) }
     const rank = { type: ENTITY_TYPE.osd, num: BigInt(this.id) }
-    const stamp = utimeOfMs(Date.now())
+    const stamp = utimeOfMs(now())
     this.log.push({ name, rank, addrs, stamp, seq: ++this.loggedSeq, prio, msg, channel: 'cluster' })
   }
 

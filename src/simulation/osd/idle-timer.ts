@@ -1,5 +1,5 @@
 /**
- * Timeouts of light daemons. A real daemon has a processor for itself, while thousands of light ones wait for each other's
+ * Timeouts of simulated daemons. A real daemon has a processor for itself, while thousands of simulated ones wait for each other's
  * work. So their timeouts are counted in the time for which their process had nothing to do; otherwise all would give up
  * together before the answers that have arrived are read.
  */

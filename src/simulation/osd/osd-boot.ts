@@ -1,8 +1,10 @@
-/** The addresses of a light OSD, and the message with which it boots. */
-import { type EntityAddrvec, entityAddr, printAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { utimeOfMs } from '../../src/codec/type/utime.ts'
-import type { MOSDBoot } from '../../src/message/osd-boot.ts'
-import type { OsdState } from './osd-state.ts'
+/** The addresses of a simulated OSD, and the message with which it boots. */
+import { type EntityAddrvec, entityAddr, printAddrvec } from '../../codec/type/entity-addr.ts'
+import { releaseName } from '../../codec/type/release.ts'
+import { utimeOfMs } from '../../codec/type/utime.ts'
+import { factsOfRelease, printVersion } from '../../map/release.ts'
+import type { MOSDBoot } from '../../message/osd-boot.ts'
+import type { OsdDevice, OsdSettings, OsdState } from './osd-state.ts'
 
 interface OsdAddrs {
   readonly client: EntityAddrvec
@@ -21,8 +23,10 @@ const FEATURES_ALL = 4540138314316775423n
 
 export const hostOf = (osd: number): string => `host${Math.floor(osd / OSDS_PER_HOST)}`
 
-/** Addresses on loopback at which nobody listens: light OSDs do not talk to each other. */
+/** Simulated OSDs do not talk to each other, so one address is enough. Without one, they name loopback addresses without a listener. */
 export const addrsOf = ({ settings, rebinds }: Pick<OsdState, 'settings' | 'rebinds'>): OsdAddrs => {
+  const { addrs } = settings
+  if (addrs !== undefined) return { client: addrs, cluster: addrs, hbBack: addrs, hbFront: addrs }
   const host = Math.floor(settings.id / OSDS_PER_HOST)
   const port = FIRST_PORT + (settings.id % OSDS_PER_HOST) * PORTS_PER_OSD
   const at = (offset: number): EntityAddrvec => [
@@ -60,7 +64,7 @@ const COMPAT_FEATURES = {
 const VERSION = 'ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)'
 
 /** The fields that a ceph-osd 16.2.15 with BlueStore sends, so that the monitor has as much to keep. */
-const metadataOf = (id: number, addrs: OsdAddrs): ReadonlyMap<string, string> =>
+const metadataOf = ({ id, device }: OsdSettings, addrs: OsdAddrs): ReadonlyMap<string, string> =>
   new Map(
     Object.entries({
       arch: 'x86_64',
@@ -111,8 +115,35 @@ const metadataOf = (id: number, addrs: OsdAddrs): ReadonlyMap<string, string> =>
       osd_objectstore: 'bluestore',
       osdspec_affinity: '',
       rotational: '1',
+      ...(device && deviceMetadata(device)),
     }),
   )
+
+/** The fields that depend on the device. It has no id, so the manager does not ask for its health. */
+const deviceMetadata = ({
+  release,
+  host,
+  deviceClass,
+  bytes,
+}: OsdDevice): Readonly<Record<string, string>> => {
+  const facts = factsOfRelease(release)
+  const rotational = deviceClass === 'hdd' ? '1' : '0'
+  return {
+    bluestore_bdev_rotational: rotational,
+    bluestore_bdev_size: String(bytes),
+    bluestore_bdev_type: deviceClass === 'hdd' ? 'hdd' : 'ssd',
+    ceph_release: releaseName(facts.release),
+    ceph_version: printVersion(facts),
+    ceph_version_short: facts.version,
+    ceph_version_when_created: printVersion(facts),
+    default_device_class: deviceClass,
+    device_ids: '',
+    device_paths: '',
+    hostname: host,
+    journal_rotational: rotational,
+    rotational,
+  }
+}
 
 /** Source: ceph src/osd/OSD.cc OSD::_send_boot, _collect_metadata. */
 export const bootMessage = (state: OsdState): MOSDBoot => {
@@ -140,7 +171,7 @@ export const bootMessage = (state: OsdState): MOSDBoot => {
     clusterAddrs: addrs.cluster,
     bootEpoch: state.bootEpoch,
     hbFrontAddrs: addrs.hbFront,
-    metadata: metadataOf(settings.id, addrs),
-    osdFeatures: FEATURES_ALL,
+    metadata: metadataOf(settings, addrs),
+    osdFeatures: settings.device ? factsOfRelease(settings.device.release).connectionFeatures : FEATURES_ALL,
   }
 }

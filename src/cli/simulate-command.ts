@@ -1,0 +1,56 @@
+/** `monclave simulate`: changes the simulated OSDs of a running cluster. */
+import { Command } from 'commander'
+import * as E from 'fp-ts/lib/Either.js'
+import { resolve } from 'node:path'
+import { printBytes } from '../base/si-units.ts'
+import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
+import { askSimulation } from '../launch/simulation.ts'
+import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
+
+type Say = (text: string) => void
+
+interface Place {
+  readonly dir: string
+}
+
+const NAMES = 'OSDs or CRUSH buckets, such as osd.3, host2 or rack0'
+
+const printStatus = ({ osds, running, up, pgs, movingPgs, bytesPerSecond }: SimulationStatus): string =>
+  `${osds} OSDs: ${up} up, ${running - up} booting, ${osds - running} stopped; ${pgs} PGs, ${movingPgs} with data to move; ` +
+  `backfill at ${printBytes(BigInt(bytesPerSecond))}/s per OSD`
+
+/** The command; it gives its exit code to `finish`. */
+export const simulateCommand = (finish: (code: number) => void, say: Say, sayError: Say): Command => {
+  const simulate = new Command('simulate').description(
+    'change the simulated OSDs of a cluster from monclave run --simulate',
+  )
+  const command = (name: string, description: string): Command =>
+    simulate
+      .command(name)
+      .description(description)
+      .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
+  const ask = async ({ dir }: Place, request: SimulationRequest): Promise<void> => {
+    const status = await askSimulation(resolve(dir), request)
+    if (E.isLeft(status)) sayError(status.left)
+    else say(printStatus(status.right))
+    finish(E.isLeft(status) ? 1 : 0)
+  }
+  command('status', 'show the numbers of OSDs and PGs').action((place: Place) =>
+    ask(place, { prefix: 'status' }),
+  )
+  for (const [prefix, result] of [
+    ['stop', 'down'],
+    ['start', 'up'],
+  ] as const)
+    command(prefix, `${prefix} OSDs, and wait until they are ${result}`)
+      .argument('<names...>', NAMES)
+      .action((names: readonly string[], place: Place) => ask(place, { prefix, names }))
+  command('fill', 'set the amount of data in a pool')
+    .argument('<pool>', 'name of the pool')
+    .argument('<size>', 'what it stores, such as 20T; or its share of the raw capacity, such as 60%')
+    .action((pool: string, size: string, place: Place) => ask(place, { prefix: 'fill', pool, size }))
+  command('rate', 'set the rate of backfill')
+    .argument('<size>', 'what each OSD receives in a second, such as 100M or 50G; 0 stops backfill')
+    .action((size: string, place: Place) => ask(place, { prefix: 'rate', size }))
+  return simulate
+}

@@ -1,0 +1,81 @@
+/** What `--simulate` and `--like` add to a new cluster. */
+import * as E from 'fp-ts/lib/Either.js'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { RELEASE, releaseName, releaseOfName } from '../codec/type/release.ts'
+import { readDumps } from '../client/dump-directory.ts'
+import { countOsds } from '../map/osd-map/osd-map.ts'
+import { NEWEST_TRIED } from '../map/release.ts'
+import { layoutLike } from '../simulation/like.ts'
+import { snapshotOf } from '../whatif/dumps.ts'
+import { countProblem, generatedLayout, type Layout } from '../simulation/layout.ts'
+import type { ClusterKind } from './local-cluster.ts'
+import { type DaemonCounts, needsOsds, NO_REAL_OSDS } from './local-daemons.ts'
+import type { Settings } from './settings.ts'
+import { hasSimulation, simulationFiles } from './simulation.ts'
+
+export interface SimulationOptions {
+  /** Number of simulated OSDs, in hosts and racks, with the pool `data`. They need Ceph's manager, and store no objects. */
+  readonly simulate?: number | undefined
+  /** A directory from `monclave whatif --save`: simulates the OSDs, pools and PGs of that cluster. */
+  readonly like?: string | undefined
+}
+
+const SETTINGS: Settings = [
+  // The simulation asks for each pg_temp itself, so the monitors need not map all PGs for each epoch.
+  ['mon_osd_prime_pg_temp', 'false'],
+  // From release 17 on, the module devicehealth fails if it cannot store its database. Source: ceph src/pybind/mgr/mgr_module.py db.
+  ['mgr_pool', 'false'],
+]
+
+const NO_DUMPS =
+  'it has no dumps; make them with monclave whatif --save. A backup is refused: it has keys and addresses'
+
+/** The release is that of the dumps, unless one is given. */
+const dumpedLayout = (directory: string, release: number | undefined): E.Either<string, Layout> => {
+  const dumps = readDumps(directory, '--like')
+  if (E.isLeft(dumps)) return dumps
+  const snapshot = dumps.right.osdmap === undefined ? E.left(NO_DUMPS) : snapshotOf(dumps.right)
+  const problem = E.isLeft(snapshot) ? snapshot.left : countProblem(countOsds(snapshot.right.map))
+  if (E.isLeft(snapshot) || problem !== undefined) return E.left(`--like ${directory}: ${problem ?? ''}`)
+  const own = Math.min(Math.max(snapshot.right.map.requireOsdRelease, RELEASE.pacific), NEWEST_TRIED)
+  return E.right(layoutLike(snapshot.right, release ?? own))
+}
+
+const layoutOf = (
+  { simulate = 0, like }: SimulationOptions,
+  release: string | undefined,
+): E.Either<string, Layout> => {
+  if (like !== undefined) return dumpedLayout(like, releaseOfName(release ?? ''))
+  const problem = countProblem(simulate)
+  return problem === undefined
+    ? E.right(generatedLayout(simulate, releaseOfName(release ?? '') ?? RELEASE.pacific))
+    : E.left(problem)
+}
+
+/** `kind`, with the files and options of a simulation if one is asked for. Errors: a sentence. */
+export const simulatedKind = (
+  directory: string,
+  kind: ClusterKind,
+  options: SimulationOptions,
+  daemons: DaemonCounts,
+): E.Either<string, ClusterKind> => {
+  const { simulate, like } = options
+  if (simulate === undefined && like === undefined) return E.right(kind)
+  if (simulate !== undefined && like !== undefined)
+    return E.left('a simulation has a number of OSDs, or is like a cluster; name one of them')
+  if (needsOsds(daemons)) return E.left(NO_REAL_OSDS)
+  if (daemons.mgr === 0) return E.left('a simulation needs a manager')
+  if (existsSync(join(directory, 'monmap')))
+    return E.left(
+      hasSimulation(directory)
+        ? `${directory} has a simulation already; start it without --simulate and --like, or name another directory`
+        : `${directory} has a cluster already; a simulation needs a new one, so name another directory`,
+    )
+  return E.map((layout: Layout) => ({
+    ...kind,
+    release: releaseName(layout.map.requireOsdRelease),
+    settings: [...SETTINGS, ...layout.settings, ...(kind.settings ?? [])],
+    files: simulationFiles(layout),
+  }))(layoutOf(options, kind.release))
+}

@@ -1,0 +1,80 @@
+/** Creates, starts and controls the simulated OSDs of a local cluster. They run in one process: cli/simulation-main.ts. */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { randomBytes, randomUUID } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { askAdminSocket } from '../admin/client.ts'
+import { askQuorum } from '../client/ceph-command.ts'
+import { osdMapBytes } from '../map/osd-map/codec.ts'
+import { osdExists } from '../map/osd-map/osd-map.ts'
+import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
+import type { Layout } from '../simulation/layout.ts'
+import { FIRST_MAP_FILE, type Plan, PLAN_FILE, PLAN_VERSION, SIMULATION_SOCKET } from '../simulation/plan.ts'
+import { startProgram } from './ceph-programs.ts'
+import type { ProcessGroup } from './process-group.ts'
+
+const PROGRAM = fileURLToPath(new URL('../../dist/cli/simulation-main.cjs', import.meta.url))
+const SECRET_BYTES = 32
+/** About what a hard disk achieves. */
+const BYTES_PER_SECOND = 100 << 20
+
+export const hasSimulation = (directory: string): boolean => existsSync(join(directory, PLAN_FILE))
+
+/** By name, for the directory of a new cluster. */
+export const simulationFiles = ({ map, osds, pools }: Layout): ReadonlyMap<string, Buffer> => {
+  const secret = randomBytes(SECRET_BYTES).toString('hex')
+  const plan: Plan = { version: PLAN_VERSION, secret, bytesPerSecond: BYTES_PER_SECOND, osds, pools }
+  const named = map.osds.map((osd, id) => (osdExists(map, id) ? { ...osd, uuid: randomUUID() } : osd))
+  return new Map([
+    [FIRST_MAP_FILE, osdMapBytes({ ...map, osds: named })],
+    [PLAN_FILE, Buffer.from(JSON.stringify(plan))],
+  ])
+}
+
+/** Options of the manager's modules. The balancer would move data for hours, and devicehealth would store objects. */
+const MODULE_OPTIONS = ['mgr/balancer/active', 'mgr/devicehealth/enable_monitoring']
+
+/** Does nothing in a cluster without a simulation. `isFirst`: no manager has run yet. Errors: a text for the user. */
+export const startSimulation = async (
+  directory: string,
+  group: ProcessGroup,
+  isFirst: boolean,
+): Promise<E.Either<string, unknown>> => {
+  if (!hasSimulation(directory)) return E.right(undefined)
+  const log = join(directory, 'simulation.log')
+  const child = startProgram({ root: undefined }, [process.execPath, PROGRAM, directory], log)
+  group.add({ name: 'osd.simulated', log, child })
+  const set = (name: string) => askQuorum(directory, ['config', 'set', 'mgr', name, 'false', '--force'])
+  return (await Promise.all((isFirst ? MODULE_OPTIONS : []).map(set))).find(E.isLeft) ?? E.right(undefined)
+}
+
+const Status: t.Decoder<unknown, SimulationStatus> = t.type({
+  osds: t.number,
+  running: t.number,
+  up: t.number,
+  pgs: t.number,
+  servedPgs: t.number,
+  movingPgs: t.number,
+  bytesPerSecond: t.number,
+})
+
+/** Errors: a sentence. */
+export const askSimulation = async (
+  directory: string,
+  request: SimulationRequest,
+): Promise<E.Either<string, SimulationStatus>> => {
+  const reply = await askAdminSocket(join(directory, SIMULATION_SOCKET), request)()
+  if (E.isLeft(reply))
+    return E.left(
+      `no simulation runs in ${directory} (${reply.left.cause.message}); start one with: monclave run --simulate 100`,
+    )
+  const text = reply.right.toString()
+  // An admin socket sends the errno as a first line.
+  if (text.startsWith('ERROR:')) return E.left(text.slice(text.indexOf('\n') + 1).trimEnd())
+  const json = E.tryCatch((): unknown => JSON.parse(text), String)
+  return E.flatMap(json, (found) =>
+    E.mapLeft(() => `the simulation has replied ${text}`)(Status.decode(found)),
+  )
+}

@@ -1,0 +1,29 @@
+/** What a program can do with the simulated OSDs of its cluster. */
+import { askSimulation } from '../launch/simulation.ts'
+import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
+import { settled } from './client.ts'
+
+/** Each function rejects in a cluster without simulated OSDs. A size is a number of bytes, or a text such as `20T`. */
+export interface SimulatedOsds {
+  readonly status: () => Promise<SimulationStatus>
+  /** Each name is an OSD or a CRUSH bucket, such as `osd.3`, `host2` or `rack0`. Resolves when their OSDs are down. */
+  readonly stop: (...names: readonly string[]) => Promise<SimulationStatus>
+  /** Resolves when they are up. */
+  readonly start: (...names: readonly string[]) => Promise<SimulationStatus>
+  /** Sets what a pool stores; `60%` is its share of the raw capacity. */
+  readonly fill: (pool: string, size: number | string) => Promise<SimulationStatus>
+  /** Sets what each OSD receives by backfill in a second. */
+  readonly setRate: (size: number | string) => Promise<SimulationStatus>
+}
+
+export const simulatedOsdsIn = (directory: string): SimulatedOsds => {
+  const ask = (request: SimulationRequest): Promise<SimulationStatus> =>
+    settled(() => askSimulation(directory, request))
+  return {
+    status: () => ask({ prefix: 'status' }),
+    stop: (...names) => ask({ prefix: 'stop', names }),
+    start: (...names) => ask({ prefix: 'start', names }),
+    fill: (pool, size) => ask({ prefix: 'fill', pool, size: String(size) }),
+    setRate: (size) => ask({ prefix: 'rate', size: String(size) }),
+  }
+}

@@ -1,0 +1,22 @@
+/** What the commands of a running simulation take and return. */
+
+export type SimulationRequest =
+  | { readonly prefix: 'status' }
+  /** Each name is an OSD or a CRUSH bucket. */
+  | { readonly prefix: 'stop' | 'start'; readonly names: readonly string[] }
+  | { readonly prefix: 'fill'; readonly pool: string; readonly size: string }
+  | { readonly prefix: 'rate'; readonly size: string }
+
+export interface SimulationStatus {
+  /** All simulated OSDs, those that were not stopped or removed, and those of them that are up. */
+  readonly osds: number
+  readonly running: number
+  readonly up: number
+  readonly pgs: number
+  /** PGs with an OSD that is up. */
+  readonly servedPgs: number
+  /** PGs that backfill, or wait for that. */
+  readonly movingPgs: number
+  /** What each OSD receives by backfill. */
+  readonly bytesPerSecond: number
+}

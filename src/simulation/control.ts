@@ -1,0 +1,130 @@
+/** The commands of a running simulation, at its admin socket. */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { printBytes } from '../base/si-units.ts'
+import { parseSize } from '../config/parse-number.ts'
+import { devicesUnder, itemIdOfName } from '../map/crush/location.ts'
+import { type OsdMap, osdIsUp, poolIdOfName } from '../map/osd-map/osd-map.ts'
+import { awakeMs } from '../node/os/clock.ts'
+import { dataChunksOf } from './peering.ts'
+import { evenSizes, type PgTable } from './pg-table.ts'
+import type { Simulation } from './simulation.ts'
+import type { SimulationRequest, SimulationStatus } from './contract.ts'
+
+const Request: t.Decoder<unknown, SimulationRequest> = t.union([
+  t.type({ prefix: t.literal('status') }),
+  t.type({ prefix: t.union([t.literal('stop'), t.literal('start')]), names: t.readonlyArray(t.string) }),
+  t.type({ prefix: t.literal('fill'), pool: t.string, size: t.string }),
+  t.type({ prefix: t.literal('rate'), size: t.string }),
+])
+
+/** Less than a client of an admin socket waits. */
+const WAIT_MS = 25_000
+const POLL_MS = 50
+
+type Done = E.Either<string, unknown>
+
+const statusOf = (simulation: Simulation): SimulationStatus => {
+  const { plan, wanted, map, table } = simulation
+  const pgs = [...(map?.pools.values() ?? [])].reduce((sum, { pgNum }) => sum + pgNum, 0)
+  return {
+    osds: plan.osds.length,
+    running: wanted.length,
+    up: wanted.filter(({ id }) => simulation.isUp(id)).length,
+    pgs,
+    servedPgs: simulation.servedPgs ?? Math.max(1, pgs),
+    movingPgs: table?.movingCount ?? 0,
+    bytesPerSecond: plan.bytesPerSecond,
+  }
+}
+
+/** Returns the status after the command. Errors: a sentence. */
+export const control = async (
+  simulation: Simulation,
+  json: unknown,
+): Promise<E.Either<string, SimulationStatus>> => {
+  const request = Request.decode(json)
+  if (E.isLeft(request))
+    return E.left('the commands are status, stop, start, fill and rate; see monclave simulate --help')
+  return E.map(() => statusOf(simulation))(await run(simulation, request.right))
+}
+
+const run = async (simulation: Simulation, request: SimulationRequest): Promise<Done> => {
+  const { map, table } = simulation
+  if (request.prefix === 'status') return E.right(undefined)
+  if (map === undefined || table === undefined)
+    return E.left('the simulation is still starting; see monclave wait')
+  if (request.prefix === 'fill') return fill(simulation, map, table, request)
+  if (request.prefix === 'rate')
+    return E.flatMap(bytesOf(request.size), (bytesPerSecond) => simulation.change({ bytesPerSecond }))
+  return switchOsds(simulation, map, request.names, request.prefix === 'stop')
+}
+
+const bytesOf = (size: string): E.Either<string, number> =>
+  E.bimap(() => `'${size}' is not a size, such as 500M or 20T`, Number)(parseSize(size))
+
+/** Waits until the osdmap shows the change. */
+const switchOsds = async (
+  simulation: Simulation,
+  map: OsdMap,
+  names: readonly string[],
+  isStopped: boolean,
+): Promise<Done> => {
+  const named = new Set<number>()
+  for (const name of names) {
+    const item = /^(?:osd\.)?\d+$/.test(name)
+      ? Number(name.replace('osd.', ''))
+      : itemIdOfName(map.crush, name)
+    const devices = new Set(item === undefined ? [] : devicesUnder(map.crush, item))
+    const osds = simulation.plan.osds.filter(({ id }) => devices.has(id))
+    if (osds.length === 0)
+      return E.left(`'${name}' is no simulated OSD, and no bucket with one; see ceph osd tree`)
+    for (const { id } of osds) named.add(id)
+  }
+  const saved = simulation.change({
+    osds: simulation.plan.osds.map((osd) => (named.has(osd.id) ? { ...osd, isStopped } : osd)),
+  })
+  if (E.isLeft(saved)) return saved
+  const late = (): readonly number[] =>
+    isStopped
+      ? [...named].filter((id) => osdIsUp(simulation.map ?? map, id))
+      : simulation.wanted.map(({ id }) => id).filter((id) => named.has(id) && !simulation.isUp(id))
+  for (const end = awakeMs() + WAIT_MS; late().length > 0;) {
+    await sleep(POLL_MS)
+    if (awakeMs() > end && late().length > 0)
+      return E.left(
+        `${late().length} OSDs have ${isStopped ? 'stopped, but are not down' : 'started, but are not up'} after ` +
+          `${WAIT_MS / 1000} s; see ceph health for the quorum and the flag noup`,
+      )
+  }
+  return saved
+}
+
+/** `size` is what the pool stores, or the percentage of the cluster's capacity that it uses. */
+const fill = (
+  simulation: Simulation,
+  map: OsdMap,
+  table: PgTable,
+  { pool: name, size }: Extract<SimulationRequest, { prefix: 'fill' }>,
+): Done => {
+  const id = poolIdOfName(map, name)
+  const pool = map.pools.get(id ?? -1n)
+  if (id === undefined || pool === undefined)
+    return E.left(`there is no pool '${name}'; see ceph osd pool ls`)
+  const capacity = simulation.plan.osds.reduce((sum, { bytes }) => sum + bytes, 0)
+  const bytesMax = (capacity * dataChunksOf(map, pool)) / pool.size
+  const percent = /^(\d+(?:\.\d+)?)%$/.exec(size)?.[1]
+  const bytes = percent === undefined ? bytesOf(size) : E.right((bytesMax * Number(percent)) / 100)
+  if (E.isLeft(bytes)) return bytes
+  if (bytes.right > bytesMax)
+    return E.left(
+      `${size} does not fit: the OSDs have room for ${printBytes(BigInt(Math.floor(bytesMax)))} of pool '${name}'`,
+    )
+  const sizes = evenSizes(pool.pgNum, bytes.right)
+  const saved = simulation.change({ pools: { ...simulation.plan.pools, [String(id)]: sizes } })
+  // The pool may be newer than the last tick.
+  if (!table.pools.has(id)) table.follow(map)
+  if (E.isRight(saved)) table.fill(id, sizes)
+  return saved
+}

@@ -1,0 +1,115 @@
+/** The layout of a simulation that is like a real cluster. No address, uuid or key of that cluster is in it. */
+import { RELEASE, releaseName } from '../codec/type/release.ts'
+import { UTIME_ZERO } from '../codec/type/utime.ts'
+import { CRUSH_ITEM_NONE } from '../map/crush/crush-map.ts'
+import { crushTree } from '../map/crush/tree.ts'
+import { OSD_STATE, OSDMAP_FLAG, POOL_FLAG } from '../map/osd-map/constant.ts'
+import { emptyOsdMap, NO_OSD, osdIds, osdIsUp, type OsdMap } from '../map/osd-map/osd-map.ts'
+import { NO_PG_MERGE } from '../map/osd-map/pg-merge-meta.ts'
+import type { Pool } from '../map/osd-map/pool.ts'
+import type { Snapshot } from '../whatif/dumps.ts'
+import { type Layout, OSD_BYTES, WEIGHT_PER_BYTE } from './layout.ts'
+import { type PgSize, PgTable } from './pg-table.ts'
+import { usageOf } from './usage.ts'
+
+const KEPT_STATE =
+  OSD_STATE.EXISTS | OSD_STATE.DESTROYED | OSD_STATE.NOIN | OSD_STATE.NOOUT | OSD_STATE.NODOWN
+/** Monitors set these flags when OSDs or the manager report. */
+const DERIVED_POOL_FLAGS =
+  POOL_FLAG.CREATING | POOL_FLAG.FULL | POOL_FLAG.FULL_QUOTA | POOL_FLAG.NEARFULL | POOL_FLAG.BACKFILLFULL
+/** The rules for OSDs and pools. Other options may describe the machines of that cluster. */
+const KEPT_OPTIONS =
+  /^(?:mon_osd_|osd_pool_|mon_(?:max|target)_pg|mon_max_pool_pg_num$|mon_allow_pool_|mon_warn_on_pool_)/
+
+/** Without its epochs and without stretch mode, which needs the monitors of that cluster. */
+const firstPool = (pool: Pool): Pool => ({
+  ...pool,
+  flags: pool.flags & ~DERIVED_POOL_FLAGS,
+  pgNumPending: pool.pgNum,
+  lastPgMergeMeta: NO_PG_MERGE,
+  lastChange: 1,
+  lastForceOpResend: 0,
+  lastForceOpResendPrenautilus: 0,
+  lastForceOpResendPreluminous: 0,
+  snapEpoch: 0,
+  createTime: UTIME_ZERO,
+  peeringCrushBucketCount: 0,
+  peeringCrushBucketTarget: 0,
+  peeringCrushBucketBarrier: 0,
+  peeringCrushMandatoryMember: CRUSH_ITEM_NONE,
+})
+
+/** With `noup`, no simulated OSD would ever boot. */
+const withoutNoUp = (flags: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
+  new Map(
+    [...flags].map(([id, bits]) => [id, bits & ~OSD_STATE.NOUP] as const).filter(([, bits]) => bits !== 0),
+  )
+
+/** It names the fields that are kept, so that a future field with addresses is not. */
+const firstMap = (map: OsdMap, release: number): OsdMap => ({
+  ...emptyOsdMap(map.crush),
+  pools: new Map([...map.pools].map(([id, pool]) => [id, firstPool(pool)])),
+  poolNames: map.poolNames,
+  poolMax: map.poolMax,
+  flags: map.flags & ~OSDMAP_FLAG.NOUP,
+  osds: map.osds.map(({ state, weight, primaryAffinity }) => ({
+    ...NO_OSD,
+    state: state & KEPT_STATE,
+    weight,
+    primaryAffinity,
+  })),
+  hasPrimaryAffinity: map.hasPrimaryAffinity,
+  pgTemp: map.pgTemp,
+  erasureCodeProfiles: map.erasureCodeProfiles,
+  pgUpmap: map.pgUpmap,
+  pgUpmapItems: map.pgUpmapItems,
+  pgUpmapPrimaries: map.pgUpmapPrimaries,
+  crushNodeFlags: withoutNoUp(map.crushNodeFlags),
+  deviceClassFlags: withoutNoUp(map.deviceClassFlags),
+  requireOsdRelease: release,
+})
+
+/** An OSD without statistics has the size of its CRUSH weight, and a PG without them is empty. */
+export const layoutLike = ({ map, statistics, settings = [] }: Snapshot, release: number): Layout => {
+  const sizes = new Map(
+    [...map.pools].map(([id, { pgNum }]) => {
+      const sizeOf = (_: unknown, seed: number): PgSize => {
+        const size = statistics?.pgs.get(id)?.get(seed)
+        return [size?.bytes ?? 0, size?.objects ?? 0]
+      }
+      return [id, Array.from({ length: pgNum }, sizeOf)]
+    }),
+  )
+  const weights = new Map(crushTree(map.crush).map(({ id, weight }) => [id, weight]))
+  const sizeOf = (id: number): number => {
+    const bytes =
+      statistics?.osds.get(id)?.total ?? Math.round(((weights.get(id) ?? 0) * 0x10000) / WEIGHT_PER_BYTE)
+    return bytes > 0 ? bytes : OSD_BYTES
+  }
+  const osds = osdIds(map).map((id) => ({
+    id,
+    bytes: sizeOf(id),
+    otherBytes: 0,
+    isStopped: !osdIsUp(map, id),
+  }))
+  const ofPgs = usageOf(osds, new PgTable(map, sizes))
+  return {
+    map: firstMap(map, release),
+    osds: osds.map((osd) => {
+      const used = statistics?.osds.get(osd.id)?.used
+      return used === undefined ? osd : { ...osd, otherBytes: used - (ofPgs.get(osd.id)?.used ?? 0) }
+    }),
+    pools: Object.fromEntries([...sizes].map(([id, pgs]) => [String(id), pgs])),
+    settings: [
+      ...settings.filter(([name]) => KEPT_OPTIONS.test(name)),
+      // The monitors take these from their options for the first map.
+      ['mon_osd_full_ratio', map.fullRatio.toFixed(4)],
+      ['mon_osd_backfillfull_ratio', map.backfillfullRatio.toFixed(4)],
+      ['mon_osd_nearfull_ratio', map.nearfullRatio.toFixed(4)],
+      [
+        'mon_osd_initial_require_min_compat_client',
+        releaseName(Math.max(map.requireMinCompatClient, RELEASE.jewel)),
+      ],
+    ],
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * What a simulated OSD tells its clients: it has no objects, and stores none. Without these replies, a client would wait for ever.
+ *
+ * Grammar: MOSDOp = spg_t, u32 hash, u32 epoch, u32 flags, osd_reqid_t, trace, span (version 9), u32 incarnation, utime,
+ *          object_locator_t, name, u16 count, count × ceph_osd_op, and more. MOSDOpReply as in `opReply`.
+ * Source:  ceph src/messages/MOSDOp.h, MOSDOpReply.h; src/osdc/Objecter.cc handle_osd_op_reply, which takes attempt -1 for any.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomBytes } from 'node:crypto'
+import { ALLOW_NOTHING } from '../../auth/cap/mon-cap.ts'
+import { openAuthorizer, writeAuthorizeReply } from '../../auth/cephx/authorizer.ts'
+import { AUTH_METHOD, type AuthReply, CON_MODE } from '../../auth/contract.ts'
+import { Reader } from '../../codec/reader.ts'
+import { encodeEversion, EVERSION_ZERO } from '../../codec/type/eversion.ts'
+import { decodeShardPgId, encodePgId } from '../../codec/type/pg.ts'
+import { encoded } from '../../codec/writer.ts'
+import { decodeMessage, encodeMessage } from '../../message/message.ts'
+import type { RawMessage } from '../../message/raw.ts'
+import type { NetEvent } from '../../net/contract.ts'
+import { ERRNO } from '../../service/errno.ts'
+import type { MonLink } from './mon-link.ts'
+
+const OP = { type: 42, replyType: 43, replyVersion: 8, replyCompat: 2, withSpan: 9, bytes: 38 } as const
+/** Source: ceph src/include/rados.h CEPH_OSD_FLAG_*, CEPH_OSD_OP_TYPE_*. */
+const FLAG = { ack: 1, onDisk: 4, write: 0x20 } as const
+const OP_TYPE = { mask: 0x0f00, pg: 0x0500 } as const
+const TRACE_BYTES = 24
+const INCARNATION_AND_TIME_BYTES = 4 + 8
+const STRUCT_VERSION_ANY = 255
+const CONNECTION_SECRET_BYTES = 64
+const ENTROPY_BYTES = 32
+const NOTHING = Buffer.alloc(0)
+
+export const serveClient = (link: MonLink, event: NetEvent): void => {
+  if (event._tag === 'AuthRequestReceived') link.messenger.authReply(event.attempt, authReply(link, event))
+  if (event._tag !== 'MessageReceived') return
+  const reply = event.message.type === OP.type ? opReply(event.message) : commandReply(event.message)
+  if (reply !== undefined) link.messenger.send(event.connection, reply)
+}
+
+/** It sends no challenge: who repeats a recorded authorizer gets only errors too. */
+const authReply = (
+  { secretOf }: MonLink,
+  { method, modes, payload }: Extract<NetEvent, { _tag: 'AuthRequestReceived' }>,
+): AuthReply => {
+  const allowedModes: readonly number[] = [CON_MODE.crc, CON_MODE.secure]
+  const mode = modes.find((wanted) => allowedModes.includes(wanted))
+  const opened = openAuthorizer(new Reader(payload), secretOf, randomBytes(ENTROPY_BYTES))
+  if (method !== AUTH_METHOD.cephx || mode === undefined || E.isLeft(opened))
+    return {
+      _tag: 'AuthBadMethod',
+      method,
+      result: -ERRNO.EACCES,
+      allowedMethods: [AUTH_METHOD.cephx],
+      allowedModes,
+    }
+  const { ticket, sessionKey } = opened.right.info
+  const connectionSecret = randomBytes(mode === CON_MODE.secure ? CONNECTION_SECRET_BYTES : 0)
+  return {
+    _tag: 'AuthDone',
+    globalId: ticket.globalId,
+    mode,
+    payload: encoded((w) => writeAuthorizeReply(w, opened.right, connectionSecret)),
+    sessionKey: sessionKey.secret,
+    connectionSecret,
+    identity: {
+      entityName: ticket.name,
+      globalId: ticket.globalId,
+      globalIdStatus: 'NONE',
+      caps: ALLOW_NOTHING,
+    },
+  }
+}
+
+const opReply = (request: RawMessage): RawMessage => {
+  const r = new Reader(request.front)
+  const skipStruct = (): void => r.versioned(STRUCT_VERSION_ANY, () => undefined)
+  const pg = decodeShardPgId(r)
+  r.u32()
+  const epoch = r.u32()
+  const isWrite = (r.u32() & FLAG.write) !== 0
+  skipStruct()
+  r.skip(TRACE_BYTES)
+  if (request.version >= OP.withSpan) skipStruct()
+  r.skip(INCARNATION_AND_TIME_BYTES)
+  skipStruct()
+  const name = r.blob()
+  const ops = Array.from({ length: r.u16() }, () => r.raw(OP.bytes)).filter(() => !r.failed)
+  // `rados ls` crashes at ENOENT.
+  const isListing = ops.some((op) => (op.readUInt16LE() & OP_TYPE.mask) === OP_TYPE.pg)
+  const result = isWrite || isListing ? -ERRNO.EOPNOTSUPP : -ERRNO.ENOENT
+  const front = encoded((w) => {
+    w.blob(name)
+    encodePgId(w, pg)
+    w.i64(BigInt(FLAG.ack | FLAG.onDisk))
+    w.i32(result)
+    encodeEversion(w, EVERSION_ZERO)
+    w.u32(epoch)
+    // An operation ends with the length of its data.
+    w.array(ops, (_, op) => {
+      w.raw(op.subarray(0, -4))
+      w.u32(0)
+    })
+    // Any attempt, the result of each operation, the versions of the object, and no redirection.
+    w.i32(-1)
+    ops.forEach(() => w.i32(result))
+    encodeEversion(w, EVERSION_ZERO)
+    w.u64(0n)
+    w.bool(false)
+    w.raw(Buffer.alloc(TRACE_BYTES))
+  })
+  const header = { seq: 0n, type: OP.replyType, version: OP.replyVersion, compat: OP.replyCompat }
+  return { ...request, ...header, front, middle: NOTHING, data: NOTHING }
+}
+
+const commandReply = (request: RawMessage): RawMessage | undefined => {
+  const message = decodeMessage(request)
+  if (E.isLeft(message) || message.right._tag !== 'MCommand') return undefined
+  const fields = { result: -ERRNO.EOPNOTSUPP, text: 'a simulated OSD has no commands', data: NOTHING }
+  return encodeMessage({ _tag: 'MCommandReply', ...fields }, request)
+}

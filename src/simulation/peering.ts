@@ -1,0 +1,111 @@
+/**
+ * The state of one PG, from the osdmap and the OSDs that have its data. Nothing is written to a simulated PG, so a copy that
+ * was complete stays complete, also while its OSD is down.
+ *
+ * Source: ceph src/osd/PeeringState.cc PeeringState::choose_acting, update_calc_stats; doc/rados/operations/pg-states.rst.
+ */
+import { CRUSH_ITEM_NONE } from '../map/crush/crush-map.ts'
+import { POOL_TYPE } from '../map/osd-map/constant.ts'
+import { type OsdMap, osdIsUp } from '../map/osd-map/osd-map.ts'
+import type { Pool } from '../map/osd-map/pool.ts'
+import { ofPoolSize } from '../map/osd-map/shard-order.ts'
+import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
+
+/** OSDs. In an erasure-coded pool they are by shard, with CRUSH_ITEM_NONE for a shard without one. */
+export type OsdSet = readonly number[]
+
+export interface Peering {
+  readonly up: OsdSet
+  /** The OSDs with a complete copy, also those that are down. */
+  readonly holders: OsdSet
+  /** Those of them that serve it. */
+  readonly acting: OsdSet
+  /** The OSDs of `up` that lack their copy. None while the PG is down. */
+  readonly targets: readonly number[]
+  /** For each object: the copies that are missing, and those on OSDs that should not have them. */
+  readonly degraded: number
+  readonly misplaced: number
+  /** Bits of the state, without those of backfill. */
+  readonly state: number
+}
+
+const STATE = {
+  active: pgStateBit('active'),
+  clean: pgStateBit('clean'),
+  degraded: pgStateBit('degraded'),
+  down: pgStateBit('down'),
+  peered: pgStateBit('peered'),
+  remapped: pgStateBit('remapped'),
+  undersized: pgStateBit('undersized'),
+}
+
+export const isOsd = (osd: number): boolean => osd !== CRUSH_ITEM_NONE
+
+export const isSameSet = (a: OsdSet, b: OsdSet): boolean =>
+  a.length === b.length && a.every((osd, i) => osd === b[i])
+
+/** The copies or shards that are needed to read an object; each has this part of its bytes. */
+export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): number => {
+  if (pool.type === POOL_TYPE.replicated) return 1
+  const k = Number(erasureCodeProfiles.get(pool.erasureCodeProfile)?.get('k'))
+  return k >= 1 ? k : Math.max(1, pool.minSize - 1)
+}
+
+/** The holders when all OSDs of `up` have their copy. Others keep theirs only while `up` is too small. */
+export const backfilled = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): OsdSet => {
+  if (isSameSet(up, holders)) return up
+  if (pool.type !== POOL_TYPE.replicated)
+    return ofPoolSize(pool, up).map((osd, shard) => (isOsd(osd) ? osd : (holders[shard] ?? CRUSH_ITEM_NONE)))
+  const others = holders.filter((osd) => !up.includes(osd))
+  const running = others.filter((osd) => osdIsUp(map, osd))
+  return [...new Set([...up, ...running, ...others])].slice(0, pool.size)
+}
+
+type Sets = Pick<Peering, 'acting' | 'targets'> & { readonly strays: number }
+
+const replicatedSets = (map: OsdMap, { size }: Pool, up: OsdSet, holders: OsdSet): Sets => {
+  const strays = holders.filter((osd) => !up.includes(osd) && osdIsUp(map, osd))
+  const placed = up.filter((osd) => holders.includes(osd))
+  const acting = [...placed, ...strays].slice(0, size)
+  return {
+    acting,
+    targets: up.filter((osd) => !holders.includes(osd)),
+    strays: acting.length - placed.length,
+  }
+}
+
+const erasureSets = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): Sets => {
+  const acting = ofPoolSize(pool, holders).map((osd) => (osdIsUp(map, osd) ? osd : CRUSH_ITEM_NONE))
+  return {
+    acting,
+    targets: up.filter((osd, shard) => isOsd(osd) && osd !== holders[shard]),
+    strays: acting.filter((osd, shard) => isOsd(osd) && osd !== up[shard]).length,
+  }
+}
+
+/** A PG without objects needs no backfill. */
+export const peer = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet, isEmpty: boolean): Peering => {
+  const sets = pool.type === POOL_TYPE.replicated ? replicatedSets : erasureSets
+  const { acting, targets, strays } = sets(map, pool, up, holders)
+  const copies = acting.filter(isOsd).length
+  const degraded = Math.max(0, pool.size - copies)
+  if (isEmpty && targets.length > 0) return peer(map, pool, up, backfilled(map, pool, up, holders), true)
+  if (copies < dataChunksOf(map, pool))
+    return { up, holders, acting: up, targets: [], degraded: 0, misplaced: 0, state: STATE.down }
+  const state =
+    (copies >= pool.minSize ? STATE.active : STATE.peered) |
+    (degraded > 0 ? STATE.undersized : 0) |
+    (degraded > 0 && !isEmpty ? STATE.degraded : 0) |
+    (isSameSet(acting, up) ? 0 : STATE.remapped) |
+    (degraded === 0 && targets.length === 0 ? STATE.clean : 0)
+  const kept = targets.length === 0 ? backfilled(map, pool, up, holders) : holders
+  return {
+    up,
+    holders: kept,
+    acting: isSameSet(acting, up) ? up : acting,
+    targets,
+    degraded,
+    misplaced: strays,
+    state,
+  }
+}

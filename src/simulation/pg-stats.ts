@@ -1,0 +1,165 @@
+/**
+ * MPGStats, with which an OSD tells the manager its usage and the PGs whose primary it is. No monitor reads it.
+ *
+ * Grammar: paxos prefix, fsid, osd_stat_t, map pg_t → pg_stat_t, u32 epoch, utime, map i64 pool → store_statfs_t.
+ *          pg_stat_t = versioned 26/22, fields in the order of `encodePgStat`.
+ * Source:  ceph src/messages/MPGStats.h; src/osd/osd_types.cc pg_stat_t::encode; src/mon/PGMap.cc get_health_checks for the times.
+ */
+import { encodeEversion, EVERSION_ZERO } from '../codec/type/eversion.ts'
+import { encodePgId } from '../codec/type/pg.ts'
+import { encodePgKey } from '../codec/type/pg-key.ts'
+import { encodeUtime, type Utime, UTIME_ZERO } from '../codec/type/utime.ts'
+import { encodeUuid } from '../codec/type/uuid.ts'
+import { encoded, type Writer } from '../codec/writer.ts'
+import { POOL_TYPE } from '../map/osd-map/constant.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import {
+  encodeObjectStatCollection,
+  NO_OBJECTS,
+  type ObjectStatSum,
+} from '../map/pg-map-digest/object-stat-sum.ts'
+import { encodeOsdStat, NO_OSD_STAT } from '../map/pg-map-digest/osd-stat.ts'
+import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
+import { encodeStoreStatfs, NO_STORE, type StoreStatfs } from '../map/pg-map-digest/store-statfs.ts'
+import { encodePaxosPrefix } from '../message/paxos-prefix.ts'
+import { PRIORITY, type RawMessage } from '../message/raw.ts'
+import { isOsd } from './peering.ts'
+import { type Pg, primaryOf } from './pg-table.ts'
+import type { Usage } from './usage.ts'
+
+interface Report {
+  readonly map: OsdMap
+  readonly osd: number
+  readonly usage: Usage
+  readonly pgs: readonly Pg[]
+  /** Grows with each report of the simulation. */
+  readonly seq: number
+  readonly time: Utime
+  /** When a PG was last clean; undefined for one that is. */
+  readonly lastClean: (pg: Pg) => Utime | undefined
+}
+
+const HEADER = { seq: 0n, tid: 0n, type: 87, version: 2, compat: 1, priority: PRIORITY.default }
+const PG_STAT = { version: 26, compat: 22 }
+const NO_SHARD = -1
+const NOTHING = Buffer.alloc(0)
+const [ACTIVE, PEERED] = [pgStateBit('active'), pgStateBit('peered')]
+
+const big = (amount: number): bigint => BigInt(Math.round(amount))
+
+export const objectSumOf = ({
+  size: [bytes, objects],
+  pool,
+  peering,
+  progress,
+  recovered,
+}: Pg): ObjectStatSum => {
+  const { degraded, misplaced, targets } = peering
+  // Targets replace missing copies before misplaced ones.
+  const replaced = Math.min(degraded, targets.length)
+  return {
+    ...NO_OBJECTS,
+    numBytes: big(bytes),
+    numObjects: big(objects),
+    numObjectCopies: big(objects * pool.size),
+    numObjectsDegraded: big(objects * (degraded - replaced * progress)),
+    numObjectsMisplaced: big(
+      objects * (misplaced - Math.min(misplaced, targets.length - replaced) * progress),
+    ),
+    numBytesRecovered: big(recovered[0]),
+    numObjectsRecovered: big(recovered[1]),
+  }
+}
+
+const encodeOsds = (w: Writer, osds: readonly number[]): void => w.array(osds, (out, osd) => out.i32(osd))
+
+const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean }: Report): void => {
+  const { up, acting, state, degraded } = pg.peering
+  const changed = lastClean(pg) ?? time
+  const lastTime = (isSo: boolean): void => encodeUtime(w, isSo ? time : changed)
+  encodeEversion(w, EVERSION_ZERO)
+  w.u64(BigInt(seq))
+  w.u32(epoch)
+  w.u32(state | pg.backfill)
+  // Where its log starts, in memory and on disk; the epochs in which it was created and last clean; its parent.
+  for (let i = 0; i < 2; i++) encodeEversion(w, EVERSION_ZERO)
+  w.u32(1)
+  w.u32(epoch)
+  encodePgId(w, { pool: 0n, seed: 0 })
+  w.u32(0)
+  // It has always just been scrubbed.
+  encodeEversion(w, EVERSION_ZERO)
+  lastTime(true)
+  encodeObjectStatCollection(w, objectSumOf(pg))
+  // The sizes of its log.
+  for (let i = 0; i < 2; i++) w.i64(0n)
+  encodeOsds(w, up)
+  encodeOsds(w, acting)
+  // Fresh, changed, active, clean, not stale.
+  for (const isSo of [true, false, (state & ACTIVE) !== 0, false, true]) lastTime(isSo)
+  w.u32(epoch)
+  // The last deep scrub, the last clean scrub, and when it became active. Each flag says that some statistics are invalid.
+  encodeEversion(w, EVERSION_ZERO)
+  lastTime(true)
+  w.bool(false)
+  for (const isSo of [true, false]) lastTime(isSo)
+  w.bool(false)
+  w.i32(pg.upPrimary)
+  w.i32(primaryOf(pg))
+  for (let i = 0; i < 2; i++) w.bool(false)
+  // It is blocked by no OSD. Not degraded, of full size; peered, became peered.
+  encodeOsds(w, [])
+  for (let i = 0; i < 2; i++) lastTime(degraded === 0)
+  w.bool(false)
+  for (const isSo of [(state & (ACTIVE | PEERED)) !== 0, false]) lastTime(isSo)
+  w.bool(false)
+  // Snapshots to trim, the upper bits of the state, purged snapshots.
+  for (let i = 0; i < 3; i++) w.u32(0)
+  w.bool(false)
+  // The complete copies of a degraded PG, which `osd ok-to-stop` reads; no counts of objects by location.
+  const copies = degraded === 0 ? [] : [...acting.entries()].filter(([, osd]) => isOsd(osd))
+  w.array(copies, (_, [shard, osd]) =>
+    w.versioned(1, 1, () => {
+      w.i32(osd)
+      w.i8(pg.pool.type === POOL_TYPE.replicated ? NO_SHARD : shard)
+    }),
+  )
+  w.u32(0)
+}
+
+const storeOf = (bytes: number): StoreStatfs => ({
+  ...NO_STORE,
+  allocated: big(bytes),
+  dataStored: big(bytes),
+})
+
+export const pgStatsMessage = (report: Report): RawMessage => {
+  const { map, osd, usage, pgs, seq } = report
+  const upFrom = map.osds[osd]?.info.upFrom ?? 0
+  const available = big(Math.max(0, usage.total - usage.used))
+  const front = encoded((w) => {
+    encodePaxosPrefix(w, 0n)
+    encodeUuid(w, map.fsid)
+    encodeOsdStat(w, {
+      ...NO_OSD_STAT,
+      statfs: { ...storeOf(usage.used), total: big(usage.total), available },
+      upFrom,
+      seq: (BigInt(upFrom) << 32n) + BigInt(seq),
+      numPgs: usage.pgs,
+      numOsds: 1,
+      numPerPoolOsds: 1,
+      numPerPoolOmapOsds: 1,
+    })
+    w.array(pgs, (_, pg) => {
+      encodePgKey(w, pg.key)
+      w.versioned(PG_STAT.version, PG_STAT.compat, () => encodePgStat(w, pg, report))
+    })
+    w.u32(map.epoch)
+    encodeUtime(w, UTIME_ZERO)
+    w.array([...map.pools.keys()], (_, pool) => {
+      w.i64(pool)
+      encodeStoreStatfs(w, storeOf(usage.byPool.get(pool) ?? 0))
+    })
+  })
+  return { ...HEADER, front, middle: NOTHING, data: NOTHING }
+}

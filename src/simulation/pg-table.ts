@@ -1,0 +1,224 @@
+/**
+ * All PGs of a simulated cluster: their sizes, where their data is, and how it moves. It reads no clock and sends nothing. It is
+ * changed in place, because a tick may change tens of thousands of PGs.
+ *
+ * Backfill: an OSD receives one PG at a time, degraded PGs first, at a given rate.
+ * Source: ceph src/osd/PeeringState.cc; options osd_max_backfills, osd_backfillfull_ratio.
+ */
+import { type PgKey, pgKey } from '../codec/type/pg-key.ts'
+import { OSDMAP_FLAG } from '../map/osd-map/constant.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { mappedOsds, placementOf, stableMod } from '../map/osd-map/placement.ts'
+import type { Pool } from '../map/osd-map/pool.ts'
+import { actingOfPgTemp } from '../map/osd-map/shard-order.ts'
+import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
+import { backfilled, dataChunksOf, isOsd, isSameSet, type OsdSet, peer, type Peering } from './peering.ts'
+
+export type PgSize = readonly [bytes: number, objects: number]
+
+export interface Pg {
+  readonly key: PgKey
+  readonly poolId: bigint
+  readonly seed: number
+  pool: Pool
+  size: PgSize
+  /** Of one copy or shard. */
+  copyBytes: number
+  peering: Peering
+  upPrimary: number
+  /** A bit of BACKFILL, or 0. */
+  backfill: number
+  /** The part of the objects that its targets have, from 0 to 1. */
+  progress: number
+  /** What has been copied since the simulation started. */
+  recovered: PgSize
+}
+
+const BACKFILL = {
+  running: pgStateBit('backfilling'),
+  waiting: pgStateBit('backfill_wait'),
+  tooFull: pgStateBit('backfill_toofull'),
+}
+const NO_SIZE: PgSize = [0, 0]
+const OBJECT_BYTES = 4 << 20
+/** The sizes of a pool's PGs differ by up to this many percent from their mean. */
+const SPREAD_PERCENT = 5
+
+/** The sizes of the PGs of a pool that stores `bytes`. */
+export const evenSizes = (pgNum: number, bytes: number): readonly PgSize[] => {
+  const weights = Array.from(
+    { length: pgNum },
+    (_, seed) => 100 - SPREAD_PERCENT + (seed % (2 * SPREAD_PERCENT + 1)),
+  )
+  const sum = weights.reduce((all, weight) => all + weight, 0)
+  return weights.map((weight) => {
+    const own = Math.round((bytes * weight) / sum)
+    return [own, Math.ceil(own / OBJECT_BYTES)]
+  })
+}
+
+/** The sizes after splits or merges. A new PG takes half of its parent. Source: ceph pg_t::get_parent. */
+const resized = (sizes: readonly PgSize[], pgNum: number): readonly PgSize[] => {
+  const parentOf = (seed: number): number => seed - 2 ** (31 - Math.clz32(seed))
+  const all = sizes.length === 0 ? [NO_SIZE] : [...sizes]
+  while (all.length < pgNum) {
+    const [bytes, objects] = all[parentOf(all.length)] ?? NO_SIZE
+    const taken = Math.floor(objects / 2)
+    const half: PgSize = [taken === 0 ? 0 : Math.floor(bytes / 2), taken]
+    all[parentOf(all.length)] = [bytes - half[0], objects - half[1]]
+    all.push(half)
+  }
+  while (all.length > pgNum) {
+    const [bytes, objects] = all.pop() ?? NO_SIZE
+    const parent = all[parentOf(all.length)] ?? NO_SIZE
+    all[parentOf(all.length)] = [parent[0] + bytes, parent[1] + objects]
+  }
+  return all
+}
+
+export class PgTable {
+  /** By pool and seed. */
+  readonly pools = new Map<bigint, readonly Pg[]>()
+  /** The PGs whose statistics have changed; the caller empties it. */
+  readonly changed = new Set<Pg>()
+  /** Those with targets. */
+  private readonly moving = new Set<Pg>()
+  private map: OsdMap
+
+  /** Data is where the map's pg_temp says, or else where CRUSH does. */
+  constructor(map: OsdMap, sizes: ReadonlyMap<bigint, readonly PgSize[]>) {
+    this.map = map
+    for (const [id, pool] of map.pools) this.resize(id, pool, sizes.get(id) ?? [])
+  }
+
+  get movingCount(): number {
+    return this.moving.size
+  }
+
+  *[Symbol.iterator](): Generator<Pg> {
+    for (const pgs of this.pools.values()) yield* pgs
+  }
+
+  follow(map: OsdMap): void {
+    const before = this.map
+    this.map = map
+    for (const [id, pgs] of this.pools) {
+      if (map.pools.has(id)) continue
+      for (const pg of pgs) this.forget(pg)
+      this.pools.delete(id)
+    }
+    for (const [id, pool] of map.pools) {
+      const pgs = this.pools.get(id) ?? []
+      if (pgs.length !== pool.pgNum)
+        this.resize(
+          id,
+          pool,
+          pgs.map(({ size }) => size),
+        )
+      else if (PLACING.some((field) => map[field] !== before[field]))
+        for (const pg of pgs) this.place(pg, pool)
+    }
+  }
+
+  fill(poolId: bigint, sizes: readonly PgSize[]): void {
+    for (const pg of this.pools.get(poolId) ?? []) {
+      this.setSize(pg, sizes[pg.seed] ?? NO_SIZE)
+      this.place(pg, pg.pool)
+    }
+  }
+
+  /** Each OSD receives up to `bytes`. */
+  backfill(bytes: number, isTooFull: (osd: number) => boolean): void {
+    const left = new Map<number, number>()
+    const { flags } = this.map
+    const rank = ({ peering, progress }: Pg): number => peering.degraded + Number(progress > 0) / 2
+    for (const pg of [...this.moving].sort((a, b) => rank(b) - rank(a))) {
+      const { targets, degraded } = pg.peering
+      const stopping = OSDMAP_FLAG.NOBACKFILL | (degraded === 0 ? OSDMAP_FLAG.NOREBALANCE : 0)
+      const allowed = (flags & stopping) === 0 ? Math.min(...targets.map((osd) => left.get(osd) ?? bytes)) : 0
+      if (pg.progress === 0 && targets.some(isTooFull)) this.setBackfill(pg, BACKFILL.tooFull)
+      else if (allowed === 0) this.setBackfill(pg, BACKFILL.waiting)
+      else {
+        const used = this.copy(pg, allowed)
+        for (const osd of targets) left.set(osd, (left.get(osd) ?? bytes) - used)
+      }
+    }
+  }
+
+  /** Returns the bytes that each target has received. */
+  private copy(pg: Pg, bytesMax: number): number {
+    const rest = (1 - pg.progress) * pg.copyBytes
+    const part = rest <= bytesMax ? 1 - pg.progress : bytesMax / pg.copyBytes
+    pg.recovered = [pg.recovered[0] + part * pg.size[0], pg.recovered[1] + part * pg.size[1]]
+    pg.progress += part
+    pg.backfill = BACKFILL.running
+    this.changed.add(pg)
+    const { up, holders } = pg.peering
+    if (rest <= bytesMax) this.place(pg, pg.pool, backfilled(this.map, pg.pool, up, holders))
+    return Math.min(rest, bytesMax)
+  }
+
+  private setBackfill(pg: Pg, backfill: number): void {
+    if (pg.backfill !== backfill) this.changed.add(pg)
+    pg.backfill = backfill
+  }
+
+  private setSize(pg: Pg, size: PgSize): void {
+    pg.size = size
+    pg.copyBytes = Math.ceil(size[0] / dataChunksOf(this.map, pg.pool))
+    this.changed.add(pg)
+  }
+
+  private forget(pg: Pg): void {
+    this.moving.delete(pg)
+    this.changed.delete(pg)
+  }
+
+  private resize(poolId: bigint, pool: Pool, sizes: readonly PgSize[]): void {
+    const before = this.pools.get(poolId) ?? []
+    for (const pg of before.slice(pool.pgNum)) this.forget(pg)
+    const pgs = resized(sizes, pool.pgNum).map((size, seed) => {
+      const parent = before[stableMod(seed, before.length)]
+      const pg = before[seed] ?? this.newPg(poolId, pool, seed, parent?.peering.holders)
+      if (pg.size !== size) this.setSize(pg, size)
+      this.place(pg, pool)
+      return pg
+    })
+    this.pools.set(poolId, pgs)
+  }
+
+  private newPg(poolId: bigint, pool: Pool, seed: number, inherited: OsdSet | undefined): Pg {
+    const key = pgKey({ pool: poolId, seed })
+    const temp = this.map.pgTemp.get(key)
+    const holders = inherited ?? (temp ? actingOfPgTemp(pool, temp) : mappedOsds(this.map, key).mapped)
+    const peering = { up: [], holders, acting: [], targets: [], degraded: 0, misplaced: 0, state: 0 }
+    const unmoved = { upPrimary: -1, backfill: 0, progress: 0, recovered: NO_SIZE }
+    return { key, poolId, seed, pool, size: NO_SIZE, copyBytes: 0, peering, ...unmoved }
+  }
+
+  private place(pg: Pg, pool: Pool, holders = pg.peering.holders): void {
+    const { up, upPrimary } = placementOf(this.map, pg.key)
+    const [before, after] = [pg.peering, peer(this.map, pool, up, holders, pg.size[1] === 0)]
+    const isSame =
+      before.state === after.state &&
+      pg.upPrimary === upPrimary &&
+      pg.pool.size === pool.size &&
+      (['up', 'holders', 'acting'] as const).every((set) => isSameSet(before[set], after[set]))
+    pg.pool = pool
+    if (isSame) return
+    pg.peering = after
+    pg.upPrimary = upPrimary
+    this.changed.add(pg)
+    if (!isSameSet(before.targets, after.targets)) pg.progress = 0
+    pg.backfill = after.targets.length === 0 ? 0 : BACKFILL.waiting
+    if (after.targets.length === 0) this.moving.delete(pg)
+    else this.moving.add(pg)
+  }
+}
+
+/** The parts of a map on which the state of a PG depends. */
+const PLACING = ['osds', 'crush', 'pools', 'pgUpmap', 'pgUpmapItems', 'pgUpmapPrimaries'] as const
+
+/** The OSD that reports a PG; -1 for none. */
+export const primaryOf = ({ peering: { up, acting }, upPrimary }: Pg): number =>
+  acting === up ? upPrimary : (acting.find(isOsd) ?? -1)

@@ -1,0 +1,68 @@
+/** The files of a simulation in a cluster's directory. docs/simulation.md has their format. */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { systemError } from '../node/os/system-error.ts'
+
+export const PLAN_FILE = 'simulation.json'
+/** The first osdmap, for `ceph-mon --mkfs`. */
+export const FIRST_MAP_FILE = 'simulation.osdmap'
+export const SIMULATION_SOCKET = 'simulation.asok'
+
+/** Raised when the file changes its meaning. All earlier versions must stay readable. */
+export const PLAN_VERSION = 1
+const SECRET_MODE = 0o600
+
+const PlannedOsd = t.readonly(
+  t.type({
+    id: t.number,
+    bytes: t.number,
+    /** Used bytes beside those of its PGs; negative if their data is compressed. */
+    otherBytes: t.number,
+    isStopped: t.boolean,
+  }),
+)
+export type PlannedOsd = t.TypeOf<typeof PlannedOsd>
+
+const Plan = t.readonly(
+  t.type({
+    version: t.literal(PLAN_VERSION),
+    /** Hexadecimal; the keys of the OSDs follow from it. */
+    secret: t.string,
+    /** Of backfill, for each OSD. */
+    bytesPerSecond: t.number,
+    osds: t.readonlyArray(PlannedOsd),
+    /** Pool id → the bytes and objects of each PG. */
+    pools: t.record(t.string, t.readonlyArray(t.readonly(t.tuple([t.number, t.number])))),
+  }),
+)
+export type Plan = t.TypeOf<typeof Plan>
+
+/** Errors: a sentence. */
+export const readPlan = (directory: string): E.Either<string, Plan> => {
+  const path = join(directory, PLAN_FILE)
+  const text = systemError(() => readFileSync(path, 'utf8'))
+  const json = E.flatMap(text, (found) =>
+    E.tryCatch(
+      (): unknown => JSON.parse(found),
+      () => 'it is not JSON',
+    ),
+  )
+  return E.mapLeft((why: string) => `${path}: ${why}`)(
+    E.flatMap(json, (found) =>
+      E.mapLeft(() => `it is not a simulation of version ${PLAN_VERSION}`)(Plan.decode(found)),
+    ),
+  )
+}
+
+/** A kill leaves the old file or the new one. Errors: a sentence. */
+export const writePlan = (directory: string, plan: Plan): E.Either<string, void> => {
+  const path = join(directory, PLAN_FILE)
+  return E.mapLeft((why: string) => `${path}: ${why}`)(
+    systemError(() => {
+      writeFileSync(`${path}.new`, JSON.stringify(plan), { mode: SECRET_MODE, flush: true })
+      renameSync(`${path}.new`, path)
+    }),
+  )
+}

@@ -1,0 +1,105 @@
+/** Lets the OSDs of a simulation tell the manager and the monitors what has become of their PGs. */
+import { EVERSION_ZERO } from '../codec/type/eversion.ts'
+import { pgOfKey } from '../codec/type/pg-key.ts'
+import { type Utime, utimeOfMs } from '../codec/type/utime.ts'
+import type { MgrMap } from '../map/mgr-map/mgr-map.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { pgTempOfActing } from '../map/osd-map/shard-order.ts'
+import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
+import { now } from '../node/os/clock.ts'
+import type { SimulatedOsd } from './osd/simulated-osd.ts'
+import { isSameSet } from './peering.ts'
+import { pgStatsMessage } from './pg-stats.ts'
+import { type Pg, type PgTable, primaryOf } from './pg-table.ts'
+import type { PlannedOsd } from './plan.ts'
+import { FULLNESS, fullnessOf, type Usage, usageOf } from './usage.ts'
+
+/** Each OSD reports its usage every so many ticks. Source: ceph mgr_stats_period. */
+const USAGE_TICKS = 5
+/** It then reports all its PGs every so many ticks; a real one does so each time. */
+const ALL_TICKS = 60
+/** A change is reported again until it is this old: the manager drops a PG that its osdmap lacks, and may mark one stale. */
+const REPEAT_TICKS = 10
+const CLEAN = pgStateBit('clean')
+
+export class Reporter {
+  usage: ReadonlyMap<number, Usage> = new Map()
+  /** The PGs with a primary; undefined before the first report. */
+  servedPgs: number | undefined
+  private readonly osds: ReadonlyMap<number, SimulatedOsd>
+  private byPrimary = new Map<number, Pg[]>()
+  private readonly changedAt = new WeakMap<Pg, number>()
+  private readonly lastClean = new WeakMap<Pg, Utime>()
+  private tick = 0
+
+  constructor(osds: ReadonlyMap<number, SimulatedOsd>) {
+    this.osds = osds
+  }
+
+  /** Called at each tick. */
+  report(table: PgTable, planned: readonly PlannedOsd[], map: OsdMap, manager: MgrMap | undefined): void {
+    const seq = ++this.tick
+    const time = utimeOfMs(now())
+    if (table.changed.size > 0 || seq % ALL_TICKS === 1) this.count(table, planned, time)
+    for (const [id, osd] of this.osds) {
+      const [usage, own] = [this.usage.get(id), this.byPrimary.get(id) ?? []]
+      if (usage === undefined || !osd.isServing) continue
+      const isDue = (seq + id) % USAGE_TICKS === 0
+      const ageOf = (pg: Pg): number => seq - (this.changedAt.get(pg) ?? 0)
+      const changed = own.filter((pg) => ageOf(pg) <= (isDue ? REPEAT_TICKS : 0))
+      tellMonitors(osd, map, isDue ? own : changed, usage)
+      if (isDue) osd.notice({ _tag: 'PrimaryOf', pgs: own.map(({ key }) => pgOfKey(key)) })
+      if (isDue) osd.notice({ _tag: 'Manager', isActive: manager?.available === true })
+      if (manager?.available !== true) continue
+      osd.sendToManager(manager, (isNew) => {
+        const pgs = isNew || (seq + id) % ALL_TICKS === 0 ? own : changed
+        if (isNew) for (const pg of own) this.changedAt.set(pg, seq)
+        if (!isNew && !isDue && pgs.length === 0) return undefined
+        return pgStatsMessage({
+          map,
+          osd: id,
+          usage,
+          pgs,
+          seq,
+          time,
+          lastClean: (pg) => this.lastClean.get(pg),
+        })
+      })
+    }
+  }
+
+  private count(table: PgTable, planned: readonly PlannedOsd[], time: Utime): void {
+    for (const pg of table.changed) {
+      this.changedAt.set(pg, this.tick)
+      if ((pg.peering.state & CLEAN) !== 0) this.lastClean.delete(pg)
+      else if (!this.lastClean.has(pg)) this.lastClean.set(pg, time)
+    }
+    table.changed.clear()
+    this.usage = usageOf(planned, table)
+    this.byPrimary = new Map([...this.osds.keys()].map((id) => [id, []]))
+    for (const pg of table) this.byPrimary.get(primaryOf(pg))?.push(pg)
+    this.servedPgs = [...this.byPrimary.values()].reduce((sum, { length }) => sum + length, 0)
+  }
+}
+
+/** Asks for what the osdmap lacks. Source: ceph OSDService::send_pg_temp, send_ready_to_merge; OSD::send_full_update. */
+const tellMonitors = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usage: Usage): void => {
+  const { epoch } = map
+  const version = BigInt(epoch)
+  const pgTemp = pgs.flatMap(({ key, pool, peering: { up, acting } }) => {
+    const wanted = acting === up ? [] : pgTempOfActing(pool, acting)
+    return isSameSet(wanted, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), wanted] as const]
+  })
+  // The monitor takes a pg_temp only from the primary in its map, unless it is forced.
+  if (pgTemp.length > 0)
+    osd.sendToMonitor({ _tag: 'MOSDPGTemp', version, mapEpoch: epoch, pgTemp, forced: true })
+  for (const { key, seed, pool } of pgs)
+    if (seed >= pool.pgNumPending && seed === pool.pgNum - 1) {
+      const versions = { version, sourceVersion: EVERSION_ZERO, targetVersion: EVERSION_ZERO }
+      const epochs = { lastEpochStarted: epoch, lastEpochClean: epoch }
+      osd.sendToMonitor({ _tag: 'MOSDPGReadyToMerge', pg: pgOfKey(key), ...versions, ...epochs, ready: true })
+    }
+  const state = fullnessOf(map, usage)
+  if (state !== ((map.osds[osd.id]?.state ?? 0) & FULLNESS))
+    osd.sendToMonitor({ _tag: 'MOSDFull', version, mapEpoch: epoch, state })
+}

@@ -1,0 +1,45 @@
+/** How full the OSDs of a simulated cluster are. */
+import { OSD_STATE } from '../map/osd-map/constant.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import type { Pg } from './pg-table.ts'
+import type { PlannedOsd } from './plan.ts'
+
+/** Units: bytes. */
+export interface Usage {
+  readonly total: number
+  used: number
+  /** The number of its PGs. */
+  pgs: number
+  readonly byPool: Map<bigint, number>
+}
+
+export const usageOf = (osds: readonly PlannedOsd[], pgs: Iterable<Pg>): ReadonlyMap<number, Usage> => {
+  const all = new Map<number, Usage>(
+    osds.map(({ id, bytes, otherBytes }) => [
+      id,
+      { total: bytes, used: otherBytes, pgs: 0, byPool: new Map() },
+    ]),
+  )
+  const add = (osd: number, pool: bigint, bytes: number): void => {
+    const usage = all.get(osd)
+    if (usage === undefined) return
+    usage.used += bytes
+    usage.pgs++
+    usage.byPool.set(pool, (usage.byPool.get(pool) ?? 0) + bytes)
+  }
+  for (const { poolId, peering, copyBytes, progress } of pgs) {
+    for (const osd of peering.holders) add(osd, poolId, copyBytes)
+    if (progress > 0) for (const osd of peering.targets) add(osd, poolId, copyBytes * progress)
+  }
+  for (const usage of all.values()) usage.used = Math.max(0, usage.used)
+  return all
+}
+
+export const FULLNESS = OSD_STATE.FULL | OSD_STATE.BACKFILLFULL | OSD_STATE.NEARFULL
+
+/** One bit of FULLNESS, or 0. Source: ceph src/osd/OSD.cc OSDService::recalc_full_state. */
+export const fullnessOf = (map: OsdMap, { used, total }: Usage): number => {
+  if (used > total * map.fullRatio) return OSD_STATE.FULL
+  if (used > total * map.backfillfullRatio) return OSD_STATE.BACKFILLFULL
+  return used > total * map.nearfullRatio ? OSD_STATE.NEARFULL : 0
+}

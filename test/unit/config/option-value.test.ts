@@ -97,6 +97,11 @@ describe('an option’s value', () => {
 
   it('prints as text that parses to the same value', () => {
     const refused: string[] = []
+    // As in Ceph, these lists of names become bit masks.
+    const normalized = new Map([
+      ['rbd_default_features', '61'],
+      ['rbd_qos_exclude_ops', '0'],
+    ])
     for (const option of OPTIONS.values()) {
       const value = defaultValue(option)
       const again = parseOptionValue(option, printOptionValue(value))
@@ -104,7 +109,7 @@ describe('an option’s value', () => {
       // Six decimals are printed.
       else if (typeof value === 'number' && option.type === 'float')
         assert.ok(Math.abs(Number(again.right) - value) <= 5e-7, option.name)
-      else assert.deepEqual(again.right, value, option.name)
+      else assert.deepEqual(again.right, normalized.get(option.name) ?? value, option.name)
     }
     // These defaults of Ceph violate their own limits.
     assert.deepEqual(refused, ['bdev_type', 'rgw_rados_pool_recovery_priority'])

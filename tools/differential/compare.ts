@@ -1,5 +1,7 @@
 /** Compares the structured output of two clusters, except for what differs between any two: times, epochs, keys and ports. */
-import { parseJson } from './side.ts'
+
+/** Ceph writes numbers that JSON lacks. */
+export const parseJson = (text: string): unknown => JSON.parse(text.replace(/":-?(inf|nan)\b/g, '":null'))
 
 export interface Mismatch {
   /** Such as `.pools[].size`. */

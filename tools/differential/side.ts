@@ -21,6 +21,7 @@ import {
   type QuorumCluster,
   startQuorum,
 } from '../harness/real/quorum-cluster.ts'
+import { parseJson } from './compare.ts'
 import { SENDERS, type Sent } from './daemon-step.ts'
 import { GraylogSink } from './graylog-sink.ts'
 import { type Identity, NO_REPLY, NOTHING, type Reply, Session } from './session.ts'
@@ -305,6 +306,3 @@ export class Side {
     return DONE
   }
 }
-
-/** Ceph writes numbers that JSON lacks. */
-export const parseJson = (text: string): unknown => JSON.parse(text.replace(/":-?(inf|nan)\b/g, '":null'))

@@ -15,7 +15,7 @@ import { FIRST_MAP_FILE, type Plan, PLAN_FILE, PLAN_VERSION, SIMULATION_SOCKET }
 import { startProgram } from './ceph-programs.ts'
 import type { ProcessGroup } from './process-group.ts'
 
-const PROGRAM = fileURLToPath(new URL('../../dist/cli/simulation-main.cjs', import.meta.url))
+const PROGRAM = fileURLToPath(new URL('../../dist/cli/simulation-main.js', import.meta.url))
 const SECRET_BYTES = 32
 /** About what a hard disk achieves. */
 const BYTES_PER_SECOND = 100 << 20

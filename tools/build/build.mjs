@@ -57,6 +57,7 @@ const parts = await build({
   ...options,
   entryPoints: [
     { in: 'conformance/cli/monclave-main.ts', out: 'cli/monclave-main' },
+    'src/cli/simulation-main.ts',
     'src/library/map.ts',
     'src/library/monclave.ts',
   ],
@@ -77,7 +78,6 @@ const scripts = await build({
     'src/cli/ceph-mon-main.ts',
     'src/cli/library-mon-main.ts',
     'src/cli/library-mon-thread.ts',
-    'src/cli/simulation-main.ts',
     'src/cli/watchdog-main.ts',
   ],
   outExtension: { '.js': '.cjs' },

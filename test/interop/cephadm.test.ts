@@ -42,7 +42,11 @@ describe('cephadm', () => {
         machine!.deploy(image, name, index + 1)
         await until(() => machine!.members().length === 2, `mon.${name} in the quorum`, 60_000)
       }
-      const releases = JSON.parse(machine!.ceph('mon', 'count-metadata', 'monclave_newest_release')) as object
-      assert.deepEqual(Object.keys(releases), [image === OURS ? 'tentacle' : 'unknown'])
+      // The leader commits the metadata after the election.
+      const releases = (): string =>
+        Object.keys(
+          JSON.parse(machine!.ceph('mon', 'count-metadata', 'monclave_newest_release')) as object,
+        ).join()
+      await until(() => releases() === (image === OURS ? 'tentacle' : 'unknown'), 'the new metadata', 20_000)
     })
 })

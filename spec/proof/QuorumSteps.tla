@@ -59,7 +59,19 @@ LEMMA AcceptKeeps == ASSUME Facts, LeaseInv, NEW l \in Monitors, NEW a \in Monit
 <1>grows. \A m \in Monitors : mon'[m].accepted >= mon[m].accepted BY DEF InOrder
 <1>all. Commits(l, a) => \A n \in mon[l].quorum : mon'[n].accepted >= mon[l].version + 1 BY DEF Commits, AcceptsAreKept
 <1>4. InOrder' BY <1>q, <1>all DEF InOrder
-<1>5. WithLeader' BY <1>q, <1>grows, <1>all DEF WithLeader
+<1>5. WithLeader'
+  <2> SUFFICES ASSUME NEW k \in Monitors, NEW n \in Monitors, mon[k].leads, mon[n].epoch = mon[k].epoch
+               PROVE mon'[n].version <= mon'[k].version /\ mon'[k].version <= mon'[n].accepted
+    BY DEF WithLeader
+  <2>1. mon[n].version <= mon[k].version /\ mon[k].version <= mon[n].accepted BY DEF WithLeader
+  <2>2. mon'[n].accepted >= mon[n].accepted BY <1>grows
+  <2>3. n = l => k = l BY <1>q
+  <2>4. k = l /\ Commits(l, a) => mon'[n].accepted >= mon[l].version + 1 BY <1>q, <1>all
+  <2>5. /\ mon'[k].version = IF k = l /\ Commits(l, a) THEN mon[l].version + 1 ELSE mon[k].version
+        /\ mon'[n].version = IF n = l /\ Commits(l, a) THEN mon[l].version + 1 ELSE mon[n].version
+        /\ mon[k].version \in Nat /\ mon[n].version \in Nat /\ mon[n].accepted \in Nat /\ mon'[n].accepted \in Nat
+    BY <1>1
+  <2> QED BY ONLY <2>1, <2>2, <2>3, <2>4, <2>5
 <1>6. AcceptsAreKept' BY <1>q, <1>grows DEF AcceptsAreKept
 <1>7. NewestIsKept'
   <2>1. CASE newest' = newest BY <2>1, <1>grows DEF NewestIsKept, MajoritySets

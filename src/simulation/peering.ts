@@ -7,6 +7,7 @@
 import { CRUSH_ITEM_NONE } from '../map/crush/crush-map.ts'
 import { POOL_TYPE } from '../map/osd-map/constant.ts'
 import { type OsdMap, osdIsUp } from '../map/osd-map/osd-map.ts'
+import { isSameList } from '../map/osd-map/placement.ts'
 import type { Pool } from '../map/osd-map/pool.ts'
 import { ofPoolSize } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
@@ -41,9 +42,6 @@ const STATE = {
 
 export const isOsd = (osd: number): boolean => osd !== CRUSH_ITEM_NONE
 
-export const isSameSet = (a: OsdSet, b: OsdSet): boolean =>
-  a.length === b.length && a.every((osd, i) => osd === b[i])
-
 /** The copies or shards that are needed to read an object; each has this part of its bytes. */
 export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): number => {
   if (pool.type === POOL_TYPE.replicated) return 1
@@ -53,7 +51,7 @@ export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): numbe
 
 /** The holders when all OSDs of `up` have their copy. Others keep theirs only while `up` is too small. */
 export const backfilled = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): OsdSet => {
-  if (isSameSet(up, holders)) return up
+  if (isSameList(up, holders)) return up
   if (pool.type !== POOL_TYPE.replicated)
     return ofPoolSize(pool, up).map((osd, shard) => (isOsd(osd) ? osd : (holders[shard] ?? CRUSH_ITEM_NONE)))
   const others = holders.filter((osd) => !up.includes(osd))
@@ -96,13 +94,13 @@ export const peer = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet, isEmp
     (copies >= pool.minSize ? STATE.active : STATE.peered) |
     (degraded > 0 ? STATE.undersized : 0) |
     (degraded > 0 && !isEmpty ? STATE.degraded : 0) |
-    (isSameSet(acting, up) ? 0 : STATE.remapped) |
+    (isSameList(acting, up) ? 0 : STATE.remapped) |
     (degraded === 0 && targets.length === 0 ? STATE.clean : 0)
   const kept = targets.length === 0 ? backfilled(map, pool, up, holders) : holders
   return {
     up,
     holders: kept,
-    acting: isSameSet(acting, up) ? up : acting,
+    acting: isSameList(acting, up) ? up : acting,
     targets,
     degraded,
     misplaced: strays,

@@ -4,11 +4,11 @@ import { pgOfKey } from '../codec/type/pg-key.ts'
 import { type Utime, utimeOfMs } from '../codec/type/utime.ts'
 import type { MgrMap } from '../map/mgr-map/mgr-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { isSameList } from '../map/osd-map/placement.ts'
 import { pgTempOfActing } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
 import { now } from '../node/os/clock.ts'
 import type { SimulatedOsd } from './osd/simulated-osd.ts'
-import { isSameSet } from './peering.ts'
 import { pgStatsMessage } from './pg-stats.ts'
 import { type Pg, type PgTable, primaryOf } from './pg-table.ts'
 import type { PlannedOsd } from './plan.ts'
@@ -88,7 +88,7 @@ const tellMonitors = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usage:
   const version = BigInt(epoch)
   const pgTemp = pgs.flatMap(({ key, pool, peering: { up, acting } }) => {
     const wanted = acting === up ? [] : pgTempOfActing(pool, acting)
-    return isSameSet(wanted, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), wanted] as const]
+    return isSameList(wanted, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), wanted] as const]
   })
   // The monitor takes a pg_temp only from the primary in its map, unless it is forced.
   if (pgTemp.length > 0)

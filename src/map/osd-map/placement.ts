@@ -152,7 +152,7 @@ const cachedDevices = new Memo<OsdMap['osds'], Devices>()
 const RECENT_MAX = 4
 const recentByCrush = memoize((_: CrushMap): Devices[] => [])
 
-const isSameList = <A>(a: readonly A[], b: readonly A[]): boolean => {
+export const isSameList = <A>(a: readonly A[], b: readonly A[]): boolean => {
   if (a.length !== b.length) return false
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
   return true

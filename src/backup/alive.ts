@@ -3,7 +3,7 @@ import { connect } from 'node:net'
 import { ipOf, portOf, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 
-/** An overloaded monitor accepts connections within this time, and a machine that is off never does. */
+/** An overloaded monitor accepts connections within this time, and a host that is powered off never does. */
 const ANSWER_MS_MAX = 3000
 
 /** The names of the monitors in `monmap` that accept connections. */

@@ -36,7 +36,7 @@ export const contentsOf = (store: StoreView): Contents => {
   }
 }
 
-/** Reads every byte of the store first: RocksDB checks the sums of its blocks. */
+/** Reads every byte of the store first: RocksDB verifies the checksum of each block that it reads. */
 export const checkedContents = (store: StoreView, name: string): Contents => {
   try {
     const entries = store.after(undefined)

@@ -1,4 +1,7 @@
-/** Asks running daemons without a monitor. The ticket is made from the rotating keys in the store, which are good for two to three hours. */
+/**
+ * Sends requests to running daemons while no monitor runs. The cephx ticket is created from the rotating keys in the store, which are valid
+ * for two to three hours.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
 import { authorizerNoneClient, serviceAuthorizerClient } from '../auth/cephx/client.ts'
@@ -17,19 +20,19 @@ import type { Contents } from './contents.ts'
 
 const ANSWER_MS_MAX = 3000
 
-/** A ticket needs the capabilities of its holder, not its key. OSDs of 20.2.4 refuse one that has none. */
+/** A ticket needs the capabilities of its holder, not its key. OSDs of 20.2.4 refuse a ticket without capabilities. */
 const HOLDER = keyMapOf([
   { name: MON_ENTITY, auth: { key: NO_KEY, caps: capsMapOf({ osd: 'allow r', mds: 'allow *' }) } },
 ])
 
-/** Undefined without an answer. */
+/** Sends a message to a daemon, and returns the first reply that `pick` accepts; undefined if the daemon does not reply. */
 export type AskDaemon = <A>(
   peer: { readonly type: number; readonly addrs: EntityAddrvec },
   message: RawMessage,
   pick: (answer: Message) => A | undefined,
 ) => Promise<A | undefined>
 
-/** An OSD remembers what it has sent on a connection, so each question has its own. */
+/** An OSD remembers what it has sent on a connection, so each request uses a new connection. */
 export const daemonClient =
   ({ monmap, keys }: Contents, options: Options): AskDaemon =>
   async (peer, message, pick) => {

@@ -17,7 +17,7 @@ export const about =
     throw new Error(`${subject}: ${messageOf(error)}`, { cause: error })
   }
 
-/** Ends a command with the text that `work` gives, or with its error. */
+/** Prints the text that `work` returns and finishes with exit code 0, or prints its error and finishes with 1. */
 export const conclude = (
   work: Promise<string>,
   finish: (code: number) => void,

@@ -61,7 +61,10 @@ const forget = (map: FsMap, gid: bigint): FsMap => ({
   standbyEpochs: withoutEntry(map.standbyEpochs, gid),
 })
 
-/** All ranks count as failed, so that each replays its journal. A rank that is merely created would overwrite it. */
+/**
+ * Gives the file system `count` ranks and marks them as failed, so that each replays its journal. A newly created rank would overwrite its
+ * journal.
+ */
 const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
   const { mdsInfo, stopped, damaged } = fs.mdsMap
   const ranks = Array.from({ length: count }, (_, rank) => rank)
@@ -80,7 +83,7 @@ const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
   }
 }
 
-/** Pools that are tagged for a file system, but in none of the map. */
+/** Pools that are tagged for a file system, but that no file system in the fsmap uses. */
 const strayPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
   const used = new Set(
     [...map.filesystems.values()].flatMap(({ mdsMap }) => [mdsMap.metadataPool, ...mdsMap.dataPools]),
@@ -116,7 +119,10 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
   ]
 }
 
-/** The repaired map, and what to tell the operator. `others` are of further stores: an earlier restore may have found more ranks. */
+/**
+ * The repaired fsmap, and notes for the operator. `others` are the fsmaps of other stores of the cluster: an earlier restore may have found
+ * more ranks.
+ */
 export const reconcile = (
   old: FsMap,
   osdmap: OsdMap,

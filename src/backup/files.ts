@@ -39,14 +39,15 @@ export const makeDirectory = async (directory: string, mode: number): Promise<vo
     await sync(dirname(made))
 }
 
-/** Where the former contents of `path` are kept. */
+/** The path, with a timestamp, under which the previous contents of `path` are preserved. */
 export const asideName = (path: string): string =>
   `${path}.before-${new Date(now()).toISOString().replaceAll(':', '-')}`
 
 const F_TLOCK = 2
 
 /**
- * Locks a file as RocksDB does, until the descriptor is closed or the process ends. Undefined if another process has the lock.
+ * Locks a file as RocksDB does, until the descriptor is closed or the process exits. Returns the descriptor, or undefined if another
+ * process has the lock.
  * Source: lockf(3); rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
  */
 export const tryLock = (path: string): number | undefined => {

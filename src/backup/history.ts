@@ -1,6 +1,6 @@
 /**
- * Joins the osdmaps of a store, a vault and OSDs into one history. An OSD that was down needs every epoch since, to learn that
- * others took writes without it.
+ * Joins the osdmaps of a store, a vault and OSDs into one history. An OSD that was down needs every later epoch, to detect
+ * that other OSDs accepted writes without it.
  *
  * Source: spec/MonRestore.tla Restore.
  */
@@ -18,7 +18,7 @@ export interface Maps {
   readonly name: string
   /** Epochs with full maps from which a history may begin, ascending. */
   readonly starts: readonly number[]
-  /** No OSD needs an epoch before this one, as the monitors had trimmed those; 0 if unknown. */
+  /** No OSD needs an epoch before this one, because the monitors had trimmed the earlier epochs; 0 if unknown. */
   readonly neededFrom: number
   readonly last: number
   readonly full: (epoch: number) => Buffer | undefined
@@ -52,7 +52,7 @@ const checksumAt = (maps: Maps, epoch: number): number | undefined => {
   return full && osdMapCrc(full)
 }
 
-/** The newest epoch that both have, if their maps of it differ. */
+/** The newest epoch that both sources have, if their osdmaps of that epoch differ. */
 export const conflictOf = (a: Maps, b: Maps): number | undefined => {
   const epoch = Math.min(a.last, b.last)
   const [one, other] = [checksumAt(a, epoch), checksumAt(b, epoch)]
@@ -72,7 +72,7 @@ const applied = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
   return E.isRight(next) && osdMapChecksum(next.right) === fullCrcOf(bytes) ? next.right : undefined
 }
 
-/** The consecutive epochs from `start` on, each with the checksum that its maker gave it. */
+/** The consecutive epochs from `start` on, as long as each resulting map has the checksum that its incremental specifies. */
 function* walk(sources: readonly Maps[], start: number): Generator<Epoch> {
   let map: OsdMap | undefined
   for (let epoch = start; ; epoch++) {
@@ -90,14 +90,14 @@ function* walk(sources: readonly Maps[], start: number): Generator<Epoch> {
 export interface History {
   readonly sources: readonly Maps[]
   readonly first: number
-  /** The store has the epochs from `first` to this one already; undefined if none of its own is kept. */
+  /** The store has the epochs from `first` to this one already; undefined if none of the store's osdmaps is kept. */
   readonly keptTo: number | undefined
   readonly newest: OsdMap
-  /** It has every epoch that an OSD may need. */
+  /** The history has every epoch that an OSD may need. */
   readonly isWhole: boolean
 }
 
-/** The history that reaches furthest. `stored`: the epochs that are in place, and are kept unless that leaves a gap. */
+/** The history that reaches furthest. `stored`: the epochs that the store already has; they are kept unless that leaves a gap. */
 export const historyOf = (
   sources: readonly Maps[],
   stored?: { readonly first: number; readonly last: number },
@@ -120,7 +120,7 @@ export const historyOf = (
   return best
 }
 
-/** The epochs that the store lacks, one at a time: together they may have gigabytes. */
+/** The operations that write the epochs that the store lacks, one epoch at a time: together they may take gigabytes. */
 export function* epochOps({ sources, first, keptTo }: History): Generator<readonly Op[]> {
   for (const { map, full, incremental } of walk(sources, keptTo ?? first)) {
     const key = String(map.epoch)

@@ -1,4 +1,4 @@
-/** What `restore` and `recover` both check and find out before they change anything. */
+/** The checks and queries that both `restore` and `recover` run before they change anything. */
 import * as E from 'fp-ts/lib/Either.js'
 import { buildMonMap } from '../client/initial-monmap.ts'
 import { loadOptions } from '../client/load-options.ts'
@@ -60,7 +60,7 @@ export const settingOf = (request: CommonOptions, scope: Scope, say: Say): Setti
   say,
 })
 
-/** The store from which the monitor is to go on. */
+/** The store from which the monitor will continue. */
 export interface Origin {
   readonly name: string
   readonly store: StoreView
@@ -72,8 +72,8 @@ export interface Origin {
 const endpointOf = (addr: EntityAddr): string => `${ipOf(addr)} port ${portOf(addr)}`
 
 /**
- * Refuses a store of another cluster or monitor. Returns the monitors that only the configuration or `other` knows, none of which
- * may run: they were added later.
+ * Refuses a store of another cluster or monitor. Returns the monitors that are only in the configuration or in the monmap `other`.
+ * They were added later, so this function throws if one of them is running.
  */
 export const checkCluster = async (
   { request, options, conf, say }: Setting,
@@ -107,16 +107,16 @@ export const checkCluster = async (
 
 export interface Findings {
   readonly history: History
-  /** OSDs that must report before an osdmap is made. */
+  /** OSDs that must report their epoch before the monitor commits a new osdmap. */
   readonly awaited: readonly number[]
-  /** OSDs that must report before they get a map → the last epoch that they may have. */
+  /** OSDs that must report their epoch before they receive an osdmap: OSD id → the highest epoch that the OSD is allowed to have. */
   readonly absent: ReadonlyMap<number, number>
-  /** OSDs that need epochs before the history. */
+  /** OSDs that are held back, because they need epochs older than the first of the history. */
   readonly held: readonly number[]
   readonly fsMap: FsMap | undefined
 }
 
-/** Asks the OSDs and MDSs what has happened since; `rows` say it to the operator. */
+/** Queries the OSDs and MDSs for changes that are newer than `origin`. `rows` describe the findings to the operator. */
 export const examine = async (
   { request, options, scope, say }: Setting,
   origin: Origin,
@@ -182,8 +182,9 @@ const withData = (map: OsdMap): readonly number[] =>
 const hasHalf = ({ asked, answers }: Survey): boolean => answers.length > 0 && 2 * answers.length >= asked
 
 /**
- * Each OSD that was read speaks only for itself. `listening` is given if half of those that were asked have answered: the cluster
- * is in service then, and does not wait for OSDs that are not running. Source: spec/MonRestore.tla Restore.
+ * Decides which OSDs are awaited, absent or held back. The osdmaps of an OSD that was read prove nothing about other OSDs. `listening` is
+ * given if at least half of the queried OSDs have replied: the cluster is in service then, and does not wait for OSDs that are not running.
+ * Source: spec/MonRestore.tla Restore.
  */
 export const guardsOf = (
   store: StoreView,

@@ -1,12 +1,12 @@
 /**
- * Makes the store of a backup, or of a monitor that has lost its majority, one from which a monitor can go on, although the
- * cluster may have done so since.
+ * Rewrites the store of a backup, or of a monitor that has lost its majority, so that a monitor can continue from it, although the
+ * cluster may have committed newer versions in the meantime.
  *
- *   osdmap    the history of the store and the OSDs, with its own epochs: so the monitor notices an OSD that has a newer one
- *   others    daemons ignore maps that are not newer than theirs, so the next numbers are far above the last ones
- *   monmap    only those that are left: the lost ones must not be waited for
- *   Paxos     no earlier versions: a new monitor must copy the store, and not repeat what led to the backup. A value that was not
- *             committed yet may undo all this, and is dropped.
+ *   osdmap    the history of the store and the OSDs, with unchanged epochs, so that the monitor detects an OSD with a newer map
+ *   others    daemons ignore maps that are not newer than theirs, so the next epochs are far above the last ones
+ *   monmap    only the surviving monitors, so that the quorum does not need the lost ones
+ *   Paxos     no earlier versions: a new monitor must copy the store, instead of replaying the commits before the backup. An
+ *             uncommitted value could undo all these changes, and is dropped.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { finished } from '../base/work.ts'
@@ -43,31 +43,34 @@ import { boundOps, epochOps } from './history.ts'
 import type { Findings } from './preflight.ts'
 import { FORK_KEY } from './timeline.ts'
 
-/** More versions than a cluster makes between two backups. */
+/** More versions than a cluster commits between two backups. */
 const AHEAD = BigInt(RESTORED_EPOCH_MIN)
 /**
  * Statistics have a new version every two seconds, and a client's `statfs` waits for the last one that it has seen.
  * Source: ceph src/osdc/Objecter.cc Objecter::_fs_stats_submit.
  */
 const STATS_AHEAD = 100_000_000n
-/** Clients keep their global ids, and no other may get one of them. */
+/** Clients keep their global ids, and these ids must not be assigned again. */
 const GLOBAL_IDS_AHEAD = 1_000_000n
-/** Keeps epochs within 32 bits whatever the clock says. */
+/** Keeps epochs within 32 bits even if the clock is wrong. */
 const AGE_MS_MAX = 10 * 365 * 86_400_000
 const EPOCHS_PER_LINE = 200
 
 export interface Renewal extends Findings {
-  /** The monitors that go on. */
+  /** The names of the surviving monitors. */
   readonly names: readonly string[]
   /** Lost monitors that are not in the monmap. */
   readonly further: readonly MonInfo[]
-  /** Other stores of the cluster, whose numbers daemons and clients may have seen. */
+  /** Other stores of the cluster, whose versions and epochs daemons and clients may have seen. */
   readonly later: readonly StoreView[]
   readonly isOfVault: boolean
   readonly nowMs: number
 }
 
-/** Writes the missing osdmaps, and then all else in one transaction, after `first`. `store` is what `kv` has with `first`. */
+/**
+ * Writes the missing osdmaps, and then all other changes in one transaction that begins with the operations `first`. `store` is the content
+ * of `kv` with `first` applied.
+ */
 export const renew = async (
   kv: Kv,
   store: StoreView,
@@ -90,8 +93,8 @@ type Ahead = (prefix: string, step?: bigint) => bigint
 const highest = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) => (a > b ? a : b))
 
 /**
- * Numbers go beyond those of every store at hand. An earlier restore of the same backup may have left none, so they also grow with
- * the age of the monmap: versions by one a second, global ids by a thousand.
+ * The new versions and global ids exceed those of every available store. The store of an earlier restore of the same backup may be lost, so
+ * they also grow with the age of the monmap: versions by one a second, global ids by a thousand.
  */
 export const renewal = (store: StoreView, request: Renewal): readonly Op[] => {
   const { monmap, osdmap, maxGlobalId } = contentsOf(store)
@@ -157,7 +160,7 @@ const monmapAlone = (monmap: MonMap, { names, further, nowMs }: Renewal, ahead: 
   ]
 }
 
-/** All pools count as created: an OSD that is told to create a placement group whose data is elsewhere may begin an empty one. */
+/** All pools count as created: an OSD that is instructed to create a PG whose data is elsewhere may create an empty PG. */
 const allCreated = (map: OsdMap): Op => {
   const creating = { ...NO_CREATING_PGS, lastScanEpoch: map.epoch, createdPools: new Set(map.pools.keys()) }
   return put(
@@ -190,7 +193,7 @@ const withEpoch = (map: FsMap, epoch: number): FsMap => ({
   ),
 })
 
-/** Managers and clients are told of changes since the version that they know. */
+/** Managers and clients receive only changes that are newer than the version that they have. */
 const countersAhead = (store: StoreView, ahead: Ahead): readonly Op[] => {
   const config = store.u64('config', 'last_committed')
   const kv = store.u64('kv', 'last_committed')

@@ -1,6 +1,6 @@
 /**
- * The osdmaps of running OSDs. An OSD answers a request for a placement group that it does not have with the maps after the
- * sender's epoch, but at most with the last osd_map_share_max_epochs; for epoch 0, one of 16.2.15 sends a full one.
+ * The osdmaps of running OSDs. An OSD replies to a request for a PG that it does not have with the maps after the
+ * sender's epoch, but at most with the last osd_map_share_max_epochs; for epoch 0, an OSD of 16.2.15 sends a full map.
  *
  * Source: ceph src/osd/OSD.cc OSD::ShardedOpWQ::_process, OSDService::send_incremental_map; src/messages/MOSDOp.h.
  */
@@ -16,7 +16,10 @@ import type { AskDaemon } from './daemon-link.ts'
 import type { Maps } from './history.ts'
 import { osdNames } from './text.ts'
 
-/** OSDs pass new maps on to each other within seconds, so a sample is likely to have the newest. The others report to the monitor. */
+/**
+ * OSDs pass new maps on to each other within seconds, so a sample is likely to have the newest. The other OSDs later report their epoch to
+ * the monitor.
+ */
 const ASKED_MAX = 32
 
 export interface Survey {

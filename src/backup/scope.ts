@@ -1,4 +1,7 @@
-/** The open stores and temporary directories of one command. These hold keys, so a signal removes them too. */
+/**
+ * The open stores and temporary directories of one command. The directories contain keys, so they are also removed when a signal ends the
+ * command.
+ */
 import { closeSync, rmSync } from 'node:fs'
 import { openKv } from '../node/open-kv.ts'
 import { describeStoreError, type Kv } from '../store/kv.ts'
@@ -10,9 +13,9 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 export interface Scope {
   readonly open: (store: string, options?: Partial<OpenOptions>) => Promise<Kv>
-  /** Returns its argument. */
+  /** Registers the directory for removal at the end of the scope, and returns it. */
   readonly temporary: (directory: string) => string
-  /** False if another process has the lock. */
+  /** Locks the file until the end of the scope. False if another process has the lock. */
   readonly lock: (file: string) => boolean
 }
 

@@ -1,4 +1,4 @@
-/** What `restore` and `recover` tell the operator of a cluster in stretch mode. */
+/** The advice that `restore` and `recover` print for a cluster in stretch mode. */
 import { shellWord } from '../base/shell-word.ts'
 import { itemIdOfName } from '../map/crush/location.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
@@ -6,7 +6,7 @@ import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { dataSites, dividerOf, siteOfMon } from '../service/osdmap/stretch/site.ts'
 import type { Row } from './text.ts'
 
-/** `names`: the monitors of `monmap` that go on. `osdmap` may be newer than `monmap`. */
+/** `names`: the surviving monitors of `monmap`. `osdmap` may be newer than `monmap`. */
 export const stretchRows = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly Row[] => {
   if (monmap.stretchModeEnabled !== osdmap.stretchMode.enabled) {
     const change = osdmap.stretchMode.enabled ? 'enabled' : 'disabled'

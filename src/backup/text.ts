@@ -1,4 +1,4 @@
-/** The form of the plans that `restore` and `recover` print. */
+/** Formats the plans that `restore` and `recover` print. */
 export type Row = readonly [subject: string, text: string]
 
 const LISTED_MAX = 20

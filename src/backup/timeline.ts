@@ -1,5 +1,5 @@
 /**
- * Each restore or recovery begins a timeline, and abandons the one before. It makes a monmap far ahead of the last one, and
+ * Each restore or recovery begins a timeline, and abandons the previous one. It writes a monmap whose epoch is far above the last one, and
  * neither Monclave nor Ceph trims monmaps: so the jumps in their epochs are the lineage of a store.
  */
 import { createHash } from 'node:crypto'
@@ -8,7 +8,10 @@ import type { StoreView } from '../store/view.ts'
 /** The timeline of a cluster that was never restored. */
 export const FIRST_TIMELINE = '0'.repeat(16)
 
-/** A config-key: the version of Paxos from which this timeline went on. A restore from a vault has none, as it skips nothing there. */
+/**
+ * A config-key: the Paxos version at which this timeline forked. A restore from a vault does not set it, because it skips none of the
+ * vault's commits.
+ */
 export const FORK_KEY = 'monclave/forked-at'
 
 /** The ids of the timelines through which a store has gone, oldest first. */

@@ -1,11 +1,11 @@
 /**
- * Makes backups of a monitor's data directory while the monitor runs. A backup is a whole data directory: `ceph-mon` starts from a copy
- * of it. RocksDB copies the store in libuv's pool.
+ * Creates backups of a monitor's data directory while the monitor runs. A backup is a whole data directory: `ceph-mon` starts from a copy
+ * of it. RocksDB copies the store in libuv's thread pool.
  *
  *   a-2026-12-21T22-17-26.123Z/   store.db, keyring, kv_backend, …
  *     backup.json                 the monitor, the cluster, and the sizes and checksums of the files
  *
- * A backup has another name until it is whole and on disk. So one that was interrupted is never taken for a backup; the next
+ * A backup has a temporary name until it is complete and synced. So an interrupted backup is never mistaken for a valid one; the next
  * attempt removes it.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -125,7 +125,7 @@ const enoughOf =
       : E.left(`only ${percent} % of the disk are free, and mon_backup_min_avail is ${availMin}: ${remedy}`)
   }
 
-/** Adds the files beside the store, and gives the directory its name. */
+/** Adds the other files of the data directory and the manifest, and renames the backup to its final name. */
 const finish = async (
   setup: Setup,
   unfinished: string,
@@ -170,7 +170,10 @@ const copyFiles = async ({ options, keyring }: Setup, target: string): Promise<v
 const write = (path: string, text: string | Buffer): Promise<void> =>
   fs.writeFile(path, text, { mode: FILE_MODE, flush: true })
 
-/** False for a link, and for a backup with extra files, as when a monitor has run in it. */
+/**
+ * Whether the directory has only the files of its manifest. False for a symbolic link, and for a backup with extra files, as when a monitor
+ * has run in it.
+ */
 const isOnlyBackup = async (path: string, { files }: Manifest): Promise<boolean> =>
   (await fs.lstat(path)).isDirectory() &&
   (await filesIn(path)).every((name) => name === MANIFEST || name in files)
@@ -193,7 +196,7 @@ const cleanUp = async (
   return { kept: all.length - removed, removed }
 }
 
-/** A backup that is only partly removed is not taken for a whole one. */
+/** Renames the backup first, so that a partly removed backup is not mistaken for a complete one. */
 const removeBackup = async (path: string): Promise<void> => {
   await fs.rename(path, `${path}${UNFINISHED}`)
   await fs.rm(`${path}${UNFINISHED}`, { recursive: true })

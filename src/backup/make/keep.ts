@@ -2,7 +2,7 @@
 import type { KeepRules } from '../../monitor/backup/state.ts'
 
 export interface Backup {
-  /** Of its directory: the monitor's name, and when it was made. */
+  /** The name of the backup's directory: the monitor's name and the time of creation. */
   readonly name: string
   readonly madeMs: number
 }
@@ -12,7 +12,7 @@ const DAY_MS = 24 * HOUR_MS
 
 const TIME = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/
 
-/** `a-2026-12-21T22-17-26.123Z`: in the order of time, and without colons, which `rsync` and `scp` take for a host's name. */
+/** `a-2026-12-21T22-17-26.123Z`: sorts by time, and has no colons, which `rsync` and `scp` interpret as the end of a host name. */
 export const backupName = (monitor: string, ms: number): string =>
   `${monitor}-${new Date(ms).toISOString().replaceAll(':', '-')}`
 
@@ -28,8 +28,8 @@ const timeOf = (text: string): number =>
   TIME.test(text) ? Date.parse(text.replace(TIME, '$1T$2:$3:$4')) : NaN
 
 /**
- * The backups to keep of `backups`, newest first: the last ones, then the newest one of each hour, then that of each day. The
- * newest of all is always among them.
+ * Selects the backups to keep from `backups`, which are sorted newest first: the `last` newest backups, then the newest backup of each
+ * hour, then the newest of each day. The newest backup is always kept.
  */
 export const keptOf = (backups: readonly Backup[], { last, hourly, daily }: KeepRules): readonly Backup[] => {
   const newest = backups.slice(0, Math.max(last, 1))

@@ -1,4 +1,4 @@
-/** The file `backup.json`, which makes a directory a backup, and says whose it is. */
+/** The file `backup.json`, which marks a directory as a backup, and names its monitor and cluster. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { createHash } from 'node:crypto'
@@ -20,17 +20,17 @@ const Manifest = t.intersection([
   }),
   // Older backups lack these.
   t.partial({
-    /** Higher than that of the monitor's earlier backups in the directory, whatever the clock has done. */
+    /** Higher than that of the monitor's earlier backups in the directory, even if the clock was set back. */
     sequence: t.number,
     /** As in BackupRequest. */
     ranks: t.string,
-    /** Of all files but RocksDB's tables, which have checksums of their own. */
+    /** Path within the backup → checksum, for all files except RocksDB's tables, which have checksums of their own. */
     sha256: t.record(t.string, t.string),
   }),
 ])
 export type Manifest = t.TypeOf<typeof Manifest>
 
-/** Errors: a sentence. */
+/** Errors: a message for the user. */
 export const readManifest = async (backup: string): Promise<E.Either<string, Manifest>> => {
   const file = join(backup, MANIFEST)
   try {
@@ -48,7 +48,7 @@ export const sha256Of = async (file: string): Promise<string> =>
     .update(await fs.readFile(file))
     .digest('hex')
 
-/** Everything in a backup but directories, by its path in it. */
+/** The relative paths of all entries in a backup, except directories. */
 export const filesIn = async (backup: string): Promise<readonly string[]> =>
   (await fs.readdir(backup, { recursive: true, withFileTypes: true }))
     .filter((entry) => !entry.isDirectory())
@@ -59,7 +59,7 @@ export interface Described extends Backup {
   readonly manifest: Manifest
 }
 
-/** The backups of monitors with this name, newest first, and the entries that are only named like backups. */
+/** The backups of monitors with this name, newest first, and the entries that are named like backups but have no readable manifest. */
 export const backupsIn = async (directory: string, monitor: string) => {
   const described: Described[] = []
   const unreadable: (Backup & { readonly why: string })[] = []

@@ -1,10 +1,10 @@
-/** `monclave recover`: from a monitor that is left to a quorum, when the majority is lost. */
+/** `monclave recover`: lets the surviving monitors form a quorum when the majority is lost. */
 import { Command } from 'commander'
 import { conclude } from '../errors.ts'
 import { withCommonFlags } from '../flags.ts'
 import type { RecoverOptions } from './recover.ts'
 
-/** The command; it gives its exit code to `finish`, and its messages to `say` and `sayError`. */
+/** The command; it passes its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const recoverCommand = (
   finish: (code: number) => void,
   say: (text: string) => void,

@@ -1,5 +1,6 @@
 /**
- * Lets a stopped monitor go on without the lost majority. The change takes effect in one transaction, after a copy of the store was made.
+ * Lets a stopped monitor continue without the lost majority. The change takes effect in one transaction, after a copy of the store was
+ * made.
  * Other survivors stay in the monmap, and copy this store.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -39,7 +40,7 @@ const ANSWER_MS_MAX = 5000
 
 export type RecoverOptions = CommonOptions & Consent
 
-/** Gives the text for the user. */
+/** Returns the final message for the user. */
 export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
     const setting = settingOf(request, scope, say)
@@ -53,7 +54,7 @@ export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
       return await withStore(kv, setting, request)
     } finally {
       await kv.close()
-      // Opening a store writes files, and the monitor's user must be able to read them. Both may be links.
+      // Opening a store writes files, and the monitor's user must be able to read them. Both directories may be symbolic links.
       for (const path of [directory, join(directory, STORE)]) giveTo(statSync(directory), realpathSync(path))
     }
   })
@@ -110,7 +111,7 @@ const withStore = async (kv: Kv, setting: Setting, request: RecoverOptions): Pro
   rightOf(await kv.checkpoint(copy)(), describeStoreError)
   await syncTree(copy)
   await sync(dirname(copy))
-  // Its osdmap must not overwrite one of a history that replaces the store's.
+  // If the OSDs' history replaces the store's osdmaps, the osdmap in the accepted value must not overwrite an epoch of that history.
   const first = accepted.filter(({ prefix }) => prefix !== 'osdmap' || findings.history.keptTo !== undefined)
   await renew(
     kv,

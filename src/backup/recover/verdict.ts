@@ -1,10 +1,13 @@
-/** Whether a monitor may go on without a majority, and what to tell the operator. Source: spec/MonRecover.tla Recover. */
+/**
+ * Decides whether a monitor may continue without a majority, and explains the decision to the operator. Source: spec/MonRecover.tla
+ * Recover.
+ */
 import { shellWord } from '../../base/shell-word.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { LeftQuorum } from '../../monitor/quorum/lost-majority.ts'
 import { type Row, timeOf } from '../text.ts'
 
-/** What became of another monitor. `not running`: its machine refuses the connection. */
+/** The status of another monitor. `not running`: its host refuses the connection. */
 export type Fate = { readonly name: string } & (
   | { readonly is: 'not running' | 'silent' | 'listening' | 'in a quorum' }
   | { readonly is: 'alive'; readonly version: bigint }
@@ -28,7 +31,7 @@ export interface Consent {
 
 const namesOf = (fates: readonly Fate[]): string => fates.map(({ name }) => `mon.${name}`).join(', ')
 
-/** Monitors ping each other every 5 s, and notice the end of a process at once. */
+/** Monitors ping each other every 5 s, and notice at once when a peer's process exits. */
 const UNHEARD_MS_MAX = 8000
 
 const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: Facts): string | undefined => {
@@ -45,7 +48,7 @@ const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: Facts): string | 
     : undefined
 }
 
-/** Undefined when it may go on. */
+/** The reason to refuse the recovery; undefined when the monitor may continue. */
 export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | undefined => {
   const { name, others, version } = facts
   const those = (is: Fate['is']): readonly Fate[] => others.filter((one) => one.is === is)
@@ -70,7 +73,7 @@ export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | un
       `${namesOf(doubtful)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
       `Make sure of the loss, then add --lost ${doubtful.map((one) => shellWord(one.name)).join(' ')}`
     )
-  // More monitors are unreachable than the loss of the quorum takes, so one may be a stopped survivor.
+  // More monitors are unreachable than are needed to lose the quorum, so one of them may be a survivor that was only stopped.
   const unnamed = those('not running').filter((one) => !lost.includes(one.name))
   if (unnamed.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (

@@ -1,10 +1,10 @@
-/** `monclave restore`: from a backup to a monitor that serves, when all monitors are lost. */
+/** `monclave restore`: creates a working monitor from a backup when all monitors are lost. */
 import { Command } from 'commander'
 import { conclude } from '../errors.ts'
 import { withCommonFlags } from '../flags.ts'
 import type { RestoreOptions } from './restore.ts'
 
-/** The command; it gives its exit code to `finish`, and its messages to `say` and `sayError`. */
+/** The command; it passes its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const restoreCommand = (
   finish: (code: number) => void,
   say: (text: string) => void,

@@ -1,4 +1,7 @@
-/** The backups of Ceph 21's monitors, as a data directory. Beside RocksDB's own files they have the monitors' key: `keyring.N`. */
+/**
+ * Extracts a backup of a Ceph 21 monitor, written by RocksDB's backup engine, as a data directory. Besides RocksDB's own files, such a
+ * backup has the monitors' key: `keyring.N`.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -14,7 +17,7 @@ import { STORE } from '../../cli/mkfs.ts'
 export const isOfEngine = (directory: string): boolean =>
   ['meta', 'private'].every((name) => existsSync(join(directory, name)))
 
-/** Writes the newest backup in `from` to the directory `path`, and gives that path. Errors: a sentence. */
+/** Writes the newest backup in `from` to the directory `path`, and returns that path. Errors: a message for the user. */
 export const extractBackup = (from: string, path: string): TE.TaskEither<string, string> =>
   pipe(
     TE.fromEither(
@@ -31,7 +34,7 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
       ),
     ),
     TE.flatMapEither(({ id, madeMs }) => {
-      // The engine passes over a backup whose description it cannot load. Source: rocksdb utilities/backup/backup_engine.cc Initialize.
+      // The engine skips a backup whose metadata it cannot load. Source: rocksdb utilities/backup/backup_engine.cc Initialize.
       const damaged = readdirSync(join(from, 'meta')).find((name) => Number(name) > id)
       if (damaged !== undefined)
         return E.left(`backup ${damaged} is damaged: to use the one before, move meta/${damaged} away`)

@@ -1,5 +1,5 @@
 /**
- * Makes a monitor's data directory from a backup, when no monitor of the cluster is left. First everything is read and the plan is
+ * Creates a monitor's data directory from a backup, when no monitor of the cluster is left. First everything is read and the plan is
  * printed; only then, and only if the user has agreed, is anything changed. The former data directory is kept.
  */
 import {
@@ -52,7 +52,7 @@ export interface RestoreOptions extends CommonOptions {
 const MINUTE_MS = 60_000
 const PARENT_MODE = 0o755
 
-/** `given`: a backup, a directory with backups, or a vault. Gives the text for the user. */
+/** `given`: a backup, a directory with backups, or a vault. Returns the final message for the user. */
 export const restore = (given: string | undefined, request: RestoreOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
     const setting = settingOf(request, scope, say)
@@ -119,7 +119,10 @@ const resolved = (path: string): string => {
   return isLink ? resolved(resolve(realpathSync(dirname(path)), readlinkSync(path))) : resolve(path)
 }
 
-/** Beside the target, so that a rename completes the restore. It may have the remains of one that was killed. */
+/**
+ * Creates the working directory next to the target, so that a rename completes the restore. Removes the files that a killed restore has
+ * left there.
+ */
 const makeWorkspace = async ({ scope }: Setting, target: string): Promise<string> => {
   const path = `${target}.restoring`
   if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true) rmSync(path)
@@ -145,7 +148,7 @@ const sourceOf = async (
   return { ...(await directorySource(setting, extracted)), name: from, owner: statSync(from) }
 }
 
-/** The store that is in place, if it can be read. */
+/** The existing store in the target directory, if it can be read. */
 const readPresent = async ({ scope, say }: Setting, target: string): Promise<Origin | undefined> => {
   if (!existsSync(join(target, STORE))) return undefined
   try {
@@ -157,7 +160,10 @@ const readPresent = async ({ scope, say }: Setting, target: string): Promise<Ori
   }
 }
 
-/** The lock is kept, so that the monitor cannot start meanwhile. */
+/**
+ * Refuses to replace the store of another cluster, or to restore while a monitor runs. The store's lock stays held, so that the monitor
+ * cannot start meanwhile.
+ */
 const checkTarget = async (
   { scope }: Setting,
   target: string,
@@ -179,7 +185,7 @@ const checkTarget = async (
   if (existsSync(lock) && !scope.lock(lock)) throw new Error(`a monitor runs in ${target}: stop it first`)
 }
 
-/** The result of a restore that has not come into service, and that is repeated with --osd. */
+/** Whether the existing store comes from a restore that still waits for OSDs. The operator may repeat such a restore with --osd. */
 const isUnconfirmed = (present: Origin | undefined): boolean =>
   present?.store.has(KV_PREFIX, UNCONFIRMED) === true
 
@@ -201,7 +207,7 @@ const monitorsText = (monitor: string, monmap: MonMap): string => {
     : `only ${own}. mon.${others.join(', mon.')} must never run again with the old directories: make them anew, as docs/operating.md says`
 }
 
-/** The user who runs the monitor. Root may own a directory only because it has made or fetched it. */
+/** The user who runs the monitor. Root may own a directory only because root has created or downloaded it. */
 const ownerOf = (target: string, source: Source): Owner => {
   const own = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
   let parent = dirname(target)

@@ -1,4 +1,4 @@
-/** Finds what is to be restored, and checks that it is whole. Nothing in it is changed. */
+/** Finds the backup or vault to restore, and checks that it is complete, without changing it. */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, promises as fs, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -22,7 +22,7 @@ import { type Opening, readVault } from '../vault/read.ts'
 export interface Source extends Origin {
   readonly madeMs: number
   readonly owner: Owner | undefined
-  /** Later stores of the cluster, whose ids must not be given again. */
+  /** Later stores of the cluster, whose versions and global ids must not be used again. */
   readonly later: readonly StoreView[]
   /** Writes the source as a data directory. */
   readonly copyTo: (directory: string) => Promise<void>
@@ -96,7 +96,7 @@ export const directorySource = async (setting: Setting, given: string): Promise<
   const isStrict = manifest?.sha256 === undefined
   const store = StoreView.over((await openStore(setting, join(path, STORE), isStrict)).disk)
   const contents = checkedContents(store, path)
-  // The times of files are those of the last copy. A store is at least as new as its maps.
+  // File times only show when the directory was last copied. A store is at least as new as its maps.
   const mappedMs = Math.max(msOfUtime(contents.osdmap.modified), msOfUtime(contents.monmap.lastChanged))
   // Closing the file LOCK would release this process's lock on it.
   const filter = (file: string): boolean => ![MANIFEST, 'LOCK'].includes(basename(file))
@@ -111,7 +111,7 @@ export const directorySource = async (setting: Setting, given: string): Promise<
   }
 }
 
-/** It is decrypted in memory; only `copyTo` writes it. */
+/** The vault is decrypted in memory; only `copyTo` writes its contents to the disk. */
 export const vaultSource = async ({ say }: Setting, opening: Opening): Promise<Source> => {
   const { store, osdmaps, mark, later, doubt } = await readVault(opening, say)
   if (doubt !== undefined) throw new Error(doubt)

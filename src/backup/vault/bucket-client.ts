@@ -1,4 +1,4 @@
-/** Amazon's S3 client, which signs, pages and retries, set up for servers of all makers. */
+/** Configures Amazon's S3 client, which signs, paginates and retries requests, so that it also works with other vendors' servers. */
 import { S3Client, S3ServiceException } from '@aws-sdk/client-s3'
 import { HttpProxyAgent } from 'http-proxy-agent'
 import { HttpsProxyAgent } from 'https-proxy-agent'
@@ -19,7 +19,7 @@ const agentsOf = ({ endpoint, region, authorities }: BucketSettings, env: NodeJS
   const tls =
     authorities === undefined ? {} : { secureContext: createSecureContext({ ca: [...authorities] }) }
   if (proxy === undefined) return { httpsAgent: tls }
-  // The constructor's options apply to the connection to the proxy, and the agent's own to that through the tunnel.
+  // The constructor's options apply to the connection to the proxy, and the agent's `options` to the tunneled connection.
   const httpsAgent = new HttpsProxyAgent(proxy, tls)
   Object.assign(httpsAgent.options, tls)
   return { httpAgent: new HttpProxyAgent(proxy), httpsAgent }
@@ -37,14 +37,17 @@ const addChecksums = (client: S3Client): void =>
     { step: 'initialize' },
   )
 
-/** The bucket's region, if the server has refused a request for naming another. Source: @aws-sdk/middleware-sdk-s3 regionRedirectMiddleware. */
+/**
+ * The bucket's region, if the server has refused a request because it named another region. Source: @aws-sdk/middleware-sdk-s3
+ * regionRedirectMiddleware.
+ */
 const redirectOf = (error: unknown): string | undefined => {
   if (!(error instanceof S3ServiceException) || ![301, 400].includes(error.$metadata.httpStatusCode ?? 0))
     return undefined
   return error.$response?.headers['x-amz-bucket-region']
 }
 
-/** Returns a function that makes clients for one bucket. */
+/** Returns a function that creates clients for one bucket. */
 export const clientsOf = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
   const { endpoint, forcePathStyle } = settings
   const agents = agentsOf(settings, env)
@@ -53,18 +56,18 @@ export const clientsOf = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true'
   return ({ timeoutMs, attempts }: RequestLimits): S3Client => {
     const client = new S3Client({
-      // Without any one of these three, the client may ask a cloud's metadata service.
+      // Without any one of these three, the client may query a cloud's metadata service.
       credentials: () => credentialsOf(env),
       region: () => Promise.resolve(region),
       defaultsMode: 'standard',
       ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
       forcePathStyle,
       maxAttempts: attempts,
-      // Not every server knows Amazon's newer checksums.
+      // Not every server supports Amazon's newer checksums.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
       // From 2 MiB on, the client would send `Expect: 100-continue`. http-proxy-agent 9.1.1 then writes the header twice, and radosgw
-      // with rgw_print_continue = false does not answer it.
+      // with rgw_print_continue = false does not reply to it.
       expectContinueHeader: false,
       requestHandler: {
         requestTimeout: timeoutMs,

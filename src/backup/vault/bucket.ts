@@ -23,8 +23,8 @@ const PARTS_AT_ONCE = 2
 
 const SMALL: RequestLimits = { timeoutMs: 120_000, attempts: 5 }
 /**
- * Two parts at once arrive in time at 20 kB/s. A limit on pauses alone would not do: the sender sees no progress while the buffers
- * of the kernel or of a proxy drain. The further attempts outlast a short outage, after which a large transfer would start again.
+ * Two concurrent parts arrive within the timeout at 20 kB/s. An idle timeout alone would not work: the sender sees no progress while the
+ * buffers of the kernel or of a proxy drain. The additional attempts cover a short outage, which would otherwise restart a large transfer.
  */
 const LARGE_UPLOAD: RequestLimits = { timeoutMs: 900_000, attempts: 15 }
 const LARGE_DOWNLOAD: RequestLimits = { ...LARGE_UPLOAD, timeoutMs: SMALL.timeoutMs }

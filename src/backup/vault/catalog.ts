@@ -1,5 +1,5 @@
 /**
- * The names of a vault's objects. The writer has no private key, so the names carry all that it needs.
+ * The names of a vault's objects. The writer has no private key, so the names contain all that it needs to know about existing objects.
  *
  * Grammar: object   = chain "." number of six digits ".age"
  *          chain    = FSID [ "-t" timeline "-c" sequence "-v" version of Paxos ] "-" time of the base
@@ -18,9 +18,9 @@ export interface Chain extends Backup {
   readonly fsid: string
   readonly timeline: number
   readonly sequence: number
-  /** Of its base. */
+  /** The Paxos version of the chain's base. */
   readonly version: bigint
-  /** In order. */
+  /** The names of the chain's objects, the base first. */
   readonly objects: readonly string[]
 }
 
@@ -36,7 +36,7 @@ export const chainName = ({
 export const objectName = (chain: string, number: number): string =>
   `${chain}.${String(number).padStart(6, '0')}.age`
 
-/** Newest first. */
+/** Groups the names of objects into chains, newest first. */
 export const chainsOf = (names: readonly string[]): readonly Chain[] => {
   const chains = new Map<string, Chain & { readonly objects: string[] }>()
   for (const name of names.toSorted()) {

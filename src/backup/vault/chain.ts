@@ -1,6 +1,6 @@
 /**
- * What a vault keeps: chains of objects. A chain begins with a base, and each further object has the changes since the one before.
- * catalog.ts has their names.
+ * A vault stores chains of objects. A chain begins with a base, a full copy of the replica, and each later object has the changes since
+ * the previous object. catalog.ts defines their names.
  *
  * Grammar: object = age (gzip (Transaction)); the keys under the prefix `vault` describe the object itself.
  */
@@ -19,7 +19,7 @@ import type { Place } from './place.ts'
 const OWN = 'vault'
 const FORMAT = '1'
 const KEEP = { last: 3, hourly: 0, daily: 28 }
-/** A chain ends after so many objects, which a restore must all read, or after a day. */
+/** A chain ends after this many objects, which a restore must all read, or after a day. */
 const OBJECTS_MAX = 5000
 const DAY_MS = 86_400_000
 const READ_AT_ONCE = 16
@@ -35,7 +35,7 @@ export interface Mark {
   readonly keyring: string
 }
 
-/** The store is of a timeline that a restore or recovery has left. */
+/** The store belongs to a timeline that a restore or recovery has abandoned. */
 export class Abandoned extends Error {}
 
 export class ChainWriter {
@@ -43,7 +43,7 @@ export class ChainWriter {
   private readonly encrypter = new Encrypter()
   private chain: { readonly name: string; readonly sinceMs: number; readonly length: number } | undefined
   private listedMs = 0
-  /** Of the last object. */
+  /** The Paxos version of the last object written. */
   private version = 0n
 
   constructor(place: Place, recipients: readonly string[]) {
@@ -59,7 +59,7 @@ export class ChainWriter {
         )
   }
 
-  /** Also after a failed write, which may or may not have arrived. */
+  /** Whether the next object must be a base. That is also so after a failed write, which may or may not have been stored. */
   needsBase(now: number): boolean {
     return (
       this.chain === undefined ||
@@ -68,7 +68,10 @@ export class ChainWriter {
     )
   }
 
-  /** Begins a new chain; returns its name. `announce` gets the size of its base before that is written. Errors: also Abandoned. */
+  /**
+   * Begins a new chain; returns its name. `announce` gets the size of its base before the upload. Rejects with Abandoned if the timeline
+   * was abandoned.
+   */
   async base(
     fsid: string,
     lineage: readonly string[],
@@ -139,7 +142,7 @@ export class ChainWriter {
     }
   }
 
-  /** Discards what a vault of this cluster had uploaded of an object when it was killed or cut off. */
+  /** Discards what a vault of this cluster had uploaded of an object when it was killed or disconnected. */
   async abortUploads(fsid: string): Promise<void> {
     await this.place.abortUploads?.(fsid)
   }
@@ -168,7 +171,7 @@ export class ChainReader {
     for (const identity of identities) this.decrypter.addIdentity(identity)
   }
 
-  /** Gives `take` the operations of each object, in order. */
+  /** Calls `take` with the operations of each object, in order. */
   async read({ name, objects }: Chain, take: (ops: readonly Op[], count: number) => void): Promise<Mark> {
     const missing = missingOf(name, objects, objects.length)
     if (missing !== undefined)

@@ -1,4 +1,4 @@
-/** `monclave vault`: keeps each new key, setting and map safe outside the monitors. */
+/** `monclave vault`: continuously copies each new key, setting and map to encrypted storage outside the monitors. */
 import { Command } from 'commander'
 import { hostname } from 'node:os'
 import { conclude } from '../errors.ts'
@@ -6,7 +6,7 @@ import type * as Vault from './vault.ts'
 
 const PLACE = 'a directory, s3://BUCKET/PATH or https://HOST/BUCKET/PATH'
 
-/** The command; it gives its exit code to `finish`, and its messages to `say` and `sayError`. */
+/** The command; it passes its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const vaultCommand = (
   finish: (code: number) => void,
   say: (text: string) => void,

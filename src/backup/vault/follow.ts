@@ -1,10 +1,10 @@
 /**
- * `monclave vault run`: a member that does not vote. It follows one monitor of the quorum, and another when that one fails, and
+ * `monclave vault run`: a non-voting replica of the monitors. It follows one monitor of the quorum, and another when that one fails, and
  * writes a filtered replica to its directory or bucket.
  *
- * Once a minute it sets a config-key, but only when the last one has come back through the quorum and is stored. So the key's age,
- * which the leader watches (service/health/vault.ts), covers the whole way. A new vault sets the key before its first base too, so that
- * the leader notices if that is never written.
+ * Once a minute the vault sets a config-key as a heartbeat, but only after it has received the previous value from the quorum and stored
+ * it. So the key's age, which the leader checks (service/health/vault.ts), covers the whole path from commit to storage. A new vault also
+ * sets the key before its first base, so that the leader notices if the base is never written.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -34,9 +34,9 @@ import { readStore, requireQuorum } from './source.ts'
 import { Copy, WriteQueue } from './write-queue.ts'
 
 const POLL_MS = 400
-/** Every so many polls, the monitor is asked whether it is still in the quorum. */
+/** After this many polls, the vault checks that the monitor is still in the quorum. */
 const POLLS_PER_CHECK = 5
-/** A write that ends so long after its poll does not show that the vault is up to date. */
+/** A write that completes this long after its poll does not show that the vault is up to date. */
 const LAG_MS_MAX = VAULT_BEAT_MS / 2
 const PROGRESS_MS = 5000
 
@@ -55,11 +55,11 @@ export class Follower {
   private readonly queue: WriteQueue
   private copy: Copy | undefined
   private monmap: MonMap | undefined
-  /** What `requireQuorum` gave for the copy, and for the monitors that are not followed. */
+  /** The monmap id from `requireQuorum` to which `copy` belongs. `abandoned` has the ids whose monitors must not be followed. */
   private stamp = ''
   private readonly abandoned = new Map<string, Abandoned>()
   private beat: { readonly atMs: number; text?: string } = { atMs: -Infinity }
-  /** The first report of a new vault. Beats wait for it, so that it does not replace one. */
+  /** The first report of a new vault. Heartbeats wait for it, so that it does not overwrite a heartbeat. */
   private announcement: Promise<void> | undefined
   private readonly said = new Map<string, string>()
 
@@ -68,10 +68,11 @@ export class Follower {
     this.queue = new WriteQueue(request)
   }
 
-  /** Never ends. */
+  /** Never returns. */
   async run(): Promise<never> {
     const { key, name, hosts } = this.request
-    // No monitor calls an address of this type, and each start has the same one, so that monitors keep one session for it.
+    // Monitors never connect to an address of type `any`. The address is the same at each start, so that monitors keep one session for the
+    // vault.
     const own = [withNonce(withType(BLANK_ADDR, 'any'), crc32c(1, Buffer.from(name)))]
     for (;;) {
       const listed = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
@@ -159,7 +160,7 @@ export class Follower {
   private beatIfDue({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
     if (awakeMs() - this.beat.atMs < VAULT_BEAT_MS) return
     const key = VAULT_KEYS + this.request.name
-    // The monitors were set back to an earlier version, and what they commit now does not follow this copy.
+    // The monitors were rolled back to an earlier version, and what they commit now does not follow this copy.
     if (this.beat.text !== undefined && replica.store.get(KV_PREFIX, key)?.toString() !== this.beat.text) {
       this.copy = undefined
       return

@@ -1,6 +1,6 @@
 /**
  * The lock of a vault in a bucket: an object with the name of the vault and a token of its process. It needs neither clocks nor
- * conditional writes. A vault of another name is refused. One of the same name is taken for a restart, and fences the earlier
+ * conditional writes. A vault of another name is refused. A vault of the same name is treated as a restart, and fences the earlier
  * process, which reads the lock before each change. A write that is under way then goes to that process's own chain.
  */
 import { randomUUID } from 'node:crypto'

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, tryLock } from '../files.ts'
 
 export interface Place {
-  /** Before the first write. Rejects if another vault writes here. */
+  /** Called before the first write. Rejects if another vault writes here. */
   readonly claim?: () => Promise<void>
   /** The names that begin with `start`. */
   readonly list: (start: string) => Promise<readonly string[]>

@@ -1,4 +1,4 @@
-/** Makes a store in memory from a timeline of a vault. */
+/** Builds a store in memory from a timeline of a vault. */
 import { readFile } from 'node:fs/promises'
 import { fileText } from '../../base/text.ts'
 import { identityOps } from '../../cli/mkfs.ts'
@@ -24,12 +24,12 @@ export interface Opening {
   readonly key: string
   /** UUID_ZERO when the configuration names none. */
   readonly fsid: string
-  /** By default the newest. */
+  /** The number of the timeline to read; by default the newest. */
   readonly timeline?: string | undefined
 }
 
 interface State {
-  /** Of the osdmaps it has only the newest. */
+  /** The store has only the newest osdmap; `osdmaps` has the history. */
   readonly store: StoreView
   readonly osdmaps: Maps
   readonly mark: Mark
@@ -80,7 +80,7 @@ const choose = async (
     )
   const state = await stateOf(reader, chosen, say)
   if (previous === undefined) return { ...state, later: [], doubt: undefined }
-  // Damage to one timeline must not keep another from being restored.
+  // Damage to one timeline must not prevent another from being restored.
   const unreadable =
     (head: Chain) =>
     (error: unknown): undefined => {

@@ -29,7 +29,7 @@ const versionOf = ({ prefix, key }: Op): number | undefined => {
   return digits !== undefined && WITHOUT_HISTORY.has(prefix) ? Number(digits) : undefined
 }
 
-/** Whether the journal has this operation of a commit. Of osdmaps it has the incrementals. */
+/** Whether this operation of a commit is written to the chain after its base. Of the osdmaps, only the incrementals are. */
 export const isJournaled = ({ type, prefix, key }: Op): boolean =>
   JOURNALED.has(prefix) || (prefix === 'osdmap' && type === 'put' && /^\d+$/.test(key))
 
@@ -42,7 +42,7 @@ export class Replica {
   /** Applies the operations that pass the filter. */
   take(ops: readonly Op[]): void {
     const changes = ops.flatMap((op) => this.changesFor(op))
-    // The incrementals lead from the oldest full map to all others. A trim writes the one that is the oldest after it.
+    // All other maps can be computed from the oldest full map and the incrementals. A trim writes the full map of the new first epoch.
     const between = [...this.fulls].sort((a, b) => a - b).slice(1, -1)
     for (const epoch of between) this.fulls.delete(epoch)
     this.store = this.store.apply(

@@ -1,6 +1,7 @@
 /**
- * Reads a monitor's store as a new monitor would, without being in the monmap: first a full copy, then what is committed.
- * Monclave's and Ceph's monitors both serve that to whoever has the monitors' key. All functions reject with an Error with a message for the user.
+ * Reads a monitor's store as a new monitor would, without being in the monmap: first a full copy, then the new commits.
+ * Monclave's and Ceph's monitors both serve these to any peer that has the monitors' key. All functions reject with an Error with a message
+ * for the user.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_sync_get_cookie, handle_sync_get_chunk, handle_ping.
  */
@@ -60,14 +61,14 @@ const opsIn = (value: Buffer | undefined): readonly Op[] => {
 }
 
 interface Takers {
-  /** Gets the entries of a full copy. They are a state of the store only together with the commits, applied after them. */
+  /** Gets the entries of a full copy. They form a consistent store only after the commits have been applied to them. */
   readonly entries: (ops: readonly Op[]) => void
   readonly commit: (ops: readonly Op[], version: bigint) => void
 }
 
 /**
  * Reads the commits after version `since`, or everything. Returns the last version; undefined when the monitor no longer has
- * what follows `since`.
+ * the commits after `since`.
  */
 export const readStore = async (
   link: PeerLink,

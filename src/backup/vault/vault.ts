@@ -1,4 +1,4 @@
-/** What the commands for vaults do. All functions reject with an Error with a message for the user. */
+/** The actions of the subcommands of `monclave vault`. All functions reject with an Error with a message for the user. */
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -68,7 +68,7 @@ export const runVault = async (
 
 export type CheckVaultOptions = Pick<Opening, 'key' | 'timeline'>
 
-/** Reads all that a restore would read; returns what it found. */
+/** Reads all that a restore would read; returns a summary of the contents. */
 export const checkVault = async (where: string, request: CheckVaultOptions, say: Say): Promise<string> => {
   const { store, mark, doubt } = await readVault({ ...request, where, fsid: UUID_ZERO }, say)
   if (doubt !== undefined) say(doubt)

@@ -1,7 +1,7 @@
 /**
  * Writes a vault's copy of the store to its chain, independently of the polls of the monitor. A base may take hours. If the polls
- * paused for it, the monitor would trim the commits that follow it, and another base would be needed at once. What was read is also
- * written when no monitor is left.
+ * paused for it, the monitor would trim the commits that follow it, and another base would be needed at once. Commits that were read are
+ * still written when no monitor is left.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Op } from '../../store/transaction.ts'
@@ -11,7 +11,7 @@ import { Abandoned, type ChainWriter } from './chain.ts'
 import { isJournaled, type Replica } from './replica.ts'
 
 const RETRY_MS = 5000
-/** When more than this waits for a write, it is dropped, and the next write is a base. */
+/** When the unwritten changes exceed this size, they are dropped, and the next write is a base. */
 export const UNWRITTEN_BYTES_MAX = 2 ** 30
 /** An estimate of the memory of an operation besides its key and value. */
 const OP_BYTES = 200
@@ -50,7 +50,7 @@ export class Copy {
   }
 }
 
-/** A copy, when it had all commits of a monitor. */
+/** The result of one poll: the copy, at a time when it had all commits of the monitor. */
 interface Poll {
   readonly copy: Copy
   readonly fsid: string
@@ -103,7 +103,7 @@ export class WriteQueue {
 
   private async write({ copy, fsid, atMs }: Poll): Promise<void> {
     const { writer, keyring, say } = this.request
-    // The copy changes during each await, so everything is taken from it before the first.
+    // The copy changes during each await, so everything is read from it before the first await.
     const mark = { atMs, version: copy.version, keyring }
     const unwritten = copy.takeUnwritten()
     if (unwritten !== undefined && !writer.needsBase(atMs))

@@ -1,9 +1,9 @@
 /**
- * Contains exceptions of request handlers. An exception is an internal error, which elsewhere ends the process. Here that
+ * Catches exceptions of request handlers. An exception is an internal error, which elsewhere terminates the process. Here that
  * would let one client's request crash all monitors, one after the other, as it is forwarded and repeated. The state is an
  * immutable value, so a failed request leaves no trace in it: its sender gets EIO, and the log has the stack.
  *
- * Errors in the agreement between monitors are not contained: a monitor that contradicts itself there must stop.
+ * Exceptions in the handlers of messages between monitors are not caught: a monitor that violates an invariant of consensus must stop.
  */
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
@@ -34,7 +34,7 @@ export const contained = (turn: Turn<'request'>, request: Request, handle: () =>
 
 const INTERNAL_ERROR = failed(ERRNO.EIO, 'internal error; see the log of the monitor')
 
-/** The answer to a request that has failed. Only commands have a reply for that. */
+/** The effect that ends a failed request. Only commands get an error reply. */
 export const excuse = (request: Request, reply = INTERNAL_ERROR): ServiceEffect =>
   request.message._tag === 'MMonCommand' || request.message._tag === 'MCommand'
     ? answer(request, reply)

@@ -1,7 +1,7 @@
 /**
  * Passes messages to their handlers, after the checks that do not depend on the contents of the message.
  *
- * Who may send a message, and with which capability, is data: service/message-access.ts.
+ * Who may send a message, and with which capability, is defined by the table in service/message-access.ts.
  *
  * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op, waitlist_or_zap_client.
  */
@@ -62,7 +62,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
     return
   }
   if (message._tag === 'MMonPing' && takePeerNote(turn, session.id, message)) return
-  // Replies would wait for the disk, and peers would take this monitor for a voter.
+  // Replies would wait for the disk, and peers would count on this monitor's vote.
   if (isWithdrawn(turn.state) && session.id >= 0) return
   const fromMon = session.sender.kind === 'mon'
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
@@ -147,12 +147,15 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
 }
 
 /**
- * A client asks each new monitor for these from version 0, and adopts whatever it gets.
+ * A client subscribes to these maps from version 0 at each new monitor, and accepts whatever version it receives.
  * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/mgr/MgrClient.cc MgrClient::handle_mgr_map.
  */
 const UNVERSIONED: readonly string[] = ['config', 'mgrmap']
 
-/** For a client that has had another session, these subscriptions are reads: it must not go back. */
+/**
+ * For a client that has had another session, the UNVERSIONED subscriptions wait like reads, so that it never receives an older state than
+ * before.
+ */
 const subscribe = (turn: Turn<Owner>, request: Request, message: MMonSubscribe): void => {
   const part = (isRead: boolean): MMonSubscribe => ({
     ...message,

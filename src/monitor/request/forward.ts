@@ -1,15 +1,15 @@
 /**
- * Peons forward requests to the leader and return its answers to the clients.
+ * Peons forward requests to the leader and return its replies to the clients.
  *
- * The peon keeps every request that it forwarded until its answer is routed back, and sends all of them again after an
+ * The peon keeps every request that it forwarded until its reply is routed back, and sends all of them again after an
  * election. The leader drops requests that were sent before that election, however late they arrive. So a request is handled,
- * even if a monitor crashes, and never after its client has moved to another monitor and written something else. What was
- * committed before is only answered: see once.ts.
+ * even if a monitor crashes, and never after its client has moved to another monitor and written something else. A write that
+ * was committed before only gets its stored reply: see once.ts.
  *
- * Flow control: the peon sends only `forwardWindow` more than the leader has handled, and keeps the others back. So its votes, which share
- * the connection, do not wait behind thousands of requests, and the leader's queue stays short. Replies do not show what was
- * handled, because reports of failures stay unanswered for minutes. So the peon forwards a barrier: an empty MLog, which every
- * leader ends with an MRoute, ours after the requests before it.
+ * Flow control: the peon sends only `forwardWindow` more requests than the leader has handled, and holds the others back. So its votes,
+ * which share the connection, do not wait behind thousands of requests, and the leader's queue stays short. Replies do not show what was
+ * handled, because failure reports get no reply for minutes. So the peon forwards a barrier: an empty MLog, which every
+ * leader acknowledges with an MRoute. A Monclave leader does so after it has handled the requests before the barrier.
  *
  * Source: ceph src/mon/Monitor.cc forward_request_leader, handle_forward, handle_route, resend_routed_requests, no_reply;
  *         src/mon/LogMonitor.cc LogMonitor::preprocess_log.
@@ -52,10 +52,10 @@ export const forwardToLeader = (turn: Turn<'request'>, request: Request): void =
   else sendUnsent(turn, state.forwarding.firstUnsent ?? tid)
 }
 
-/** These bypass the window: the leader does not see a peon's backlog, and would replace the daemon. */
+/** Beacons bypass the window: the leader does not see a peon's backlog, and would replace the daemon. */
 const isBeacon = ({ message: { _tag } }: Request): boolean => _tag === 'MMgrBeacon' || _tag === 'MMDSBeacon'
 
-/** Sends the requests from number `first` on, as many as the window allows, and a barrier when half of it is used. */
+/** Sends the requests from tid `first` on, as many as the window allows, and a barrier when half of the window is used. */
 const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
   const { forwardWindow } = limitsOf(turn.state)
   let { unread, barrier } = turn.state.forwarding
@@ -77,7 +77,9 @@ const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
   turn.update({ forwarding: { firstUnsent, unread, barrier } })
 }
 
-/** At each tick. A connection that exceeds its limits loses messages, and a lost barrier would stop all forwarding. */
+/**
+ * Sends the barrier again at each tick. A connection that exceeds its limits loses messages, and a lost barrier would stop all forwarding.
+ */
 export const repeatBarrier = (turn: Turn): void => {
   const { barrier } = turn.state.forwarding
   if (turn.state.phase === 'peon' && barrier !== undefined)
@@ -85,7 +87,7 @@ export const repeatBarrier = (turn: Turn): void => {
 }
 
 /**
- * The number of the message itself, which Ceph's monitors leave 0 and do not read, is the sender's global id: once.ts needs it.
+ * The tid in the MForward's header, which Ceph's monitors leave 0 and do not read, carries the sender's global id for once.ts.
  */
 const sendForward = (turn: Turn, tid: bigint, request: Request): void =>
   sendToRank(turn, turn.state.quorum.leader, forwardOf(tid, request), request.session.identity.globalId)
@@ -126,12 +128,12 @@ export const resendRouted = (turn: Turn<'request'>): void => {
 }
 
 /**
- * On the leader: the request in an MForward, with a session for the client that sent it. A request that was sent to an
+ * On the leader: returns the request in an MForward, with a session for the client that sent it. A request that was sent to an
  * earlier quorum is ignored: its peon sends it again in the new quorum, if the client still waits. Messages keep their
  * order, so such a request arrives before the peon's vote for the new quorum.
  *
- * Differs (safe): Ceph's leader also handles requests that a peon forwarded to an earlier quorum, so a write that the network
- *          delayed may undo a later one; this monitor ignores them.
+ * Differs (safe): Ceph's leader also handles requests that a peon forwarded before the last election, so a write that the network
+ *          delayed may undo a later write. This monitor ignores such requests; the peon forwards them again if their client still waits.
  */
 export const handleForward = (
   turn: Turn<'request'>,
@@ -181,8 +183,8 @@ export const handleForward = (
 }
 
 /**
- * On the peon: returns the leader's answer to the client. Only that of its last leader, which has all its requests: a deposed
- * one may be answering this monitor's previous process, whose requests had the same numbers.
+ * On the peon: passes the leader's reply to the client. Only replies from the latest leader count, which has all of the peon's
+ * requests: a former leader may be replying to this monitor's previous process, whose requests had the same tids.
  */
 export const handleRoute = (turn: Turn<'request' | 'lease'>, connection: number, m: MRoute): void => {
   const { phase, quorum, forwarding, nextRoutedTid } = turn.state

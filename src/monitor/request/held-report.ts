@@ -1,7 +1,7 @@
 /**
- * Reports of failed OSDs, which only the leader remembers. An OSD sends its report once, so the request stays unanswered
- * while the leader remembers the report: after an election, peons send it again to the next leader, and a former leader hands
- * on those of its own clients.
+ * Reports of failed OSDs, which only the leader remembers. An OSD sends its report once, so the request gets no reply
+ * while the leader remembers the report: after an election, peons send it again to the next leader, and a former leader
+ * forwards the reports that it received directly.
  *
  * Limits: HELD_MAX reports of REPORT_BYTES_MAX each; further and larger ones are remembered too, but not beyond an election.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_failure; src/osd/OSD.cc OSD::send_failures.
@@ -15,13 +15,13 @@ const HELD_MAX = 50_000
 /** A report has some hundred bytes. */
 export const REPORT_BYTES_MAX = 2048
 
-/** More OSDs than a map can have: its bytes must fit into a frame. */
+/** More OSDs than an osdmap can have, because the encoded map must fit into a frame. */
 const OSDS_MAX = 2 ** 24
 const keyOf = (target: number, reporter: number): number => target * OSDS_MAX + reporter
 
 /**
- * Keeps the report that `target` has failed. Returns a request that no longer needs to stay unanswered: an earlier report of the
- * same OSD, or this one at a limit.
+ * Keeps the report that `target` has failed. Returns a request that need not be held: an earlier report by the same
+ * reporter about `target`, or this request if a limit is reached.
  */
 export const holdReport = (turn: Turn<'request'>, request: Request, target: number): Request | undefined => {
   const key = keyOf(target, osdOfRequest(request))
@@ -33,7 +33,7 @@ export const holdReport = (turn: Turn<'request'>, request: Request, target: numb
   return earlier
 }
 
-/** Gives up the requests whose reports the leader no longer remembers, and returns them: the OSD is down, or answers again. */
+/** Removes and returns the requests whose reports the leader no longer remembers: the OSD is marked down, or responds again. */
 export const endedReports = (turn: Turn<'request'>): readonly Request[] => {
   const { heldReports, pendings } = turn.state
   const failures = pendings?.osdmap.notes.failures

@@ -7,10 +7,13 @@ import { bytesOf } from './request-table.ts'
 import type { RequestJob } from './state.ts'
 import { wait } from './waiter.ts'
 
-/** For inputs and for outputs each: more than one, so that one does not hold up all others; few, because they need memory. */
+/**
+ * The limit of concurrent jobs, for inputs and for outputs each: more than one, so that a slow job does not block all others, but few,
+ * because jobs need memory.
+ */
 export const JOBS_MAX = 2
 const REQUESTS_PER_JOB_MAX = 20_000
-/** A larger request joins no running job. It waits for its own, and so counts towards the limits of request-bytes.ts. */
+/** A larger request joins no running job. It waits for a job of its own, and so counts towards the limits of request-bytes.ts. */
 export const JOINED_BYTES_MAX = 2048
 
 /** `ceph tell` must work without a quorum, so it cannot be a waiter. It is refused while this many outputs are computed. */
@@ -29,7 +32,7 @@ export const jobWithKey = (
     ? undefined
     : [...state.jobs].find(([, job]) => job.key === key && job.requests.length < REQUESTS_PER_JOB_MAX)
 
-/** False if the request can neither have a job nor wait for one. */
+/** Starts or joins a job for the request, or makes the request wait for a free job. False if none of these is possible. */
 export const awaitJob = (
   turn: Turn<'request'>,
   request: Request,
@@ -52,7 +55,10 @@ export const awaitJob = (
 export const isAwaited = ({ state }: Turn, { session }: Request): boolean =>
   session.isRouted ? state.routeBack.has(session.id) : state.sessions.has(session.id)
 
-/** Before a full copy of the store, without which a job would lack data. Those of `ceph tell` read none. */
+/**
+ * Cancels the jobs and makes their requests wait for a quorum, before a full sync removes the data that jobs read. Jobs of `ceph tell` do
+ * not read the store, and continue.
+ */
 export const restartJobs = (turn: Turn<'request'>): void => {
   const jobs = new Map(turn.state.jobs)
   for (const [id, { requests }] of turn.state.jobs) {

@@ -1,5 +1,5 @@
 /**
- * Whether a request may be answered from the committed state: under a lease, or after a confirmation.
+ * Whether a request may be served from the committed state: under a lease, or after a confirmation.
  *
  * Source: ceph src/mon/PaxosService.h PaxosService::is_readable; spec/MonLease.tla CanRead; spec/MonRead.tla MayAnswer.
  */
@@ -19,7 +19,7 @@ export const readableFor = ({ confirmation }: Request, service: ServiceName, ver
   ...(confirmation !== undefined && { confirmation }),
 })
 
-/** Whether the condition holds. If only its confirmation is missing, asks for one. */
+/** Whether the condition holds. If only its confirmation is missing, requests one. */
 export const isReadable = (turn: Turn, { service, version, confirmation = 0 }: Readable): boolean => {
   const { services, paxos, lease } = turn.state
   const { lastCommitted } = services[service]
@@ -31,7 +31,7 @@ export const isReadable = (turn: Turn, { service, version, confirmation = 0 }: R
   return false
 }
 
-/** Has the request wait unless it may read now; true when it waits. Leases are renewed only while requests come here. */
+/** Makes the request wait unless it may read now; true when it waits. Leases are renewed only while requests reach this function. */
 export const waitsToRead = (turn: Turn<'request'>, request: Request, until: Readable): boolean => {
   wantLease(turn)
   if (isReadable(turn, until)) return false

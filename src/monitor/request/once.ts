@@ -1,15 +1,17 @@
 /**
  * A client's write takes effect once, whatever sends it again: the client, its peon after an election, or a new quorum that
- * finds the value of the old one. Whoever has the answer gives it, and a request that is part of the next value waits for it.
+ * finds the value of the old one. Any monitor that has the committed reply sends it, and a copy of a request in an uncommitted value waits
+ * for the commit.
  *
- * A request is recognized by its sender's number and by its sender: Ceph's programs repeat a request under the same number. The
- * address of a client has a random nonce, which every monitor knows. Daemons may have the same nonce after a restart, so they
+ * A request is recognized by its tid and by its sender: Ceph's programs repeat a request with the same tid. The
+ * address of a client has a random nonce, which every monitor sees. Daemons may have the same nonce after a restart, so they
  * are recognized by their global id, which a peon of Ceph does not pass on.
  *
  * The name of the sender's key is part of a request's identity, so that nobody gets the reply to another. A request without a name
  * (forwarded-sender.ts) is looked up and remembered under each name that has the same capabilities.
  *
- * Differs (safe): Ceph carries out a repeated request again, which undoes later writes of others.
+ * Differs (safe): when a client or a peon sends a write again after an election or a lost connection, Ceph executes it again, which may
+ * undo later writes of other clients. This monitor executes it once, and repeats the reply.
  * Source: spec/MonRequest.tla; ceph src/mon/MonClient.cc MonClient::_resend_mon_commands, src/osdc/Objecter.cc
  *         Objecter::_pool_op_submit, src/msg/Messenger.cc Messenger::get_random_nonce,
  *         Messenger::get_pid_nonce.
@@ -25,7 +27,7 @@ import { answersAfterTick } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
 import { possibleNames } from '../../service/sender.ts'
 
-// A write is looked up when it arrives, and named when it is prepared.
+// A write is looked up when it arrives, and its identity is needed again when it is prepared.
 const identities = new Memo<Request, readonly bigint[]>('inputs')
 
 /**
@@ -53,7 +55,7 @@ export const isRemembered = (request: Request): boolean =>
 export const isDenial = (effects: readonly ServiceEffect[]): boolean =>
   effects.some((effect) => effect._tag === 'Reply' && outcomeOf(effect)?.answer.code === -ERRNO.EPERM)
 
-/** What a request asks to change; undefined when it changes nothing. */
+/** The content of a write, for its fingerprint; undefined for other requests. */
 const writeIn = ({ message, definition }: Request): readonly (string | Buffer)[] | undefined => {
   if (message._tag === 'MPoolOp') {
     const { pool, op, snapId, name, crushRule } = message
@@ -71,8 +73,8 @@ const processOf = ({ sender, addrs, identity }: Session): string | undefined => 
 }
 
 /**
- * What is known about a request that has come before: the effect that answers it, or `Pending` while its value is not
- * committed. Undefined for a new one.
+ * The outcome of a request that was handled before: the effect that sends its reply, or `Pending` while its value is not
+ * committed. Undefined for a new request.
  */
 export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'Pending' | undefined => {
   const { answers, prepared, paxos } = turn.state
@@ -106,7 +108,7 @@ export const expireAnswers = (turn: Turn<'commit'>): void => {
 
 const NOTHING = Buffer.alloc(0)
 
-/** The requests that `effects` answer once their value is committed, with these answers. */
+/** The replies in `effects`, with the identities of their requests, to be stored in the same Paxos value. */
 export const answersIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
   effects.flatMap((effect) => {
     const outcome = outcomeOf(effect)

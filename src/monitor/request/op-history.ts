@@ -1,6 +1,6 @@
 /**
  * Slow requests, for `dump_historic_ops` and `dump_historic_slow_ops`: the slowest of the last minutes, and the last ones
- * that took at least mon_op_history_slow_op_threshold. Requests that are answered at once measure 0 ms and are not kept.
+ * that took at least mon_op_history_slow_op_threshold. Requests that get their reply at once measure 0 ms and are not kept.
  *
  * Limits: mon_op_history_size of the slowest, for mon_op_history_duration; mon_op_history_slow_op_size of the others.
  * Source: ceph src/common/TrackedOp.cc OpHistory.
@@ -15,7 +15,7 @@ import { claimToShow } from '../../service/sender.ts'
 /** What is recorded about a request. */
 export interface Op {
   readonly description: string
-  /** By `steadyMs`. */
+  /** The time of arrival, on the clock `steadyMs`. */
   readonly receivedMs: number
   /** The message's sequence number on its connection. */
   readonly seq: bigint
@@ -38,7 +38,8 @@ export interface OpHistory {
 export const NO_OP_HISTORY: OpHistory = { longest: [], slow: [] }
 
 /**
- * Differs (output): in its lists of requests Ceph describes the contents of every kind of message; this monitor describes only
+ * Differs (output): in lists of requests, such as `dump_historic_ops`, Ceph describes the contents of every kind of message; this monitor
+ * describes only
  *          commands, and shows other messages by name.
  */
 export const opOf = (request: Request, receivedMs: number, isForwarded = false): Op => {
@@ -55,7 +56,7 @@ export const opOf = (request: Request, receivedMs: number, isForwarded = false):
 
 export const msOf = ({ receivedMs, doneMs }: DoneOp): number => doneMs - receivedMs
 
-/** Records a request that was answered, or that will never get an answer. */
+/** Records a request that has got its reply, or that will never get one. */
 export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = false): void => {
   const { steadyMs, state } = turn
   const { receivedMs = steadyMs } = request

@@ -1,4 +1,4 @@
-/** Passes the notes of peer monitors to their handlers. */
+/** Passes notes to their handlers. A note is a message between Monclave monitors that is carried in the padding of an MMonPing. */
 import { peerNoteIn } from '../../codec/type/peer-note.ts'
 import type { MMonPing } from '../../message/mon-ping.ts'
 import { takeDiskIsFast, takeDiskStatus } from '../disk/peer.ts'
@@ -7,7 +7,7 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import { takeChunkAsked } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
 
-/** False for an ordinary ping. */
+/** Handles the note in `m`. False for an ordinary ping. */
 export const takePeerNote = (
   turn: Turn<'lease' | 'disk' | 'sync'>,
   connection: number,

@@ -1,7 +1,7 @@
 /**
- * A commit may answer thousands of requests. The queue `replies` sends them in chunks, in order.
- * If the quorum ends first, the rest are handled again like all requests under way: their values are committed,
- * so the next leader only answers them.
+ * A commit may complete thousands of requests. The queue `replies` sends their replies in chunks, in order.
+ * If the quorum ends first, the remaining requests are handled again like all requests in progress. Their values are committed,
+ * so the next leader only sends the stored replies.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../base/assert.ts'
@@ -25,7 +25,7 @@ export const ENDING: ReadonlySet<ServiceEffect['_tag']> = new Set([
   'SendOsdmaps',
 ])
 
-/** Does what follows from a commit: replies through their queue, everything else at once. */
+/** Runs the effects of a commit: replies through their queue, everything else at once. */
 export const afterCommit = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
   runServiceEffects(
     turn,

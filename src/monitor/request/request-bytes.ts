@@ -1,15 +1,15 @@
 /**
- * Back pressure on sessions whose requests wait: the messenger asks before it reads each frame. Clients and daemons have a
+ * Back pressure on sessions whose requests wait: the messenger calls `mustWait` before it reads each frame. Clients and daemons have a
  * limit of bytes each, and share a limit of requests. What a peon forwards is limited by that peon.
  *
  * Differs (safe): At `mon_client_bytes` or `mon_daemon_bytes`, Ceph stops reading from all peers of that kind. This monitor
- *          still reads those without a pending request, up to twice the limit.
+ *          still reads from peers without a pending request, up to twice the limit.
  */
 import { limitsOf } from '../limits.ts'
 import type { MonitorState } from '../state.ts'
 import { limitOf, type LimitOption } from './request-table.ts'
 
-/** The bytes of all unanswered requests under this limit. */
+/** The bytes of all pending requests under this limit. */
 export const keptBytes = ({ waiters, routed, mgrClient }: MonitorState, option: LimitOption): number =>
   waiters.bytesUnder(option) + routed.bytesUnder(option) + mgrClient.commands.bytesUnder(option)
 

@@ -1,5 +1,5 @@
 /**
- * A table of pending requests in the order of their numbers: those that wait here, and those forwarded to the leader or the
+ * A table of pending requests in the order of their keys: those that wait here, and those forwarded to the leader or the
  * manager. It keeps the sum of their bytes and an index by session, so that adding or removing one costs the same however
  * many there are.
  */
@@ -9,7 +9,7 @@ import type { Request } from '../../service/contract.ts'
 /** The options that limit the memory of requests: one for clients, one for daemons. */
 export type LimitOption = 'mon_client_bytes' | 'mon_daemon_bytes'
 
-/** Undefined for requests of this monitor, and for those that a peon forwarded: the peon counts them itself. */
+/** Undefined for requests of this monitor, and for those that a peon forwarded: the peon counts them against its own limits. */
 export const limitOf = ({ session }: Pick<Request, 'session'>): LimitOption | undefined => {
   if (session.id < 0) return undefined
   return session.sender.kind === 'client' ? 'mon_client_bytes' : 'mon_daemon_bytes'
@@ -22,7 +22,7 @@ type Bytes = Readonly<Record<LimitOption, number>>
 
 interface Parts<K extends number | bigint, V> {
   readonly entries: Table<K, V>
-  /** By session, the numbers of its requests. */
+  /** Session id → the keys of its requests. */
   readonly sessions: Table<number, Table<K, true>>
   readonly bytes: Bytes
 }
@@ -44,7 +44,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     })
   }
 
-  /** For many requests at once. */
+  /** Builds a table from many requests at once. */
   static of<K extends number | bigint, V extends { readonly request: Request }>(
     entries: readonly (readonly [K, V])[],
   ): RequestTable<K, V> {
@@ -75,7 +75,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.entries.get(key)
   }
 
-  /** From `first` on, when it is given. */
+  /** The values in order, from the key `first` on if it is given. */
   values(first?: K): Iterable<V> {
     return this.parts.entries.values(first)
   }
@@ -117,7 +117,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.sessions.get(id)?.size ?? 0
   }
 
-  /** The numbers of a session's requests. */
+  /** The keys of a session's requests. */
   keysOfSession(id: number): readonly K[] {
     return [...(this.parts.sessions.get(id)?.keys() ?? [])]
   }

@@ -54,7 +54,10 @@ const updateOf = (
   return update ?? answered(request, failed(ERRNO.EINVAL, 'unrecognized command'))
 }
 
-/** A starting OSD repeats its location and class, as a report. A client without the right to write must not cause a commit. */
+/**
+ * Whether a write that changes nothing must still commit its reply (once.ts). An OSD's write need not: a starting OSD only reports its
+ * location and class again. A client without the right to write must not cause a commit.
+ */
 const needsCommit = (request: Request, effects: readonly ServiceEffect[]): boolean =>
   request.session.sender.kind !== 'osd' && isRemembered(request) && !isDenial(effects)
 
@@ -84,7 +87,7 @@ export const dispatchToService = (
   }
   if (service === 'osdmap' && isAhead(turn, request)) {
     noteNewerMap(turn, request, versionSeen(request))
-    // Only the leader can tell whether this peon is late or the OSD has a map that the quorum lacks.
+    // Only the leader can tell whether this peon lags behind or the OSD has a map that the quorum lacks.
     if (phase === 'peon' && !mustQueue(turn)) {
       forwardToLeader(turn, request)
       return
@@ -109,7 +112,10 @@ export const dispatchToService = (
   }
 }
 
-/** The reply waits for a lease or a confirmation, not the command: executed later, it could undo its client's next one. */
+/**
+ * Only the reply waits for a lease or a confirmation. The command is not executed again, because a later execution could undo its client's
+ * next command.
+ */
 const replyWithoutCommit = (
   turn: Turn<'request'>,
   request: Request,

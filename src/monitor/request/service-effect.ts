@@ -1,4 +1,4 @@
-/** Carries out what services ask for: answers to clients and peons, lines of the cluster log. */
+/** Runs the effects that services return: replies to clients and peons, lines of the cluster log. */
 import { attempt } from '../../base/work.ts'
 import { encodeMessage, type Message } from '../../message/message.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
@@ -14,7 +14,7 @@ export const runServiceEffects = (turn: Turn<'request'>, effects: readonly Servi
   for (const effect of effects) runServiceEffect(turn, effect)
 }
 
-/** A peon that has forwarded the request forgets it. */
+/** Ends a request without a reply. If a peon has forwarded the request, an empty MRoute makes the peon drop it. */
 const endWithoutReply = (turn: Turn<'request'>, request: Request): void => {
   noteEnd(turn, request)
   route(turn, request, undefined, 0)
@@ -79,7 +79,7 @@ const replyLong = (
 const TOO_MANY_JOBS = failed(ERRNO.EBUSY, `${TELL_JOBS_MAX} long outputs are being computed; try again later`)
 
 /**
- * Answers a command. The answer contains the version of the service that handled it.
+ * Replies to a command. The reply contains the version of the service that handled it.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::reply_command.
  */
@@ -116,7 +116,7 @@ const answerCommand = (
   })
 }
 
-/** Sends an answer to the client, through the peon that forwarded its request, if any. */
+/** Sends a reply to the client, through the peon that forwarded its request, if any. */
 export const reply = (turn: Turn<'request'>, request: Request, message: Message): void => {
   noteEnd(turn, request)
   if (request.session.isRouted) route(turn, request, message, 0)

@@ -1,4 +1,4 @@
-/** Unanswered requests: those that wait here, and those forwarded to another monitor. */
+/** Pending requests: those that wait here, and those forwarded to another monitor. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
 import type { Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
@@ -12,7 +12,7 @@ export interface Readable {
   readonly _tag: 'Readable'
   readonly service: ServiceName
   readonly version: bigint
-  /** The confirmation that is as good as a lease; absent or 0 when the strict rule requires neither. */
+  /** The round of quorum confirmation that allows the read instead of a lease; absent or 0 when the strict rule requires neither. */
   readonly confirmation?: number
 }
 
@@ -39,31 +39,31 @@ export interface Waiter {
   readonly sinceMs: number
 }
 
-/** A request that a peon sent to the leader and whose answer it will route back. */
+/** A request that a peon sent to the leader and whose reply it will route back. */
 interface RoutedRequest {
   readonly tid: bigint
   readonly request: Request
 }
 
-/** On a peon: how far it is ahead of its leader with the requests that it forwards; see forward.ts. */
+/** On a peon: the flow control of the requests that it forwards to the leader; see forward.ts. */
 interface Forwarding {
-  /** The requests from this number on have not been sent in this quorum; undefined when all have. */
+  /** The requests from this tid on have not been sent in this quorum; undefined when all have. */
   readonly firstUnsent: bigint | undefined
   /** The weight of sent requests that the leader may not have handled. */
   readonly unread: number
-  /** The barrier whose reply will show that the leader has handled this much of it. */
+  /** The barrier whose reply will show that the leader has handled `weight` of `unread`. */
   readonly barrier: { readonly tid: bigint; readonly weight: number } | undefined
 }
 
 export const NO_FORWARDING: Forwarding = { firstUnsent: undefined, unread: 0, barrier: undefined }
 
-/** On the leader: which peon a routed session's answers go to. */
+/** On the leader: which peon a routed session's replies go to. */
 interface RouteBack {
   readonly connection: number
   readonly tid: bigint
 }
 
-/** A job that computes the reply to its requests, or what the update of one request needs. */
+/** A job that computes the reply to its requests, or that loads the input for the update of one request. */
 export interface RequestJob {
   readonly of: 'output' | 'input'
   readonly key: string | undefined
@@ -74,15 +74,15 @@ export interface RequestState {
   readonly waiters: WaiterTable
   /** Set while there are waiters whose condition holds: how many have been handled for the next proposal, and since when. */
   readonly backlog: { readonly count: number; readonly sinceMs: number } | undefined
-  /** What is still to be done for requests whose values are committed; see reply-queue.ts. */
+  /** The replies that are still to be sent for requests whose values are committed; see reply-queue.ts. */
   readonly answersDue: Fifo<ServiceEffect>
-  /** By their numbers, oldest first; see job.ts. */
+  /** The running jobs by id, oldest first; see job.ts. */
   readonly jobs: ReadonlyMap<number, RequestJob>
   readonly routed: RequestTable<bigint, RoutedRequest>
   readonly nextRoutedTid: bigint
   readonly forwarding: Forwarding
   readonly routeBack: Table<number, RouteBack>
-  /** On the leader: unanswered reports of failed OSDs, by both OSDs; see held-report.ts. */
+  /** On the leader: pending reports of failed OSDs, by target and reporter; see held-report.ts. */
   readonly heldReports: Table<number, Request>
   /** On the leader: OSDs that have sent a newer osdmap epoch than it had; see osds-ahead.ts. */
   readonly osdsAhead: OsdsAhead

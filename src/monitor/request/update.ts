@@ -26,13 +26,13 @@ const needsProposal = ({ _tag }: UpdateResult): boolean => _tag !== 'Answered' &
 const changesOsdmap = (result: UpdateResult): boolean =>
   needsProposal(result) && result.pendings?.osdmap !== undefined
 
-/** A command is refused, a message waits, and a tick comes again. Nothing of the update is kept. */
+/** Discards an update while the osdmap must not change: a command is refused, another message waits, and a tick tries again next time. */
 const holdBack = (turn: Turn<'commit' | 'request'>, request: Request | undefined, why: string): void => {
   if (request?.command !== undefined) applyUpdate(turn, request, answered(request, failed(ERRNO.EBUSY, why)))
   else if (request !== undefined) wait(turn, { _tag: 'OsdmapFree' }, request)
 }
 
-/** Keeps what an update prepared. `request` is undefined for a service's own ticks. */
+/** Stores the changes that an update has prepared. `request` is undefined for a service's own ticks. */
 export const applyUpdate = (
   turn: Turn<'commit' | 'request'>,
   request: Request | undefined,

@@ -1,5 +1,5 @@
 /**
- * The waiting requests in the order in which they came, grouped by what they wait for: a change of the state tests only the
+ * The waiting requests in order of arrival, grouped by what they wait for: a change of the state tests only the
  * oldest of each group. Confirmations end in order, so the requests that need one share a group.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
@@ -8,7 +8,7 @@ import type { Request } from '../../service/contract.ts'
 import { type LimitOption, RequestTable } from './request-table.ts'
 import type { Condition, Waiter } from './state.ts'
 
-/** By the numbers of the requests. */
+/** The conditions of a group's requests, by their positions in the table. */
 type Group = Table<number, Condition>
 
 interface Parts {
@@ -34,7 +34,7 @@ export class WaiterTable {
 
   static readonly empty = new WaiterTable({ requests: RequestTable.empty(), groups: new Map() })
 
-  /** For many at once, in their order. */
+  /** Builds a table from many waiters at once, in their order. */
   static of(waiters: readonly Waiter[]): WaiterTable {
     const groups = new Map<string, (readonly [number, Condition])[]>()
     for (const [i, { until }] of waiters.entries()) {
@@ -49,7 +49,7 @@ export class WaiterTable {
     })
   }
 
-  /** Whether all wait for a quorum, and none has come from a peon. */
+  /** Whether all requests wait for a quorum, and none was forwarded by a peon. */
   get isRestarted(): boolean {
     const { requests, groups } = this.parts
     return !requests.hasRouted && [...groups.keys()].every((key) => key === keyOf({ _tag: 'Quorum' }))
@@ -64,7 +64,7 @@ export class WaiterTable {
     return this.parts.requests.bytesUnder(option)
   }
 
-  /** One more: at `position` if that is free, else at the end. */
+  /** Adds a waiter: at `position` if that is free, else at the end. */
   with(waiter: Waiter, position?: number): WaiterTable {
     const { requests, groups } = this.parts
     const isFree = position !== undefined && requests.get(position) === undefined

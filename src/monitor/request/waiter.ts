@@ -11,7 +11,7 @@ import { requestsUnderWay } from './under-way.ts'
 import { WaiterTable } from './waiter-table.ts'
 import type { Turn } from '../turn.ts'
 
-/** A waiter's condition may hold; see wake.ts. */
+/** Schedules the queue `requests`, because a waiter's condition may hold; see wake.ts. */
 export const scheduleWaiters = (turn: Turn<'request'>): void => {
   if (turn.state.backlog === undefined) turn.update({ backlog: { count: 0, sinceMs: turn.awakeMs } })
   turn.schedule('requests')
@@ -25,7 +25,7 @@ export const wait = (turn: Turn<'request'>, until: Condition, request: Request):
   // A request that conflicts keeps its position, so that its sender's later ones do not overtake it.
   const conflicts = until._tag === 'Unblocked' || until._tag === 'Unlocked'
   const position = conflicts && turn.woken?.request === request ? turn.woken.position : undefined
-  // Senders know of hundreds of different old epochs, which would each be a group of the table.
+  // Senders name hundreds of different old epochs, which would each be a group of the table.
   const isPast =
     until._tag === 'Readable' && until.version <= turn.state.services[until.service].lastCommitted
   const waiter = { until: isPast ? { ...until, version: 0n } : until, request, sinceMs: turn.steadyMs }
@@ -38,7 +38,7 @@ const waiterForQuorum = ({ steadyMs }: Turn, request: Request): Waiter => ({
   sinceMs: steadyMs,
 })
 
-/** Has these requests handled before those that already wait. */
+/** Queues these requests in front of those that already wait. */
 export const waitInFront = (turn: Turn<'request'>, requests: readonly Request[]): void => {
   if (requests.length === 0) return
   const first = requests.map((request) => waiterForQuorum(turn, request))
@@ -47,7 +47,7 @@ export const waitInFront = (turn: Turn<'request'>, requests: readonly Request[])
 
 /**
  * The quorum has ended: all requests start over in the next one. Requests that peons forwarded are dropped, because the
- * peons send them again. Unfinished requests of this monitor's own clients are kept, so that each of them gets an answer.
+ * peons send them again. Unfinished requests of this monitor's own clients are kept, so that each of them gets a reply.
  */
 export const restartWaiters = (turn: Turn<'request'>): void => {
   turn.update({
@@ -60,7 +60,10 @@ export const restartWaiters = (turn: Turn<'request'>): void => {
   })
 }
 
-/** Outside a quorum this happens for each round of probes and each step of an election, and then changes nothing. */
+/**
+ * The waiters for the next quorum. Outside a quorum this runs for each round of probes and each step of an election, and then changes
+ * nothing.
+ */
 const restarted = (turn: Turn): WaiterTable => {
   const { waiters, heldReports } = turn.state
   const underWay = requestsUnderWay(turn.state)

@@ -9,7 +9,7 @@ import type { Condition } from './state.ts'
 import { scheduleWaiters } from './waiter.ts'
 
 /**
- * The leader proposes after so many in a row, or after this time, even if more are waiting: a value is applied in one step.
+ * The leader proposes after this many requests in a row, or after this time, even if more are waiting: a value is applied in one step.
  * BATCH_BYTES_MAX ends a batch too, because then no waiter's condition holds.
  */
 const BATCH_MAX = 1500
@@ -52,7 +52,7 @@ export const wakeWaiter = (turn: Turn<'request'>): void => {
   turn.defer({ _tag: 'Dispatch', request: turn.woken.request })
 }
 
-/** At the end of every step. */
+/** Called at the end of every step: schedules the queue if a waiter's condition holds. */
 export const checkWaiters = (turn: Turn<'request'>): void => {
   if (!turn.mayWakeWaiters() && turn.woken === undefined) return
   if (nextWaiter(turn) !== undefined) scheduleWaiters(turn)

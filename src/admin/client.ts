@@ -9,10 +9,10 @@ type AskError = {
   readonly cause: Error
 }
 
-/** How long to wait for an answer. */
+/** How long to wait for a reply. */
 const ANSWER_TIMEOUT_MS = 30_000
 
-/** Sends `request` to the admin socket at `path`; returns the answer's payload. */
+/** Sends `request` to the admin socket at `path`; returns the reply's payload. */
 export const askAdminSocket = (
   path: string,
   request: Readonly<Record<string, unknown>>,

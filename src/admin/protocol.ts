@@ -1,16 +1,16 @@
 /**
- * The admin socket's bytes. A client sends one request and reads one answer:
+ * The wire format of the admin socket. A client sends one request and reads one reply:
  *
- *   request = JSON text, then byte 0 or newline; at most REQUEST_BYTES_MAX with its end
- *           | byte 0 and three more bytes: the ancient form, a big-endian number
- *   answer  = u32 big-endian length, that many bytes; then the server closes
+ *   request = JSON text, then byte 0 or newline; at most REQUEST_BYTES_MAX including the terminator
+ *           | byte 0 and three more bytes: the legacy form, a big-endian command number
+ *   reply   = u32 big-endian length, that many bytes; then the server closes
  *
  * Source: ceph src/common/admin_socket.cc AdminSocket::do_accept, AdminSocket::execute_command.
  */
 import { textOf, wireBytes } from '../base/text.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
 
-/** The size of Ceph's buffer. */
+/** The size of Ceph's buffer for a request. */
 const REQUEST_BYTES_MAX = 1024
 
 /** A client's request: the JSON object that it sent. */
@@ -39,7 +39,7 @@ type RequestBytes =
 const LEGACY_BYTES = 4
 const LEGACY_PREFIXES: readonly string[] = ['0', 'perfcounters_dump', 'perfcounters_schema']
 
-/** The request in the bytes received so far. Bytes after its end are ignored. */
+/** Extracts the request from the bytes received so far. Bytes after its terminator are ignored. */
 export const requestIn = (received: Buffer): RequestBytes => {
   if (received[0] === 0) return legacyRequestIn(received)
   const end = received.findIndex((byte) => byte === 0 || byte === 0x0a)
@@ -77,7 +77,7 @@ const parseObject = (text: string): Record<string, unknown> | undefined => {
 /** The reply to an invalid request: EINVAL with `text`. */
 const refusal = (text: string): AdminReply => ({ code: -ERRNO.EINVAL, text, data: Buffer.alloc(0) })
 
-/** The answer's bytes. The protocol has no field for an error code, so an error is written as text before the output. */
+/** Encodes a reply. The protocol has no field for an error code, so an error is written as text before the output. */
 export const answerBytes = (reply: AdminReply): Buffer => {
   const words =
     reply.code < 0 ? wireBytes(`ERROR: ${printErrno(reply.code)}\n${reply.text}\n`) : Buffer.alloc(0)
@@ -86,7 +86,7 @@ export const answerBytes = (reply: AdminReply): Buffer => {
   return Buffer.concat([length, words, reply.data])
 }
 
-/** The payload of a complete answer; undefined while bytes are missing. */
+/** The payload of a complete reply; undefined while bytes are missing. */
 export const answerIn = (received: Buffer): Buffer | undefined => {
   if (received.length < 4) return undefined
   const end = 4 + received.readUInt32BE(0)

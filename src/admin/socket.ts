@@ -1,6 +1,6 @@
 /**
- * The admin socket as a server: a UNIX stream socket for every local process that may open its file. It reads one request
- * per connection, passes it to `onRequest`, writes the answer, and closes. It implements no commands itself.
+ * The server of the admin socket: a UNIX stream socket, open to every local process that may open its file. The server reads one
+ * request per connection, passes it to `onRequest`, writes the reply, and closes the connection. It implements no commands itself.
  */
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { chmodSync, existsSync, unlinkSync } from 'node:fs'
@@ -8,16 +8,16 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { answerBytes, parseRequest, requestIn, type AdminReply, type AdminRequest } from './protocol.ts'
 
 export type AdminError =
-  /** Another process answers on this socket. */
+  /** Another process is listening on this socket. */
   | { readonly _tag: 'AdminSocketInUse'; readonly path: string }
   | { readonly _tag: 'AdminSocketFailed'; readonly path: string; readonly cause: Error }
 
 export interface AdminSocket {
-  /** Stops listening, ends open connections and removes the file. */
+  /** Stops listening, closes open connections and removes the file. */
   readonly close: TE.TaskEither<AdminError, void>
 }
 
-/** Connections waiting for an answer at the same time; more are refused. */
+/** Maximum number of concurrent connections; further ones are refused. */
 const CONNECTIONS_MAX = 64
 /** A client that sends nothing is dropped after this time. */
 const REQUEST_TIMEOUT_MS = 30_000
@@ -26,7 +26,7 @@ const REQUEST_TIMEOUT_MS = 30_000
  * Listens on `path`, with file mode `mode` or else the system's default. A socket file without a listener was left by a
  * crash and is replaced.
  *
- * Errors: AdminSocketInUse when another process answers there; AdminSocketFailed for any other system error.
+ * Errors: AdminSocketInUse when another process is listening there; AdminSocketFailed for any other system error.
  */
 export const listenAdminSocket = (options: {
   readonly path: string

@@ -3,7 +3,7 @@
  * and two keys derived from the secret: one encrypts, the other authenticates the ciphertext.
  *
  * Grammar: ciphertext = AES-256-CBC with ciphertext stealing (CS3) of { confounder, plaintext },
- *                       24 bytes of HMAC-SHA384 over 16 zero bytes and the former
+ *                       24 bytes of HMAC-SHA384 over 16 zero bytes and the encrypted bytes
  * Source:  RFC 8009; ceph src/auth/Crypto.cc (20).
  */
 import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto'
@@ -22,7 +22,7 @@ const derivedKey = (
   usage: number,
   { purpose, bytes }: typeof ENCRYPTION | typeof INTEGRITY,
 ): Buffer => {
-  // Counter 1, label, a zero, and the length in bits.
+  // The input of the key derivation: counter 1, the label, a zero byte, and the key's length in bits.
   const input = Buffer.alloc(14)
   input.writeUInt32BE(1, 0)
   input.writeUInt32BE(usage, 4)
@@ -60,7 +60,7 @@ const lastTwoSwapped = (blocks: Buffer): Buffer => {
   return Buffer.concat([blocks.subarray(0, before), blocks.subarray(last), blocks.subarray(before, last)])
 }
 
-/** Inverse of `encryptAes256k`; undefined for a ciphertext of another secret or usage. */
+/** Inverse of `encryptAes256k`; undefined if the ciphertext was not encrypted with this secret and usage. */
 export const decryptAes256k = (secret: Buffer, usage: number, ciphertext: Buffer): Buffer | undefined => {
   if (ciphertext.length < CONFOUNDER_BYTES + MAC_BYTES) return undefined
   const encrypted = ciphertext.subarray(0, -MAC_BYTES)

@@ -1,10 +1,10 @@
 /**
- * The accepting side of a monitor's handshakes: picks the method, the mode and the kind of authentication, and answers
- * each AUTH_REQUEST and AUTH_REQUEST_MORE. The state between the two is a value, the attempt.
+ * The server side of the authentication handshake: picks the method, the connection mode and the kind of authentication, and replies
+ * to each AUTH_REQUEST and AUTH_REQUEST_MORE. The state between these two frames is an immutable value, `AuthAttempt`.
  *
  * Grammar: payload of AUTH_REQUEST = u8 mode 10, EntityName, u64 global id (0: new)      clients and daemons
  *                                  | authorizer, whose first byte is mode 1              peer monitors
- *                                  | u8 1, EntityName, u64 global id                     the same without keys
+ *                                  | u8 1, EntityName, u64 global id                     peer monitors, with method none
  * Source:  ceph src/mon/Monitor.cc handle_auth_request, src/msg/async/ProtocolV2.cc _handle_auth_request.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -33,7 +33,7 @@ import { ALLOW_ALL } from './cap/mon-cap.ts'
 import { advertisedFor, type AuthOptions, methodsForType, pickConMode, printConMode } from './options.ts'
 import { type Refusal, refusal, RESULT } from './refusal.ts'
 
-/** Four AES blocks: two keys and two nonces' worth. Source: ceph src/auth/Auth.h get_connection_secret_length. */
+/** Four AES blocks: room for two keys and two nonces. Source: ceph src/auth/Auth.h get_connection_secret_length. */
 const CONNECTION_SECRET_BYTES = 64
 
 /** Maximum number of connection modes that a log message lists. */
@@ -50,7 +50,7 @@ export interface AuthServer {
   readonly rank: number
 }
 
-/** What an attempt remembers between its first and second request. */
+/** The state of a handshake between its AUTH_REQUEST and its AUTH_REQUEST_MORE. */
 export type AuthAttempt =
   | {
       readonly _tag: 'Client'
@@ -65,7 +65,7 @@ export type AuthAttempt =
       readonly challenge: bigint
     }
 
-/** An AUTH_REQUEST, as the messenger hands it over. */
+/** An AUTH_REQUEST, as decoded by the messenger. */
 interface AuthRequest {
   readonly peerType: number
   readonly method: number
@@ -84,9 +84,9 @@ export interface AuthStep {
   readonly reply: AuthReply
   /** Why the reply is AuthBadMethod, and the entity name that the peer claimed; undefined for any other reply. */
   readonly refused: (Refusal & { readonly entityName: EntityName | undefined }) | undefined
-  /** Kept for continueAuth; undefined when the attempt is over. */
+  /** The state to pass to `continueAuth`; undefined when the handshake has finished. */
   readonly attempt: AuthAttempt | undefined
-  /** Changed when a global id was assigned. */
+  /** The allocator of global ids after this step; it has changed if an id was assigned. */
   readonly globalIds: GlobalIds
 }
 
@@ -99,10 +99,11 @@ interface Exchange {
 }
 
 /**
- * Answers an AUTH_REQUEST.
+ * Handles an AUTH_REQUEST.
  *
  * Errors: as AuthBadMethod: EOPNOTSUPP for a method or modes that are not allowed, EACCES for a malformed
- *         payload, and for an authorizer that is invalid or not from a monitor. AuthDrop while there are no committed keys or global ids: the peer retries, perhaps with another monitor.
+ *         payload, and for an authorizer that is invalid or not from a monitor. AuthDrop while there are no committed keys or
+ *         global ids: the peer retries, perhaps with another monitor.
  */
 export const startAuth = (server: AuthServer, request: AuthRequest, event: AuthEvent): AuthStep => {
   const { peerType, method, payload } = request
@@ -134,7 +135,7 @@ const modeNotAllowed = (wanted: readonly number[], allowed: readonly number[]): 
   )
 }
 
-/** Answers an AUTH_REQUEST_MORE of an attempt that got AuthReplyMore. Each attempt accepts one; then it is over. */
+/** Handles the AUTH_REQUEST_MORE that follows our AuthReplyMore. This always finishes the attempt: there is no third round. */
 export const continueAuth = (
   server: AuthServer,
   attempt: AuthAttempt,
@@ -199,7 +200,7 @@ const startClient = (exchange: Exchange, payload: Buffer): AuthStep => {
   const hello = decodeFrom(decodeClientHello, payload)
   if (E.isLeft(hello)) return refuse(exchange, MALFORMED_HELLO)
   const { entityName } = hello.right
-  // The mode was picked for the type that the peer claims, which may have other modes than the type of its key.
+  // The mode was picked for the entity type that the peer claims. The entity type of its key may allow different modes, so check again.
   const peerType = provenType(exchange.peerType, entityName)
   const { modes } = advertisedFor(server.options, peerType)
   if (!modes.includes(exchange.mode))
@@ -209,7 +210,7 @@ const startClient = (exchange: Exchange, payload: Buffer): AuthStep => {
     : refuse(exchange, methodNotAllowed(method), entityName)
 }
 
-/** Answers a client or daemon that may use the method: with a challenge, or with AuthDone for method none. */
+/** Replies to a client or daemon that is allowed to use the requested method: with a challenge, or with AuthDone for method none. */
 export const greetClient = (exchange: Exchange, { entityName, globalId: claimed }: ClientHello): AuthStep => {
   const { server, method } = exchange
   if (server.keys.data.version === 0n) return drop(server, 'no initial quorum yet')
@@ -286,7 +287,8 @@ const finishClient = (exchange: Exchange, claim: CephxClaim, payload: Buffer): A
 
 // ── peer monitors ──
 
-// Differs (refuses): a client that presents an authorizer is refused; Ceph admits it and ignores its messages.
+// Differs (refuses): a client that connects to a monitor with an authorizer, as only other monitors do, is refused. Ceph accepts the
+// connection and ignores its messages.
 const startAuthorizer = (exchange: Exchange, payload: Buffer): AuthStep => {
   const { server, peerType, method, event } = exchange
   if (!methodsForType(server.options, peerType).includes(method))

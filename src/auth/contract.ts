@@ -1,6 +1,6 @@
 /**
  * The interface between the messenger's handshake and the authentication code. Both sides are pure: the
- * messenger hands over payloads of AUTH_* frames and gets payloads and keys back.
+ * messenger passes in the payloads of AUTH_* frames and receives payloads and keys.
  */
 import type * as E from 'fp-ts/lib/Either.js'
 import { ENTITY_TYPE, type EntityName } from '../codec/type/entity-name.ts'
@@ -28,7 +28,7 @@ export interface AuthIdentity {
   readonly entityName: EntityName
   readonly globalId: bigint
   readonly globalIdStatus: GlobalIdStatus
-  /** The challenge that cephx sent; a client that renews its auth ticket on this connection answers it again. */
+  /** The challenge that cephx sent; a client that renews its auth ticket on this connection computes its proof from it again. */
   readonly serverChallenge?: bigint
   /** The entity's record when it proved its key; `key` is the proven key. Absent when no entity key was required. */
   readonly proved?: EntityAuth
@@ -36,11 +36,14 @@ export interface AuthIdentity {
   readonly caps: MonCap
 }
 
-/** A peer may claim any entity type when it connects. For its connection's mode and limits it is a client, unless its key has that type too. */
+/**
+ * The entity type that determines a connection's mode and limits. A peer may claim any type when it connects; the claim counts only if its
+ * entity name has the same type. Otherwise the peer is treated as a client.
+ */
 export const provenType = (claimed: number, name: EntityName | undefined): number =>
   name?.type === claimed ? claimed : ENTITY_TYPE.client
 
-/** Answer of the accepting side to an AUTH_REQUEST or AUTH_REQUEST_MORE payload. */
+/** The server's reply to an AUTH_REQUEST or AUTH_REQUEST_MORE payload. */
 export type AuthReply =
   | { readonly _tag: 'AuthReplyMore'; readonly payload: Buffer }
   | {
@@ -65,7 +68,7 @@ export type AuthReply =
   /** Close the socket without a frame. */
   | { readonly _tag: 'AuthDrop'; readonly reason: string }
 
-/** Why the connecting side gives up. */
+/** Why authentication failed, as seen by the client side. */
 export type AuthFailure =
   | { readonly _tag: 'AuthRefused'; readonly result: number; readonly method: number }
   | { readonly _tag: 'AuthMalformed'; readonly what: string }
@@ -76,11 +79,11 @@ export interface AuthSecrets {
   readonly connectionSecret: Buffer
 }
 
-/** The connecting side of one handshake, as an immutable value: each answer gives the next one. */
+/** The client side of one handshake, as an immutable value: handling a reply returns the `AuthClient` for the next round. */
 export interface AuthClient {
   /** Content of the AUTH_REQUEST frame. */
   readonly request: { readonly method: number; readonly modes: readonly number[]; readonly payload: Buffer }
-  /** Handles an AUTH_REPLY_MORE: gives the payload of AUTH_REQUEST_MORE, and the client for the next answer. */
+  /** Handles an AUTH_REPLY_MORE: returns the payload of AUTH_REQUEST_MORE, and the client for the next reply. */
   readonly more: (
     payload: Buffer,
   ) => E.Either<AuthFailure, { readonly payload: Buffer; readonly next: AuthClient }>

@@ -1,7 +1,7 @@
 /**
  * CryptoKey: the secret of an entity, of a service, or of a session.
  *
- * Grammar: CryptoKey = u16 type, utime created, u16 length, secret. Its text is that in base64.
+ * Grammar: CryptoKey = u16 type, utime created, u16 length, secret. The text form is this encoding in base64.
  * Source:  ceph src/auth/Crypto.h, Crypto.cc CryptoKey.
  */
 import { decodeFrom, type Reader } from '../codec/reader.ts'
@@ -52,7 +52,7 @@ const secretBytes = (type: number): number => {
 /**
  * Whether `key` can encrypt.
  *
- * Differs (refuses): keys of type "none", which do not encrypt, are unusable.
+ * Differs (refuses): a cephx key of type "none", which does not encrypt, cannot be used to authenticate.
  */
 export const isUsableKey = ({ type, secret }: CryptoKey): boolean => secret.length >= secretBytes(type)
 

@@ -1,5 +1,6 @@
 /**
- * The encryption of cephx, one cipher for each type of key, and the three ways its ciphertext is nested on the wire.
+ * The encryption of cephx, with one cipher for each key type. To "seal" is to wrap a struct in an envelope and encrypt it, as Ceph's
+ * encode_encrypt does. The ciphertext appears on the wire in three forms:
  *
  *   sealed          ciphertext                       ticket blobs, the challenge to an authorizer
  *   sealed blob     u32 length, ciphertext           everything else
@@ -28,7 +29,7 @@ const AUTH_ENC_MAGIC = 0xff009cad8826aa55n
 const ENVELOPE_VERSION = 1
 
 /**
- * The purpose of a ciphertext. A key of type aes256k cannot open a ciphertext of another purpose; type aes ignores it.
+ * The purpose of a ciphertext. With a key of type aes256k, decryption fails unless the purpose matches; type aes ignores the purpose.
  * Source: ceph src/auth/cephx/CephxProtocol.h CEPHX_KEY_USAGE_* (20).
  */
 export const USAGE = {
@@ -55,7 +56,7 @@ export interface UnsealError {
 
 const unsealable = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
 
-/** The ciphertext of what `body` writes. Callers must pass a usable key: others fail an assertion. */
+/** The ciphertext of what `body` writes. An unusable key fails an assertion. */
 export const seal = (key: CryptoKey, usage: Usage, body: (w: Writer) => void): Buffer => {
   invariant(isUsableKey(key), `crypto key of type ${key.type} cannot encrypt`)
   const plaintext = envelope(body)
@@ -76,7 +77,7 @@ const encryptAes = (secret: Buffer, plaintext: Buffer): Buffer => {
   return Buffer.concat([cipher.update(plaintext), cipher.final()])
 }
 
-// Ceph draws random bytes. This value is also unpredictable without the secret, and differs for different plaintexts.
+// Ceph uses random bytes as the confounder. This value is also unpredictable without the secret, and differs for different plaintexts.
 const confounderOf = ({ secret }: CryptoKey, usage: Usage, plaintext: Buffer): Buffer =>
   createHmac('sha256', secret)
     .update(Buffer.of(usage))
@@ -118,7 +119,7 @@ const decryptAes = (secret: Buffer, ciphertext: Buffer): Buffer | undefined => {
 export const writeSealedBlob = (w: Writer, key: CryptoKey, usage: Usage, body: (w: Writer) => void): void =>
   w.blob(seal(key, usage, body))
 
-/** Inverse of `writeSealedBlob`: reads the length and that many bytes. A short blob is an error of `r` as well. */
+/** Inverse of `writeSealedBlob`: reads the length and that many bytes. A truncated blob also marks `r` as failed. */
 export const readSealedBlob = <A>(
   r: Reader,
   key: CryptoKey,
@@ -141,7 +142,7 @@ export const readBoxedBlob = <A>(
 /**
  * The proof that a client knows its key: both challenges encrypted or hashed with the key, xor-folded into one u64.
  *
- * Shape:  type aes: both as a sealed blob, u32 length included; type aes256k: the HMAC-SHA256 of both. The bytes are
+ * Shape:  type aes: the challenges as a sealed blob, u32 length included; type aes256k: their HMAC-SHA256. The bytes are
  *         read as little-endian u64 words; an incomplete last word is left out.
  * Source: ceph src/auth/cephx/CephxProtocol.cc cephx_calc_client_server_challenge.
  */

@@ -27,25 +27,25 @@ export interface EntityAuth {
 export const pendingKeyOf = ({ pendingKey }: EntityAuth): CryptoKey | undefined =>
   pendingKey === undefined || pendingKey.secret.length === 0 ? undefined : pendingKey
 
-/** `auth` once its pending key has become its key. */
+/** `auth` with its pending key promoted to be the active key. */
 export const withPendingKeyUsed = (auth: EntityAuth): EntityAuth => ({
   ...auth,
   key: pendingKeyOf(auth) ?? auth.key,
   pendingKey: NO_KEY,
 })
 
-/** Whether `key` is the entity's own or its pending one. */
+/** Whether `key` is the entity's active key or its pending key. */
 export const isKeyOf = (auth: EntityAuth, key: CryptoKey): boolean =>
   sameKey(auth.key, key) || (auth.pendingKey !== undefined && sameKey(auth.pendingKey, key))
 
-/** `auth` in the encoding with or without the pending key, which 17.2.6 added. */
+/** Converts `auth` so that it is encoded with or without the field for the pending key, which Ceph 17.2.6 added. */
 export const entityAuthIn = (auth: EntityAuth, hasPendingKey: boolean): EntityAuth => {
   if ((auth.pendingKey !== undefined) === hasPendingKey) return auth
   const { key, caps } = auth
   return hasPendingKey ? { key, caps, pendingKey: NO_KEY } : { key, caps }
 }
 
-/** One line of a keyring or of the key server. */
+/** One entity of a keyring or of the key server. */
 export interface KeyEntry {
   readonly name: EntityName
   readonly auth: EntityAuth

@@ -1,4 +1,4 @@
-/** Random bytes without a random source: each event carries 32, and all bytes drawn while handling it derive from them. */
+/** Random bytes for the deterministic core: each event carries 32 random bytes, and its handlers derive all others from them. */
 import { createHmac } from 'node:crypto'
 import { memoize } from '../base/memo.ts'
 
@@ -6,22 +6,22 @@ const HASH = 'sha256'
 const HASH_BYTES = 32
 const NO_SALT = Buffer.alloc(0)
 
-/** Records the result of `compute`; in a replay, gives the recorded one. */
+/** While recording, calls `compute` and records its result; during a replay, returns the recorded result instead. */
 export type Tap = <A>(label: string, compute: () => A) => A
 
-/** The random bytes of one event. Only an event that is being recorded or replayed has a tap. */
+/** The random bytes of one event. Only an event that is being recorded or replayed has `tap`. */
 export interface Entropy extends Buffer {
   readonly tap?: Tap
 }
 
 /**
- * A result that is computed from secrets or random bytes, neither of which a recording has. It must be plain data; keys in it are
- * redacted. Within a step, results with the same label are told apart by their order.
+ * Computes a result that depends on secrets or random bytes. A recording contains neither, so it stores the result for the replay.
+ * The result must be plain data; keys in it are redacted. Within a step, results with the same label are distinguished by their order.
  */
 export const tapped = <A>({ tap }: Entropy, label: string, compute: () => A): A =>
   tap === undefined ? compute() : tap(label, compute)
 
-/** The first half of HKDF: one event draws up to ten times. */
+/** The extract step of HKDF. It is memoized because one event derives bytes up to ten times. */
 const keyFrom = memoize((entropy: Buffer) => createHmac(HASH, NO_SALT).update(entropy).digest())
 
 /**
@@ -29,7 +29,7 @@ const keyFrom = memoize((entropy: Buffer) => createHmac(HASH, NO_SALT).update(en
  *
  * Shape: HKDF-SHA256 with `entropy` as key material and `label` as info: distinct labels give independent bytes,
  *        the same label the same bytes. A handler therefore uses a distinct label for each draw. Node.js's own hkdfSync is
- *        five times as slow, because it makes a job of each call.
+ *        five times as slow, because it creates a crypto job object for each call.
  */
 export const entropyBytes = (entropy: Buffer, label: string, count: number): Buffer => {
   if (count === 0) return Buffer.alloc(0)
@@ -43,7 +43,7 @@ export const entropyBytes = (entropy: Buffer, label: string, count: number): Buf
   return Buffer.concat(blocks, count)
 }
 
-/** The same for bytes that are no secret, such as a challenge: a recording keeps them. */
+/** Like `entropyBytes`, for bytes that are not secret, such as a challenge. Recordings store these bytes. */
 export const publicBytes = (entropy: Buffer, label: string, count: number): Buffer =>
   tapped(entropy, label, () => entropyBytes(entropy, label, count))
 

@@ -1,4 +1,4 @@
-/** A short name for bytes, which nobody can give to other bytes. */
+/** A short cryptographic hash that identifies a sequence of bytes. */
 import { createHash } from 'node:crypto'
 
 const BITS = 128

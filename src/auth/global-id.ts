@@ -1,6 +1,6 @@
 /**
- * Global ids: the number that a session keeps across reconnects. Each monitor assigns them on its own: all share the
- * committed maximum, and each takes only ids that equal its rank modulo the number of monitors.
+ * Global ids: the id that a client keeps across reconnects. Each monitor assigns them independently: all share the
+ * committed maximum, and each assigns only ids that equal its rank modulo the number of monitors.
  *
  * Source: ceph src/mon/AuthMonitor.cc _assign_global_id, _should_increase_max_global_id.
  */

@@ -37,8 +37,9 @@ const standardEntries = (now: Utime, entropy: Buffer, keyType: number): readonly
  * The changes of auth version 1. `keyring` is the mkfs keyring, undefined when no method needs keys. `keyType` is the type
  * of the new keys for standard entities that the keyring lacks.
  *
- * Shape: entities in name order; one without capabilities is left out.
- * Differs (safe): entities without capabilities in the mkfs keyring are skipped; Ceph also loses all later ones.
+ * Shape: entities in name order; an entity without capabilities is left out.
+ * Differs (safe): when a new cluster imports the keyring given to `--mkfs`, an entity without capabilities is skipped and the others are
+ * imported. Ceph also loses all entities that follow it.
  */
 export const initialChanges = (
   keyring: KeyMap | undefined,

@@ -30,7 +30,7 @@ import {
 } from './entity-auth.ts'
 import { decodeRotatingSecrets, encodeRotatingSecrets, type RotatingSecrets } from './rotating-secrets.ts'
 
-/** By service: an ENTITY_TYPE. */
+/** The rotating keys of each service, indexed by its ENTITY_TYPE. */
 export type RotatingByService = ReadonlyMap<number, RotatingSecrets>
 
 export interface KeyServerData {
@@ -89,11 +89,11 @@ export const applyKeyServerIncrementals = (
   return { ...data, secrets: withChangedEntries(data.secrets, changes), rotatingVersion, rotating }
 }
 
-/** `change` in the encoding with or without the entity's pending key; see EntityAuth. */
+/** Converts `change` so that it is encoded with or without the field for the entity's pending key; see EntityAuth. */
 export const keyChangeIn = (change: KeyServerIncremental, hasPendingKey: boolean): KeyServerIncremental =>
   change.op === 'setRotating' ? change : { ...change, auth: entityAuthIn(change.auth, hasPendingKey) }
 
-/** The same for the full state. */
+/** Converts all of `data` so that its entities are encoded with or without the field for the pending key. */
 export function* keyServerDataIn(data: KeyServerData, hasPendingKey: boolean): Work<KeyServerData> {
   const secrets = new Map<string, KeyEntry>()
   for (const [key, { name, auth }] of data.secrets) {

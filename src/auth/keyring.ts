@@ -2,11 +2,11 @@
  * Keyring files: entities with their keys and capabilities, as text or binary.
  *
  * Grammar: text   = { "[" entity "]" newline { name "=" value newline } }
- *          name   = "key" | "pending key" | "caps" service | "auid" (ignored); blanks and underscores are alike
- *          value  = "…" | '…' | words; a backslash takes the next character as it is, # and ; begin a comment
+ *          name   = "key" | "pending key" | "caps" service | "auid" (ignored); blanks and underscores are equivalent
+ *          value  = "…" | '…' | unquoted text; a backslash escapes the next character, # and ; begin a comment
  *          binary = u8 1, map EntityName → EntityAuth
  * Source:  ceph src/auth/KeyRing.cc, src/common/ConfUtils.cc.
- * Differs (output): keyring errors name the line; Ceph prints the value, which may be a key.
+ * Differs (output): the error message for a malformed keyring gives the line number. Ceph prints the offending value, which may be a key.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
@@ -30,7 +30,7 @@ import {
 } from './entity-auth.ts'
 import { decodeKeyMap, entriesInOrder } from './key-server-data.ts'
 
-/** What is wrong with a keyring, in Ceph's words. */
+/** What is wrong with a keyring, worded as in Ceph's error messages. */
 interface KeyringError {
   readonly _tag: 'BadKeyring'
   readonly what: string

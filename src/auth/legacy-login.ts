@@ -1,9 +1,9 @@
 /**
- * How clients and daemons log in over the legacy protocol: the exchange of msgr v2's handshake, in MAuth and MAuthReply
- * over a connection that is open already. Keys, tickets and global ids have the same rules.
+ * Authentication of clients and daemons over the legacy protocol, msgr v1. The exchange is the same as in the handshake of msgr v2, but
+ * MAuth and MAuthReply messages carry it over a connection that is already open. Keys, tickets and global ids follow the same rules.
  *
  * Grammar: payload of the first MAuth, whose protocol is 0 = u8 1, set of u32 methods, EntityName, u64 global id (0: new)
- *          payload of the next                             = as in AUTH_REQUEST_MORE
+ *          payload of the second MAuth                     = as in AUTH_REQUEST_MORE
  * Source:  ceph src/mon/AuthMonitor.cc prep_auth.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -23,7 +23,7 @@ import { refusal, type Refusal, RESULT } from './refusal.ts'
 
 /** The content of an MAuthReply. */
 interface LoginAnswer {
-  /** Method of authentication; 0 when no method suits both sides. */
+  /** Method of authentication; 0 when the two sides have no method in common. */
   readonly protocol: number
   readonly result: number
   readonly globalId: bigint
@@ -50,7 +50,7 @@ const decodeHello = (r: Reader): Hello => {
   return { methods: r.array((item) => item.u32()), entityName: decodeEntityName(r), globalId: r.u64() }
 }
 
-/** Answers the first MAuth of a login. Errors: result EINVAL if it is malformed, EOPNOTSUPP if no method is allowed. */
+/** Handles the first MAuth of a login. Errors: result EINVAL if it is malformed, EOPNOTSUPP if no method is allowed. */
 export const startLogin = (
   server: AuthServer,
   { peerType, payload }: { readonly peerType: number; readonly payload: Buffer },
@@ -71,7 +71,7 @@ export const startLogin = (
 
 const METHODS_SHOWN_MAX = 4
 
-/** Answers the MAuth that has the proof. Each challenge accepts one proof; after that, the login starts again. */
+/** Handles the MAuth that carries the client's proof. Each challenge accepts one proof; after that, the login starts again. */
 export const continueLogin = (
   server: AuthServer,
   attempt: AuthAttempt | undefined,

@@ -57,10 +57,10 @@ const refusedWith = (refused: Refusal, payload: Buffer): MAuthOutcome => ({
 })
 
 /**
- * Answers an MAuth of `identity`'s session; `method` is the message's protocol field.
+ * Handles an MAuth of `identity`'s session; `method` is the message's protocol field.
  *
- * Errors: EPERM for a malformed request, EINVAL for an unknown one, EACCES for an authorizer that does not open or is
- *         not made with the session's own auth ticket, a service without keys, an entity that has no rotating keys, or
+ * Errors: EPERM for a malformed request, EINVAL for an unknown request type, EACCES for an authorizer that cannot be decrypted or was
+ *         not built from the session's own auth ticket, a service without keys, an entity that has no rotating keys, or
  *         an attempt to renew the auth ticket of another client.
  */
 export const handleMAuth = (
@@ -89,7 +89,8 @@ const authSessionKey = (identity: AuthIdentity, payload: Buffer, context: MAuthC
   return E.isLeft(granted) ? refusedWith(granted.left, EMPTY) : { result: 0, payload: granted.right.payload }
 }
 
-// A client gets tickets only for its own auth ticket. A ticket for another service proves less: that service has its key too.
+// Service tickets are issued only in exchange for the session's own auth ticket. A ticket for another service is not accepted, because that
+// service also has the key that seals it.
 const principalSessionKey = (identity: AuthIdentity, r: Reader, context: MAuthContext): MAuthOutcome => {
   const opened = openAuthorizer(
     r,

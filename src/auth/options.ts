@@ -1,7 +1,7 @@
 /**
- * The options that decide how peers authenticate, parsed.
+ * The parsed values of the options that determine how peers authenticate.
  *
- * Source: ceph src/auth/AuthRegistry.cc; defaults as 16.2.15 has them.
+ * Source: ceph src/auth/AuthRegistry.cc; the defaults are those of Ceph 16.2.15.
  */
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
@@ -10,7 +10,7 @@ import { AUTH_METHOD, CON_MODE } from './contract.ts'
 export interface AuthOptions {
   /** Methods between daemons, in the order configured: auth_cluster_required. */
   readonly clusterMethods: readonly number[]
-  /** Methods of clients of a daemon: auth_service_required. */
+  /** Methods that a daemon accepts from clients: auth_service_required. */
   readonly serviceMethods: readonly number[]
   /** Methods that we accept as a client: auth_client_required. */
   readonly clientMethods: readonly number[]
@@ -28,7 +28,7 @@ export interface AuthOptions {
   readonly loginCiphers: ReadonlySet<number>
   /** Type of new rotating keys. */
   readonly serviceCipher: number
-  /** Whether the committed keys may have the key that monitors share; otherwise it is only in their keyring files. */
+  /** Whether the committed keys may include the shared key `mon.`; otherwise it is only in their keyring files. */
   readonly isMonKeyCommitted: boolean
 }
 
@@ -54,20 +54,20 @@ const words = (text: string): readonly string[] => text.split(/[;,= \t]+/).filte
 const known = (names: ReadonlyMap<string, number>, text: string): readonly number[] =>
   words(text).flatMap((word) => names.get(word) ?? [])
 
-/** `cephx, none` as method numbers; unknown words, and `gss`, which is not supported, are left out. */
+/** Parses a list such as `cephx, none` into method numbers; unknown names, and `gss`, which is not supported, are left out. */
 export const parseAuthMethods = (text: string): readonly number[] => known(METHODS, text)
 
 /** The name of a mode, such as `secure`; the number itself for an unknown mode. */
 export const printConMode = (mode: number): string =>
   Object.entries(CON_MODE).find(([, number]) => number === mode)?.[0] ?? String(mode)
 
-/** `secure crc` as connection modes; unknown words are left out. */
+/** Parses a list such as `secure crc` into connection modes; unknown names are left out. */
 export const parseConModes = (text: string): readonly number[] => known(MODES, text)
 
 const CLUSTER_TYPES: readonly number[] = [ENTITY_TYPE.mon, ENTITY_TYPE.osd, ENTITY_TYPE.mds, ENTITY_TYPE.mgr]
 const MON_TYPES: readonly number[] = [ENTITY_TYPE.mon, ENTITY_TYPE.mgr]
 
-/** Methods for an entity or peer of `type`: those of the cluster for daemons, those of services for the rest. */
+/** Methods for an entity or peer of `type`: auth_cluster_required for daemons, auth_service_required for all others. */
 export const methodsForType = (options: AuthOptions, type: number): readonly number[] =>
   CLUSTER_TYPES.includes(type) ? options.clusterMethods : options.serviceMethods
 

@@ -1,6 +1,6 @@
 /**
- * Why a peer is refused, for the operator. The peer gets only the error number, not the reason. No text contains a key or
- * data derived from a key.
+ * Why a peer's authentication was refused, as reported to the operator. The peer gets only the error number, not the reason. No text
+ * contains a key or data derived from a key.
  */
 export type RefusalKind =
   /** A normal part of the negotiation: the peer retries with another method. */
@@ -19,13 +19,13 @@ export interface Refusal {
   readonly kind: RefusalKind
   /** A negative errno. */
   readonly result: number
-  /** What was wrong, to follow `refused: `. */
+  /** The reason, phrased so that it can follow `refused: ` in a message. */
   readonly why: string
 }
 
 export const refusal = (kind: RefusalKind, result: number, why: string): Refusal => ({ kind, result, why })
 
-/** The negative errno values that authentication answers with. */
+/** The negative errno values that replies to authentication requests can carry. */
 export const RESULT = {
   EPERM: -1,
   EIO: -5,

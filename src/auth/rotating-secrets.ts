@@ -1,5 +1,5 @@
 /**
- * RotatingSecrets: the keys of one service. Three live at a time: the previous one for tickets still in use, the
+ * RotatingSecrets: the keys of one service. Three keys exist at a time: the previous one for tickets still in use, the
  * current one for new tickets, the next one so that daemons have it before it is needed.
  *
  * Grammar: ExpiringCryptoKey = u8 1, CryptoKey, utime expiration
@@ -13,7 +13,7 @@ import { addSeconds, compareUtime, decodeUtime, encodeUtime, type Utime } from '
 import type { Writer } from '../codec/writer.ts'
 import { type CryptoKey, decodeCryptoKey, encodeCryptoKey } from './crypto-key.ts'
 
-/** Previous, current, next. */
+/** The number of keys per service: previous, current and next. */
 export const KEY_ROTATE_NUM = 3
 
 interface ExpiringCryptoKey {
@@ -54,7 +54,7 @@ export const decodeRotatingSecrets = (r: Reader): RotatingSecrets => {
 const oldestFirst = (rotating: RotatingSecrets): readonly (readonly [bigint, ExpiringCryptoKey])[] =>
   sortedEntries(rotating.secrets, byBigint)
 
-/** Fewer than three keys, or the middle one has expired. */
+/** Whether a rotation is due: there are fewer than three keys, or the current (middle) key has expired. */
 const needsNewSecret = (rotating: RotatingSecrets, now: Utime): boolean => {
   const current = oldestFirst(rotating)[1]
   return (
@@ -66,7 +66,7 @@ const needsNewSecret = (rotating: RotatingSecrets, now: Utime): boolean => {
 
 /**
  * The secrets after all rotations that are due; the same value if no rotation is due. `generate` gives a fresh key for an
- * id. A first key lives for one ttl; each later one expires one ttl after its predecessor, or after now + ttl.
+ * id. The first key expires after one ttl. Each later key expires one ttl after its predecessor or after now + ttl, whichever is later.
  */
 export const rotateSecrets = (
   rotating: RotatingSecrets,
@@ -104,7 +104,7 @@ export interface ServiceSecret {
   readonly ttlSeconds: number
 }
 
-/** The key for new tickets: the second oldest, or the one after when that has expired; undefined without keys. */
+/** The key for new tickets: the second oldest, or its successor if the second oldest has expired; undefined without keys. */
 export const currentSecret = (
   rotating: RotatingSecrets,
   now: Utime,

@@ -1,5 +1,5 @@
 /**
- * Pending keys in use: the first login with one makes it the entity's key. Any monitor can see the login; the leader
+ * Promotion of pending keys: the first login with a pending key makes it the entity's active key. Any monitor can see the login; the leader
  * commits the change.
  *
  * Source: ceph src/mon/AuthMonitor.cc AuthMonitor::process_used_pending_keys.
@@ -15,7 +15,7 @@ interface UsedKey {
   readonly key: CryptoKey
 }
 
-/** By `entityNameKey`. */
+/** Indexed by `entityNameKey`. */
 export type UsedKeys = ReadonlyMap<string, UsedKey>
 
 export const usedKeysOf = (used: Iterable<UsedKey>): UsedKeys =>
@@ -26,11 +26,11 @@ const isPending = (auth: EntityAuth | undefined, key: CryptoKey): auth is Entity
   return pending !== undefined && sameKey(pending, key)
 }
 
-/** Of `used`, those that are pending keys in `secrets`. */
+/** The keys in `used` that are still pending in `secrets`. */
 export const stillPending = (secrets: KeyMap, used: UsedKeys): readonly UsedKey[] =>
   [...used.values()].filter(({ name, key }) => isPending(entryOf(secrets, name), key))
 
-/** The changes that make these pending keys the keys of their entities. */
+/** The changes that promote the pending keys in `used` to active keys. */
 export const promotions = (secrets: KeyMap, used: UsedKeys): readonly KeyServerIncremental[] =>
   [...used.values()].flatMap(({ name, key }) => {
     const auth = entryOf(secrets, name)

@@ -1,9 +1,9 @@
 /**
- * Invariants. A failed assertion is an internal error, never an error of a peer or an operator. It throws and ends the
- * process, in production too, because a monitor with an inconsistent state must not continue to answer.
+ * Invariants. A failed assertion is an internal error, never an error of a peer or an operator. It throws and terminates the
+ * process, in production too, because a monitor with an inconsistent state must not continue to serve requests.
  */
 
-/** Replaces the class of Node.js, which would give the same message but takes 4 ms to load at every start. */
+/** Replaces the AssertionError of `node:assert`, which would give the same message but takes 4 ms to load at every start. */
 class AssertionError extends Error {
   override readonly name = 'AssertionError'
 }
@@ -13,7 +13,7 @@ export function invariant(condition: boolean, message: string): asserts conditio
   if (!condition) throw new AssertionError(message)
 }
 
-/** `value`, which the caller knows to be defined; throws with `what` if it is undefined. */
+/** Asserts that `value` is not undefined, and returns it. `what` describes the value in the error message. */
 export const known = <A>(value: A | undefined, what: string): A => {
   invariant(value !== undefined, `expected ${what}, found nothing`)
   return value

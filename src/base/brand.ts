@@ -1,5 +1,5 @@
 /**
- * Numbers that must not be mixed up. A brand costs nothing at run time; the constructors assert the range.
+ * Branded types for numbers that must not be mixed up. A brand costs nothing at run time; the constructors assert the range.
  *
  * Ceph's abbreviations: `pn` proposal number, `osd` object storage daemon, `pg` placement group,
  * `fsid` the cluster's uuid.

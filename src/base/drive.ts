@@ -1,12 +1,12 @@
 /**
  * Runs an xstate machine as a pure function: `(snapshot, event) → [snapshot', effects]`.
  *
- * A machine's named actions are of two kinds, told apart by their first letter. A name in PascalCase is an effect:
+ * A machine's named actions are of two kinds, distinguished by their first letter. A name in PascalCase is an effect:
  * its implementation in `setup` is an empty function that only declares the parameters and is never called; `next`
  * returns the effect with its parameters. A name in camelCase changes the context or enqueues (`assign`, `raise`,
  * `enqueueActions`) and is not visible outside.
  *
- * Machines driven here have no `invoke`, `after`, `spawn` or delayed `raise`: time and I/O are effects, answered by
+ * Machines driven here have no `invoke`, `after`, `spawn` or delayed `raise`: time and I/O are effects, whose results arrive as
  * events. xstate's own `transition()` builds an actor on every call; here one scope is built per machine and reused,
  * which is several times faster and gives the same snapshots and actions.
  */
@@ -24,7 +24,7 @@ import {
 } from 'xstate'
 import { invariant } from './assert.ts'
 
-/* eslint-disable @typescript-eslint/no-explicit-any -- xstate's type has 15 parameters and only one is asked for. */
+/* eslint-disable @typescript-eslint/no-explicit-any -- xstate's type has 15 parameters and only one is needed. */
 type ActionOf<Machine> =
   Machine extends StateMachine<
     any,
@@ -66,7 +66,7 @@ interface Drive<Machine extends AnyStateMachine> {
       : [input: InputFrom<Machine>]
   ) => readonly [SnapshotFrom<Machine>, readonly EffectOf<Machine>[]]
   /**
-   * Processes one event to the end. An event that the state does not expect, and any event after a final state, gives the
+   * Processes one event to completion. An event that the state does not expect, and any event after a final state, gives the
    * same snapshot and no effects.
    */
   readonly next: (
@@ -90,7 +90,7 @@ const PASCAL_CASE = /^[A-Z]/
 export const machineTypes = <Types extends object>(): Types => ({}) as Types
 
 /**
- * Makes a driver for `machine`. Callers make it once and reuse it.
+ * Creates a driver for `machine`. Callers create it once and reuse it.
  *
  * Errors: asserts when the machine uses an action that is neither an effect nor a change of context, or when it
  *         ends in xstate's error status. Exceptions of a guard or an `assign` are not caught.
@@ -118,7 +118,7 @@ export const drive = <Machine extends AnyStateMachine>(machine: Machine): Drive<
         return
       }
       invariant(PASCAL_CASE.test(type), `action ${type} of machine ${machine.id} is not an effect`)
-      // The machine's own types say which parameters belong to which action.
+      // The cast is safe: the machine's types pair each action with its parameters.
       effects.push({ type, params } as EffectOf<Machine>)
     },
   }

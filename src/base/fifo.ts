@@ -29,7 +29,7 @@ export const shifted = <A>({ length, front, back }: Fifo<A>): Fifo<A> => {
   return { length: length - 1, front: reversed(back), back: undefined }
 }
 
-/** The oldest items, at most `max`, and the queue without them. */
+/** Dequeues up to `max` items; returns them and the remaining queue. */
 export const taken = <A>(queue: Fifo<A>, max: number): readonly [readonly A[], Fifo<A>] => {
   const items: A[] = []
   let rest = queue
@@ -40,7 +40,7 @@ export const taken = <A>(queue: Fifo<A>, max: number): readonly [readonly A[], F
   return [items, rest]
 }
 
-/** Oldest first. */
+/** All items, oldest first. */
 export const itemsOf = <A>({ front, back }: Fifo<A>): readonly A[] => [
   ...cellItems(front),
   ...cellItems(back).reverse(),

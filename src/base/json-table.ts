@@ -4,7 +4,7 @@
  *
  * Source: ceph src/common/Formatter.cc TableFormatter.
  * Differs (output): In the formats `table` and `table-kv`, Ceph names some columns after the section that follows the value;
- *          this monitor names them after the section that they are in.
+ *          this monitor names each column after the section that contains its value.
  */
 import type { Json } from './json.ts'
 import { fieldsOf, plainText, type XmlNames } from './xml.ts'
@@ -31,7 +31,7 @@ const columnsOf = (value: Json, { root, nameItems }: XmlNames): Generator<Column
   return visit(root, value, '', '')
 }
 
-/** The number of characters, in which a character outside the basic plane counts once. */
+/** The number of characters, counted as code points: a surrogate pair counts once. */
 const widthOf = (text: string): number => text.length - (text.match(/[^\0-\uffff]/gu)?.length ?? 0)
 
 type PrintCell = (column: Column, width: number) => string
@@ -47,7 +47,10 @@ const TABLE_LINES: readonly (readonly [start: string, PrintCell])[] = [
   ['+', border],
 ]
 
-/** A table with a border, in pieces; nothing for a value without fields. There may be millions of columns, so none is kept. */
+/**
+ * Yields a table with a border in chunks; nothing for a value without fields. There may be millions of columns, so they are generated again
+ * for each line instead of being stored.
+ */
 export function* tablePieces(value: Json, names: XmlNames): Generator<string> {
   for (const [start, print] of TABLE_LINES)
     yield* rowPieces(columnsOf(value, names), start, (column) =>

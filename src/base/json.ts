@@ -3,12 +3,12 @@
  *
  * An object is a Map, whose keys keep their order even when they look like integers, or a plain record for fixed
  * names; a record's `undefined` fields are left out. A plain number is a safe integer, or has a
- * fraction and is printed as by `jsonFloat`; `jsonFixed` prints it otherwise.
+ * fraction and is printed as by `jsonFloat`; use `jsonFixed` for a fixed number of decimals.
  */
 import { invariant } from './assert.ts'
 import { isMap } from './shared-map.ts'
 
-/** A number whose text is already decided. */
+/** A number that is already formatted; its text is printed verbatim. */
 export class JsonNumber {
   readonly text: string
   constructor(text: string) {
@@ -61,7 +61,7 @@ export const printGeneral = (value: number, digits = 6): string => {
   if (!Number.isFinite(value)) return value < 0 ? '-inf' : 'inf'
   if (value === 0) return Object.is(value, -0) ? '-0' : '0'
   if (Number.isSafeInteger(value) && Math.abs(value) < 10 ** digits) return String(value)
-  // In a tie, one digit more is printed and cut off.
+  // To round a tie to even as C does, print one more digit and truncate it.
   const cut = isTieAfterEven(value, digits) ? 1 : 0
   const [mantissa = '', exponentText = ''] = value.toExponential(digits - 1 + cut).split('e')
   const exponent = Number(exponentText)
@@ -74,7 +74,7 @@ export const printGeneral = (value: number, digits = 6): string => {
   return `${trim(mantissa)}e${sign}${String(Math.abs(exponent)).padStart(2, '0')}`
 }
 
-/** The most that toExponential gives. */
+/** The maximum number of fraction digits that toExponential accepts. */
 const EXACT_DIGITS = 100
 
 /** Whether `value` is exactly halfway after `digits` digits, of which the last is even: C then rounds down, and JavaScript up. */
@@ -93,10 +93,10 @@ const isTieAfterEven = (value: number, digits: number): boolean =>
 export const formatJson = (value: Json, pretty = false): string =>
   pretty ? `${printValue(value, '\n')}\n` : printValue(value, undefined)
 
-/** `value`, printed now, as a part of many later texts of `formatJson` that are not pretty. */
+/** Formats `value` once, so that many later calls of `formatJson` can embed its text. Suitable only for compact output. */
 export const printedJson = (value: Json): Json => new JsonNumber(formatJson(value))
 
-/** The text of `formatJson` in pieces: one for each item of a list. */
+/** Yields the text of `formatJson` in chunks; each item of a list is one chunk. */
 export function* jsonPieces(value: Json, pretty: boolean): Generator<string> {
   yield* piecesOf(value, pretty ? '\n' : undefined)
   if (pretty) yield '\n'
@@ -140,7 +140,7 @@ const printValue = (value: Json, newline: string | undefined): string => {
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value)
   if (value instanceof JsonNumber) return value.text
   const inner = newline === undefined ? undefined : `${newline}    `
-  // Joined instead of concatenated: V8 keeps a concatenated string in pieces, and a large output has millions of them.
+  // Joined instead of concatenated: V8 stores a concatenated string as a rope, and a large output would have millions of parts.
   const items: string[] = []
   if (isArray(value)) {
     for (const item of value) items.push(printValue(item, inner))
@@ -179,7 +179,7 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['\n', '\\n'],
 ])
 
-// Only these are escaped; names of fields are printed as they are, as Ceph does.
+// As in Ceph, only quotes, backslashes and control characters are escaped, and only in values: field names are printed verbatim.
 const printString = (text: string): string =>
-  // eslint-disable-next-line no-control-regex -- control characters are what is looked for
+  // eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
   `"${text.replace(/["\\\x00-\x1f\x7f]/g, (c) => ESCAPES.get(c) ?? `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`

@@ -13,7 +13,7 @@ interface JsonFault {
   readonly what: string
 }
 
-/** The value of `text`. */
+/** Parses `text` as leniently as Ceph does. */
 export const readJson = (text: string): E.Either<JsonFault, unknown> => {
   const json = strictJson(text)
   return E.isLeft(json) ? json : E.right(JSON.parse(json.right) as unknown)
@@ -22,7 +22,7 @@ export const readJson = (text: string): E.Either<JsonFault, unknown> => {
 type Bracket = '{' | '['
 const END = { '{': '}', '[': ']' } as const
 
-/** The JSON in `text` in a form that every parser accepts; valid numbers keep their spelling. */
+/** Rewrites `text` as standard JSON; valid numbers keep their spelling. */
 export const strictJson = (text: string): E.Either<JsonFault, string> =>
   isStrict(text) ? E.right(text) : respelled(text)
 
@@ -115,7 +115,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
   '"': '"',
 }
 
-// Other escapes stand for nothing.
+// An unknown escape sequence is dropped.
 const unescaped = (text: string): string =>
   text.replace(ESCAPE, (_all, byte?: string, unit?: string, char?: string) => {
     const code = byte ?? unit

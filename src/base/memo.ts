@@ -1,15 +1,15 @@
 /**
- * The only mutable state outside a monitor's state: results that were computed from immutable values. A step gives the same with
- * them as without; the simulator checks that by clearing them.
+ * Caches of results that were computed from immutable values: the only mutable state outside a monitor's state. A step has the same
+ * result whether the caches are filled or empty; the simulator checks that by clearing them.
  */
 
-/** A hit in a memo of `inputs` saves a read of the store or a tapped computation, which a recording then lacks. */
+/** A hit in a memo of kind `inputs` skips a read of the store or a call of `tapped`, so a recording does not contain that input. */
 type Kind = 'values' | 'inputs'
 
-// eslint-disable-next-line no-restricted-syntax -- see above
+// eslint-disable-next-line no-restricted-syntax -- memos are the one permitted kind of mutable module state
 const all: Memo<object, unknown>[] = []
 
-/** By the identity of the key, and for as long as that lives. Only for constants of a module. */
+/** A cache indexed by object identity; an entry lives as long as its key. Create memos only at module level: each is registered forever. */
 export class Memo<K extends object, V> {
   private readonly kind: Kind
   private map = new WeakMap<K, V>()
@@ -19,7 +19,7 @@ export class Memo<K extends object, V> {
     all.push(this)
   }
 
-  /** Empties those of one kind, or all. */
+  /** Empties all memos of `kind`, or all memos if no kind is given. */
   static clear(kind?: Kind): void {
     for (const memo of all) if (kind === undefined || memo.kind === kind) memo.map = new WeakMap()
   }
@@ -43,7 +43,7 @@ export const memoize = <K extends object, V>(compute: (key: K) => V, kind?: Kind
   return (key) => memo.get(key) ?? memo.set(key, compute(key))
 }
 
-/** For the few keys that the code itself has, such as releases. Results are never dropped. */
+/** Memoizes a function over a small, fixed set of keys, such as the Ceph releases. Results are never evicted. */
 export const tabulate = <K, V>(compute: (key: K) => V): ((key: K) => V) => {
   const table = new Map<K, V>()
   return (key) => {

@@ -23,11 +23,11 @@ export const byBytes: Compare<string> = (a, b) => {
 
 const NOT_ASCII = /[\x80-\uffff]/
 
-/** A text that `<` compares as `byBytes` compares the original, in a fraction of the time. */
+/** A sort key for `text`: comparing such keys with `<` gives the order of `byBytes`, but is much faster. */
 export const sortable = (text: string): string =>
   NOT_ASCII.test(text) ? wireBytes(text).toString('latin1') : text
 
-/** The order of `<`, for texts that are `sortable`. */
+/** Compares with `<`; for the keys that `sortable` returns. */
 export const byCodeUnits: Compare<string> = (a, b) => (a < b ? -1 : a === b ? 0 : 1)
 
 /** The entries of a map, sorted by key. */
@@ -36,7 +36,10 @@ export const sortedEntries = <K, V>(
   compare: Compare<K>,
 ): readonly (readonly [K, V])[] => [...map].sort((a, b) => compare(a[0], b[0]))
 
-/** In a list whose items with `isBefore` come first: the index of the first other one, or the length. */
+/**
+ * Binary search in a list in which all items that satisfy `isBefore` come first. Returns the index of the first item that does not satisfy
+ * it, or the length of the list.
+ */
 export const firstNotBefore = <A extends object>(
   list: readonly A[],
   isBefore: (item: A) => boolean,
@@ -72,7 +75,7 @@ export const withEntry = <K extends SharedKey, V>(
   return map.size < SHARED_SIZE_MIN ? new Map(map).set(key, value) : SharedMap.of(map).with(key, value)
 }
 
-/** `map` with all `entries` set: for many changes in one function. The same map when there are none. */
+/** A copy of `map` with all `entries` set, for many changes at once. Returns `map` itself if `entries` is empty. */
 export const withEntries = <K extends SharedKey, V>(
   map: ReadonlyMap<K, V>,
   entries: readonly (readonly [K, V])[],
@@ -83,7 +86,10 @@ export const withEntries = <K extends SharedKey, V>(
   return copy
 }
 
-/** `map` with all `entries` set, in the time that they take: few are shared, and many are worth a copy. */
+/**
+ * `map` with all `entries` set, at a cost proportional to their number: a few are set one by one with structural sharing, and for many the
+ * map is copied once.
+ */
 export const withAll = <K extends SharedKey, V>(
   map: ReadonlyMap<K, V>,
   entries: readonly (readonly [K, V])[],
@@ -102,10 +108,13 @@ export const withoutEntry = <K extends SharedKey, V>(map: ReadonlyMap<K, V>, key
   return copy
 }
 
-/** Copying so many entries of a map takes as long as one change that shares the others. */
+/** Copying this many entries of a map takes as long as one change with structural sharing. */
 const COPIES_PER_CHANGE = 16
 
-/** `map` after `changes`, in which undefined removes a key, in the time that they take. The same map when there are none. */
+/**
+ * `map` after `changes`, in which the value undefined removes a key. The cost is proportional to the number of changes. Returns `map`
+ * itself if there are none.
+ */
 export const withChangedEntries = <K extends SharedKey, V>(
   map: ReadonlyMap<K, V>,
   changes: readonly (readonly [K, V | undefined])[],

@@ -12,7 +12,7 @@ type Tree<K extends SharedKey, V> = InstanceType<typeof BTree<K, V>>
 const compare = (a: SharedKey, b: SharedKey): number => (a < b ? -1 : a > b ? 1 : 0)
 
 export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
-  /** Key → its place in the order. */
+  /** Key → its position in insertion order. */
   private readonly places: Tree<K, number>
   private readonly items: Tree<number, readonly [K, V]>
 
@@ -90,6 +90,6 @@ export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
   }
 }
 
-/** Whether a value is a map of either kind. */
+/** Whether a value is a Map or a SharedMap. */
 export const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> =>
   value instanceof Map || value instanceof SharedMap

@@ -1,5 +1,5 @@
 /**
- * A persistent map in the order of its keys. A change gives a new table that shares almost all data with the old one; its
+ * A persistent map, sorted by key. A change gives a new table that shares almost all data with the old one; its
  * cost is about the same for ten entries and for ten thousand.
  */
 import { BTree } from './btree.ts'
@@ -66,14 +66,14 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return new Table(tree)
   }
 
-  /** Without all of these keys. */
+  /** The table with all of `keys` removed. */
   withoutAll(keys: Iterable<K>): Table<K, V> {
     const tree = this.tree.clone()
     for (const key of keys) tree.delete(key)
     return new Table(tree)
   }
 
-  /** Only the entries that pass. When many go, this one pass is faster than `withoutAll`. */
+  /** The table of the entries that satisfy `keep`. When many entries are removed, this is faster than `withoutAll`. */
   filter(keep: (value: V, key: K) => boolean): Table<K, V> {
     return new Table(this.tree.filter((key, value) => keep(value, key), true))
   }
@@ -82,12 +82,12 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return this.tree.entries() as MapIterator<[K, V]>
   }
 
-  /** From `first` on, when it is given. */
+  /** The keys in ascending order, starting at `first` if it is given. */
   keys(first?: K): MapIterator<K> {
     return this.tree.keys(first) as MapIterator<K>
   }
 
-  /** From `first` on, when it is given. */
+  /** The values in key order, starting at the key `first` if it is given. */
   values(first?: K): MapIterator<V> {
     return this.tree.values(first) as MapIterator<V>
   }

@@ -1,5 +1,5 @@
 /**
- * A text table for people: columns as wide as their widest cell, two spaces between them, every cell padded to its
+ * A plain-text table: columns as wide as their widest cell, two spaces between them, every cell padded to its
  * column's width.
  *
  * Source: ceph src/common/TextTable.cc.
@@ -23,7 +23,7 @@ const SEPARATOR = '  '
 const widthOf = (text: string): number => Buffer.byteLength(text)
 
 const padded = (text: string, width: number, align: Align): string => {
-  // The width in characters, which is less than that in bytes for some texts.
+  // Convert the width from bytes to UTF-16 code units, which padEnd and padStart count.
   const length = width - widthOf(text) + text.length
   return align === 'left' ? text.padEnd(length) : text.padStart(length)
 }
@@ -31,7 +31,7 @@ const padded = (text: string, width: number, align: Align): string => {
 /** The table's lines, each with a line end; a row has one cell per column. */
 export const printTable = (columns: readonly Column[], rows: Rows): string => finished(tableOf(columns, rows))
 
-/** The same for thousands of rows. */
+/** Like `printTable`, but as interruptible `Work`, for thousands of rows. */
 export function* longTable<Read extends AnyRead = never>(
   columns: readonly Column[],
   rows: Work<Rows, Read>,

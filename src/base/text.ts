@@ -9,7 +9,7 @@ import { isUtf8 } from 'node:buffer'
 const ESCAPE = 0xdc00
 const UTF8_BYTES_MAX = 4
 
-/** The smallest code point whose sequence has this length; smaller ones are not valid in it. */
+/** For each length of a UTF-8 sequence, the smallest code point that it may encode; a smaller one would be an overlong encoding. */
 const CODE_MIN = [0, 0, 0x80, 0x800, 0x1_0000]
 const CODE_MAX = 0x10_ffff
 const INVALID = -1
@@ -47,11 +47,11 @@ const UTF16_BE = Buffer.from([0xfe, 0xff])
 const BYTE_ORDER_MARK = '\ufeff'
 
 /**
- * Text of a file as editors and shells save it: a byte order mark says whether it is UTF-16, and is not part of the text.
- * Lines that end in a carriage return alone end in a newline here.
+ * Decodes a text file as editors and shells save it. A byte order mark indicates whether the file is UTF-16, and is removed.
+ * In a file without any newline, carriage returns are converted to newlines.
  *
  * Differs (accepts): Keyrings, ceph.conf and the secrets of `osd new` may begin with a byte order mark and may be UTF-16.
- *          Ceph-mon 16.2.15 ends when a client sends it such a keyring or ceph.conf with a byte order mark, and refuses UTF-16.
+ *          Ceph's monitor (16.2.15) terminates when a client sends it a keyring or ceph.conf with a byte order mark, and refuses UTF-16.
  */
 export const fileText = (bytes: Buffer): string => {
   const [isLittle, isBig] = [UTF16_LE, UTF16_BE].map((mark) => bytes.subarray(0, 2).equals(mark))
@@ -104,7 +104,7 @@ export const wireLength = (text: string): number =>
   text.isWellFormed() ? Buffer.byteLength(text, 'utf8') : wireBytes(text).length
 
 // C0, DEL, C1, and the separators that some readers take for the end of a line.
-// eslint-disable-next-line no-control-regex -- they are what is looked for
+// eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g
 
 /**
@@ -127,5 +127,5 @@ export const indexOfUnescaped = (text: string, wanted: string, start = 0): numbe
   return -1
 }
 
-// A slice keeps the whole original string in memory.
+// Copies the string, because a slice would keep the whole original string in memory.
 const copyOf = (text: string): string => Buffer.from(text, 'utf16le').toString('utf16le')

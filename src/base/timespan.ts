@@ -40,9 +40,9 @@ const UNITS: readonly (readonly [names: readonly string[], seconds: number])[] =
 ]
 
 /**
- * Seconds of `1h30m`, `2 days`, `90`.
+ * Parses a time span such as `1h30m`, `2 days` or `90` into seconds.
  *
- * Errors: why the text is invalid, in Ceph's words.
+ * Errors: Ceph's error message for an invalid text.
  * Source: ceph src/common/ceph_time.cc parse_timespan.
  */
 export const parseTimespan = (text: string): E.Either<string, number> => {

@@ -1,20 +1,21 @@
 /**
  * A computation that may be too long for one step. It yields wherever it may be interrupted, with the number of items (entries,
- * lines, PGs) since the last time. These numbers decide whether it becomes a job, so they depend on no cache and on no secret.
+ * lines, PGs) processed since the previous yield. These counts decide whether it becomes a background job, so they must not depend on a
+ * cache or a secret.
  */
 export type Work<A, Read extends AnyRead = never> = Generator<number | Read, A, undefined>
 
-/** Yielded to read from the store as it is by then. If it throws, it is called again. */
+/** A callback that `Work` yields in order to read from the store in its current state. If the callback throws, it is called again. */
 export type ReadOf<Source> = (source: Source) => void
 export type AnyRead = ReadOf<never>
 
-/** The items that one step handles before it leaves the rest to the scheduler. */
+/** The number of items that one step processes before it leaves the rest to the scheduler. */
 export const STEP_ITEMS_MAX = 256
 
-/** A value counts as several items if it is large. */
+/** The number of items that a value of this size counts as: one, plus one for every 4 KiB. */
 export const itemsInBytes = (bytes: number): number => 1 + (bytes >>> 12)
 
-/** The result, if it takes no more than `itemsMax`. Otherwise `work` can be continued. */
+/** Runs `work` and returns its result. Returns undefined once more than `itemsMax` items were processed; `work` can then be resumed. */
 export const attempt = <A, Source>(
   work: Work<A, ReadOf<Source>>,
   source: Source,
@@ -29,7 +30,7 @@ export const attempt = <A, Source>(
   return undefined
 }
 
-/** Does all of the work at once. */
+/** Runs `work` to completion, without interruption. */
 export const finished = <A>(work: Work<A>): A => {
   for (;;) {
     const next = work.next()
@@ -37,7 +38,7 @@ export const finished = <A>(work: Work<A>): A => {
   }
 }
 
-/** Work that is done in one piece, and only if its result is needed. */
+/** Wraps `compute` as `Work` that cannot be interrupted and runs only if its result is needed. */
 export function* atOnce<A>(compute: () => A): Work<A> {
   yield 0
   return compute()
@@ -52,7 +53,7 @@ export function* mapped<A, B>(items: Iterable<A>, change: (item: A) => B): Work<
   return results
 }
 
-/** `work`, with its result changed. */
+/** `work`, with `change` applied to its result. */
 export function* afterwards<A, B, Read extends AnyRead = never>(
   work: Work<A, Read>,
   change: (result: A) => B,

@@ -16,7 +16,7 @@ export interface XmlNames {
   readonly nameItems: NameItems
 }
 
-/** The element of a plain value. */
+/** Prints the element for a plain value. */
 type PrintLeaf = (name: string, value: Json) => string
 
 const xmlLeaf: PrintLeaf = (name, value) => `<${elementName(name)}>${textOf(value)}</${elementName(name)}>`
@@ -24,11 +24,11 @@ const xmlLeaf: PrintLeaf = (name, value) => `<${elementName(name)}>${textOf(valu
 /** Source: ceph src/common/HTMLFormatter.cc HTMLFormatter::dump_template. */
 const htmlLeaf: PrintLeaf = (name, value) => `<li>${name}: ${shortened(textOf(value), value)}</li>`
 
-// A C++ stream prints a float with six digits; numbers with six decimals were text before.
+// A C++ stream prints a float with six significant digits. A number with six decimals is kept: Ceph has already formatted it as text.
 const shortened = (text: string, value: Json): string =>
   value instanceof JsonNumber && !/^-?\d+\.\d{6}$/.test(text) ? printGeneral(Number(text)) : text
 
-/** The text in pieces. Compact XML has no line breaks; pretty indents by one blank, and ends in an empty line. */
+/** Yields the XML text in chunks. Compact XML has no line breaks; pretty indents by one blank, and ends in an empty line. */
 export const xmlPieces = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
   elementPieces(value, names, isPretty, xmlLeaf)
 
@@ -99,7 +99,7 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
 
 const escaped = (text: string): string =>
   text.replace(
-    // eslint-disable-next-line no-control-regex -- control characters are what is looked for
+    // eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
     /[<>&'"\x00-\x08\x0b-\x1f\x7f]/g,
     (c) => ESCAPES.get(c) ?? `&#x${c.charCodeAt(0).toString(16).padStart(2, '0')};`,
   )

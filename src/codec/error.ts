@@ -1,4 +1,4 @@
-/** What can be wrong with bytes. A closed union: the caller answers with -EINVAL or closes the session. */
+/** The errors that decoding can report, as a closed union. The caller replies with -EINVAL or closes the session. */
 export type DecodeError =
   | { readonly _tag: 'Truncated'; readonly at: number; readonly need: number; readonly have: number }
   | { readonly _tag: 'TooManyElements'; readonly at: number; readonly count: number; readonly have: number }

@@ -1,7 +1,7 @@
 /** 64-bit integers, little endian. Buffer's own methods compute with bigints, which takes several times as long. */
 const scratch = new DataView(new ArrayBuffer(8))
 
-/** For bytes that are known to be there. Buffer's method checks its arguments, which is slow until it has been optimized. */
+/** Reads an i32 without a bounds check. Buffer's `readInt32LE` validates its arguments, which is slow until V8 has optimized it. */
 export const int32At = (bytes: Buffer, at: number): number =>
   (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24)
 

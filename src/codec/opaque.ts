@@ -1,4 +1,4 @@
-/** A versioned struct that is passed on as it is: its bytes, envelope included. */
+/** A versioned struct that is passed on without being decoded: its bytes, envelope included. */
 import type { Reader } from './reader.ts'
 
 const HEADER_BYTES = 6

@@ -38,12 +38,12 @@ export class Reader {
     return this.failure !== undefined
   }
 
-  /** Fails the whole decode; only the first failure counts. */
+  /** Fails the whole decode; only the first failure is kept. */
   fail(error: DecodeError): void {
     this.failure ??= error
   }
 
-  /** Fails with a sentence that names the thing and the value. */
+  /** Fails the decode with a BadValue error; `what` should name the field and its value. */
   bad(what: string): void {
     this.fail({ _tag: 'BadValue', at: this.at, what })
   }
@@ -104,7 +104,7 @@ export class Reader {
     return at < 0 ? EMPTY : this.bytes.subarray(at, at + count)
   }
 
-  /** Reads as many bytes as `measure` finds from here on, as text with one character per byte; undefined if it finds none. */
+  /** Calls `measure` for the length of the next value, and reads that many bytes as Latin-1 text; undefined if the length is 0. */
   latin1(measure: (bytes: Buffer, from: number, end: number) => number): string | undefined {
     const length = this.failure === undefined ? measure(this.bytes, this.at, this.end) : 0
     if (length === 0) return undefined
@@ -112,7 +112,7 @@ export class Reader {
     return at < 0 ? undefined : this.bytes.toString('latin1', at, at + length)
   }
 
-  /** Everything left in the current envelope, which stays unread: a view of the input. */
+  /** A view of the remaining bytes in the current envelope, without consuming them. */
   ahead(): Buffer {
     return this.failure === undefined ? this.bytes.subarray(this.at, this.end) : EMPTY
   }
@@ -121,7 +121,7 @@ export class Reader {
     this.take(count)
   }
 
-  /** A string, if it is one of `names`, which are ASCII. Others are skipped without being decoded. */
+  /** Reads a string and returns it if it is one of `names`, which must be ASCII. Any other string is skipped without being decoded. */
   oneOf(names: readonly string[]): string | undefined {
     const length = this.u32()
     const at = this.take(length)
@@ -134,7 +134,7 @@ export class Reader {
     return undefined
   }
 
-  /** Everything left in the current envelope. */
+  /** Consumes the remaining bytes in the current envelope. */
   rest(): Buffer {
     return this.raw(this.remaining)
   }
@@ -164,7 +164,7 @@ export class Reader {
   /** u32 count, then elements: Ceph's vector, list, deque and set. */
   array<A>(item: (r: Reader) => A): A[] {
     const count = this.count()
-    // An array that grows has room for 17 elements at least, and a map has tens of thousands of short ones.
+    // Preallocate short arrays: V8 reserves at least 17 slots for an array that grows, and a cluster map has tens of thousands of them.
     const out = count <= SHORT_ARRAY_MAX ? new Array<A>(count) : []
     let length = 0
     while (length < count && this.failure === undefined) out[length++] = item(this)

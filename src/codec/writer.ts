@@ -1,5 +1,5 @@
 /**
- * Little-endian sink that grows. Maps and sets are written in the order of Ceph's std::map, whatever order the
+ * Little-endian encoder with a growing buffer. Maps and sets are written in the order of Ceph's std::map, whatever order the
  * JavaScript collection has, so equal values give equal bytes.
  */
 import { type Compare, sortedEntries } from '../base/ordered.ts'
@@ -7,12 +7,12 @@ import { wireBytes } from '../base/text.ts'
 import { writeU64 } from './int64.ts'
 
 const BYTES_INITIAL = 256
-/** Unused buffer space that a result may keep in memory, as a part of its length. With more, the result is copied. */
+/** Unused buffer space that a result may keep in memory, as a fraction of its length. Above that, the result is copied. */
 const SLACK_MAX = 1 / 8
 /** Up to this length, a loop copies a text faster than Buffer does. */
 const SHORT_TEXT_MAX = 48
 const ASCII_MAX = 0x7f
-/** The largest buffer that is kept for the next value. */
+/** The largest buffer that `encoded` keeps for reuse. */
 const REUSED_BYTES_MAX = 1 << 16
 
 export class Writer {
@@ -53,7 +53,7 @@ export class Writer {
   readonly f64 = (n: number): void => void this.bytesAt(8).writeDoubleLE(n, this.at - 8)
   readonly bool = (b: boolean): void => this.u8(b ? 1 : 0)
 
-  /** Adds `need` bytes, which the caller fills in: they end at `length` in the buffer that is given. */
+  /** Reserves `need` bytes for the caller to fill in, and returns the underlying buffer, in which they end at offset `length`. */
   bytesAt(need: number): Buffer {
     this.grow(need)
     return this.bytes
@@ -64,7 +64,7 @@ export class Writer {
     bytes.copy(this.bytes, at)
   }
 
-  /** Lets `write` fill in `length` bytes at an offset. */
+  /** Reserves `length` bytes, and calls `write` with the buffer and their offset to fill them in. */
   fixed(length: number, write: (bytes: Buffer, at: number) => void): void {
     const at = this.grow(length)
     write(this.bytes, at)
@@ -95,7 +95,7 @@ export class Writer {
     this.bytes.write(text, at, 'utf8')
   }
 
-  /** Writes nothing when the text is not ASCII. */
+  /** The fast path for ASCII text. For any other text, it writes nothing and returns false. */
   private wroteAscii(text: string): boolean {
     const start = this.at
     this.u32(text.length)
@@ -147,22 +147,24 @@ export class Writer {
     this.bytes.writeUInt32LE(this.at - lengthAt - 4, lengthAt)
   }
 
-  /** What was written, as a view that later writes overwrite: they begin anew, in the same memory. */
+  /** Returns a view of the written bytes and resets the writer. Later writes reuse the same memory, and so overwrite the view. */
   rewind(): Buffer {
     const written = this.bytes.subarray(0, this.at)
     this.at = 0
     return written
   }
 
-  /** What was written; nothing may be written after it. */
+  /** Returns the written bytes; the writer must not be used afterwards. */
   done(): Buffer {
     const written = this.bytes.subarray(0, this.at)
-    // A small buffer is a part of Node's pool, and so would its copy be.
+    // Copying a small buffer saves nothing: both it and the copy would be slices of Node's pool.
     const slack = this.bytes.length - this.at
     return slack <= Math.max(this.at * SLACK_MAX, BYTES_INITIAL) ? written : Buffer.from(written)
   }
 
-  /** A copy of what was written, after which the writer is empty; undefined if its buffer is too large to be kept. */
+  /**
+   * Returns a copy of the written bytes and resets the writer; undefined, without a reset, if its buffer is too large to keep for reuse.
+   */
   emptied(): Buffer | undefined {
     if (this.bytes.length > REUSED_BYTES_MAX) return undefined
     const copy = Buffer.allocUnsafe(this.at)
@@ -172,7 +174,7 @@ export class Writer {
   }
 }
 
-// Empty writers. A new one leaves a buffer behind each time that it grows, which together take several times the result's size.
+// A pool of empty writers. A new writer discards a buffer each time it grows, which adds up to several times the result's size in garbage.
 // eslint-disable-next-line no-restricted-syntax -- empty buffers
 const spareWriters: Writer[] = []
 
@@ -186,7 +188,7 @@ export const encoded = (write: (w: Writer) => void, capacity?: number): Buffer =
   return copy
 }
 
-/** For a value that many peers get: its bytes are made once, and shared. */
+/** Memoizes `encode` for values that are sent to many peers: each value is encoded once, and its bytes are shared. */
 export const encodedOnce = <A extends object>(
   encode: (w: Writer, value: A) => void,
 ): ((value: A) => Buffer) => {
@@ -198,7 +200,7 @@ export const encodedOnce = <A extends object>(
   }
 }
 
-/** Versioned envelope around bytes in several pieces; `more` further bytes will follow inside it. */
+/** Wraps a list of chunks in a versioned envelope, whose length also covers `more` bytes that the caller appends. */
 export const versionedPieces = (
   structV: number,
   compat: number,

@@ -1,7 +1,7 @@
 /**
- * One word of a command line, taken apart: `--mon-lease=5` has the name `--mon_lease` and the value `5`.
+ * One command-line argument, split into name and value: `--mon-lease=5` has the name `--mon_lease` and the value `5`.
  *
- * In the name of an option, dashes and underscores are alike; the value is kept as it is. Short names may have a value too:
+ * In the name of an option, dashes and underscores are equivalent; the value is kept as it is. Short names may have a value too:
  * `-c=FILE`.
  *
  * Source: ceph src/common/ceph_argparse.cc dashes_to_underscores, va_ceph_argparse_witharg.

@@ -1,5 +1,5 @@
 /**
- * Options of the table on a command line. The programs and `injectargs` read them here:
+ * Parses configuration options on a command line, for the programs and for `injectargs`:
  *
  *   --NAME=VALUE, --NAME VALUE
  *   --NAME, --no-NAME             for booleans; a following `true`, `false`, `1` or `0` is the value of --NAME
@@ -20,7 +20,7 @@ export interface Setting {
 
 interface FoundSetting {
   readonly setting: Setting
-  /** How many words it took. */
+  /** How many arguments the setting consumed. */
   readonly taken: number
 }
 
@@ -28,13 +28,13 @@ const BOOLEAN = /^(true|false|1|0)$/
 const DEFAULT = 'default_'
 const NEGATION = 'no_'
 
-/** The option that `arg` sets; `next` is the word after it. Undefined when `arg` names no option. */
+/** The option that `arg` sets; `next` is the following argument. Undefined when `arg` names no option. */
 export const settingIn = (arg: string, next: string | undefined): FoundSetting | undefined => {
   const { name, inline } = argumentWord(arg)
   return name.startsWith('--') ? settingOf(name.slice('--'.length), inline, next) : undefined
 }
 
-/** As `settingIn`, for an option's name and the value in the same word. */
+/** Like `settingIn`, for an argument that is already split into the option's name and its inline value. */
 export const settingOf = (
   name: string,
   inline: string | undefined,

@@ -3,9 +3,9 @@
  *
  *   - `#` and `;` begin a comment, also inside quotes; a backslash escapes the character after it;
  *     at the end of a line it continues the line;
- *   - a value may be quoted with `"` or `'`; an unquoted one loses the blanks around it;
- *   - blanks inside a key count as one underscore; the last of equal keys wins; sections of one name are merged;
- *   - lines end in LF, CR LF or CR; the last one may end with the file;
+ *   - a value may be quoted with `"` or `'`; an unquoted value is trimmed;
+ *   - blanks inside a key count as one underscore; if a key is repeated, its last value wins; sections with the same name are merged;
+ *   - lines end in LF, CR LF or CR; the last line needs no line end;
  *   - a file without any section may hold one line, which counts as `global`.
  *
  * Source: ceph src/common/ConfUtils.cc IniGrammer.
@@ -24,13 +24,13 @@ export type ConfFile = ReadonlyMap<string, ReadonlyMap<string, string>>
 export const EMPTY_CONF: ConfFile = new Map()
 
 interface Line {
-  /** Without comment and line end; backslashes still there. */
+  /** The line without its comment and line end; escapes are not yet resolved. */
   readonly text: string
   /** 1-based. */
   readonly number: number
 }
 
-/** The sections of `text`; a Left is Ceph's message. */
+/** The sections of `text`; a Left is Ceph's error message. */
 export const parseConfFile = (text: string): E.Either<string, ConfFile> => finished(confFileWork(text))
 
 export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {

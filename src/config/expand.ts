@@ -1,5 +1,5 @@
 /**
- * `$variables` in option values: facts of the daemon (`$cluster`, `$type`, `$id`, …), other options by name.
+ * Expands `$variables` in option values: the daemon's metavariables (`$cluster`, `$type`, `$id`, …), and other options by name.
  * Source: ceph src/common/config.cc md_config_t::_expand_meta.
  */
 
@@ -17,14 +17,14 @@ export interface Identity {
   readonly home?: string
 }
 
-/** Options inside options inside options: more nesting than this is a mistake. */
+/** Maximum nesting depth of options that refer to other options. */
 const DEPTH_MAX = 32
 
 const VARIABLE = /\$(?:\{([a-z_]+)\}|([a-z_]+))/g
 
 /**
  * `text` with its variables replaced. `lookup` gives another option's unexpanded text, undefined when there is no
- * such option: the variable then stays as it is, as does one that leads back to an option being expanded.
+ * such option: the variable then stays as it is, as does a circular reference to an option that is being expanded.
  */
 export const expand = (
   text: string,

@@ -1,7 +1,7 @@
 /**
- * Options that a client may not change for other daemons with write access to the cluster's configuration database alone.
- * Enforced by monitor/own-options.ts and monitor/config-command.ts for paths, and by service/config/login-option.ts for
- * logins.
+ * Security-sensitive options: write access to the cluster's configuration database is not enough to change them for other daemons.
+ * Enforced by monitor/option/own-options.ts and monitor/tell/refuse-told.ts for paths, and by service/config/login-option.ts for
+ * authentication options.
  */
 
 /**
@@ -31,7 +31,7 @@ export const MONITOR_PATH_OPTIONS: ReadonlySet<string> = new Set([
   'setuser_match_path',
   'tmp_dir',
   'tmp_file_template',
-  // Has `wal_dir` and `db_log_dir` among its settings.
+  // This option has `wal_dir` and `db_log_dir` among its settings.
   'mon_rocksdb_options',
   // Programs and code. The names of plugins become part of a path.
   'crush_location_hook',
@@ -42,7 +42,7 @@ export const MONITOR_PATH_OPTIONS: ReadonlySet<string> = new Set([
   'plugin_dir',
 ])
 
-/** Message for such an option, wherever its value is ignored or refused. */
+/** The explanation shown wherever the value of one of MONITOR_PATH_OPTIONS is ignored or refused. */
 export const OWN_PATH_REMEDY = "Monclave's monitors read it only from ceph.conf or the command line"
 
 /** Options that decide who may log in, how long a login outlasts its key, and whether others can impersonate a client. */
@@ -57,7 +57,7 @@ export const LOGIN_OPTIONS: ReadonlySet<string> = new Set([
   'auth_supported',
   'gss_ktab_client_file',
   'gss_target_name',
-  // Versions and signatures of the older messenger.
+  // Versions and signatures of msgr v1.
   'cephx_cluster_require_signatures',
   'cephx_cluster_require_version',
   'cephx_require_signatures',

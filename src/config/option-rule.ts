@@ -1,16 +1,17 @@
 /**
- * The options that have a rule of their own, besides their type and limits.
+ * Custom validators for the options that need more than a check of type and limits.
  *
- * Differs (safe): a name that is repeated in rbd_default_features or rbd_qos_exclude_ops counts once; Ceph adds the bits, which
+ * Differs (safe): a name that is repeated in `rbd_default_features` or `rbd_qos_exclude_ops` counts once; Ceph adds its bit twice, which
  *          selects another feature.
- * Differs (output): when `injectargs` replaces an invalid RBD pool name by the default, the reply has no "Parse error".
+ * Differs (output): when `injectargs` replaces an invalid RBD pool name by the default, Ceph's reply contains "Parse error"; this monitor's
+ * does not.
  * Source: ceph src/common/options/rbd.yaml.in (validator); src/librbd/Features.cc; src/librbd/io/IoOperations.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseSi } from './parse-number.ts'
 
 interface Ruled {
-  /** The normal form; of an invalid text, the part that is valid. */
+  /** The normalized value; for an invalid text, only its valid part. */
   readonly text: string
   /** Ceph's message for an invalid text, which may be empty. */
   readonly error?: string
@@ -18,7 +19,10 @@ interface Ruled {
 
 const NUMBER = /^[+-]?\d+$/
 
-/** A number or a list of `names`, which are in the order of their bits. A number may have only the bits of `settable`. */
+/**
+ * Validates a bit mask, given as a number or as a list of `names`, which are in bit order. A number may have only the bits of `settable`.
+ * An empty text means `blank`.
+ */
 const bitMask =
   (names: string, settable: bigint, blank: bigint) =>
   (given: string): Ruled => {

@@ -1,5 +1,5 @@
 /**
- * Text to value and back, by an option's type. Source: ceph src/common/options.cc Option::parse_value,
+ * Parses and prints option values according to the option's type. Source: ceph src/common/options.cc Option::parse_value,
  * Option::validate.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -17,11 +17,11 @@ import {
   parseSize,
 } from './parse-number.ts'
 
-// With all dashes or none, and possibly in braces.
+// A uuid has all of its dashes or none, and may be enclosed in braces.
 const UUID = /^([0-9a-f]{8})(-?)([0-9a-f]{4})\2([0-9a-f]{4})\2([0-9a-f]{4})\2([0-9a-f]{12})$/i
 const BRACED = /^\{(.*)\}$/
 const DEBUG_LEVEL_MAX = 99
-/** The one refusal whose errno is ERANGE; all others are EINVAL. */
+/** The only error message whose errno is ERANGE; all others are EINVAL. */
 export const OUT_OF_RANGE = `value must be in range [0, ${DEBUG_LEVEL_MAX}]`
 const BLANK_UUID = '00000000-0000-0000-0000-000000000000'
 
@@ -66,7 +66,7 @@ const parseUuid = (text: string): E.Either<string, OptionValue> => {
   return E.right([first, ...groups].join('-').toLowerCase())
 }
 
-// An address without a type is one of msgr v2. Source: ceph src/msg/msg_types.h entity_addr_t::TYPE_DEFAULT.
+// An address without a type prefix is a msgr v2 address. Source: ceph src/msg/msg_types.h entity_addr_t::TYPE_DEFAULT.
 const parsedAddr = (text: string): E.Either<string, OptionValue> => {
   if (text === '' || text === '-') return E.right('-')
   const addr = parseAddr(text)
@@ -82,7 +82,7 @@ const parsedAddrvec = (text: string): E.Either<string, OptionValue> => {
 // A number, or two with a slash before the second; what follows is ignored, as by C's sscanf.
 const DEBUG_LEVELS = /^\s*([+-]?\d+)(?:\/\s*([+-]?\d+))?/
 
-// N alone sets both levels: that of the lines written, and that of the lines gathered in memory for a crash.
+// A single N sets both the log level and the gather level, which applies to the lines kept in memory for a crash.
 const parseDebugLevel = (text: string): E.Either<string, OptionValue> => {
   const [, log, gather] = DEBUG_LEVELS.exec(text) ?? []
   if (log === undefined) return E.left('value must take the form N or N/M, where N and M are integers')
@@ -109,11 +109,11 @@ const validated = (option: Option, value: OptionValue): E.Either<string, OptionV
 const isNumeric = (value: OptionValue): value is bigint | number =>
   typeof value === 'bigint' || typeof value === 'number'
 
-// The table's own limits are numbers of the option's type.
+// The schema has limits as text; they are parsed according to the option's type.
 const limitOf = (option: Option, text: string): bigint | number =>
   option.type === 'float' ? Number(text) : BigInt(text)
 
-/** The table's default in a daemon; a default is right by construction. */
+/** The schema's default for a daemon. It is parsed, but not validated against the option's limits. */
 export const defaultValue = (option: Option): OptionValue => {
   const text = option.daemonDefault ?? option.default
   if (text === undefined) return blankOf(option)

@@ -1,6 +1,7 @@
 /**
- * The schema of Ceph's options: facts, not descriptions. options.json is that of 16.2.15, newer-options.json what later
- * releases have changed. Both are made from running monitors; see tools/capture/option-table.ts and newer-options.ts.
+ * The schema of Ceph's options: names, types, defaults and limits, without descriptions. options.json has the schema of 16.2.15, and
+ * newer-options.json the changes of later releases. Both are captured from running monitors; see tools/capture/option-table.ts and
+ * newer-options.ts.
  */
 import { known } from '../base/assert.ts'
 import { tabulate } from '../base/memo.ts'
@@ -34,7 +35,7 @@ export interface Option {
   readonly longDesc?: string
   /** May be changed while the daemon runs. */
   readonly runtime?: boolean
-  /** Whether a part of Ceph observes changes. For other options, Ceph says that a change may need a restart. */
+  /** Whether a part of Ceph observes changes. For other options, Ceph warns that a change may need a restart. */
   readonly observed?: boolean
   /** The log and gather level of a subsystem: `N` or `N/M`. */
   readonly subsystem?: boolean
@@ -46,7 +47,7 @@ interface Change {
   readonly rows: readonly Option[]
 }
 
-/** Options that Ceph's monitor reads and this one does not; test/unit/config/inventory.test.ts keeps the list. */
+/** Options that Ceph's monitor reads and this one does not; test/unit/config/inventory.test.ts checks the list. */
 export const IGNORED: ReadonlySet<string> = new Set(ignored)
 
 const described = (row: Option): Option =>
@@ -60,7 +61,7 @@ const CHANGES = Object.entries(changes as Readonly<Record<string, Change>>).map(
   rows: change.rows.map(described),
 }))
 
-/** Options that Ceph has from release 21 on, and Monclave with every release. */
+/** Options that Ceph has from release 21 on. Monclave has them whatever the cluster's release. */
 const BACKUP_OPTIONS: readonly Option[] = [
   {
     name: 'mon_backup_interval',
@@ -88,7 +89,7 @@ const BACKUP_OPTIONS: readonly Option[] = [
     default: '10',
     min: '0',
     max: '100',
-    desc: 'Make no backup when so many percent of the disk for backups, or fewer, are free.',
+    desc: 'Make no backup when the free space of the disk for backups is at or below this percentage.',
     runtime: true,
     observed: true,
   },
@@ -137,7 +138,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'bool',
     level: 'advanced',
     default: 'true',
-    desc: 'Propose a change as soon as no other proposal is in progress; only those of many OSDs are gathered. If false, all changes are collected for paxos_propose_interval, as in Ceph.',
+    desc: 'Propose a change as soon as no other proposal is in progress; only changes from many OSDs are batched. If false, all changes are collected for paxos_propose_interval, as in Ceph.',
     runtime: true,
     observed: true,
   },
@@ -232,7 +233,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'size',
     level: 'advanced',
     default: '0',
-    desc: 'With so much free space, a disk is not reported as low, whatever its percentage; 0 to disable.',
+    desc: 'A disk with at least this much free space is not reported as low on space, whatever the percentage; 0 to disable.',
     runtime: true,
   },
   {
@@ -240,7 +241,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'str',
     level: 'advanced',
     default: '',
-    desc: 'Numbers of OSDs that may have a newer osdmap than the monitors. What only these OSDs know, such as new pools, will be lost.',
+    desc: 'Ids of the OSDs that may have a newer osdmap than the monitors. What only these OSDs know, such as new pools, will be lost.',
     runtime: true,
     observed: true,
   },
@@ -279,7 +280,7 @@ const OWN_OPTIONS: readonly Option[] = [
     level: 'advanced',
     default: '134217728',
     min: '4194304',
-    desc: 'The most that the files of one monitor take in the directory of monclave_recorder; the oldest are removed.',
+    desc: 'Maximum total size of the files of one monitor in the directory of monclave_recorder; the oldest are removed.',
   },
   {
     name: 'monclave_metrics_addr',
@@ -315,7 +316,7 @@ export const OPTIONS: ReadonlyMap<string, Option> = new Map([
 ])
 
 /**
- * Options of release 20 that versions 19.2.1 to 19.2.6 brought to release 19. Source: ceph doc/releases/squid.rst and the pull
+ * Options of release 20 that were backported to release 19 in versions 19.2.1 to 19.2.6. Source: ceph doc/releases/squid.rst and the pull
  * requests that it names.
  */
 const SINCE_SQUID: ReadonlySet<string> = new Set([
@@ -332,7 +333,7 @@ const changesUntil = (release: number): readonly Change[] => {
   return CHANGES.filter(({ release: since }) => since <= recorded)
 }
 
-/** The options that a cluster of `release` knows, as defined in that release. */
+/** The options that exist in a cluster of `release`, as defined in that release. */
 export const optionsIn = tabulate((release: number): ReadonlyMap<string, Option> => {
   const table = new Map(OF_PACIFIC)
   for (const change of changesUntil(release)) {
@@ -346,7 +347,7 @@ export const optionsIn = tabulate((release: number): ReadonlyMap<string, Option>
   return table
 })
 
-/** The option that the caller knows to exist. */
+/** The option `name`; asserts that it exists. */
 export const optionNamed = (name: string): Option => known(OPTIONS.get(name), `an option named ${name}`)
 
 /** The option's name as in the schema, with underscores for blanks. Source: ceph src/common/ConfUtils.cc normalize_key_name. */

@@ -19,7 +19,7 @@ import { defaultValue, optionValueJson, parseOptionValue, printOptionValue } fro
 import { OPTIONS, optionNamed, optionsIn, type Option, type OptionValue } from './option.ts'
 import type { OptionsView } from './view.ts'
 
-/** Ascending: a later level hides the earlier ones. */
+/** In ascending precedence: a later level overrides the earlier ones. */
 export const LEVELS = ['default', 'mon', 'file', 'env', 'cmdline', 'override'] as const
 type Level = (typeof LEVELS)[number]
 
@@ -33,12 +33,12 @@ type LevelValues = ReadonlyMap<Level, OptionValue>
 
 const MS_PER_SECOND = 1000
 
-/** Parsed on first use, as a monitor needs few of them. */
+/** Defaults are parsed on first use, because a monitor needs few of them. */
 const builtInDefault = tabulate((name: string): OptionValue => defaultValue(optionNamed(name)))
 
 export class Options implements OptionsView {
   readonly identity: Identity
-  /** What is set, by option and level. */
+  /** The values that were set, by option name and level. */
   readonly values: ReadonlyMap<string, LevelValues>
   // Cached results of `value`, which is called for the same few names again and again. Not part of the logical value.
   private readonly memo = new Map<string, OptionValue>()
@@ -67,7 +67,7 @@ export class Options implements OptionsView {
     return E.right(new Options(this.identity, withEntry(this.values, name, levels)))
   }
 
-  /** A copy with many set; what cannot be set is reported and left out. */
+  /** A copy with all `entries` set on `level`. Entries that cannot be set are skipped, and returned as errors. */
   withAll(
     level: Level,
     entries: Iterable<readonly [name: string, text: string]>,
@@ -86,7 +86,7 @@ export class Options implements OptionsView {
     return { options: new Options(this.identity, values), errors }
   }
 
-  /** A copy with run-time overrides, as injectargs and `config set` make them. */
+  /** A copy with run-time overrides, such as those of injectargs and `config set`. */
   withOverrides(entries: ReadonlyMap<string, string>): E.Either<OptionError, Options> {
     return [...entries].reduce<E.Either<OptionError, Options>>(
       (options, [name, text]) => E.flatMap(options, (o) => o.withRuntimeChange(name, text)),
@@ -173,23 +173,23 @@ export class Options implements OptionsView {
     return Number(this.value(name)) * unit
   }
 
-  /** Variables of any text replaced, as in an option's value. */
+  /** Expands the variables in any text, as in an option's value. */
   expanded(text: string, inside: readonly string[] = []): string {
     return expand(text, this.identity, (name) => this.lookup(name), inside)
   }
 
-  /** Where the value in force comes from. */
+  /** The level that the value in force comes from. */
   levelOf(name: string): Level {
     const levels = this.values.get(name)
     return LEVELS.findLast((level) => levels?.has(level)) ?? 'default'
   }
 
-  /** Names that are set somewhere above the default, in byte order. */
+  /** The names of the options that were set on any level, in byte order. */
   changed(): readonly string[] {
     return [...this.values.keys()].sort(byBytes)
   }
 
-  /** Every option above its default, in byte order, with its text on each level that it is set on. */
+  /** Every option that was set, in byte order, with its text on each level that it is set on. */
   levelTexts(): ReadonlyMap<string, ReadonlyMap<Level, string>> {
     return new Map(
       this.changed().map((name) => [
@@ -247,7 +247,6 @@ export class Options implements OptionsView {
   }
 }
 
-// By their flags these are read only at the start, but Ceph changes them at run time because a part of it observes them.
-// There are more such options (`observed`), such as log_file; this monitor would not apply a change to those, so it refuses
-// it.
+// According to their flags, these options are read only at startup, but Ceph changes them at run time because they have an observer.
+// Other options, such as log_file, are `observed` too; this monitor would not apply a change to them, so it refuses the change.
 const OBSERVED: ReadonlySet<string> = new Set(['host', 'fsid', 'admin_socket_mode', 'clog_to_monitors'])

@@ -1,5 +1,5 @@
 /**
- * Numbers as Ceph's options spell them, with Ceph's words for what is wrong.
+ * Parses numbers in the syntax of Ceph's options, with Ceph's error messages.
  * Source: ceph src/common/strtol.cc, ceph_time.cc parse_timespan.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -10,7 +10,7 @@ const INT64_MIN = -(1n << 63n)
 const INT64_MAX = (1n << 63n) - 1n
 const INT32_MAX = (1n << 31n) - 1n
 
-/** A whole decimal number of 64 bits, signed. */
+/** A signed 64-bit decimal integer. */
 export const parseInteger = (text: string): Parsed<bigint> => {
   const match = /^\s*([+-]?\d+)$/.exec(text)
   if (match === null) return E.left(`Expected option value to be integer, got '${text}'`)
@@ -55,8 +55,9 @@ const IEC_SHIFT: ReadonlyMap<string, bigint> = new Map([
 
 /**
  * A size in bytes: K, Ki and KiB are 1024. It has 64 bits, and may be negative only if it is signed.
- * Differs (accepts): in every release, options take sizes such as `4GiB`, which Ceph takes since 19.2.3, and `4Gx`, which it took before.
- * Differs (output): an invalid unit of a size is described in the words of release 16.
+ * Differs (accepts): whatever the cluster's release, size options accept both `4GiB`, which Ceph accepts since 19.2.3, and `4Gx`, which
+ * Ceph accepted before that version.
+ * Differs (output): the error message for a size with an invalid unit is that of Ceph 16, whatever the cluster's release.
  */
 export const parseSize = (text: string, signed = false, takesKiB = true): Parsed<bigint> => {
   if (text === '') return E.left('strict_iecstrtoll: value not specified')

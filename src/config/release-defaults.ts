@@ -20,7 +20,8 @@ export const optionsOfRelease = (options: Options, release: number): Options => 
 }
 
 /**
- * Since release 18, a program enters its machine's name if it is given no `host`, and the normal form of one default.
+ * Since release 18, Ceph sets two options at startup: `host` to the host name if it is empty, and the default of `rbd_qos_exclude_ops` to
+ * its normalized form.
  * Source: `config diff` of ceph-mon 18.2.7.
  */
 export const withStartValues = (options: Options, release: number): Options => {
@@ -29,7 +30,7 @@ export const withStartValues = (options: Options, release: number): Options => {
   return options.withAll('override', host).options.withAll('default', [['rbd_qos_exclude_ops', '0']]).options
 }
 
-/** Since release 18, mon_cluster_log_level alone says which lines of the cluster log are written. */
+/** Since release 18, mon_cluster_log_level alone determines which lines of the cluster log are written. */
 const ONE_LEVEL = [['mon_cluster_log_to_syslog_level', 'debug']] as const
 
 const changedDefaults = tabulate((release: number): readonly (readonly [name: string, text: string])[] => {

@@ -1,5 +1,5 @@
 /**
- * The codec that every message's file defines: its number, its versions, and how its segments are read and written.
+ * The codec that every message's file defines: the message's type number, its versions, and how its segments are read and written.
  *
  * A message and its codec share one name, Ceph's class name: the type is the value, the constant is the codec.
  */

@@ -1,4 +1,4 @@
-/** Commands to a daemon and their replies; the two for the manager have the same payload and other type numbers. */
+/** Commands to a daemon and their replies; the manager's variants have the same payloads, but different type numbers. */
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { decodeUuid, encodeUuid } from '../codec/type/uuid.ts'
@@ -43,7 +43,7 @@ const encodeReply = (w: Writer, { result, text }: ReplyFields): void => {
 }
 
 /**
- * A command to this one daemon (`ceph tell`).
+ * A command to one specific daemon (`ceph tell`).
  *
  * Grammar: uuid fsid, array of string; data is the command's input. Source: ceph src/messages/MCommand.h.
  */
@@ -75,7 +75,7 @@ export const MCommandReply = messageCodec<MCommandReply>({
   data: (m) => m.data,
 })
 
-/** A command to the active manager, as MCommand. Source: ceph src/messages/MMgrCommand.h. */
+/** A command to the active manager, encoded like MCommand. Source: ceph src/messages/MMgrCommand.h. */
 export interface MMgrCommand extends CommandFields {
   readonly _tag: 'MMgrCommand'
 }
@@ -89,7 +89,7 @@ export const MMgrCommand = messageCodec<MMgrCommand>({
   data: (m) => m.data,
 })
 
-/** The manager's answer, as MCommandReply. Source: ceph src/messages/MMgrCommandReply.h. */
+/** The manager's reply, encoded like MCommandReply. Source: ceph src/messages/MMgrCommandReply.h. */
 export interface MMgrCommandReply extends ReplyFields {
   readonly _tag: 'MMgrCommandReply'
 }

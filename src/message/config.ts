@@ -21,7 +21,7 @@ export const MConfig = messageCodec<MConfig>({
 })
 
 /**
- * Asks once for the options of an entity; answered by MConfig.
+ * A one-time request for the options of an entity; the reply is an MConfig.
  *
  * Grammar: EntityName, string host, string device class. Source: ceph src/messages/MGetConfig.h.
  */

@@ -1,5 +1,5 @@
 /**
- * A message inside a message, as MForward and MRoute carry it: in the classic form of the first messenger, with
+ * A message inside a message, as MForward and MRoute carry it: in the encoding of msgr v1, with
  * the name of its original sender and with checksums.
  *
  * Grammar: message header (codec/type/message-header.ts), footer = { u32 front crc, u32 middle crc, u32 data crc,

@@ -19,7 +19,7 @@ import { decodeEmbedded, encodeEmbedded, type EmbeddedMessage } from './embedded
  */
 export interface MForward {
   readonly _tag: 'MForward'
-  /** The peon's number of this request; MRoute repeats it. */
+  /** The peon's id for this request; MRoute repeats it. */
   readonly tid: bigint
   readonly clientType: number
   readonly clientAddrs: EntityAddrvec

@@ -2,7 +2,7 @@ import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { messageCodec } from './codec.ts'
 
-/** A file system as clients need to know it. */
+/** The id and name of a file system. */
 interface FsInfo {
   readonly fscid: number
   readonly name: string
@@ -20,7 +20,7 @@ export interface MFSMapUser {
   readonly epoch: number
   /** Default file system for clients that do not name one; -1 if there is no default. */
   readonly legacyClientFscid: number
-  /** By fscid, ascending. */
+  /** Sorted by fscid. */
   readonly filesystems: readonly FsInfo[]
 }
 

@@ -6,7 +6,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * Asks for the statistics of pools, by name.
+ * Requests the statistics of pools, by name.
  *
  * Grammar: paxos prefix, uuid fsid, array of string. Source: ceph src/messages/MGetPoolStats.h.
  */
@@ -43,7 +43,7 @@ export interface MGetPoolStatsReply {
   readonly _tag: 'MGetPoolStatsReply'
   readonly version: bigint
   readonly fsid: string
-  /** Name to encoded pool_stat_t. */
+  /** Pool name → encoded pool_stat_t. */
   readonly poolStats: ReadonlyMap<string, Buffer>
   /** True when every OSD reports its usage per pool. */
   readonly perPool: boolean

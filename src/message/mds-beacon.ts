@@ -6,7 +6,7 @@ import { messageCodec } from './codec.ts'
 import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 
 /**
- * An MDS reports that it is alive, and the state that it has or wants; the monitor answers with the same message.
+ * An MDS reports that it is alive, and its current or requested state; the monitor replies with an MMDSBeacon too.
  *
  * Grammar: paxos prefix, uuid fsid, u64 global id, i32 state, u64 seq, string name, i32 -1, string "", CompatSet,
  *          MDSHealth, [map string → string system info, only in state BOOT], u64 features, i32 -1, bool false (7),
@@ -15,7 +15,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
  */
 export interface MMDSBeacon {
   readonly _tag: 'MMDSBeacon'
-  /** The FSMap epoch that the sender has; in the answer the monitor's. */
+  /** The FSMap epoch that the sender has; in the reply, the monitor's epoch. */
   readonly version: bigint
   readonly fsid: string
   readonly globalId: bigint
@@ -25,10 +25,10 @@ export interface MMDSBeacon {
   readonly name: string
   readonly compat: CompatSet
   readonly health: MdsHealth
-  /** Facts about the host; empty unless the state is BOOT. */
+  /** Metadata of the host; empty unless the state is BOOT. */
   readonly sysInfo: StringMap
   readonly mdsFeatures: bigint
-  /** File system that it wants to join; empty for any. */
+  /** The file system that the MDS prefers to join; empty for any. */
   readonly fs: string
 }
 

@@ -4,7 +4,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * The ranks to which an MDS wants to hand over load.
+ * The ranks to which an MDS wants to export load.
  *
  * Grammar: paxos prefix, u64 global id, set of i32 ranks. Source: ceph src/messages/MMDSLoadTargets.h.
  */

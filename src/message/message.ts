@@ -32,7 +32,7 @@ const VERSION_FIRST = 1
 /**
  * The message in `raw`; buffers in it are views of the input. Bytes after the last field, from a newer sender, are ignored.
  *
- * Errors: Incompatible when the sender says that our version is too old to understand it; BadValue when the
+ * Errors: Incompatible when the message's compat version is newer than our version; BadValue when the
  *         sender's version is older than any that we read; otherwise what is wrong with the fields.
  * Source: ceph src/msg/Message.cc decode_message.
  */
@@ -49,7 +49,7 @@ export const decodeMessage = (raw: RawMessage): E.Either<DecodeError, Message> =
   return r.done(codec.decode(r, { version, data: raw.data }))
 }
 
-/** `message` as the messenger sends it; `tid` is the request's number in an answer, 0 otherwise. */
+/** `message` as the messenger sends it; `tid` is the request's transaction id in a reply, and 0 otherwise. */
 export const encodeMessage = (message: Message, { tid }: { readonly tid: bigint }): RawMessage => {
   if (message._tag === 'UnknownMessage') return { ...message.raw, seq: 0n, tid }
   const codec = known(BY_NAME.get(message._tag), `a codec of ${message._tag}`)

@@ -10,7 +10,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * A manager reports that it is alive, and what it can do.
+ * A manager reports that it is alive, and which modules, commands and services it provides.
  *
  * Grammar: paxos prefix, entity_addrvec_t server, u64 gid, bool available, string name, uuid fsid, set of string
  *          module names, array of MonCommand, map string → string metadata, map string → string services,
@@ -28,13 +28,13 @@ export interface MMgrBeacon {
   readonly available: boolean
   readonly name: string
   readonly fsid: string
-  /** Only in the first beacon as active. */
+  /** Sent only in the first beacon after the manager has become active. */
   readonly commandDescs: readonly MonCommand[]
   readonly metadata: StringMap
   readonly services: StringMap
   readonly modules: readonly ModuleInfo[]
   readonly mgrFeatures: bigint
-  /** By name. */
+  /** Sorted by name. */
   readonly clients: readonly MgrClientAddrs[]
 }
 

@@ -1,6 +1,6 @@
 import { messageCodec } from './codec.ts'
 
-/** Ends a session with the manager. Grammar: string daemon name, string service name. Source: ceph src/messages/MMgrClose.h. */
+/** Closes a session with the manager. Grammar: string daemon name, string service name. Source: ceph src/messages/MMgrClose.h. */
 export interface MMgrClose {
   readonly _tag: 'MMgrClose'
   readonly daemonName: string

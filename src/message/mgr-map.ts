@@ -8,7 +8,7 @@ export interface MMgrMap {
   readonly map: MgrMap
 }
 
-// Every daemon and client gets it in each session. It describes hundreds of options of the managers' modules.
+// The MgrMap is encoded only once: it is sent in the session of every daemon and client, and describes hundreds of module options.
 const sharedBytes = encodedOnce(encodeMgrMap)
 
 export const MMgrMap = messageCodec<MMgrMap>({

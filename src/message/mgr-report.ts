@@ -15,10 +15,10 @@ import { messageCodec } from './codec.ts'
 /**
  * A daemon's regular report to the active manager: the values of its counters, and its health.
  *
- * Grammar: string daemon name, array of PerfCounterType, blob values, array of string paths that are gone, string
+ * Grammar: string daemon name, array of PerfCounterType, blob values, array of string undeclared paths, string
  *          service name, optional map string → string daemon status, array of DaemonHealthMetric, blob options,
  *          map of an OSD's reports, optional map string → string task status, optional metric report.
- *          The last and the OSD's reports are never written.
+ *          A monitor never writes an OSD's reports or a metric report.
  * Source: ceph src/messages/MMgrReport.h.
  */
 export interface MMgrReport {

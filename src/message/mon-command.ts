@@ -13,7 +13,7 @@ export interface MMonCommand {
   readonly _tag: 'MMonCommand'
   readonly version: bigint
   readonly fsid: string
-  /** Usually one JSON text; several strings are the pieces of one text. */
+  /** Usually one JSON text; several strings are concatenated to one text. */
   readonly cmd: readonly string[]
   readonly data: Buffer
 }
@@ -44,7 +44,7 @@ export const MMonCommand = messageCodec<MMonCommand>({
  */
 export interface MMonCommandAck {
   readonly _tag: 'MMonCommandAck'
-  /** Last committed version of the service that answered. */
+  /** Last committed version of the service that handled the command. */
   readonly version: bigint
   /** 0 or a negative errno. */
   readonly result: number

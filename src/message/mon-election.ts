@@ -24,7 +24,10 @@ export interface MMonElection {
   readonly monmapBytes: Buffer
   readonly quorum: ReadonlySet<number>
   readonly quorumFeatures: bigint
-  /** VICTORY: the leader's command table; PROPOSE under the connectivity strategy: the sender's scores. */
+  /**
+   * VICTORY: the leader's command table; PROPOSE under the connectivity strategy: the sender's scores; ACK between Monclave's monitors: a
+   * LeaseNote.
+   */
   readonly sharing: Buffer
   readonly monFeatures: bigint
   readonly metadata: StringMap

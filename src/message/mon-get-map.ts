@@ -1,7 +1,7 @@
 import { messageCodec } from './codec.ts'
 import { PRIORITY } from './raw.ts'
 
-/** Asks for the monitor map; answered by MMonMap. No fields. Source: ceph src/messages/MMonGetMap.h. */
+/** Requests the monmap; the reply is an MMonMap. No fields. Source: ceph src/messages/MMonGetMap.h. */
 export interface MMonGetMap {
   readonly _tag: 'MMonGetMap'
 }

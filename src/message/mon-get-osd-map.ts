@@ -3,7 +3,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * Asks for ranges of full and incremental osdmaps; answered by MOSDMap.
+ * Requests ranges of full and incremental osdmaps; the reply is an MOSDMap.
  *
  * Grammar: paxos prefix, u32 full first, u32 full last, u32 incremental first, u32 incremental last.
  * Units: epochs; 0 and 0 for no range. Source: ceph src/messages/MMonGetOSDMap.h.

@@ -6,7 +6,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * Asks which snapshots were purged in a range of epochs.
+ * Requests the snapshots that were purged in a range of epochs.
  *
  * Grammar: paxos prefix, u32 start, u32 last. Source: ceph src/messages/MMonGetPurgedSnaps.h.
  */
@@ -36,7 +36,7 @@ export const MMonGetPurgedSnaps = messageCodec<MMonGetPurgedSnaps>({
 })
 
 /**
- * Epoch → pool → snapshots that were purged in it, for all epochs up to `last`.
+ * Epoch → pool → snapshots that were purged in that epoch, for all epochs up to `last`.
  *
  * Grammar: paxos prefix, u32 start, u32 last, map u32 epoch → map i64 pool → map u64 start → u64 length.
  * Source: ceph src/messages/MMonGetPurgedSnapsReply.h.

@@ -2,7 +2,7 @@ import { messageCodec } from './codec.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * Asks for the newest version of a map; answered by MMonGetVersionReply with the same handle.
+ * Requests the newest version of a map; the reply is an MMonGetVersionReply with the same handle.
  *
  * Grammar: u64 handle, string what. Source: ceph src/messages/MMonGetVersion.h.
  */

@@ -45,10 +45,11 @@ export interface MMonPaxos {
   /** LEASE: the end of the lease on the leader's clock; LEASE_ACK: the peon's clock. */
   readonly leaseTimestamp: Utime
   readonly sentTimestamp: Utime
-  /** Obsolete, like `latestValue`: 0 and empty. */
+  /** Obsolete: always 0. */
   readonly latestVersion: bigint
+  /** Obsolete and empty in Ceph. Between Monclave's monitors, it carries the encoded LeaseNote of the strict lease. */
   readonly latestValue: Buffer
-  /** Version to encoded transaction. */
+  /** Version → encoded transaction. */
   readonly values: ReadonlyMap<Version, Buffer>
   /** LEASE_ACK: features of the peon's sessions, an encoded FeatureMap. */
   readonly featureMap: Buffer

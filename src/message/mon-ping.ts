@@ -5,7 +5,7 @@ import { messageCodec } from './codec.ts'
 export const MON_PING_OP = { PING: 1, PING_REPLY: 2 } as const
 
 /**
- * Heartbeat between monitors, with what the sender knows about the connections of all monitors.
+ * Heartbeat between monitors, with the sender's connection scores for all monitors.
  *
  * Grammar: u8 op, utime stamp, blob tracker, u32 padding length, padding.
  * Source: ceph src/messages/MMonPing.h.

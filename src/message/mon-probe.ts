@@ -6,7 +6,7 @@ import { messageCodec } from './codec.ts'
 export const PROBE_OP = { PROBE: 1, REPLY: 2, MISSING_FEATURES: 6 } as const
 
 /**
- * A monitor asks its peers for their quorum, their monmap and their Paxos versions, or answers.
+ * A monitor's request for a peer's quorum, monmap and Paxos versions, or the reply to it.
  *
  * Grammar: uuid fsid, i32 op, string name, set i32 quorum, blob monmap, bool has ever joined, u64 paxos first,
  *          u64 paxos last, u64 required features, u8 release, i32 leader.

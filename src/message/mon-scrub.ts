@@ -15,7 +15,7 @@ export interface ScrubResult {
 export const EMPTY_SCRUB_RESULT: ScrubResult = { prefixCrc: new Map(), prefixKeys: new Map() }
 
 /**
- * The leader asks for checksums of a range of the store, and the peons answer, so that their stores can be compared.
+ * The leader requests checksums of a range of the store, and the peons reply, so that their stores can be compared.
  *
  * Grammar: u8 op, u64 version, ScrubResult versioned 1/1 { map string → u32, map string → u64 }, i32 key count,
  *          string last prefix, string last key.

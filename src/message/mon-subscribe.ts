@@ -4,7 +4,7 @@ import type { Writer } from '../codec/writer.ts'
 import { messageCodec } from './codec.ts'
 import { PRIORITY } from './raw.ts'
 
-/** One subscription: its first epoch, and whether it ends after the first answer. */
+/** One subscription: its first epoch, and whether it ends after the first delivery. */
 interface SubscribeItem {
   /** The next epoch that the client wants; 0 for the newest. */
   readonly start: bigint

@@ -11,7 +11,7 @@ export interface MOSDAlive {
   readonly _tag: 'MOSDAlive'
   /** The osdmap epoch that the sender has. */
   readonly version: bigint
-  /** Epoch. */
+  /** The requested up_thru epoch. */
   readonly want: number
 }
 

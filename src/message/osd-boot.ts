@@ -6,7 +6,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * An OSD has started and wants to be up.
+ * An OSD has started and asks to be marked up.
  *
  * Grammar: paxos prefix, OSDSuperblock, entity_addrvec_t heartbeat back, entity_addrvec_t cluster, u32 boot epoch,
  *          entity_addrvec_t heartbeat front, map string → string metadata, u64 features.
@@ -19,7 +19,7 @@ export interface MOSDBoot {
   readonly superblock: OsdSuperblock
   readonly hbBackAddrs: EntityAddrvec
   readonly clusterAddrs: EntityAddrvec
-  /** Last epoch in which it was up; 0 for never in this process. */
+  /** Last epoch in which the OSD was up; 0 if this process has never been up. */
   readonly bootEpoch: number
   readonly hbFrontAddrs: EntityAddrvec
   readonly metadata: StringMap

@@ -8,7 +8,7 @@ import { PRIORITY } from './raw.ts'
 export const OSD_FAILURE = { FAILED: 1, IMMEDIATE: 2 } as const
 
 /**
- * An OSD reports that another OSD does not answer.
+ * An OSD reports that another OSD does not respond to heartbeats.
  *
  * Grammar: paxos prefix, uuid fsid, i32 target, entity_addrvec_t, u32 epoch, u8 flags, i32 failed for.
  * Source: ceph src/messages/MOSDFailure.h.

@@ -3,7 +3,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * An OSD's own view of how full it is differs from the osdmap's.
+ * An OSD reports that its fullness state differs from that in the osdmap.
  *
  * Grammar: paxos prefix, u32 map epoch, u32 state bits. Source: ceph src/messages/MOSDFull.h.
  */

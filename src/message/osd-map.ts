@@ -4,7 +4,7 @@ import { decodeUuid, encodeUuid } from '../codec/type/uuid.ts'
 import type { Writer } from '../codec/writer.ts'
 import { messageCodec } from './codec.ts'
 
-/** Epoch to encoded map. */
+/** Epoch → encoded map. */
 type EncodedMaps = ReadonlyMap<number, Buffer>
 
 /**

@@ -4,7 +4,7 @@ import { messageCodec } from './codec.ts'
 import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 
 /**
- * An OSD that stops asks to be marked down, and waits for the same message back.
+ * An OSD that is shutting down asks to be marked down, and waits for an MOSDMarkMeDown as the reply.
  *
  * Grammar: paxos prefix, uuid fsid, i32 target, entity_addrvec_t, u32 epoch, bool request ack,
  *          bool down and dead (version 4).
@@ -17,7 +17,7 @@ export interface MOSDMarkMeDown {
   readonly targetOsd: number
   readonly targetAddrs: EntityAddrvec
   readonly epoch: number
-  /** False in the answer. */
+  /** False in the reply. */
   readonly requestAck: boolean
   readonly downAndDead: boolean
 }

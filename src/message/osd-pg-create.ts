@@ -26,7 +26,7 @@ export interface PgToCreate {
 export interface MOSDPGCreate2 {
   readonly _tag: 'MOSDPGCreate2'
   readonly epoch: number
-  /** In the order of the placement groups. */
+  /** Sorted by PG id. */
   readonly pgs: readonly PgToCreate[]
 }
 

@@ -5,11 +5,11 @@ import { messageCodec } from './codec.ts'
 import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
-/** A temporary acting set for a placement group until it is backfilled; no OSDs to remove it. */
+/** A temporary acting set for a placement group until it is backfilled; an empty list removes the pg_temp entry. */
 type PgTempEntry = readonly [pg: PgId, osds: readonly number[]]
 
 /**
- * A primary asks for other acting sets than CRUSH gives.
+ * A primary requests acting sets that differ from the result of CRUSH.
  *
  * Grammar: paxos prefix, u32 map epoch, map pg_t → array of i32, bool forced (version 2).
  * Source: ceph src/messages/MOSDPGTemp.h.
@@ -18,7 +18,7 @@ export interface MOSDPGTemp {
   readonly _tag: 'MOSDPGTemp'
   readonly version: bigint
   readonly mapEpoch: number
-  /** In the order of the placement groups. */
+  /** Sorted by PG id. */
   readonly pgTemp: readonly PgTempEntry[]
   readonly forced: boolean
 }

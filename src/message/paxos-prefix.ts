@@ -1,5 +1,5 @@
 /**
- * The first fields of a PaxosService's messages: in a request, the version of the sender's map; in an answer, the
+ * The first fields of a PaxosService's messages: in a request, the version of the sender's map; in a reply, the
  * version that it refers to.
  *
  * Grammar: u64 version, i16 -1, u64 0 (the last two named a session before Jewel and are ignored).

@@ -1,18 +1,18 @@
 import { messageCodec } from './codec.ts'
 
 /**
- * Asks whether the monitor is alive; the answer is the same message with a JSON report of health and state.
+ * Checks whether the monitor is alive; the reply is an MPing with a JSON report of health and state.
  *
- * Grammar: nothing in the question; string in the answer.
+ * Grammar: nothing in the request; string in the reply.
  * Source: ceph src/messages/MPing.h; src/mon/Monitor.cc Monitor::handle_ping.
  */
 export interface MPing {
   readonly _tag: 'MPing'
-  /** The report; undefined in the question. */
+  /** The report; undefined in the request. */
   readonly report: string | undefined
 }
 
-// Ceph sets the answer's payload directly, without the encoder that fills in a compat version.
+// Ceph sets the reply's payload directly, without the encoder that fills in a compat version.
 const COMPAT_UNSET = 0
 
 export const MPing = messageCodec<MPing>({

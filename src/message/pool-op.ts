@@ -15,7 +15,7 @@ export const POOL_OP = {
 } as const
 
 /**
- * A change of a pool or its snapshots, by librados instead of a command.
+ * A change of a pool or its snapshots, requested through librados instead of a command.
  *
  * Grammar: paxos prefix, uuid fsid, u32 pool, u32 op, u64 0, u64 snapshot id, string name, u8 0, i16 crush rule.
  * Source: ceph src/messages/MPoolOp.h.

@@ -1,8 +1,8 @@
 /** A message as the messenger carries it: header fields and up to three payload segments, not yet decoded. */
 export interface RawMessage {
-  /** Per-connection number, from 1; 0 before the messenger has assigned it. */
+  /** Sequence number within the connection, from 1; 0 before the messenger has assigned it. */
   readonly seq: bigint
-  /** The sender's own number of a request; the reply repeats it. */
+  /** The sender's transaction id for a request; the reply repeats it. */
   readonly tid: bigint
   readonly type: number
   /** 64 low, 127 default, 196 high, 255 highest. */

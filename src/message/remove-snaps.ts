@@ -3,7 +3,7 @@ import { messageCodec } from './codec.ts'
 import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 
 /**
- * Snapshots to delete; in the answer, the deleted ones.
+ * Snapshots to delete; in the reply, the snapshots that were deleted.
  *
  * Grammar: paxos prefix, map i32 pool → array of u64 snapshot ids. Source: ceph src/messages/MRemoveSnaps.h.
  */

@@ -3,7 +3,7 @@ import { messageCodec } from './codec.ts'
 import { decodeEmbedded, encodeEmbedded, type EmbeddedMessage } from './embedded.ts'
 
 /**
- * The leader's answer to an MForward, for the peon to pass on to its client.
+ * The leader's reply to an MForward, for the peon to pass on to its client.
  *
  * Grammar: u64 tid, entity_inst_t blank, bool has message, [embedded message], u32 first osdmap to send.
  * Source: ceph src/messages/MRoute.h.
@@ -12,9 +12,9 @@ export interface MRoute {
   readonly _tag: 'MRoute'
   /** The tid of the MForward. */
   readonly tid: bigint
-  /** Undefined when there is no answer: the peon drops the request. */
+  /** Undefined when there is no reply: the peon drops the request. */
   readonly embedded: EmbeddedMessage | undefined
-  /** Not 0: the peon sends the client its osdmaps from this epoch on. */
+  /** If not 0, the peon sends the client its osdmaps from this epoch on. */
   readonly sendOsdmapFirst: number
 }
 

@@ -4,7 +4,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * Asks how full the cluster or one pool is.
+ * Requests the usage of the cluster or of one pool.
  *
  * Grammar: paxos prefix, uuid fsid, optional i64 pool (version 2). Source: ceph src/messages/MStatfs.h.
  */

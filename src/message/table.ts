@@ -1,4 +1,4 @@
-/** Every message that a monitor reads or writes, and the only list of them, by type number. */
+/** The codecs of all messages that a monitor reads or writes, sorted by type number. This is the only such list. */
 import { MAuth, MAuthReply } from './auth.ts'
 import { MCommand, MCommandReply, MMgrCommand, MMgrCommandReply } from './command.ts'
 import { MConfig, MGetConfig } from './config.ts'

@@ -7,7 +7,7 @@ import { messageCodec } from './codec.ts'
 export const TIME_CHECK_OP = { PING: 1, PONG: 2, REPORT: 3 } as const
 
 /**
- * Compares the monitors' clocks: the leader pings, the peons answer with their time, the leader reports to all.
+ * Compares the monitors' clocks: the leader pings, the peons reply with their time, the leader reports to all.
  *
  * Grammar: i32 op, u64 epoch, u64 round, utime, map i32 → f64 skews, map i32 → f64 latencies.
  * Source: ceph src/messages/MTimeCheck2.h.

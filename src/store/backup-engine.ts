@@ -1,5 +1,5 @@
 /**
- * Reads backups that RocksDB's own BackupEngine has made, as Ceph 21 does: `meta/N`, `private/N/`, `shared_checksum/`.
+ * Reads backups that RocksDB's own BackupEngine has created, such as those of Ceph 21: `meta/N`, `private/N/`, `shared_checksum/`.
  * Source: rocksdb include/rocksdb/c.h; ceph src/kv/RocksDBStore.cc of release 21.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -10,11 +10,11 @@ import type { ErrorOut, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
 
 interface EngineBackup {
   readonly id: number
-  /** In ms since 1970. */
+  /** When the backup was created, in ms since 1970. */
   readonly madeMs: number
 }
 
-/** Writes the newest backup in `folder` as a database to the directory `path`, after a check of all sums. */
+/** Writes the newest backup in `folder` as a database to the directory `path`, verifying all checksums. */
 export const extractNewest =
   (library: RocksdbLibrary, folder: string, path: string): TE.TaskEither<Error, EngineBackup> =>
   async () => {

@@ -1,7 +1,7 @@
-/** What operations have changed, so that only those who read it need to look again. */
+/** Tracks the keys that store operations have changed, so that only the readers of those keys need to read again. */
 import type { Op } from './transaction.ts'
 
-/** `all` when a range was erased. */
+/** The changed keys of one prefix; `all` when a range was erased. */
 type Keys = readonly string[] | 'all'
 
 /** Prefix → changed keys; `everything` after a start, or when the whole store was replaced. */
@@ -9,7 +9,7 @@ export type Changes = 'everything' | ReadonlyMap<string, Keys>
 
 export const NO_CHANGES: Changes = new Map()
 
-/** `changes`, and those of `ops`. */
+/** `changes` plus the keys that `ops` change. */
 export const withChanges = (changes: Changes, ops: readonly Op[]): Changes => {
   if (changes === 'everything') return changes
   const next = new Map(changes)

@@ -1,13 +1,13 @@
 /**
  * Compactions that transactions request after they have erased old versions. A compaction may rewrite whole tables, and
- * competes with client requests for disk and processor. So each run is followed by a pause, REST times as long as the run.
- * Requests that come earlier wait for the first one after the pause, and are merged into one compaction per prefix.
+ * competes with client requests for disk and processor. So each run is followed by a pause, `REST` times as long as the run.
+ * Requests that arrive earlier are deferred until the first request after the pause, and are merged into one compaction per prefix.
  */
 import type { StoreMeasures } from './store-measures.ts'
 
 const REST = 9
 
-/** From ≤ key < until. */
+/** The keys with from ≤ key < until. */
 export type KeyRange = readonly [from: Buffer, until: Buffer]
 
 export class Compactions {
@@ -17,7 +17,7 @@ export class Compactions {
   private readonly asked = new Map<string, KeyRange>()
   private running: Promise<void> | undefined
   private restsUntil = -Infinity
-  /** Ranges of the current run that come after the one being compacted. */
+  /** The number of ranges that remain in the current run, not counting the range being compacted. */
   private left = 0
   private readonly measures: Pick<StoreMeasures, 'waitingRanges' | 'mergedRanges'>
 

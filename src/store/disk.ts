@@ -1,10 +1,10 @@
-/** The data on disk, which a StoreView reads synchronously, in the middle of a pure step. Keys are combined (see key.ts). */
+/** The data on disk, which a StoreView reads synchronously, in the middle of a pure step. Keys include their prefix (see `combinedKey`). */
 export interface Disk {
   readonly get: (key: string) => Buffer | undefined
   readonly has: (key: string) => boolean
-  /** All keys of a prefix, in byte order, where they are known without reading the entries. */
+  /** All keys of a prefix, in byte order; undefined unless they are known without reading the entries. */
   readonly keys?: (prefix: string) => Iterable<string> | undefined
-  /** From the first key that is not below `from`, in byte order. */
+  /** The entries with key ≥ `from`, in byte order. */
   readonly entries: (from: string) => Iterable<DiskEntry>
 }
 

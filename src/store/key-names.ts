@@ -1,5 +1,5 @@
 /**
- * The names of all keys of a prefix. To list them RocksDB also reads the values, which may be gigabytes. So they are listed
+ * A cache of all key names of a prefix. To list keys, RocksDB also reads their values, which may be gigabytes. So the keys are listed
  * once, at the first request, and later writes update the list.
  *
  * Limit: NAMES_MAX names per prefix.

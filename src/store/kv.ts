@@ -8,45 +8,45 @@ import type { StoreMiss } from './unread.ts'
 export type StoreError =
   /** There is no store at the path, and `create` was false. */
   | { readonly _tag: 'StoreMissing'; readonly path: string }
-  /** Another process has it open. */
+  /** Another process has the store open. */
   | { readonly _tag: 'StoreLocked'; readonly path: string; readonly cause: Error }
   | { readonly _tag: 'StoreFailed'; readonly path: string; readonly cause: Error }
   /** Used after close. */
   | { readonly _tag: 'StoreClosed'; readonly path: string }
 
-/** How many values were read without waiting: from memory at once, and those that had to be loaded from the disk first. */
+/** Counts of non-blocking reads: those served from memory, and those whose value had to be loaded from the disk first. */
 export interface ReadCounts {
   readonly memory: number
   readonly disk: number
 }
 
 export interface Kv {
-  /** The store after all finished commits. A read waits for the disk, unless `readsWait` says otherwise. */
+  /** The store after all finished commits. A read blocks on the disk, unless that is turned off with `readsWait`. */
   readonly disk: Disk
   /** Sets whether a read that needs the disk waits for it, or fails with a StoreMiss. */
   readonly readsWait: (wait: boolean) => void
   /** Live counters: later reads change this object. */
   readonly readCounts: ReadCounts
   readonly measures: StoreMeasures
-  /** Loads into memory what a read has missed; of a range `bytes` or slightly more. An urgent load overtakes others. */
+  /** Loads into memory the data that a read has missed. For a range, it loads `bytes` or slightly more. Urgent loads run before others. */
   readonly load: (miss: StoreMiss, bytes: number, isUrgent?: boolean) => TE.TaskEither<StoreError, void>
   /**
    * Applies a transaction atomically. Transactions take effect in the order in which their tasks are run, and the store
-   * never has a later one without the earlier ones. With `sync` the task ends only when this transaction, and so every
-   * earlier one, is on disk. Without it a crash of the machine can lose the transaction, and for some milliseconds a crash
-   * of the process can.
+   * never has a later one without the earlier ones. With `sync` the task completes only when this transaction, and so every
+   * earlier one, is on disk. Without it a crash of the machine can lose the transaction, and for the first few milliseconds
+   * so can a crash of the process.
    */
   readonly commit: (
     transaction: Transaction,
     options: { readonly sync: boolean },
   ) => TE.TaskEither<StoreError, void>
-  /** Empties the block cache, and begins to write the memtable to a table. */
+  /** Empties the block cache, and starts to flush the memtable to an SST file. */
   readonly dropCaches: TE.TaskEither<StoreError, void>
-  /** Rewrites all tables, to free the space of erased keys. */
+  /** Rewrites all SST files, to free the space of erased keys. */
   readonly compact: TE.TaskEither<StoreError, void>
   /**
    * Copies the store as it is now to the directory `path`, which must not exist; commits continue. The copy is on disk when the
-   * task ends. In the same file system it consists of links to the store's tables.
+   * task completes. In the same file system it consists of hard links to the store's SST files.
    */
   readonly checkpoint: (path: string) => TE.TaskEither<StoreError, void>
   /** Writes the queued commits, then closes the store. */

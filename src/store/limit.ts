@@ -1,13 +1,13 @@
 /** The sizes of the store's caches and writes. */
 
 export interface StoreLimits {
-  /** RocksDB's cache for blocks of tables. It has one shard, so that a value of many megabytes fits too. */
+  /** The size of RocksDB's block cache. It has one shard, so that a value of many megabytes fits too. */
   readonly blockCacheBytes: number
-  /** A memtable. There may be two: one being filled, and one being written to a table. */
+  /** The size of a memtable. There may be two: one being filled, and one being flushed. */
   readonly memtableBytes: number
-  /** Total size of the loaded ranges that are remembered: less than the block cache, and more than one event reads. */
+  /** Total size of the loaded ranges that are tracked: less than the block cache, and more than one event reads. */
   readonly loadedBytesMax: number
-  /** What one write may gather from several transactions. RocksDB copies a write as a whole. */
+  /** The maximum size of a write batch that groups several transactions. RocksDB copies a batch as a whole. */
   readonly groupBytesMax: number
 }
 

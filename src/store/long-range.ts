@@ -1,4 +1,4 @@
-/** Reads thousands of entries in chunks, each from the store as it is by then. */
+/** Reads thousands of entries in chunks, each chunk from the state that the store has at that time. */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../base/assert.ts'
 import { attempt, itemsInBytes, type ReadOf, STEP_ITEMS_MAX, type Work } from '../base/work.ts'
@@ -8,11 +8,11 @@ import type { StoreView } from './view.ts'
 /** Work that reads the store in later steps too. */
 export type StoreWork<A> = Work<A, ReadOf<StoreView>>
 
-/** Does all of the work at once. */
+/** Runs `work` to completion against `store`, without interruption. */
 export const finishedOn = <A>(store: StoreView, work: StoreWork<A>): A =>
   known(attempt(work, store, Infinity), 'the result of unlimited work').value
 
-/** The result of `read` on the current store. After a miss it is called again; any other failure ends the work. */
+/** The result of `read` on the current store. After a cache miss `read` is called again; any other failure aborts the work. */
 export function* readLater<A>(read: (store: StoreView) => A): StoreWork<A> {
   let outcome: E.Either<unknown, A> | undefined
   yield (store) => {
@@ -29,8 +29,8 @@ export function* readLater<A>(read: (store: StoreView) => A): StoreWork<A> {
 type Entry = readonly [key: string, value: Buffer]
 
 /**
- * Gives each entry of `range` to `visit`, in order, until that returns false. `range` begins at `from`, or without it at its first
- * key. An entry that is written meanwhile is seen at most once, with its old or its new value.
+ * Calls `visit` for each entry of `range`, in order, until `visit` returns false. `range` must start at `from`, or at its first key if
+ * `from` is undefined. An entry that is written meanwhile is seen at most once, with its old or its new value.
  */
 export function* eachInRange(
   range: (store: StoreView, from?: string) => Iterable<Entry>,

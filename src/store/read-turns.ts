@@ -1,10 +1,10 @@
 /**
- * Turns of the reads that may wait for the disk. Each takes one of four threads of libuv's pool, which also serve a
- * write, a compaction and the process's other files. So that none of these ever waits behind reads, at most READS_MAX run at
- * once, however many clients wait for one.
+ * Schedules the reads that may block on the disk. Each takes one of the four threads of libuv's pool, which also serve a
+ * write, a compaction and the process's other file I/O. So that none of these ever waits behind reads, at most READS_MAX reads run at
+ * once, however many clients are waiting.
  *
- * There are two kinds: a value takes one call, a walk over many entries one for each. While both kinds wait, each has its
- * share of the turns. Urgent reads of either kind go first: a commit that needs a value must not wait for thousands of clients.
+ * There are two kinds of reads: a `value` read makes one call, and a `walk` over a range makes many. While both kinds are waiting, they
+ * share the threads equally. Urgent reads of either kind go first: a commit that needs a value must not wait for thousands of clients.
  */
 const READS_MAX = 2
 
@@ -22,12 +22,12 @@ export class ReadTurns {
   }
   private readonly urgent: (() => void)[] = []
 
-  /** Whether a read of many calls should end its turn early. */
+  /** Whether an urgent read is waiting; a walk should then release its thread early. */
   get isWanted(): boolean {
     return this.urgent.length > 0
   }
 
-  /** The result of `read`, which is called when it is its turn and does not reject. */
+  /** Calls `read` once a thread is free for it, and returns its result. `read` must not reject. */
   take<A>(kind: Kind, isUrgent: boolean, read: () => Promise<A>): Promise<A> {
     const queue = this.queues[kind]
     const waiting = isUrgent ? this.urgent : queue.waiting

@@ -1,4 +1,4 @@
-/** RocksDB's iterators: one that is moved on the calling thread, and one that leaves the disk to libuv's pool. */
+/** Wrappers of RocksDB's iterators: `Cursor` moves on the calling thread, and `Walk` does its disk reads in libuv's pool. */
 import * as E from 'fp-ts/lib/Either.js'
 import { checked, later } from './rocksdb-call.ts'
 import type { Pointer, RocksdbLibrary, SizeOut } from './rocksdb-library.ts'
@@ -32,7 +32,7 @@ export class Cursor {
     return this.length[0] ?? 0
   }
 
-  /** Small entries share their memory: a buffer for each would take longer than all else. */
+  /** Small entries are copied into Buffer's shared pool: a separate allocation for each would dominate the cost of reading. */
   private copyOf(memory: Pointer): Buffer {
     const bytes = Buffer.allocUnsafe(this.length[0] ?? 0)
     if (bytes.length > 0) this.library.copy(bytes, memory, bytes.length)
@@ -54,15 +54,15 @@ const iteratorEnd = (library: RocksdbLibrary, iterator: Pointer): E.Either<Error
     library.iteratorError(iterator, error)
   })
 
-/** Entries that a walk reads on the calling thread in one go: about a millisecond. */
+/** The maximum number of entries that a walk reads on the calling thread without yielding; they take about a millisecond. */
 const RUN_ENTRIES_MAX = 512
 
 /**
- * Visits the entries from a key on, without waiting for the disk on the calling thread. A call in the pool ends only in the next
- * turn of the event loop, which in a busy monitor takes long. So only the move to an entry that is not in memory is such a call.
+ * Visits the entries from a key on, without waiting for the disk on the calling thread. A call in the thread pool completes only in
+ * the next turn of the event loop, which takes long in a busy monitor. So the pool is used only to move to an entry that is not in memory.
  *
- * A second iterator, which reads only from memory, moves first and so tells where that is. It does not decide what is visited: it
- * can mistake the end of a table for the end of its level. Then a few blocks are read on the calling thread.
+ * A second iterator, which reads only from memory, moves ahead and so detects such entries. It does not decide what is visited,
+ * because it can mistake the end of an SST file for the end of its level. Then a few blocks are read on the calling thread.
  */
 export class Walk {
   private readonly library: RocksdbLibrary
@@ -81,7 +81,10 @@ export class Walk {
     this.from = from
   }
 
-  /** Makes one call in the pool, and visits what is in memory then. False at the end, or when `visit` has returned false. */
+  /**
+   * Moves once in the thread pool, then visits the entries that are in memory. Returns false at the end, or when `visit` has returned
+   * false.
+   */
   async advance(): Promise<E.Either<Error, boolean>> {
     const { library, iterator, from } = this
     const moved = await later(library, (_error, done) => {

@@ -1,7 +1,8 @@
 /**
  * One open RocksDB. Synchronous reads run on the calling thread, all other operations in libuv's pool.
  *
- * This module frees what the C interface allocates. After `close`, no operation may begin; those in the pool it ends itself.
+ * This module frees what the C interface allocates. After `close`, no operation may begin; `close` itself waits for or cancels pending
+ * ones.
  */
 import { closeSync, openSync } from 'node:fs'
 import { devNull } from 'node:os'
@@ -17,7 +18,10 @@ import type { ErrorOut, Out, Pointer, RocksdbLibrary } from './rocksdb-library.t
 import { SharedLoads } from './shared-loads.ts'
 import { StoreMeasures } from './store-measures.ts'
 
-/** For a new log, a table and a compaction. After a flush that cannot open a file, RocksDB refuses all writes. */
+/**
+ * The file descriptors that a flush needs: for a new write-ahead log, an SST file and a compaction. After a flush that cannot open a file,
+ * RocksDB refuses all writes.
+ */
 const FLUSH_FILES = 8
 const NO_FILES = E.left(new Error('too many open files for a flush: raise the limit, or try again later'))
 
@@ -27,15 +31,15 @@ const canOpen = (count: number): boolean => {
   return opened.every(E.isRight)
 }
 
-/** Enough for the full map of 10,000 OSDs, twice. */
+/** The largest write batch that is kept for reuse: twice the full osdmap of 10,000 OSDs. */
 const SPARE_BATCH_BYTES_MAX = 12 << 20
 
-/** Calls in the pool that a walk makes before it lets others read. */
+/** The number of thread pool calls after which a walk yields to other reads. */
 const TURN_CALLS_MAX = 256
 
 /**
  * The default of mon_rocksdb_options, and a table format that every release of Ceph from 16 on can read: by default RocksDB
- * 7 writes checksums that Ceph 16 does not know. Of those that it knows xxHash64 is the fastest: the library built for Java
+ * 7 writes checksums that Ceph 16 does not support. Of those that it supports, xxHash64 is the fastest: the library built for Java
  * computes crc32c without the processor's instructions for it.
  */
 const OPTIONS = [
@@ -52,7 +56,7 @@ export type BatchOp =
   /** Deletes from ≤ key < until. */
   | { readonly type: 'deleteRange'; readonly from: Buffer; readonly until: Buffer }
 
-/** What an operation gives that `close` has cut short, or that began after it. */
+/** The error of an operation that `close` has interrupted, or that began after `close`. */
 export const CLOSED = new Error('the database is closed')
 
 export interface OpenOptions {
@@ -108,11 +112,14 @@ class RocksDb {
   private readonly turns = new ReadTurns()
   private readonly loads = new SharedLoads<E.Either<Error, void>>()
   private compacting: Promise<unknown> = Promise.resolve()
-  /** A compaction of all keys that has not begun. */
+  /** A full compaction that is queued but has not started. */
   private nextOfAll: Promise<E.Either<Error, void>> | undefined
-  /** Operations in the pool, or waiting for their turn there. */
+  /** Operations that run in the thread pool, or are queued for it. */
   private readonly running = new Set<Promise<unknown>>()
-  /** An empty batch keeps its memory. Getting new memory for a large osdmap takes longer than copying the map into it. */
+  /**
+   * A cleared write batch, kept so that its memory is reused. Allocating new memory for a large osdmap takes longer than copying the map
+   * into it.
+   */
   private spareBatch: Pointer | undefined
   private isClosing = false
 
@@ -149,8 +156,8 @@ class RocksDb {
   }
 
   /**
-   * A snapshot of the entries from `from` on, in byte order. The caller must close it. It waits for the disk: an iterator
-   * that does not can mistake the end of a table for the end of the store, without reporting an incomplete read.
+   * A snapshot of the entries from `from` on, in byte order. The caller must close it. It waits for the disk: a
+   * cache-only iterator can mistake the end of an SST file for the end of the store, without reporting an incomplete read.
    */
   cursor(from: Buffer): Cursor {
     const iterator = this.library.iteratorCreate(this.db, this.library.plainRead)
@@ -200,7 +207,7 @@ class RocksDb {
     })
   }
 
-  /** Applies `ops` atomically, in order. With `sync`, they and all earlier writes are on disk when the task ends. */
+  /** Applies `ops` atomically, in order. With `sync`, they and all earlier writes are on disk when the task completes. */
   write(ops: readonly BatchOp[], { sync }: { readonly sync: boolean }): TE.TaskEither<Error, void> {
     const { library, db } = this
     return this.operation(async () => {
@@ -239,7 +246,7 @@ class RocksDb {
     this.spareBatch = undefined
   }
 
-  /** Empties the block cache, and begins to write the memtable to a table. */
+  /** Empties the block cache, and starts to flush the memtable to an SST file. */
   dropCaches(): TE.TaskEither<Error, void> {
     const { library, db, cache } = this
     return this.operation(() => {
@@ -254,8 +261,8 @@ class RocksDb {
   }
 
   /**
-   * Rewrites the tables of a range of keys, or all of them, after the compactions that were asked for before. Those who ask
-   * for all before that begins share it. RocksDB does not report whether it succeeded.
+   * Compacts a range of keys, or all keys, after the compactions that were requested earlier. Callers that request a full compaction
+   * while one is still queued share it. RocksDB does not report whether a compaction succeeded.
    */
   compact(range?: readonly [from: Buffer, until: Buffer]): TE.TaskEither<Error, void> {
     return this.operation(() => {
@@ -309,14 +316,13 @@ class RocksDb {
   }
 
   /**
-   * Closes the database when no operation runs any more: RocksDB frees what they use. Reads and compactions that wait are
-   * dropped, and a running compaction is cut short.
+   * Closes the database once no operation is running, because closing frees the memory that operations use. Queued reads and
+   * compactions are dropped, and a running compaction is cancelled.
    */
   close(): TE.TaskEither<Error, void> {
     const { library, db } = this
     return async () => {
       this.isClosing = true
-      // A library that lacks this function compacts to the end.
       await later(library, (_error, done) => {
         library.disableManualCompaction.async(db, done)
       })

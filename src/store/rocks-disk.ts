@@ -1,7 +1,7 @@
 /**
  * The reads of a StoreView from RocksDB. A failed read throws (store/unread.ts).
  *
- * What a read has missed is loaded into RocksDB's block cache (store/rocks-load.ts), where the next try finds it. Besides
+ * What a read has missed is loaded into RocksDB's block cache (store/rocks-load.ts), where the retry finds it. Besides
  * that cache only key names and small values are kept in memory; each write updates both.
  */
 import * as E from 'fp-ts/lib/Either.js'

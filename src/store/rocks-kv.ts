@@ -23,12 +23,12 @@ import type { RocksdbLibrary } from './rocksdb-library.ts'
 import { SmallValues } from './small-values.ts'
 import type { Op, Transaction } from './transaction.ts'
 
-/** Operations that one write may gather from several transactions. */
+/** The maximum number of operations in a write batch that groups several transactions. */
 const GROUP_OPS_MAX = 4096
 /** How long a commit without sync waits for another one; a commit larger than GATHER_BYTES_MAX does not wait. */
 const GATHER_MS = 5
 const GATHER_BYTES_MAX = 64 << 10
-/** Transactions waiting for the disk; the monitor waits for its commits, so more is an internal error. */
+/** The maximum number of queued transactions. The monitor waits for its commits, so exceeding this is an internal error. */
 const QUEUE_MAX = 65_536
 
 interface Queued {
@@ -69,8 +69,8 @@ export const openRocksKv = (
     : TE.left({ _tag: 'StoreMissing', path })
 
 /**
- * Another process has the lock, or this one. Other failures name the file LOCK too: a directory that is not writable, or NFS
- * without locks. Source: fcntl(2) F_SETLK; rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
+ * Matches RocksDB's errors for a lock that is held, by another process or by this one. Other failures name the file LOCK too: a directory
+ * that is not writable, or NFS without locks. Source: fcntl(2) F_SETLK; rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
  */
 const IS_LOCKED = /while lock file: .*: (?:resource temporarily unavailable|permission denied)|lock hold/i
 
@@ -98,7 +98,7 @@ const settleGroup = (
   return undefined
 }
 
-/** The store in an open database. */
+/** Creates the store on top of an open database. */
 export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits): Kv => {
   const queue: Queued[] = []
   let isOpen = true

@@ -1,6 +1,6 @@
 /**
- * Loads what a read has missed into RocksDB's block cache, so that the next try does not need the disk. All calls that may
- * need it run in libuv's pool.
+ * Loads what a read has missed into RocksDB's block cache, so that the retry does not need the disk. All calls that may
+ * need the disk run in libuv's pool.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { textOf, wireBytes } from '../base/text.ts'
@@ -12,7 +12,7 @@ import type { SmallValues } from './small-values.ts'
 import type { Transaction } from './transaction.ts'
 import type { StoreMiss } from './unread.ts'
 
-/** A smaller range counts as so much, which limits their number. */
+/** A smaller span is accounted as this many bytes, which limits the number of spans. */
 const SPAN_BYTES_MIN = 32 << 10
 
 interface Span {
@@ -26,16 +26,16 @@ interface Span {
 export class LoadedRanges {
   private readonly bytesMax: number
   private spans: readonly Span[] = []
-  /** The one that was found last: a reader asks for each entry. */
+  /** The span that was found last; cached because a reader looks up the span for each entry. */
   private recent: Span | undefined
-  /** By the key where they begin. */
+  /** The loads in progress, by their first key. */
   private readonly loads = new SharedLoads<E.Either<Error, void>>()
 
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax
   }
 
-  /** Calls `load` from the end of the ranges already loaded from `key` on; concurrent calls for one place share a load. */
+  /** Skips the ranges that are already loaded from `key` on, and calls `load` where they end. Concurrent calls for one key share a load. */
   extend(
     key: Buffer,
     isUrgent: boolean,
@@ -98,13 +98,16 @@ export const noteWritten = ({ names, small }: Loaded, { ops }: Transaction): voi
   small.written(ops)
 }
 
-/** Key names and small values stay: the first are slow to list again, and each commit needs the second. */
+/**
+ * Drops the block cache and the loaded ranges. Key names stay because they are slow to list, and small values because each commit needs
+ * them.
+ */
 export const dropCaches = (db: Database, { ranges }: Loaded): Promise<E.Either<Error, void>> => {
   ranges.clear()
   return db.dropCaches()()
 }
 
-/** Loads what a read has missed; of a range `bytes` or slightly more, unless the rest is loaded. */
+/** Loads the data that a read has missed. For a range, it loads `bytes` or slightly more, but stops at data that is already loaded. */
 export const loadMissed = (
   db: Database,
   { ranges, names }: Loaded,

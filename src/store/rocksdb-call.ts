@@ -18,7 +18,7 @@ export const checked = (
 
 /**
  * Calls a function in libuv's pool; `start` passes it the output parameter for the error, and the callback. While koffi
- * refuses the call, because the process makes too many others, it waits.
+ * refuses the call because too many asynchronous calls are running, the call is retried.
  */
 export const later = <A>(
   library: RocksdbLibrary,
@@ -39,10 +39,10 @@ export const later = <A>(
     call()
   })
 
-/** Whether koffi has not made a call only because of its limit. Source: koffi src/koffi/src/call.cc TranslateAsyncCall. */
+/** Whether koffi refused a call because of its limit on asynchronous calls. Source: koffi src/koffi/src/call.cc TranslateAsyncCall. */
 const isRefused = ({ message }: Error): boolean => message === 'Too many asynchronous calls are running'
 
-/** The result of a function that has returned; the error, if it has left one. */
+/** `result`, or the error that the RocksDB function has stored in its output parameter. Frees the error's text. */
 export const outcome = <A>(library: RocksdbLibrary, [text]: ErrorOut, result: A): E.Either<Error, A> => {
   if (text === null) return E.right(result)
   const message = koffi.decode.string(text)

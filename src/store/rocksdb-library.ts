@@ -12,7 +12,7 @@ import { wholeLibrary } from './whole-library.ts'
 export type Pointer = bigint
 /** An output parameter for one value. */
 export type Out<A> = [A]
-/** An output parameter for a size_t, its lower half first. It is passed five times as fast as an Out. */
+/** An output parameter for a size_t, its lower half first. koffi passes it five times as fast as an `Out`. */
 export type SizeOut = Uint32Array
 export type ErrorOut = Out<Pointer | null>
 
@@ -32,9 +32,9 @@ export interface RocksdbLibrary {
   readonly close: KoffiFunc<(db: Pointer) => void>
   readonly write: KoffiFunc<(db: Pointer, options: Pointer, batch: Pointer, error: ErrorOut) => void>
   readonly flush: KoffiFunc<(db: Pointer, options: Pointer, error: ErrorOut) => void>
-  /** Options of a flush that does not wait for its end; made once, never freed. */
+  /** Options for a flush that does not wait for completion; created once, never freed. */
   readonly backgroundFlush: Pointer
-  /** Gives the options a block cache with one shard. The caller must destroy the handle that it returns. */
+  /** Adds a block cache with one shard to `options`. The caller must destroy the returned handle. */
   readonly addCache: (options: Pointer, bytes: number) => Pointer
   /** Evicts what does not fit any more. */
   readonly cacheSetCapacity: (cache: Pointer, bytes: number) => void
@@ -44,20 +44,20 @@ export interface RocksdbLibrary {
   readonly compactRange: KoffiFunc<
     (db: Pointer, from: Buffer | null, fromBytes: number, until: Buffer | null, untilBytes: number) => void
   >
-  /** Ends the running calls of `compactRange`, waits for that, and makes later ones do nothing. */
+  /** Cancels the running calls of `compactRange`, waits until they have returned, and turns later calls into no-ops. */
   readonly disableManualCompaction: KoffiFunc<(db: Pointer) => void>
-  /** Null with an error. */
+  /** Creates the object that takes checkpoints of `db`; null on error. */
   readonly checkpointsOf: (db: Pointer, error: ErrorOut) => Pointer | null
   /**
-   * Copies the database to the directory `path`, which must not exist; in the same file system as links to its tables. A write-ahead
-   * log of at least `logBytes` is written to a table first.
+   * Copies the database to the directory `path`, which must not exist; in the same file system, SST files are hard-linked.
+   * The memtable is flushed first if the write-ahead log has at least `logBytes`.
    */
   readonly checkpoint: KoffiFunc<
     (checkpoints: Pointer, path: string, logBytes: number, error: ErrorOut) => void
   >
   readonly checkpointsDestroy: (checkpoints: Pointer) => void
   readonly backupEngine: BackupEngine
-  /** Options of a write and of a read; made once, never freed. */
+  /** Options of a write and of a read; created once, never freed. */
   readonly plainWrite: Pointer
   readonly syncedWrite: Pointer
   readonly plainRead: Pointer
@@ -104,7 +104,7 @@ export interface RocksdbLibrary {
 interface BackupEngine {
   readonly open: (options: Pointer, folder: string, error: ErrorOut) => Pointer | null
   readonly close: (engine: Pointer) => void
-  /** The whole backups, oldest first. */
+  /** Lists the complete backups, oldest first. */
   readonly list: (engine: Pointer) => Pointer
   readonly listCount: (list: Pointer) => number
   readonly listId: (list: Pointer, index: number) => number
@@ -113,13 +113,13 @@ interface BackupEngine {
   readonly listDestroy: (list: Pointer) => void
   readonly restoreOptions: () => Pointer
   readonly restoreOptionsDestroy: (options: Pointer) => void
-  /** Into the directories for tables and for the write-ahead log, which may be the same. */
+  /** Restores the newest backup into the directories for SST files and for the write-ahead log, which may be the same. */
   readonly restoreNewest: KoffiFunc<
     (engine: Pointer, path: string, logPath: string, options: Pointer, error: ErrorOut) => void
   >
 }
 
-/** Opening a store may write tables, and so needs more stack than the 128 KiB of koffi's asynchronous calls. */
+/** Opening a store may write SST files, and so needs more stack than the 128 KiB of koffi's asynchronous calls. */
 const ASYNC_STACK_BYTES = 1 << 20
 
 koffi.config({ async_stack_size: ASYNC_STACK_BYTES })
@@ -134,7 +134,7 @@ export const loadRocksdb = (path: string): E.Either<Error, RocksdbLibrary> => {
   const whole = E.flatten(E.tryCatch(() => wholeLibrary(path), E.toError))
   if (E.isLeft(whole)) return whole
   return E.tryCatch(() => {
-    // Most of its functions are never called: each is looked up at its first call.
+    // Bind lazily: most of the symbols that the library itself uses are never needed, so each is resolved at its first use.
     const library = declare(koffi.load(path, { lazy: true }))
     loaded.set(path, library)
     return library
@@ -146,10 +146,9 @@ const SIZE = 'size_t'
 const FLAG = 'uint8_t'
 const BLOCK_CACHE_TIER = 1
 const SIZE_OUT = koffi.out('size_t *')
-// It must hold null before the call.
+// The output parameter for an error must hold null before the call.
 const ERROR_OUT = koffi.inout('void **')
 
-// A function that the library lacks makes this throw.
 const RESTORE_NEWEST = 'backup_engine_restore_db_from_latest_backup'
 
 type Type = Parameters<typeof koffi.out>[0]
@@ -185,6 +184,7 @@ const declareCaches = (of: Declare) => {
   }
 }
 
+/** Binds all functions of the interface. Throws if the library lacks one of them. */
 const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
   const of = (name: string, result: Type, ...args: Type[]): ReturnType<typeof library.func> =>
     library.func(`rocksdb_${name}`, result, args)

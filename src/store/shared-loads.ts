@@ -1,8 +1,8 @@
-/** Loads in progress, by what they load: those who ask for the same thing share one load. */
+/** Deduplicates loads in progress: concurrent requests for the same key share one load. */
 export class SharedLoads<A> {
   private readonly loads = new Map<string, Promise<A>>()
 
-  /** The result of the load of `what` that is in progress, else that of `load`. An urgent one shares only with urgent ones. */
+  /** Joins the load of `what` that is in progress, or else calls `load`. Urgent and non-urgent requests never share a load. */
   get(what: string, isUrgent: boolean, load: () => Promise<A>): Promise<A> {
     const name = `${isUrgent ? '!' : ' '}${what}`
     const running = this.loads.get(name)

@@ -1,4 +1,4 @@
-/** What one open store has done so far, measured where it is done. Later operations change these objects. */
+/** Performance counters of one open store. The store's operations update these objects in place. */
 
 export class Times {
   count = 0

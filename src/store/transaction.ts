@@ -1,5 +1,5 @@
 /**
- * MonitorDBStore::Transaction: what one commit changes, applied whole or not at all. A Paxos value is one of these.
+ * MonitorDBStore::Transaction: what one commit changes, applied atomically. A Paxos value is an encoded transaction.
  *
  * Grammar: Transaction = versioned 2/1 { array of Op, u64 bytes, u64 keys }
  *          Op          = versioned 2/1 { u8 type, string prefix, string key, blob value, string endkey }
@@ -21,7 +21,7 @@ export type Op =
   /** Erases key ≤ k < endKey. */
   | { readonly type: 'eraseRange'; readonly prefix: string; readonly key: string; readonly endKey: string }
 
-/** `bytes` and `keys` are the writer's own count and part of the encoding; see `transactionOf`. */
+/** `bytes` and `keys` are counters that the creator of the transaction computes, and are part of the encoding; see `transactionOf`. */
 export interface Transaction {
   readonly ops: readonly Op[]
   readonly bytes: bigint
@@ -50,7 +50,7 @@ const bytesOfOp = (op: Op): number =>
   (op.type === 'put' ? op.value.length : 0) +
   ('endKey' in op ? wireLength(op.endKey) : 0)
 
-/** A transaction of `ops`, counted as Ceph counts. */
+/** A transaction of `ops`, with `bytes` and `keys` computed as in Ceph. */
 export const transactionOf = (ops: readonly Op[]): Transaction => ({
   ops,
   bytes: BigInt(bytesOfOps(ops.filter(isCounted))),

@@ -1,6 +1,6 @@
 /**
  * Failed reads. A step reads the store wherever it needs to, and cannot continue without the result. So a failed read
- * throws, only here, and the step returns no new state, as if its event had not arrived.
+ * throws, and only this module does so; the step returns no new state, as if its event had not arrived.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError, type StoreError } from './kv.ts'
@@ -8,7 +8,7 @@ import { describeStoreError, type StoreError } from './kv.ts'
 /** The read needs the disk, and is not allowed to wait for it. */
 export interface StoreMiss {
   readonly _tag: 'StoreMiss'
-  /** A value's combined key; for a range the last key that was read, or its first; for names the prefix. */
+  /** For a value, its combined key. For a range, the last key that was read, or else its first key. For key names, the prefix. */
   readonly key: string
   readonly of: 'value' | 'range' | 'names'
 }
@@ -23,7 +23,7 @@ export class ReadError extends Error {
   }
 }
 
-/** The result of a read. Throws an ReadError when the read failed. */
+/** The result of a read. Throws a ReadError when the read failed. */
 export const mustRead = <A>(result: E.Either<StoreError | StoreMiss, A>): A => {
   if (E.isRight(result)) return result.right
   const why = result.left

@@ -2,7 +2,7 @@
  * The store as the monitor's pure code reads it: the result of all writes so far, in order. `apply` returns the next view,
  * which shares almost all of its memory with the old one.
  *
- * A view over a disk holds only the writes that are not on disk yet; `flushed` drops the oldest transaction once it is. The
+ * A view over a disk holds only the writes that are not on disk yet; `flushed` drops the oldest one once it is on disk. The
  * monitor is the only writer, so an entry in the view is always newer than the one on disk. Only the newest such view may
  * be read.
  *
@@ -15,7 +15,7 @@ import type { Disk, DiskEntry } from './disk.ts'
 import { combinedKey, splitKey, u64Of } from './key.ts'
 import type { Op, Transaction } from './transaction.ts'
 
-/** By the `sortable` form of the combined keys. */
+/** The writes held in memory, indexed by the `sortable` form of the combined keys. */
 type Tree = InstanceType<typeof BTree<string, Written>>
 
 /** The result of the last write to a key; the value is undefined when the key was erased. */
@@ -24,7 +24,7 @@ interface Written {
   readonly value: Buffer | undefined
 }
 
-/** Combined keys, from ≤ key < until. */
+/** An erased range of combined keys: from ≤ key < until. */
 interface Erased {
   readonly from: string
   readonly until: string
@@ -133,7 +133,7 @@ export class StoreView {
     if (oldest === undefined) return this
     if (rest.length === 0) return new StoreView(StoreView.empty.tree, this.disk)
     const tree = this.tree.clone()
-    // An entry of a later transaction stays.
+    // Keep an entry that a later transaction has overwritten.
     for (const written of oldest.keys) {
       const key = sortable(written.key)
       if (tree.get(key) === written) tree.delete(key)

@@ -1,12 +1,12 @@
 /**
- * Finds out whether RocksDB has met damage in the write-ahead log while it opened a store. It then keeps the writes before the
- * damage, discards all later ones, and says so only in its own log, which it begins anew at each opening.
+ * Detects whether RocksDB found corruption in the write-ahead log while opening a store. RocksDB then keeps the writes before the
+ * corruption, discards all later ones, and reports this only in its own LOG file, which it starts afresh each time it opens the store.
  *
  * Source: rocksdb db/db_impl/db_impl_open.cc DBImpl::RecoverLogFiles, with WALRecoveryMode::kPointInTimeRecovery.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** RocksDB's first report about the store at `path`, which has just been opened. Errors: throws when its log cannot be read. */
+/** RocksDB's first report of corruption in the store at `path`, which has just been opened. Errors: throws when its log cannot be read. */
 export const walDamage = (path: string): string | undefined =>
   /\/(\d+\.log: dropping \d+ bytes; .*)/.exec(readFileSync(join(path, 'LOG'), 'utf8'))?.[1]

@@ -1,8 +1,8 @@
-/** Checks that a library file is whole: the system loads one that was cut short, and then ends the process with SIGBUS. */
+/** Checks that a shared library is not truncated: the dynamic loader accepts a truncated file, and the process then dies of SIGBUS. */
 import * as E from 'fp-ts/lib/Either.js'
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs'
 
-/** The header of a file in the 64-bit format of Linux. Source: elf(5) Elf64_Ehdr. */
+/** The size of a 64-bit ELF header. Source: elf(5) Elf64_Ehdr. */
 const HEADER_BYTES = 64
 const MAGIC = Buffer.from('\x7fELF\x02\x01', 'latin1')
 const SECTIONS_OFFSET = 0x28
@@ -10,8 +10,8 @@ const SECTION_BYTES_OFFSET = 0x3a
 const SECTION_COUNT_OFFSET = 0x3c
 
 /**
- * `path`, which may also be a name that the system looks up, and a file in another format: those it leaves to the system.
- * The table of sections is the last part of a library.
+ * Returns `path`, or an error if the file ends before its section header table does, which is the last part of a library. A name that
+ * the dynamic loader has to look up, and a file that is not 64-bit ELF, are not checked.
  */
 export const wholeLibrary = (path: string): E.Either<Error, string> => {
   if (!existsSync(path)) return E.right(path)

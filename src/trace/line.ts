@@ -9,7 +9,7 @@ const Fields = t.record(t.string, t.unknown)
 
 const MessageId = t.readonly(t.type({ connection: t.number, session: t.number, seq: t.string }))
 
-/** A line of either machine; the machine's adapter interprets the fields. */
+/** A trace line of the election or the Paxos state machine; the machine's adapter interprets the fields. */
 export const TraceLine = t.readonly(
   t.intersection([
     t.type({
@@ -28,7 +28,7 @@ export const TraceLine = t.readonly(
 
 export type TraceLine = t.TypeOf<typeof TraceLine>
 
-/** One line of text. Errors: what is wrong with it. */
+/** Parses one line; a Left describes what is wrong with it. */
 const parseTraceLine = (text: string): E.Either<string, TraceLine> => {
   const json = E.tryCatch(
     () => JSON.parse(text) as unknown,
@@ -39,17 +39,17 @@ const parseTraceLine = (text: string): E.Either<string, TraceLine> => {
   return E.isLeft(decoded) ? E.left(PathReporter.report(decoded).join('; ')) : decoded
 }
 
-/** Two steps, one after the other, for which one message may stand: see monitor/commit/packing.ts. */
+/** Pairs of consecutive actions that a single packed message may cause; see monitor/commit/packing.ts. */
 const PACKED = new Map([
   ['HandleCommit', 'HandleLease'],
   ['HandleLeaseAck', 'HandleAccept'],
 ])
 
-/** The last message number of each session of one process. A message whose number is not higher is out of order. */
+/** Tracks the last sequence number of each session of one process. A message whose number is not higher is out of order. */
 class Sessions {
   private readonly last = new Map<string, { readonly seq: bigint; readonly action: string }>()
 
-  /** What is wrong with the order, or undefined. Steps without a message, and messages without a number, are always valid. */
+  /** An error if the line's message is out of order. Steps without a message, and messages without a sequence number, are always valid. */
   problemWith({ received, action }: TraceLine): string | undefined {
     if (received === undefined || received.seq === '0') return undefined
     const session = `${received.connection}.${received.session}`
@@ -66,7 +66,7 @@ class Sessions {
  * All lines of one monitor's trace.
  *
  * Errors: the first line that is malformed, whose counter does not continue, or whose message arrived after a later one of
- *         its session. Each process counts from 0. A last line that was cut short by a crash is skipped.
+ *         its session. Each process counts from 0. A last line that was truncated by a crash is skipped.
  */
 export const parseTraceLines = (text: string): E.Either<string, readonly TraceLine[]> => {
   const lines: TraceLine[] = []

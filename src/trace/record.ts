@@ -1,9 +1,9 @@
 /**
  * Lines of a trace: what each handler did, one JSON object a line, for the conformance check.
  *
- * A line is made at the end of a handler, before any await, and must be written before the messages that it names are sent.
+ * A line is created at the end of a handler, before any await, and must be written before the messages that it names are sent.
  * So when a message is received, its sender's line exists. Lines have no timestamps. The counter `n` orders the lines of one
- * process; between processes, a message is received after it was sent. `received` tells messages of one connection apart.
+ * process; between processes, a message is received after it was sent. `received` identifies a message on its connection.
  *
  * Numbers beyond 32 bits are written as decimal text.
  */
@@ -11,7 +11,7 @@
 /** JSON that a line may hold. */
 type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
-/** A received message, by its number on its connection. The numbers increase within one session. */
+/** Identifies a received message by its sequence number on its connection. The numbers increase within one session. */
 interface MessageId {
   readonly connection: number
   /** Counts how often the peer began a new session on this connection. */
@@ -20,18 +20,18 @@ interface MessageId {
   readonly seq: string
 }
 
-/** What one handler did; `before`, `after` and `out` are projections made by the machine's own directory. */
+/** What one handler did; `before`, `after` and `out` are projections, computed in election/ or paxos/. */
 export interface TraceStep {
   readonly machine: 'election' | 'paxos'
   /** Tag of the event, which is the name of the spec's action. */
   readonly action: string
-  /** Fields of the event that the spec knows. A received message names its sender in `from`. */
+  /** The fields of the event that the spec models. A received message names its sender in `from`. */
   readonly args: Readonly<Record<string, Json>>
   /** The received message that this step handles. */
   readonly received?: MessageId
   readonly before: Readonly<Record<string, Json>>
   readonly after: Readonly<Record<string, Json>>
-  /** Writes and messages that the handler asked for, in order. */
+  /** Writes and messages that the handler requested, in order. */
   readonly out: readonly Readonly<Record<string, Json>>[]
 }
 

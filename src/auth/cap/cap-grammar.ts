@@ -1,5 +1,5 @@
 /**
- * Words that the grammars of all capabilities share.
+ * Tokens and rules that the grammars of all capabilities share.
  *
  * Grammar: word    = one or more of a-z A-Z 0-9 _ . / -
  *          quoted  = one or more characters between two " or two '
@@ -43,7 +43,7 @@ export const optionalNetwork: Parser<string | undefined> = opt(
   after(seq(spaces, lit('network'), spaces), networkWord),
 )
 
-/** A constraint on one argument of a command; only profiles use `rbdProfiles`, whose value is a description. */
+/** A constraint on one argument of a command; `rbdProfiles` occurs only in built-in profiles, and its `value` is only descriptive. */
 export interface StringConstraint {
   readonly match: 'equal' | 'prefix' | 'regex' | 'rbdProfiles'
   readonly value: string

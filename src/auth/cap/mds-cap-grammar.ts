@@ -5,7 +5,7 @@
  *          grant = "allow" spec [ match ] [ network ]
  *          spec  = * | all | r | rw followed by a subset of f, p, s in that order
  *          match = some of fsname=, path=, uid= with gids=, root_squash, in the combinations of `match` below;
- *                  newer releases take any of fsname=, path=, root_squash, uid=, gids= in that order
+ *                  newer releases accept any of fsname=, path=, root_squash, uid=, gids= in that order
  * Source:  ceph src/mds/MDSAuthCaps.cc MDSCapParser.
  */
 import { fsName, grantList, optionalNetwork, spaces } from './cap-grammar.ts'
@@ -36,7 +36,7 @@ const match = opt(
   ),
 )
 
-// The longest first: an alternative that has matched is not reconsidered.
+// Longer alternatives come first, because the parser does not backtrack once an alternative has matched.
 const SPECS = ['*', 'all', 'rwfps', 'rwps', 'rwfp', 'rwfs', 'rwp', 'rws', 'rwf', 'rw', 'r']
 const spec = seq(spaces, alt(...SPECS.map(lit)))
 

@@ -1,5 +1,5 @@
 /**
- * The text of a monitor capability.
+ * Parses the text of a monitor capability.
  *
  * Grammar: cap     = grant { ( "," | ";" ) grant }
  *          grant   = "allow" rwxa [ network ] [ "fsname" ( "=" | spaces ) name ]
@@ -56,7 +56,7 @@ const commandGrant: Parser<MonCapGrant> = map(
 
 // `fields` without those that are undefined.
 const optional = <A extends object>(fields: A): { [K in keyof A]?: Exclude<A[K], undefined> } =>
-  // Dropping the undefined ones is exactly what the result type says.
+  // The cast is safe: the result type describes exactly the removal of undefined fields.
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as {
     [K in keyof A]?: Exclude<A[K], undefined>
   }

@@ -8,7 +8,7 @@ export interface MonCapGrant {
   readonly command?: string
   readonly constraints?: Constraints
   /**
-   * Of a command: the other arguments that are allowed, with their constraints; any further argument is refused. When
+   * For a command grant: the other arguments that are allowed, with their constraints; any further argument is refused. When
    * absent, all arguments without a constraint are allowed, as in grants that an operator writes.
    */
   readonly optionalArgs?: Constraints

@@ -1,10 +1,11 @@
 /**
  * The grants of each profile of monitor capabilities.
  *
- * Differs (refuses): the MDS, RGW and RBD bootstrap profiles refuse capabilities for services that they do not name. RBD and
- * RADOS client profiles cannot blocklist whole hosts.
- * Differs (accepts): in every release, the profile `osd` may remove its recovery and mClock options, and the profile `mgr` may
- *          run `heap` and `dump_mempools`, because daemons may be newer than the cluster. Ceph 16 refuses that.
+ * Differs (refuses): a key with an MDS, RGW or RBD bootstrap profile cannot use `auth get-or-create` to request capabilities for
+ * services that the profile does not name, and a key with an RBD or RADOS client profile cannot blocklist a whole host. Ceph allows both.
+ * Differs (accepts): whatever the cluster's release, a key with the profile `osd` may remove recovery and mClock options with
+ *          `config rm`, and a key with the profile `mgr` may run `heap` and `dump_mempools`, because daemons may be newer than the
+ *          cluster. Ceph 16 refuses these commands.
  * Source:  ceph src/mon/MonCap.cc MonCapGrant::expand_profile.
  */
 import { type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
@@ -47,7 +48,7 @@ const FENCE_OPTIONS = { expire: ANYTHING }
 const BLOCKLIST_ADD = exactCommand('osd blocklist', { blocklistop: equal('add'), ...FENCE }, FENCE_OPTIONS)
 const BLACKLIST_ADD = exactCommand('osd blacklist', { blacklistop: equal('add'), ...FENCE }, FENCE_OPTIONS)
 
-// Capabilities for services that are not named are refused.
+// Allows `auth get-or-create`, but refuses capabilities for services that the constraints do not name.
 const getOrCreate = (constraints: Args, optional: Args = {}): MonCapGrant =>
   exactCommand('auth get-or-create', constraints, optional)
 
@@ -152,7 +153,7 @@ const PROFILES: ReadonlyMap<string, readonly MonCapGrant[]> = new Map([
 /** The profiles that grant something; `rbd` represents all profiles whose name starts with rbd. */
 export const PROFILE_NAMES: readonly string[] = [...PROFILES.keys(), 'rbd']
 
-// Every profile whose name starts with rbd has these grants, which clients of an image need, besides its own.
+// The grants that clients of an RBD image need. Every profile whose name starts with rbd has them in addition to its own grants.
 const RBD: readonly MonCapGrant[] = [...READ_PGS, BLOCKLIST_ADD, BLACKLIST_ADD]
 
 const DAEMONS: readonly string[] = ['osd', 'mds', 'mon', 'mgr']

@@ -1,5 +1,5 @@
 /**
- * MonCap: what an entity may ask of the monitors.
+ * MonCap: the operations that an entity is allowed to request from the monitors.
  *
  * Grammar: MonCap = versioned 4/4 { string text }
  * Source:  ceph src/mon/MonCap.h, MonCap.cc.
@@ -48,7 +48,7 @@ interface Capability {
 }
 
 /**
- * Whether `cap` allows what `wanted` describes. The bits of all matching grants are combined.
+ * Whether `cap` allows the operation that `wanted` describes. The bits of all matching grants are combined.
  *
  * Source: ceph src/mon/MonCap.cc MonCap::is_capable.
  */
@@ -73,7 +73,7 @@ const allowedBy = (grant: MonCapGrant, wanted: Capability): number => {
     return expandProfile(grant.profile, wanted.entity).reduce((bits, g) => bits | allowedBy(g, wanted), 0)
   if (grant.service !== undefined) return grant.service === wanted.service ? grant.allow : 0
   if (grant.command !== undefined) return commandAllowed(grant, wanted) ? CAP_ALL : 0
-  // The config-key store holds secrets: it opens only to `*` and to grants that name it.
+  // The config-key store holds secrets: only `allow *` and grants that name it give access to it.
   return wanted.service === 'config-key' ? 0 : grant.allow
 }
 

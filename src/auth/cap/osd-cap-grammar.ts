@@ -1,5 +1,5 @@
 /**
- * Parses an OSD capability: checks its syntax, and finds the pools that it allows to write.
+ * Parses an OSD capability: checks its syntax, and finds the pools to which it grants write access.
  *
  * Grammar: grant   = "allow" spec [ match ] [ network ] | "allow" match spec [ network ]
  *                  | "profile" ( "=" | spaces ) str [ pool [ namespace ] ] [ network ]
@@ -25,11 +25,14 @@ const poolTag = seq(
   seq(opt(spaces), lit('='), opt(spaces), keyOrValue),
 )
 
-/** The objects that a grant covers: in the pool named `pool`, in all pools (`isAll`), or others if neither is set. */
+/**
+ * The objects that a grant covers: in the pool named `pool`, all objects of all pools (`isAll`), or, if neither is set, a subset selected
+ * by tag, namespace or object prefix.
+ */
 interface Match {
   readonly pool?: string | undefined
   readonly isAll: boolean
-  /** Only in pools with a tag. */
+  /** The grant applies only to pools with a certain application tag. */
   readonly isTagged?: boolean
 }
 
@@ -47,7 +50,7 @@ const match = alt<Match>(
 
 const rwx = after(spaces, inOrder(lit('r'), lit('w'), lit('x')))
 const classBits = inOrder(seq(spaces, lit('class-read')), seq(spaces, lit('class-write')))
-// Whether objects may be written.
+// Parses the permissions of a grant; the value is whether they include write access.
 const spec = alt<boolean>(
   map(seq(spaces, wildcard), () => true),
   map(inOrder<unknown>(rwx, classBits), ([bits]) => Array.isArray(bits) && bits.includes('w')),

@@ -1,10 +1,10 @@
 /**
- * Parsing expressions: the few combinators that the grammars of capabilities are written in. Alternatives are
- * ordered and a parser that has succeeded is never asked for another result, as in Ceph's grammars.
+ * Parser combinators for parsing expression grammars (PEG), in which the grammars of capabilities are written. As in Ceph's grammars,
+ * alternatives are ordered, and there is no backtracking into a parser that has succeeded.
  */
 import { invariant } from '../../base/assert.ts'
 
-/** The value and the position after it; undefined when the text at `at` does not match. */
+/** Returns the parsed value and the position after the match; undefined when the text at `at` does not match. */
 export type Parser<A> = (text: string, at: number) => readonly [value: A, at: number] | undefined
 
 export const lit =
@@ -12,7 +12,7 @@ export const lit =
   (text, at) =>
     text.startsWith(word, at) ? [word, at + word.length] : undefined
 
-/** One or more characters of a set, given as a sticky regular expression: others would search the whole text. */
+/** One or more characters of a set, given as a regular expression. It must be sticky, or it would search the whole text. */
 export const chars = (pattern: RegExp): Parser<string> => {
   invariant(pattern.sticky, `${pattern.source} has no flag y`)
   return (text, at) => {
@@ -22,7 +22,7 @@ export const chars = (pattern: RegExp): Parser<string> => {
   }
 }
 
-/** Matches nothing and gives `value`. */
+/** Consumes no input and returns `value`. */
 const pure =
   <A>(value: A): Parser<A> =>
   (_text, at) => [value, at]
@@ -47,7 +47,7 @@ type Values<P extends readonly Parser<unknown>[]> = {
   readonly [I in keyof P]: P[I] extends Parser<infer A> ? A : never
 }
 
-/** Matches all parsers in sequence; gives their values as a tuple. */
+/** Matches all parsers in sequence; returns their values as a tuple. */
 export const seq =
   <const P extends readonly Parser<unknown>[]>(...parsers: P): Parser<Values<P>> =>
   (text, start) => {
@@ -59,7 +59,7 @@ export const seq =
       values.push(result[0])
       at = result[1]
     }
-    // One value was pushed for each parser, in order: that is what Values says.
+    // The cast is safe: one value was pushed for each parser, in order.
     return [values as Values<P>, at]
   }
 
@@ -112,7 +112,7 @@ export const inOrder =
     return values.length > 0 ? [values, at] : undefined
   }
 
-/** Matches both parsers in sequence; gives only the second value. */
+/** Matches both parsers in sequence; returns only the second value. */
 export const after = <A>(before: Parser<unknown>, parser: Parser<A>): Parser<A> =>
   map(seq(before, parser), ([, value]) => value)
 

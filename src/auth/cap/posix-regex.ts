@@ -1,21 +1,24 @@
 /**
  * Whether a text matches a POSIX extended regular expression, as capabilities use them.
  *
- * The matcher follows all possible matches at once, byte by byte. Its work grows with the length of the text and never
- * with the number of possible matches, for any expression and any text.
+ * The expression is compiled to the steps of a nondeterministic automaton (NFA), and the matcher follows all paths through it at once,
+ * byte by byte. There is no backtracking: for any expression, the work is linear in the length of the text.
  *
  * Limits:  an expression of more than STEPS_MAX bytes, or of more than STEPS_MAX steps after expanding its counted
  *          repetitions, matches nothing. A text does not match if its bytes times the steps exceed VISITS_MAX. That is
  *          64 KiB of text for an expression of 64 steps, and takes about 40 ms. Ceph has no limits; the names, addresses
  *          and capabilities that operators constrain are far shorter.
- * Differs (refuses): regular expressions in capabilities lack collating elements and back-references.
+ * Differs (refuses): a `regex` constraint in a capability supports neither collating elements nor back-references.
  * Source:  ceph src/mon/MonCap.cc MonCapGrant::get_allowed, which matches bytes by std::regex::extended.
  */
 
 export const STEPS_MAX = 2000
 export const VISITS_MAX = 4 * 1024 * 1024
 
-/** Consumes a byte that `bytes` marks; or matches at one end of the text; or jumps to all offsets in `to`, from itself. */
+/**
+ * One instruction of the automaton. Take consumes a byte whose entry in `bytes` is 1. Begin and End match at the start and the end of the
+ * text. Go continues at every offset in `to`, relative to its own position.
+ */
 type Step =
   | { readonly _tag: 'Take'; readonly bytes: Uint8Array }
   | { readonly _tag: 'Begin' | 'End' }
@@ -29,7 +32,7 @@ type Bounds = readonly [least: number, most: number]
 /** Whether all of `text` matches `pattern`; an invalid pattern matches nothing. */
 export const matchesPosixExtended = (pattern: string, text: string): boolean => {
   const bytes = Buffer.from(text)
-  // Latin-1 makes one character of each byte.
+  // Latin-1 maps each byte to one character.
   const steps = compile(Buffer.from(pattern).toString('latin1'))
   return steps !== undefined && steps.length * bytes.length <= VISITS_MAX && leadThrough(steps, bytes)
 }
@@ -58,7 +61,7 @@ const leadThrough = (steps: Steps, text: Uint8Array): boolean => {
 
 const go = (...to: readonly number[]): Step => ({ _tag: 'Go', to })
 
-/** `ranges` names the first and the last character of each range, one after the other. */
+/** A step that consumes one byte in `ranges`, which lists the first and last character of each range: 'AZaz' means [A-Za-z]. */
 const take = (ranges: string, negated = false): Step => {
   const bytes = new Uint8Array(256).fill(negated ? 1 : 0)
   for (let i = 0; i < ranges.length; i += 2)
@@ -70,7 +73,7 @@ const copies = (count: number, steps: Steps): Steps => Array.from({ length: coun
 
 const repeat = (steps: Steps, [least, most]: Bounds): Steps | undefined => {
   const count = most === Infinity ? least : most
-  // One more for each copy, because `steps` can be empty.
+  // Each copy counts one extra step, because `steps` can be empty.
   if (most < least || count * (steps.length + 1) > STEPS_MAX) return undefined
   const optional = [go(1, steps.length + 1), ...steps]
   if (most !== Infinity) return [...copies(least, steps), ...copies(most - least, optional)]
@@ -109,8 +112,8 @@ const bracket = (negation: string, items: string): Step | undefined => {
   return ranges.includes(undefined) ? undefined : take(ranges.join(''), negation !== '')
 }
 
-// A bracket expression, in which a leading ^ always negates and a leading ] is always an ordinary character; an escaped
-// character; a repetition; any other character.
+// A token is one of: a bracket expression, in which a leading ^ always negates and a leading ] is always an ordinary character;
+// an escaped character; a repetition operator; any other character.
 const TOKEN =
   /\[(\^|(?!\^))((?:\]|(?!\]))(?:\[:[a-z]+:\]|\[(?![.:=])|[^[\]])*)\]|\\([^])|([*+?])|\{(\d+)(?:(,)(\d*))?\}|[^]/gy
 

@@ -1,11 +1,11 @@
 /**
- * Whether a capability for OSDs or managers consists only of `rbd` profiles. It is parsed with the words and separators
+ * Whether a capability for OSDs or managers consists only of `rbd` profiles. It is parsed with the tokens and separators
  * of the daemon's own grammar, so that both see the same grants.
  *
  * Grammar: caps    = profile { ( "," | ";" ) profile }
  *          profile = "profile" ( "=" | spaces ) rbd… [ pool ] [ namespace ], the last two each as key and str
- * Differs (refuses): capabilities requested by an RBD bootstrap key are parsed; Ceph's regular expression accepts further grants
- * inside a pool name.
+ * Differs (refuses): when an RBD bootstrap key runs `auth get-or-create`, the requested capabilities are parsed, and must consist of
+ * `rbd` profiles only. Ceph checks them with a regular expression, which accepts further grants inside a pool name.
  * Source:  ceph src/mon/MonCap.cc MonCapGrant::expand_profile, bootstrap-rbd.
  */
 import { grantList, keyword, spaces, str } from './cap-grammar.ts'

@@ -1,5 +1,6 @@
 /**
- * AuthTicket: what the issuing monitor tells a service about a principal, sealed under the service's key.
+ * AuthTicket: a principal's identity and capabilities, as the issuing monitor certifies them to a service; encrypted with the service's
+ * key.
  *
  * Grammar: AuthCapsInfo = u8 1, u8 allow_all, blob caps
  *          AuthTicket   = u8 2, EntityName, u64 global_id, u64 auid (all ones), utime created, utime expires,

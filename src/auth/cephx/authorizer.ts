@@ -26,7 +26,7 @@ import { unseal, type UnsealError, USAGE, writeSealedBlob } from '../crypto.ts'
 import type { CryptoKey } from '../crypto-key.ts'
 import { openTicketBlob, type ServiceTicket } from './service-ticket.ts'
 
-/** Finds the key that seals a service's tickets, by secret id. Left names the key and says why it is missing. */
+/** Looks up, by secret id, the key that encrypts a service's tickets. A Left describes the key and why it is missing. */
 export type SecretOf = (serviceId: number, secretId: bigint) => E.Either<string, CryptoKey>
 
 interface OpenedAuthorizer {
@@ -35,9 +35,9 @@ interface OpenedAuthorizer {
 }
 
 /**
- * Reads an authorizer: the ticket under the service's key, then the proof that its sender knows the session key.
+ * Reads an authorizer: decrypts the ticket with the service's key, then the proof that its sender knows the session key.
  *
- * Errors: Unsealable for a key that we do not have, a ticket or proof that does not open, or a global id that is
+ * Errors: Unsealable for a key that we do not have, a ticket or proof that cannot be decrypted, or a global id that is
  *         not the ticket's.
  */
 export const openAuthorizer = (
@@ -70,7 +70,7 @@ export const writeAuthorizeReply = (w: Writer, opened: OpenedAuthorizer, connect
     encodeAuthorizeReply(body, { noncePlusOne: plusOne(opened.authorize.nonce), connectionSecret }),
   )
 
-/** The bytes of an authorizer for `ticket`. `serverChallenge` is undefined the first time, when none is known yet. */
+/** Encodes an authorizer for `ticket`. `serverChallenge` is undefined in the first round, before the server has sent one. */
 export const buildAuthorizer = (
   ticket: Pick<ServiceTicket, 'serviceId' | 'sessionKey' | 'ticket'>,
   globalId: bigint,

@@ -1,5 +1,5 @@
 /**
- * The connecting side: an entity that proves its key to a monitor, and the holder of a ticket that opens a
+ * The client side of cephx, for two cases: an entity that proves its key to a monitor, and the holder of a ticket that opens a
  * connection to the ticket's service.
  *
  * Source: ceph src/auth/cephx/CephxClientHandler.cc, src/mon/MonClient.cc MonConnection, CephxProtocol.cc.
@@ -58,7 +58,7 @@ export interface EntityCredentials {
   readonly globalId: bigint
   /** The auth service's ticket of that connection, which proves that the id is ours. */
   readonly oldTicket: ServiceTicket | undefined
-  /** Bits of the services to get tickets for at once; 0x20, the auth service, for the auth ticket only. */
+  /** Bit mask of the services whose tickets are requested during the handshake; 0x20, the auth service, requests only the auth ticket. */
   readonly wantedServices: number
 }
 
@@ -152,7 +152,7 @@ const readAuthenticated = (
 
 // ── the holder of a ticket connects to its service ──
 
-/** Opens a connection to the service of `ticket`. The service answers with a challenge first. */
+/** Opens a connection to the service of `ticket`. The service first replies with a challenge. */
 export const authorizerClient = (
   ticket: Pick<ServiceTicket, 'serviceId' | 'sessionKey' | 'ticket'>,
   globalId: bigint,
@@ -194,7 +194,7 @@ const readAuthorized = (
 }
 
 /**
- * Authenticates a monitor to a peer monitor, with a ticket that it makes itself and seals under the key that all
+ * Authenticates a monitor to a peer monitor, with a ticket that it creates itself and seals under the key that all
  * monitors share.
  *
  * Source: ceph src/mon/Monitor.cc get_authorizer.
@@ -215,7 +215,7 @@ export const monAuthorizerClient = (
 }
 
 /**
- * Authenticates a monitor to a daemon of another service, with a ticket that it makes itself and seals under that
+ * Authenticates a monitor to a daemon of another service, with a ticket that it creates itself and seals under that
  * service's current key. Undefined while the service has no key.
  */
 export const serviceAuthorizerClient = (
@@ -242,7 +242,7 @@ export const serviceAuthorizerClient = (
     : authorizerClient({ ...info, ticket: buildTicketBlob(info) }, 0n, options.monClusterModes, event.entropy)
 }
 
-// ── without keys ──
+// ── auth method none ──
 
 const noneClient = (modes: readonly number[], payload: Buffer): AuthClient => ({
   request: { method: AUTH_METHOD.none, modes: modes.filter((mode) => mode === CON_MODE.crc), payload },

@@ -1,17 +1,17 @@
 /**
- * The structs of cephx, after unsealing. Each starts with a plain version byte, except the headers and the challenge
+ * The structs of cephx, after decryption. Each starts with a plain version byte, except the headers and the challenge
  * blob.
  *
  * Grammar: CephXServerChallenge      = u8 1, u64 challenge
  *          CephXRequestHeader        = u16 request type
  *          CephXResponseHeader       = u16 request type, i32 status
  *          CephXTicketBlob           = u8 1, u64 secret id, blob sealed
- *          CephXAuthenticate         = u8 3, u64 client challenge, u64 key, CephXTicketBlob, u32 other keys (from 2)
+ *          CephXAuthenticate         = u8 3, u64 client challenge, u64 key, CephXTicketBlob, u32 other keys (since version 2)
  *          CephXChallengeBlob        = u64 server challenge, u64 client challenge
  *          CephXServiceTicketRequest = u8 1, u32 keys
  *          CephXServiceTicket        = u8 1, CryptoKey, utime validity (a duration)
  *          CephXServiceTicketInfo    = u8 1, AuthTicket, CryptoKey
- *          CephXAuthorize            = u8 2, u64 nonce, bool have challenge, u64 challenge + 1 (both from 2)
+ *          CephXAuthorize            = u8 2, u64 nonce, bool have challenge, u64 challenge + 1 (both since version 2)
  *          CephXAuthorizeReply       = u8 1, u64 nonce + 1 | u8 2, u64 nonce + 1, string connection secret
  * Source:  ceph src/auth/cephx/CephxProtocol.h.
  */
@@ -80,12 +80,12 @@ export const decodeTicketBlob = (r: Reader): CephxTicketBlob => {
 }
 
 export interface CephxAuthenticate {
-  /** A client that sends 3 always includes its old ticket if it has one; an older client may leave it out. */
+  /** A client that sends version 3 always includes its old ticket if it has one; an older client may leave it out. */
   readonly structV: number
   readonly clientChallenge: bigint
   readonly key: bigint
   readonly oldTicket: CephxTicketBlob
-  /** Bits of the services whose tickets the client wants in the same reply. */
+  /** Bit mask of the services whose tickets the client requests in the same reply. */
   readonly otherKeys: number
 }
 
@@ -125,7 +125,7 @@ export const decodeChallengeBlob = (r: Reader): CephxChallengeBlob => ({
   clientChallenge: r.u64(),
 })
 
-/** CephXServiceTicketRequest: the bits of the requested services. */
+/** CephXServiceTicketRequest: the bit mask of the requested services. */
 export const encodeServiceTicketRequest = (w: Writer, keys: number): void => {
   w.u8(1)
   w.u32(keys)

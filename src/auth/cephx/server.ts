@@ -1,10 +1,10 @@
 /**
- * The accepting side of cephx's first exchange: a client proves that it knows its entity's key and gets a session
+ * The server side of cephx's first exchange: a client proves that it knows its entity's key and gets a session
  * key, an auth ticket, and tickets for the services that it requests.
  *
  * Grammar: request = u16 0x0100, CephXAuthenticate
  *          reply   = CephXResponseHeader, ticket reply (entity's key) { auth ticket }
- *                    and, when other keys were asked for,
+ *                    and, when other keys were requested,
  *                    boxed blob (session key) { blob connection secret } | blob { nothing } (a renewal),
  *                    blob { ticket reply (session key) | nothing }
  * Source:  ceph src/auth/cephx/CephxServiceHandler.cc handle_request, verify_old_ticket.
@@ -44,7 +44,7 @@ import {
 
 const NOTHING = Buffer.alloc(0)
 
-/** Highest service bit that a client may ask a ticket for. */
+/** Highest service bit that a client may request a ticket for. */
 const SERVICE_BIT_MAX = 0x80
 
 /** The identity that a client claims, and the challenge that was sent to it. */
@@ -56,7 +56,7 @@ export interface CephxClaim {
   readonly serverChallenge: bigint
 }
 
-/** The inputs for the answer. */
+/** The inputs needed to build the reply. */
 interface CephxContext {
   readonly keys: KeyServer
   readonly options: AuthOptions
@@ -77,12 +77,13 @@ interface CephxGrant {
 }
 
 /**
- * Answers a client's proof.
+ * Verifies a client's proof of its key, and builds the reply with its tickets.
  *
- * Errors: EPERM for a malformed request, EINVAL for another request or an unexpected old ticket, EACCES for an
+ * Errors: EPERM for a malformed request, EINVAL for another request type or an unexpected old ticket, EACCES for an
  *         unknown entity, a wrong proof, a key of a type that may not log in, a global id that is not the client's, or no
- *         usable monitor capability, EIO when there is no key to make tickets with.
- * Differs (refuses): a client whose monitor capability does not parse gets EACCES; Ceph admits it and ignores its messages.
+ *         usable monitor capability, EIO when there is no key to seal tickets with.
+ * Differs (refuses): a client whose monitor capability does not parse gets EACCES when it authenticates. Ceph accepts the client and
+ * ignores its messages.
  */
 export const authenticateClient = (
   claim: CephxClaim,
@@ -240,7 +241,8 @@ const writeGrant = (
  * Tickets for every service in `keys` that has rotating keys, for the holder of an auth ticket. The auth ticket itself is
  * issued only when a client proves its entity's key.
  *
- * Differs (safe): the handshake omits tickets for services without keys; Ceph sends a malformed reply.
+ * Differs (safe): when a client requests a ticket for a service that has no rotating keys while it authenticates, the reply omits that
+ * ticket. Ceph sends a malformed reply.
  */
 export const serviceTickets = (
   keys: number,

@@ -1,5 +1,5 @@
 /**
- * Tickets: how a monitor makes them, and how a principal reads the reply that brings them.
+ * Service tickets: how a monitor issues them, and how a principal decodes the reply that carries them.
  *
  * Grammar: ticket reply = u8 1, u32 count, count × {
  *            u32 service id, u8 1, sealed blob (principal's key) { CephXServiceTicket },
@@ -61,7 +61,7 @@ export const buildSessionAuthInfo = (
   const secret = currentServiceSecret(server, options, serviceId, issue.now)
   const caps = ticketCapsOf(server, parent.name, serviceId)
   if (secret === undefined || caps === undefined || !isUsableKey(secret.key)) return undefined
-  // The older type has the lower number.
+  // Use the older of the two key types, which is the one with the lower number.
   const keyType = Math.min(issue.keyType, secret.key.type)
   return sessionAuthInfo(
     serviceId,
@@ -71,7 +71,7 @@ export const buildSessionAuthInfo = (
   )
 }
 
-/** Makes a ticket from its parts, with a session key of type `keyType`. */
+/** Creates a ticket from its parts, with a session key of type `keyType`. */
 export const sessionAuthInfo = (
   serviceId: number,
   sealedUnder: { readonly id: bigint; readonly secret: CryptoKey; readonly ttlSeconds: number },
@@ -99,7 +99,7 @@ export const buildTicketBlob = (info: SessionAuthInfo): CephxTicketBlob => ({
   blob: seal(info.serviceSecret, USAGE.serviceTicketInfo, (w) => encodeServiceTicketInfo(w, info)),
 })
 
-/** Inverse of `buildTicketBlob`. An expired ticket still opens, until its key is rotated away. */
+/** Inverse of `buildTicketBlob`. Expiry is not checked: a ticket can be decrypted until its key has been rotated out. */
 export const openTicketBlob = (
   secret: CryptoKey,
   ticket: CephxTicketBlob,
@@ -133,13 +133,13 @@ export interface ServiceTicket {
   readonly serviceId: number
   readonly sessionKey: CryptoKey
   readonly ticket: CephxTicketBlob
-  /** How long it may be used, a duration. */
+  /** How long the ticket may be used: a duration, not a point in time. */
   readonly validity: Utime
 }
 
 const TICKETS_MAX = 32
 
-/** Inverse of `writeTicketReply`; `oldSessionKeys` are those of the tickets held so far, by service. */
+/** Inverse of `writeTicketReply`; `oldSessionKeys` are the session keys of the tickets held so far, by service. */
 export const readTicketReply = (
   r: Reader,
   principalKey: CryptoKey,

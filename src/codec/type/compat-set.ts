@@ -1,5 +1,5 @@
 /**
- * The features that a program uses of an on-disk or wire format, in three degrees of compatibility.
+ * CompatSet: the features of an on-disk or wire format, in three classes: compatible, read-only compatible and incompatible.
  *
  * Grammar: CompatSet = compat, ro_compat, incompat; each u64 mask (bit 0 always clear), map u64 id → string name.
  * Source: ceph src/include/CompatSet.h.
@@ -41,7 +41,7 @@ const encodeFeatures = (w: Writer, features: CompatFeatures): void => {
   )
 }
 
-/** Bits of the ids. */
+/** The bit mask that has the bit of each feature id set. */
 export const compatMask = (features: CompatFeatures): bigint =>
   [...features.keys()].reduce((mask, id) => mask | (1n << id), 0n)
 
@@ -57,11 +57,11 @@ export const encodeCompatSet = (w: Writer, set: CompatSet): void => {
   encodeFeatures(w, set.incompat)
 }
 
-/** True when a reader of `own` may read what a writer of `other` wrote: it knows every incompatible feature. */
+/** Whether a program with the features `own` may read data with the features `other`: it must support all incompatible features. */
 export const isReadableBy = (other: CompatSet, own: CompatSet): boolean =>
   [...other.incompat.keys()].every((id) => own.incompat.has(id))
 
-/** True when a writer of `own` may also change what a writer of `other` wrote. */
+/** Whether a program with the features `own` may also modify data with the features `other`. */
 export const isWriteableBy = (other: CompatSet, own: CompatSet): boolean =>
   isReadableBy(other, own) && [...other.roCompat.keys()].every((id) => own.roCompat.has(id))
 

@@ -13,9 +13,9 @@ import type { Writer } from '../writer.ts'
 
 export interface ConnectionReport {
   readonly rank: number
-  /** Whether the peer answered last time. */
+  /** Peer rank → whether the peer responded to the latest ping. */
   readonly current: ReadonlyMap<number, boolean>
-  /** 0 never … 1 always. */
+  /** Peer rank → connection score, from 0 (never reachable) to 1 (always reachable). */
   readonly history: ReadonlyMap<number, number>
   readonly epoch: number
   readonly version: bigint

@@ -1,7 +1,7 @@
 /**
- * The cipher that a CryptoKey's secret is for, by its name in commands and options.
+ * The cipher types of a CryptoKey, with the names that commands and options use for them.
  *
- * Source: ceph src/include/ceph_fs.h CEPH_CRYPTO_*; `aes256k` is known from 20.2.4 on.
+ * Source: ceph src/include/ceph_fs.h CEPH_CRYPTO_*; `aes256k` exists from 20.2.4 on.
  */
 export const CRYPTO_TYPE = { none: 0, aes: 1, aes256k: 2 } as const
 

@@ -2,7 +2,7 @@
  * A problem that a daemon reports about itself to the manager.
  *
  * Grammar: DaemonHealthMetric = versioned 1/1 { u8 type, u32 count, u32 seconds }
- * Source: ceph src/mgr/DaemonHealthMetric.h, where the last two are one u64 for other types.
+ * Source: ceph src/mgr/DaemonHealthMetric.h, where count and seconds form one u64 for types other than SLOW_OPS.
  */
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
@@ -11,9 +11,9 @@ export const HEALTH_METRIC = { slowOps: 0, pendingCreatingPgs: 1, none: 2 } as c
 
 export interface DaemonHealthMetric {
   readonly type: number
-  /** SLOW_OPS: requests that wait for too long. */
+  /** For SLOW_OPS: the number of slow requests. */
   readonly count: number
-  /** SLOW_OPS: how long the oldest has waited. */
+  /** For SLOW_OPS: how long the oldest request has waited. */
   readonly seconds: number
 }
 

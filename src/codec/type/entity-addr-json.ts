@@ -28,6 +28,6 @@ export const addrJson = (addr: EntityAddr): JsonRecord => ({
 /** `{addrvec: [{type, addr, nonce}, …]}`. */
 export const addrvecJson = (addrs: EntityAddrvec): JsonRecord => ({ addrvec: addrs.map(addrJson) })
 
-/** The address that programs older than Nautilus knew: the v1 one, else the first, as `ip:port/nonce`. */
+/** The single address that releases before Nautilus show: the v1 address, or else the first address, as `ip:port/nonce`. */
 export const legacyAddrText = (addrs: EntityAddrvec): string =>
   printAddrNoType(legacyAddr(addrs) ?? addrs[0] ?? BLANK_ADDR)

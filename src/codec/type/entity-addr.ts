@@ -137,7 +137,7 @@ export const isBlankAddr = (addr: EntityAddr): boolean => {
   return family !== AF_INET && family !== AF_INET6
 }
 
-/** Whether the address names no host, as that of a monitor that has not told its address yet. */
+/** Whether the IP is missing or all zeros, as for a monitor that has not reported its address yet. */
 export const isBlankIp = (addr: EntityAddr): boolean => /^(0\.0\.0\.0|::)?$/.test(ipOf(addr))
 
 export const portOf = (addr: EntityAddr): number =>
@@ -201,8 +201,8 @@ export const printAddrvec = (addrs: EntityAddrvec): string =>
   addrs.length < 2 ? addrs.map(printAddr).join('') : `[${addrs.map(printAddr).join(',')}]`
 
 /**
- * `[v2:1.2.3.4:3300/0,v1:1.2.3.4:6789/0]`, `v2:1.2.3.4:3300`, `1.2.3.4:3300`; undefined for a malformed text. Brackets around an
- * IPv6 address are its own.
+ * `[v2:1.2.3.4:3300/0,v1:1.2.3.4:6789/0]`, `v2:1.2.3.4:3300`, `1.2.3.4:3300`; undefined for a malformed text. Brackets around a
+ * single IPv6 address belong to that address and do not denote a vector.
  */
 export const parseAddrvec = (text: string, defaultType: AddrType = 'msgr2'): EntityAddrvec | undefined => {
   const isVector = text.startsWith('[') && text.endsWith(']') && parseAddr(text) === undefined
@@ -211,7 +211,7 @@ export const parseAddrvec = (text: string, defaultType: AddrType = 'msgr2'): Ent
   return addrs.every((a) => a !== undefined) ? addrs : undefined
 }
 
-// An IPv6 address without brackets has no port: its start would be ambiguous.
+// An IPv6 address without brackets cannot have a port: it would be ambiguous where the port starts.
 const ADDR =
   /^(?:(v1|v2|any):)?(?:(?:\[([0-9a-fA-F:.]+)\]|([0-9.]+))(?::(\d{1,5}))?|([0-9a-fA-F]*:[0-9a-fA-F:.]*))(?:\/(\d{1,10}))?$/
 
@@ -236,7 +236,7 @@ export const sameAddr = (a: EntityAddr, b: EntityAddr): boolean =>
 export const sameAddrvec = (a: EntityAddrvec, b: EntityAddrvec): boolean =>
   a.length === b.length && a.every((addr, i) => b[i] !== undefined && sameAddr(addr, b[i]))
 
-/** Order of maps keyed by address and of connection races: memcmp of type LE, nonce LE, sockaddr. */
+/** The order that sorts maps keyed by address and resolves connection races: memcmp of type LE, nonce LE, sockaddr. */
 export const compareAddr = (a: EntityAddr, b: EntityAddr): number => nativeBytes(a).compare(nativeBytes(b))
 
 const nativeBytes = (addr: EntityAddr): Buffer =>

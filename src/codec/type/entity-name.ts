@@ -1,6 +1,6 @@
 /**
- * The two names of a Ceph entity: EntityName (type and text id: `client.admin`, what keys belong to) and
- * entity_name_t (type and number: `osd.3`, `mon.0`, `client.4123`, what messages come from).
+ * The two names of a Ceph entity: EntityName (type and text id: `client.admin`, which owns a key) and
+ * entity_name_t (type and number: `osd.3`, `mon.0`, `client.4123`, which identifies the sender of a message).
  */
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
@@ -41,7 +41,7 @@ export const parseEntityName = (text: string): EntityName | undefined => {
   return type === undefined ? undefined : { type, id: text.slice(dot + 1) }
 }
 
-/** Order of a std::map keyed by EntityName: type, then the bytes of the id. */
+/** A map key for `name` that sorts like a std::map keyed by EntityName: by type, then by the bytes of the id. */
 export const entityNameKey = (name: EntityName): string => `${String(name.type).padStart(3, '0')}.${name.id}`
 
 /** Grammar: u8 type, i64 number; -1 is "new". Source: ceph src/msg/msg_types.h entity_name_t. */

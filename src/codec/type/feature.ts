@@ -1,5 +1,5 @@
 /**
- * Features of connections: what two programs agree they both understand. Later features share bits with retired
+ * The feature bits that two peers negotiate for a connection. Later features share bits with retired
  * ones and count only when the bits of their incarnation are set too: bit 57 for the second, 57 and 28 for the third.
  * Source: ceph src/include/ceph_features.h.
  */
@@ -79,12 +79,12 @@ export const FEATURE = {
 
 export type FeatureName = keyof typeof FEATURE
 
-/** Everything that programs of 16.2.15 advertise; retired bits that old peers look for included. */
+/** All features that Ceph 16.2.15 advertises, including retired bits that old peers check. */
 export const FEATURES_16 = 0x3f01cfbdfffdffffn
-/** The same for 18.2.7 and 20.2.4. */
+/** The features that Ceph 18.2.7 and 20.2.4 advertise. */
 export const FEATURES_18 = 0x3f01cfbffffdffffn
 export const FEATURES_20 = 0x3f07fffffffdffffn
-/** The same for releases 17, 19 and 21, by their source; 17 no longer advertises the retired meaning of bit 31. */
+/** The features of releases 17, 19 and 21, according to their source code; 17 no longer advertises the retired meaning of bit 31. */
 export const FEATURES_17 = 0x3f01cfbf7ffdffffn
 export const FEATURES_19 = 0x3f03cffffffdffffn
 export const FEATURES_21 = 0x3f17fffffffdffffn
@@ -146,8 +146,8 @@ const RELEASES: readonly (readonly [release: number, adds: bigint])[] = [
 ]
 
 /**
- * The newest release of RELEASES for which a client has all features, as `ceph features` shows it; RELEASE.unknown if it
- * lacks those of the oldest. A monitor knows no release after that of its cluster.
+ * The newest release whose features a client has in full, as `ceph features` shows it; RELEASE.unknown if the client lacks the
+ * features of the oldest release. Releases newer than the cluster's own are not considered.
  * Source: ceph src/common/ceph_strings.cc ceph_release_from_features.
  */
 export const releaseOfFeatures = (features: bigint, ofCluster: number): number => {

@@ -1,5 +1,5 @@
 /**
- * Health checks: what is wrong, how badly, and the details.
+ * Health checks, each with a severity, a summary and detail lines, and mutes of health checks.
  *
  * Grammar: health_check_t = versioned 2/1 { u8 severity, string summary, list of string detail, i64 count }
  *          health_check_map_t = versioned 1/1 { map string → health_check_t }
@@ -11,7 +11,7 @@ import type { Reader } from '../reader.ts'
 import { decodeUtime, encodeUtime, type Utime } from './utime.ts'
 import type { Writer } from '../writer.ts'
 
-/** Wire values; the lower, the worse. Source: ceph src/include/health.h health_status_t. */
+/** Wire values; a lower value is more severe. Source: ceph src/include/health.h health_status_t. */
 export const HEALTH = { ERR: 0, WARN: 1, OK: 2 } as const
 export type HealthSeverity = (typeof HEALTH)[keyof typeof HEALTH]
 
@@ -24,12 +24,12 @@ export interface HealthCheck {
   readonly count: bigint
 }
 
-/** By code: `MON_DOWN`, `OSDMAP_FLAGS`, … */
+/** Indexed by the check's code: `MON_DOWN`, `OSDMAP_FLAGS`, … */
 export type HealthCheckMap = ReadonlyMap<string, HealthCheck>
 
 export interface HealthMute {
   readonly code: string
-  /** When the mute ends; zero for never. */
+  /** When the mute expires; zero for never. */
   readonly ttl: Utime
   /** The mute stays when the check clears. */
   readonly sticky: boolean

@@ -1,9 +1,9 @@
 /**
- * What Monclave's monitors tell each other about leases. It is sent in fields that are empty in Ceph's own messages:
+ * The data of the strict lease protocol that Monclave's monitors exchange. A note is sent in fields that are empty in Ceph's own messages:
  * `latestValue` of LEASE and LEASE_ACK, and `sharing` of an election's ACK. Ceph's monitors ignore it.
  *
- * Grammar: LeaseNote = versioned 2/1 { u32 number, u32 heard, u32 left, u32 length, u32 caution, u32 next, bool wanted,
- *          since 2: bool unpacks }
+ * Grammar: LeaseNote = versioned 2/1 { u32 lease number, u32 last acknowledged, u32 time left, u32 lease length,
+ *          u32 time of Ceph's timers, u32 time to next lease, bool wanted, since version 2: bool supports packed leases }
  */
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
@@ -11,23 +11,23 @@ import type { Writer } from '../writer.ts'
 /** Units: milliseconds where the name says so; durations, never times of day. */
 export interface LeaseNote {
   /**
-   * Number of the lease, counted from 1 in a leader's term. The LEASE_ACK repeats it, and so does the LEASE that then grants
-   * the lease. 0: a LEASE of Paxos, which only says that the strict rule applies.
+   * Sequence number of the lease, counted from 1 in a leader's term. The LEASE_ACK repeats it, and so does the LEASE that then grants
+   * the lease. 0 marks a LEASE sent by Paxos itself, which only signals that the strict lease rule applies.
    */
   readonly number: number
-  /** In a LEASE that grants: number of the last lease for which the leader has the receiver's acknowledgement; else 0. */
+  /** In a LEASE that grants the lease: number of the last lease for which the leader has the receiver's acknowledgement; else 0. */
   readonly heard: number
-  /** In a LEASE that grants: for how long from now no other monitor can commit. */
+  /** In a LEASE that grants the lease: for how long from now no other monitor can commit. */
   readonly leftMs: number
-  /** In a LEASE that asks: length of the lease, which the receiver must wait out if it follows another leader. */
+  /** In a LEASE that requests an acknowledgement: length of the lease, which the receiver must wait out if it follows another leader. */
   readonly lengthMs: number
-  /** In a LEASE that asks: time until the next one. */
+  /** In a LEASE that requests an acknowledgement: time until the next such LEASE. */
   readonly nextMs: number
-  /** In a LEASE_ACK: the sender needs the lease to answer reads. */
+  /** In a LEASE_ACK: the sender needs the lease to serve reads. */
   readonly isWanted: boolean
   /** For how much longer Ceph's timers apply, because a monitor that follows Ceph's rule was in the quorum recently. */
   readonly cautionMs: number
-  /** In a vote: the sender understands a COMMIT that carries a LEASE. */
+  /** In an election's ACK: the sender understands a COMMIT that carries a LEASE. */
   readonly unpacks: boolean
 }
 

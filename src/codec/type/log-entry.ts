@@ -40,11 +40,11 @@ export interface LogEntry {
 
 export interface LogSummary {
   readonly version: bigint
-  /** Of the newest entry. */
+  /** Sequence number of the newest entry. */
   readonly seq: bigint
-  /** Newest entries by channel, in the order in which they were committed, each with its own number. */
+  /** Newest entries by channel, in the order in which they were committed, each with its sequence number. */
   readonly tailByChannel: ReadonlyMap<string, readonly (readonly [seq: bigint, entry: LogEntry])[]>
-  /** Since release 17, where each line has its own key in the store. */
+  /** Present since release 17, in which each line has its own key in the store. */
   readonly index?: LogIndex
 }
 
@@ -60,7 +60,7 @@ export interface LogBounds {
   readonly end: bigint
 }
 
-/** Equal for two copies of one line. */
+/** Identifies a log entry: duplicates of an entry have equal keys. */
 export type LogEntryKey = Pick<LogEntry, 'rank' | 'stamp' | 'seq'>
 
 export const EMPTY_LOG_SUMMARY: LogSummary = { version: 0n, seq: 0n, tailByChannel: new Map() }
@@ -69,7 +69,7 @@ const LOG_ENTRY_V = 5
 const LOG_SUMMARY_V = 3
 const LOG_SUMMARY_V_INDEX = 4
 
-/** Entries of version 4, without a channel of their own, are refused: no peer in scope writes them. */
+/** Entries of version 4, without a channel of their own, are refused: no supported peer writes them. */
 export const decodeLogEntry = (r: Reader): LogEntry =>
   r.versioned(LOG_ENTRY_V, (structV) => {
     if (structV < LOG_ENTRY_V) r.bad(`unsupported LogEntry version ${structV}`)

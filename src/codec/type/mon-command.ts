@@ -16,7 +16,7 @@ export interface MonCommand {
   readonly help: string
   /** The service whose capability is checked. */
   readonly module: string
-  /** Letters of `rwx`. */
+  /** The required permissions: a subset of `rwx`. */
   readonly perms: string
   /** See COMMAND_FLAG. */
   readonly flags: bigint
@@ -32,10 +32,10 @@ export const COMMAND_FLAG = {
   hidden: 1n << 5n,
 } as const
 
-// Once listed where a command is available; no program reads it any more.
+// An obsolete field that lists the interfaces in which a command is available; no program reads it.
 const AVAILABILITY = 'cli,rest'
 const COUNT_MAX = 0xffff
-// Five string lengths.
+// An entry has at least the u32 lengths of its five strings.
 const ENTRY_BYTES_MIN = 20
 
 const decodeTexts = (r: Reader): Omit<MonCommand, 'flags'> => {
@@ -70,7 +70,7 @@ export const decodeCommandTable = (r: Reader): readonly MonCommand[] =>
     return texts.map((text) => ({ ...text, flags: structV >= 2 ? r.u64() : 0n }))
   })
 
-/** More than 65535 entries do not fit and are cut off. */
+/** The table is truncated to 65535 entries, because its count is a u16. */
 export const encodeCommandTable = (w: Writer, commands: readonly MonCommand[]): void =>
   w.versioned(2, 1, () => {
     const table = commands.slice(0, COUNT_MAX)

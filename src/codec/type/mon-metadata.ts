@@ -16,5 +16,5 @@ export const decodeMonMetadata = (r: Reader): MonMetadata => r.map((k) => k.i32(
 export const encodeMonMetadata = (w: Writer, metadata: MonMetadata): void =>
   w.map(metadata, byNumber, (out, rank) => out.i32(rank), encodeStringMap)
 
-/** A field that only Monclave's monitors have: the newest release that they can act as. */
+/** A metadata field that only Monclave's monitors send: the newest Ceph release that the monitor supports. */
 export const NEWEST_RELEASE_FIELD = 'monclave_newest_release'

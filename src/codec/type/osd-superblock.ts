@@ -13,7 +13,7 @@ import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from './utime.ts'
 import { decodeUuid, encodeUuid } from './uuid.ts'
 import type { Writer } from '../writer.ts'
 
-/** Epochs, unless the name says otherwise. */
+/** The numeric fields are osdmap epochs, except for `whoami` and `weight`. */
 export interface OsdSuperblock {
   readonly clusterFsid: string
   readonly whoami: number

@@ -26,11 +26,11 @@ export const unpackAddrs = (packed: PackedAddrs): EntityAddrvec => {
 
 export const NO_ADDRS = packAddrs([])
 
-/** Addresses as Ceph writes them are taken over as they are; other forms are decoded and packed. */
+/** An addrvec in Ceph's usual encoding is used without decoding it; other encodings are decoded and packed. */
 export const decodePackedAddrs = (r: Reader): PackedAddrs =>
   (r.latin1(packedLength) as PackedAddrs | undefined) ?? packAddrs(decodeEntityAddrvec(r))
 
-/** An array of them. They are parts of one string, which are cheaper to make and to collect than thousands of copies. */
+/** Decodes an array of addrvecs. The results are slices of one string, which are cheaper to allocate and collect than separate strings. */
 export const decodePackedAddrsArray = (r: Reader): readonly PackedAddrs[] => {
   const bytes = r.ahead()
   const ends = endsOfArray(bytes)
@@ -39,7 +39,7 @@ export const decodePackedAddrsArray = (r: Reader): readonly PackedAddrs[] => {
   return ends.map((end, i) => text.slice(ends[i - 1] ?? COUNT_BYTES, end) as PackedAddrs)
 }
 
-/** Where each element ends; undefined unless all are as `packAddrs` would write them. */
+/** The end offset of each element; undefined unless all are encoded as `packAddrs` would write them. */
 const endsOfArray = (bytes: Buffer): readonly number[] | undefined => {
   if (bytes.length < COUNT_BYTES) return undefined
   const ends: number[] = []
@@ -54,7 +54,7 @@ const endsOfArray = (bytes: Buffer): readonly number[] | undefined => {
 const COUNT_BYTES = 4
 const VECTOR = 2
 const VECTOR_BYTES = 5
-/** Marker, version and compatible version, all 1; u32 length, type, nonce and length of the sockaddr. */
+/** An address starts with its marker, version and compat version, all 1. Four u32 follow: length, type, nonce and sockaddr length. */
 const ADDR_HEAD = 0x010101
 const ADDR_HEAD_BYTES = 3
 const LENGTH_AT = 3
@@ -63,7 +63,7 @@ const SOCKADDR_AT = 19
 /** Bytes that the length covers before the sockaddr. */
 const FIELDS_BYTES = 12
 
-// The bytes of an entity_addrvec_t that `packAddrs` would write in the same way; 0 for any other.
+// The length in bytes of the entity_addrvec_t at `from`, if `packAddrs` would encode it in the same way; otherwise 0.
 const packedLength = (bytes: Buffer, from: number, end: number): number => {
   if (from + VECTOR_BYTES > end || bytes[from] !== VECTOR) return 0
   let at = from + VECTOR_BYTES

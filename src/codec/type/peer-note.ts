@@ -1,6 +1,6 @@
 /**
- * What Monclave's monitors tell each other outside of Ceph's protocols. A note is the padding of a ping, which every other
- * monitor skips. Source: ceph src/messages/MMonPing.h decode_payload.
+ * Messages that Monclave's monitors exchange outside of Ceph's protocols. A note is sent as the padding of an MMonPing, which Ceph's
+ * monitors skip. Source: ceph src/messages/MMonPing.h decode_payload.
  *
  * Grammar: PeerNote = JSON; a note of an unknown kind is ignored.
  */
@@ -9,7 +9,10 @@ import * as t from 'io-ts'
 
 const NOTE_BYTES_MAX = 1024
 
-/** `suspect`: a write takes long. `slow`: that has lasted. `withdrawn`: the monitor stays out of the quorum because of it. */
+/**
+ * `well`: the disk is healthy. `suspect`: a write is taking long. `slow`: writes have been slow for some time. `withdrawn`: the monitor
+ * stays out of the quorum because of its slow disk.
+ */
 const DiskStatus = t.keyof({ well: null, suspect: null, slow: null, withdrawn: null })
 
 const PeerNote = t.union([
@@ -27,7 +30,7 @@ export type PeerNote = Readonly<t.TypeOf<typeof PeerNote>>
 
 export const peerNoteBytes = (note: PeerNote): Buffer => Buffer.from(JSON.stringify(note))
 
-/** Undefined for Ceph's padding of zeros, and for a note of a later version. */
+/** Decodes the note in a ping's padding; undefined for Ceph's padding of zeros, and for a note that only a later version understands. */
 export const peerNoteIn = (padding: Buffer | undefined): PeerNote | undefined => {
   if (padding === undefined || padding.length > NOTE_BYTES_MAX) return undefined
   const json = E.tryCatch((): unknown => JSON.parse(padding.toString()), String)

@@ -1,4 +1,4 @@
-/** A placement group's name as a key of a JavaScript map: one bigint that sorts as std::map sorts pg_t. */
+/** A PG id as a key of a JavaScript map: one bigint that sorts as std::map sorts pg_t. */
 import { known } from '../../base/assert.ts'
 import { byBigint } from '../../base/ordered.ts'
 import type { Reader } from '../reader.ts'
@@ -22,15 +22,15 @@ export const byPgKey = (a: PgKey, b: PgKey): number => byBigint(a, b)
 
 const U64_END = 1n << 64n
 
-/** In order. A typed array is sorted without a call for each comparison, which takes a tenth of the time. */
+/** The keys in ascending order. A typed array is sorted without a callback for each comparison, in a tenth of the time. */
 export const sortedPgKeys = (keys: Iterable<PgKey>): Iterable<PgKey> => {
   const all = [...keys]
   if (all.some((key) => key >= U64_END || key < 0n)) return all.sort(byPgKey)
-  // The array has the same numbers, only without their brand.
+  // The cast is safe: the typed array holds the same numbers, only without their brand.
   return new BigUint64Array(all).sort() as Iterable<bigint> as Iterable<PgKey>
 }
 
-/** The entries of a map in the order of their groups. */
+/** The entries of a map sorted by PG id. */
 export function* sortedGroups<V>(map: ReadonlyMap<PgKey, V>): Generator<readonly [PgKey, V]> {
   for (const key of sortedPgKeys(map.keys())) yield [key, known(map.get(key), 'the value of a key')]
 }

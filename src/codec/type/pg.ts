@@ -1,5 +1,5 @@
 /**
- * Names of placement groups: pg_t, and spg_t for one shard of it.
+ * PG ids: pg_t, and spg_t for one shard of a PG.
  *
  * Grammar: pg_t = u8 1, u64 pool, u32 seed, i32 -1; spg_t = versioned 1/1 { pg_t, i8 shard }.
  * Source: ceph src/osd/osd_types.h pg_t, spg_t.

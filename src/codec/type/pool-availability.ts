@@ -15,7 +15,7 @@ export interface PoolAvailability {
   readonly name: string
   readonly startedAt: Utime
   readonly uptimeSec: bigint
-  /** Until when `uptimeSec` is counted; `lastDowntime` is the same for `downtimeSec`. */
+  /** The time up to which `uptimeSec` has been counted; likewise `lastDowntime` for `downtimeSec`. */
   readonly lastUptime: Utime
   readonly downtimeSec: bigint
   readonly lastDowntime: Utime
@@ -23,7 +23,7 @@ export interface PoolAvailability {
   readonly isAvailable: boolean
 }
 
-/** By pool. */
+/** Indexed by pool id. */
 export type PoolAvailabilities = ReadonlyMap<bigint, PoolAvailability>
 
 const decodeOne = (r: Reader): PoolAvailability =>

@@ -1,8 +1,8 @@
 /**
- * The answers to clients' writes that are part of a Paxos value: one entry of the store for each value that has any.
+ * The replies to the client writes that a Paxos value commits. The store has one entry for each value that has such replies.
  *
- * Grammar: KeptAnswers = versioned 1/1 { array of RememberedReply }
- *          RememberedReply  = u64 high, u64 low, i32 code, string text, blob data
+ * Grammar: replies          = versioned 1/1 { array of RememberedReply }
+ *          RememberedReply  = u64 high half of id, u64 low half of id, i32 code, string text, blob data
  */
 import { copyOf } from '../../base/unshared.ts'
 import type { Reader } from '../reader.ts'

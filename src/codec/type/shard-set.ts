@@ -1,7 +1,7 @@
 /**
  * Up to 128 shards of an erasure-coded pool, as bits of one number.
  *
- * Grammar: two numbers of 64 bits, the lower half first; 7 bits a byte, the lowest first, bit 7 says that more follow.
+ * Grammar: two 64-bit varints, the lower half first. A varint has 7 bits per byte, lowest first; bit 7 is the continuation bit.
  * Source: ceph src/osd/osd_types.cc pg_pool_t::encode of release 20; src/include/denc.h denc_varint.
  */
 import type { Reader } from '../reader.ts'

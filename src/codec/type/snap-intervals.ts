@@ -38,11 +38,11 @@ export const unionSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals =>
 
 const endOf = (interval: SnapInterval): bigint => interval[0] + interval[1]
 
-/** The index of the first interval that has `snap` or later ones; the length of the set if there is none. */
+/** The index of the first interval that contains `snap` or a later snapshot; the length of the set if there is none. */
 const firstFrom = (set: SnapIntervals, snap: bigint): number =>
   firstNotBefore(set, (interval) => endOf(interval) <= snap)
 
-/** Everything in `a` that is not in `b`. Both may be a peer's, and out of order. */
+/** Everything in `a` that is not in `b`. Both sets may come from a peer, and may be unsorted. */
 export const subtractSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals => {
   const cuts = unionSnaps(b, NO_SNAPS)
   const out: SnapInterval[] = []

@@ -41,7 +41,7 @@ export const addSeconds = (t: Utime, seconds: number): Utime => {
 export const compareUtime = (a: Utime, b: Utime): number => a.sec - b.sec || a.nsec - b.nsec
 
 /**
- * As Ceph prints it: `2024-05-01T12:34:56.123456+0000`; a value under ten years is taken for a duration and
+ * As Ceph prints it: `2024-05-01T12:34:56.123456+0000`; a value under ten years is treated as a duration and
  * printed as seconds with six decimals.
  * Source: ceph src/include/utime.h utime_t::gmtime, localtime (the zone printed here is always UTC).
  */
@@ -51,7 +51,7 @@ export const printUtime = (t: Utime): string => {
   return `${new Date(t.sec * 1000).toISOString().slice(0, 19)}.${micros}+0000`
 }
 
-/** `2026-12-17T06:00:17:063240+0000`, as newer fields of maps have it. Source: ceph src/common/ceph_time.cc operator<<. */
+/** `2026-12-17T06:00:17:063240+0000`, as Ceph prints newer fields of maps. Source: ceph src/common/ceph_time.cc operator<<. */
 export const printUtimeColon = (t: Utime): string =>
   `${new Date(t.sec * 1000).toISOString().slice(0, 19)}:${String(Math.trunc(t.nsec / 1000)).padStart(6, '0')}+0000`
 

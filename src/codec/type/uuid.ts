@@ -7,12 +7,12 @@ const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i
 
 export const isUuid = (text: string): boolean => UUID.test(text)
 
-// A text that is joined from pieces stays a dozen objects, and a map has one for each OSD.
+// The text is built in a buffer, because V8 keeps a concatenated string as a dozen objects, and an osdmap has a uuid for each OSD.
 const scratch = Buffer.from(UUID_ZERO, 'latin1')
 const DIGITS_AT = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34]
 const HEX_DIGITS = '0123456789abcdef'
 
-/** Text of 16 bytes. */
+/** Formats 16 raw bytes as a uuid. */
 export const uuidOfBytes = (bytes: Buffer): string => {
   for (let i = 0; i < UUID_BYTES; i++) {
     const byte = bytes[i] ?? 0
@@ -25,7 +25,7 @@ export const uuidOfBytes = (bytes: Buffer): string => {
 
 export const UUID_BYTES = 16
 
-/** Writes UUID_BYTES; those that the text does not have are 0. */
+/** Writes the 16 bytes of `uuid` at offset `at`; if the text is too short, the rest is filled with zeros. */
 export const writeUuid = (bytes: Buffer, at: number, uuid: string): void => {
   const written = bytes.write(uuid.replaceAll('-', ''), at, UUID_BYTES, 'hex')
   if (written < UUID_BYTES) bytes.fill(0, at + written, at + UUID_BYTES)

@@ -2,10 +2,12 @@
  * The definition of a command that a service answers: its releases, signature, help, required capability and handlers.
  * `monitor/command/registry.ts` lists all commands.
  */
+import type { Left } from 'fp-ts/lib/Either.js'
 import type { MonCommand } from '../codec/type/mon-command.ts'
 import type { ArgsOf } from './command-args.ts'
 import type {
   Command,
+  CommandReply,
   Output,
   Context,
   Request,
@@ -14,6 +16,10 @@ import type {
   UpdateResult,
 } from './contract.ts'
 import type { Offered } from './offered.ts'
+import { answered } from './reply.ts'
+
+/** The result of a command's update. A `Left` is sent to the client as the reply, and nothing changes. */
+export type CommandUpdate = UpdateResult | Left<CommandReply>
 
 export interface CommandSource<S extends string> extends Offered {
   /** The service whose state the command reads or changes. */
@@ -37,7 +43,7 @@ export interface CommandSource<S extends string> extends Offered {
     pendings: ServicePendings,
     request: Request,
     command: Command<ArgsOf<S>>,
-  ) => UpdateResult
+  ) => CommandUpdate
 }
 
 /** A command whose arguments are decoded by its own signature before a handler sees them. */
@@ -55,7 +61,16 @@ export interface ServiceCommand extends MonCommand, Offered {
   ): UpdateResult
 }
 
-export const serviceCommand = <const S extends string>(source: CommandSource<S>): ServiceCommand => ({
+export const serviceCommand = <const S extends string>({
+  update,
+  ...source
+}: CommandSource<S>): ServiceCommand => ({
   flags: 0n,
   ...source,
+  ...(update && {
+    update: (context, pendings, request, command: Command<ArgsOf<S>>) => {
+      const result = update(context, pendings, request, command)
+      return result._tag === 'Left' ? answered(request, result.left) : result
+    },
+  }),
 })

@@ -9,7 +9,7 @@ import type { CapsMap, KeyEntry } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
 import { mayDo } from '../access.ts'
-import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
+import type { CommandReply, Request, ServicePendings, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { answered, failed, prepared } from '../reply.ts'
 import { checkedCaps, type EntityArgs, entityChange } from './entity-args.ts'
@@ -17,6 +17,7 @@ import { differingCap } from './entity-match.ts'
 import { newKeyType } from './key-type.ts'
 import { freshKey, keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
+import type { CommandUpdate } from '../command.ts'
 
 /** Runs `auth get-or-create[-key]`; `print` makes the answer from the entity. */
 export const getOrCreate = (
@@ -25,14 +26,14 @@ export const getOrCreate = (
   request: Request,
   args: EntityArgs,
   print: (entry: KeyEntry) => CommandReply,
-): UpdateResult => {
+): CommandUpdate => {
   const change = entityChange(args)
-  if (E.isLeft(change)) return answered(request, change.left)
+  if (E.isLeft(change)) return change
   const { entity: name, capsPairs } = change.right
   const caps = checkedCaps(context, capsPairs)
-  if (E.isLeft(caps)) return answered(request, caps.left)
+  if (E.isLeft(caps)) return caps
   const keyType = newKeyType(context, args.key_type)
-  if (E.isLeft(keyType)) return answered(request, keyType.left)
+  if (E.isLeft(keyType)) return keyType
   const auth = authOf(keysOf(context), name)
   if (auth !== undefined) {
     const other = differingCap(auth.caps, caps.right) ?? unaskedCap(request, auth.caps, caps.right)

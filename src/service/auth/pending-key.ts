@@ -7,12 +7,13 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { EntityAuth, KeyEntry } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
-import type { CommandReply, Context, Request, ServicePendings, UpdateResult } from '../contract.ts'
+import type { CommandReply, Context, Request, ServicePendings } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { answered, failed, prepared } from '../reply.ts'
 import { entityNamed } from './entity-args.ts'
 import { keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
+import type { CommandUpdate } from '../command.ts'
 
 /** The changed entity, if it changes, and the reply. */
 interface Outcome {
@@ -27,9 +28,9 @@ export const changePendingKey = (
   request: Request,
   entity: string,
   decide: (entry: KeyEntry) => Outcome,
-): UpdateResult => {
+): CommandUpdate => {
   const named = entityNamed(entity)
-  if (E.isLeft(named)) return answered(request, named.left)
+  if (E.isLeft(named)) return named
   const name = named.right
   const existing = authOf(keysOf(context), name)
   if (existing === undefined)

@@ -25,7 +25,14 @@ import { utimeOfMs } from '../../codec/type/utime.ts'
 import { encoded } from '../../codec/writer.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import { erase } from '../../store/transaction.ts'
-import type { PaxosService, ServicePendings, UpdateResult, Context } from '../contract.ts'
+import type {
+  PaxosService,
+  QueryResult,
+  Request,
+  ServicePendings,
+  UpdateResult,
+  Context,
+} from '../contract.ts'
 import { ignored } from '../effects.ts'
 import { authOptionsOf } from './auth-options.ts'
 import { encodePending, trimTo } from './encode.ts'
@@ -41,6 +48,8 @@ import {
   withChanges,
   withKeyChanges,
 } from './state.ts'
+import { dispatchMessages } from '../message-handler.ts'
+import type { MAuth } from '../../message/auth.ts'
 
 /** `state` updated from the store; the same object when nothing is new. */
 export const updateFromPaxos = ({ store }: Pick<Context, 'store'>, state: AuthState): AuthState => {
@@ -147,6 +156,24 @@ const prepared = (auth: AuthPending): UpdateResult => ({
   afterCommit: [],
 })
 
+/** Replies to an authenticated peer's request for tickets or rotating keys. */
+const preprocessAuth = (context: Context, request: Request, message: MAuth): QueryResult => {
+  const { entityName } = request.session.identity
+  if (entityName === undefined) return ignored(request)
+  const identity = { ...request.session.identity, entityName }
+  const { result, payload, refused } = handleMAuth(identity, message.protocol, message.payload, {
+    keys: keysOf(context),
+    options: authOptionsOf(context),
+    now: utimeOfMs(context.now),
+    entropy: context.entropy,
+  })
+  const { globalId } = identity
+  const { protocol } = message
+  const reply = { _tag: 'MAuthReply', protocol, result, globalId, payload, text: '' } as const
+  const said = refused === undefined ? [] : [{ _tag: 'Refused', request, refusal: refused } as const]
+  return { _tag: 'Answered', effects: [{ _tag: 'Reply', request, message: reply }, ...said] }
+}
+
 export const authService: PaxosService<'auth'> = {
   name: 'auth',
   initial: INITIAL_AUTH_STATE,
@@ -155,32 +182,16 @@ export const authService: PaxosService<'auth'> = {
   createInitial,
   createPending,
   encodePending,
-  preprocessQuery: (context, request) => {
-    const { message, session } = request
-    if (message._tag === 'MMonGlobalID' || message._tag === 'MMonUsedPendingKeys')
-      return { _tag: 'NeedsUpdate' }
-    const { entityName } = session.identity
-    if (message._tag !== 'MAuth' || entityName === undefined) return ignored(request)
-    const identity = { ...session.identity, entityName }
-    const { result, payload, refused } = handleMAuth(identity, message.protocol, message.payload, {
-      keys: keysOf(context),
-      options: authOptionsOf(context),
-      now: utimeOfMs(context.now),
-      entropy: context.entropy,
-    })
-    const { globalId } = identity
-    const { protocol } = message
-    const reply = { _tag: 'MAuthReply', protocol, result, globalId, payload, text: '' } as const
-    const said = refused === undefined ? [] : [{ _tag: 'Refused', request, refusal: refused } as const]
-    return { _tag: 'Answered', effects: [{ _tag: 'Reply', request, message: reply }, ...said] }
-  },
-  prepareUpdate: (context, { auth }, request) => {
-    const { message } = request
-    if (message._tag === 'MMonGlobalID') return prepared(increaseMax(context, auth))
-    if (message._tag !== 'MMonUsedPendingKeys') return ignored(request)
-    const pending = promote(context, auth, message.used)
-    return pending === auth ? ignored(request) : prepared(pending)
-  },
+  ...dispatchMessages({
+    MAuth: { query: preprocessAuth },
+    MMonGlobalID: { update: (context, { auth }) => prepared(increaseMax(context, auth)) },
+    MMonUsedPendingKeys: {
+      update: (context, { auth }, request, { used }) => {
+        const pending = promote(context, auth, used)
+        return pending === auth ? ignored(request) : prepared(pending)
+      },
+    },
+  }),
   tick: maintain,
   onActive: maintain,
   trimTo,

@@ -8,7 +8,6 @@
 import { type Changes, touches } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
 import type { PaxosService, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { ignored } from '../effects.ts'
 import { putLastCommitted, putNoHealth } from '../encode.ts'
 import { KV_PREFIX } from '../kv/state.ts'
 import { setFirstOptions } from './first-options.ts'
@@ -16,6 +15,7 @@ import { CONFIG_PREFIX, loadConfig } from './load.ts'
 import { pendingsWith } from './prepare.ts'
 import { INITIAL_CONFIG_STATE, type ConfigPending, type ConfigState } from './state.ts'
 import { answerGetConfig, subscribeConfig } from './subscribe.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 const VERSIONS_KEPT = 5n
 
@@ -67,11 +67,7 @@ export const configService: PaxosService<'config'> = {
   createInitial: () => NOTHING_PENDING,
   createPending: () => NOTHING_PENDING,
   encodePending,
-  preprocessQuery: (context, request) =>
-    request.message._tag === 'MGetConfig'
-      ? answerGetConfig(context, request, request.message)
-      : ignored(request),
-  prepareUpdate: (_context, _pendings, request) => ignored(request),
+  ...dispatchMessages({ MGetConfig: { query: answerGetConfig } }),
   tick: repair,
   onActive: setFirstOptions,
   trimTo: ({ committed }) =>

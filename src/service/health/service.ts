@@ -16,7 +16,14 @@ import {
   NO_HEALTH_CHECKS,
 } from '../../codec/type/health.ts'
 import { put, type Op } from '../../store/transaction.ts'
-import type { PaxosService, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
+import type {
+  PaxosService,
+  Request,
+  ServiceEffect,
+  ServicePendings,
+  UpdateResult,
+  Context,
+} from '../contract.ts'
 import { clusterLog, ignored } from '../effects.ts'
 import { putHealth, putLastCommitted } from '../encode.ts'
 import { leaderHealth } from './checks.ts'
@@ -34,6 +41,8 @@ import { mergeHealth } from './status.ts'
 import { slowDiskHealth } from './slow-disk.ts'
 import { splitHealth } from './split.ts'
 import { vaultHealth } from './vault.ts'
+import { dispatchMessages } from '../message-handler.ts'
+import type { MMonHealthChecks } from '../../message/mon-health-checks.ts'
 
 const read = <A>(context: Context, key: string, decode: (r: Reader) => A, none: A): A => {
   const bytes = context.store.get('health', key)
@@ -151,6 +160,21 @@ const onActive = (context: Context, pendings: ServicePendings): UpdateResult | u
     : { _tag: 'Answered', effects: report }
 }
 
+/** Stores the health checks that a member of the quorum reports about itself. */
+const prepareChecks = (
+  _context: Context,
+  { health }: ServicePendings,
+  request: Request,
+  message: MMonHealthChecks,
+): UpdateResult => {
+  const { sender } = request.session
+  if (sender.kind !== 'mon') return ignored(request)
+  return prepared({
+    ...health,
+    quorumChecks: withEntry(health.quorumChecks, sender.rank, message.healthChecks),
+  })
+}
+
 export const healthService: PaxosService<'health'> = {
   name: 'health',
   initial: INITIAL_HEALTH_STATE,
@@ -159,14 +183,7 @@ export const healthService: PaxosService<'health'> = {
   createInitial: (context) => createPending(context),
   createPending,
   encodePending,
-  preprocessQuery: () => ({ _tag: 'NeedsUpdate' }),
-  prepareUpdate: (_context, pendings, request) => {
-    const { message, session } = request
-    if (message._tag !== 'MMonHealthChecks' || session.sender.kind !== 'mon') return ignored(request)
-    const { health } = pendings
-    const { rank } = session.sender
-    return prepared({ ...health, quorumChecks: withEntry(health.quorumChecks, rank, message.healthChecks) })
-  },
+  ...dispatchMessages({ MMonHealthChecks: { update: prepareChecks } }),
   tick: refreshed,
   onActive,
 }

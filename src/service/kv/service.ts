@@ -13,7 +13,7 @@ import { releaseMarks } from '../osdmap/restored.ts'
 import { deltaBytes } from './delta.ts'
 import { INITIAL_KV_STATE, KV_PREFIX, type KvPending, type KvState } from './state.ts'
 import { KV_SUBSCRIPTION, subscribeKv } from './subscribe.ts'
-import { NO_MESSAGES } from '../no-messages.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 const KV_VERSIONS_KEPT = 50n
 
@@ -49,7 +49,7 @@ export const kvService: PaxosService<'kv'> = {
   createInitial: () => NOTHING_PENDING,
   createPending: () => NOTHING_PENDING,
   encodePending,
-  ...NO_MESSAGES,
+  ...dispatchMessages({}),
   tick: releaseMarks,
   trimTo: ({ committed }) =>
     committed.kv.lastCommitted > KV_VERSIONS_KEPT ? committed.kv.lastCommitted - KV_VERSIONS_KEPT : 0n,

@@ -12,12 +12,12 @@ import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { CLOG } from '../../codec/type/log-entry.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { PaxosService, Context } from '../contract.ts'
-import { ignored } from '../effects.ts'
 import { encodePending } from './encode.ts'
 import { preprocessLog, prepareLog } from './handle-log.ts'
 import { updateFromPaxos, writeFreshLines } from './refresh.ts'
 import { INITIAL_LOG_STATE, type LogPending, NO_LOG_PENDING, withLogEntry } from './state.ts'
 import { LOG_SUBSCRIPTIONS, subscribeLog } from './subscribe.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 const createInitial = (context: Context): LogPending =>
   withLogEntry(NO_LOG_PENDING, {
@@ -45,12 +45,7 @@ export const logService: PaxosService<'logm'> = {
   createInitial,
   createPending: () => NO_LOG_PENDING,
   encodePending,
-  preprocessQuery: (context, request) =>
-    request.message._tag === 'MLog' ? preprocessLog(context, request, request.message) : ignored(request),
-  prepareUpdate: (context, pendings, request) =>
-    request.message._tag === 'MLog'
-      ? prepareLog(context, pendings, request, request.message)
-      : ignored(request),
+  ...dispatchMessages({ MLog: { query: preprocessLog, update: prepareLog } }),
   trimTo,
   subscriptions: LOG_SUBSCRIPTIONS,
   subscribe: subscribeLog,

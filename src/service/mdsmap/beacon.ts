@@ -47,9 +47,8 @@ export const prepareBeacon = (
   context: Context,
   pendings: ServicePendings,
   request: Request,
+  m: MMDSBeacon,
 ): UpdateResult => {
-  const m = request.message
-  if (m._tag !== 'MMDSBeacon') return ignored(request)
   const why = whyNotBelieved(context, pendings.mdsmap.map, request.session, m)
   if (why !== undefined) return notBelieved(request, why)
   const heard: Heard = { context, pendings, request, m }

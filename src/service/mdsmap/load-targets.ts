@@ -6,20 +6,24 @@
  */
 import { withDaemon } from '../../map/fs-map/fs-map-change.ts'
 import { daemonOf, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
-import type { Request, ServiceEffect, ServicePendings, UpdateResult } from '../contract.ts'
+import type { Context, Request, ServiceEffect, ServicePendings, UpdateResult } from '../contract.ts'
 import { notBelieved } from '../effects.ts'
 import { withFsMap } from './fs-command.ts'
 import { newPendings } from './outcome.ts'
 import { daemonNameOf } from '../sender.ts'
+import type { MMDSLoadTargets } from '../../message/mds-load-targets.ts'
 
-export const prepareLoadTargets = (pendings: ServicePendings, request: Request): UpdateResult => {
-  const m = request.message
+export const prepareLoadTargets = (
+  _context: Context,
+  pendings: ServicePendings,
+  request: Request,
+  m: MMDSLoadTargets,
+): UpdateResult => {
   const ended: ServiceEffect = { _tag: 'NoReply', request }
   const { map } = pendings.mdsmap
-  const info = m._tag === 'MMDSLoadTargets' ? daemonOf(map, m.globalId) : undefined
+  const info = daemonOf(map, m.globalId)
   const fs = info === undefined ? undefined : filesystemOfDaemon(map, info.gid)
-  if (m._tag !== 'MMDSLoadTargets' || info === undefined || fs === undefined)
-    return { _tag: 'Answered', effects: [ended] }
+  if (info === undefined || fs === undefined) return { _tag: 'Answered', effects: [ended] }
   const { name } = info
   if (name !== daemonNameOf(request.session))
     return notBelieved(request, `its load targets have the global id of mds.${name}`)

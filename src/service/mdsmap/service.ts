@@ -22,6 +22,7 @@ import { INITIAL_MDSMAP_STATE, type MdsmapPending, type MdsmapState, NO_NOTES } 
 import { subscribeFsMap } from './subscribe.ts'
 import { mdsSummary } from './summary.ts'
 import { tick } from './tick.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 const updateFromPaxos = ({ store }: Context, state: MdsmapState): MdsmapState => {
   const lastCommitted = store.u64('mdsmap', 'last_committed')
@@ -79,11 +80,10 @@ export const mdsmapService: PaxosService<'mdsmap'> = {
   createPending,
   encodePending,
   // Only the leader knows when each daemon sent its last beacon.
-  preprocessQuery: () => ({ _tag: 'NeedsUpdate' }),
-  prepareUpdate: (context, pendings, request) =>
-    request.message._tag === 'MMDSLoadTargets'
-      ? prepareLoadTargets(pendings, request)
-      : prepareBeacon(context, pendings, request),
+  ...dispatchMessages({
+    MMDSBeacon: { update: prepareBeacon },
+    MMDSLoadTargets: { update: prepareLoadTargets },
+  }),
   tick,
   onActive: tick,
   onCommit: tick,

@@ -32,9 +32,8 @@ export const prepareBeacon = (
   context: Context,
   pendings: ServicePendings,
   request: Request,
+  m: MMgrBeacon,
 ): UpdateResult => {
-  const m = request.message
-  if (m._tag !== 'MMgrBeacon') return ignored(request)
   const notSender = whyNotSender(context, pendings.mgr.map, request.session, m)
   if (notSender !== undefined) return notBelieved(request, notSender)
   // Differs (safe): A late beacon of a replaced manager leaves its successor of the same name alone. Ceph drops the successor.

@@ -28,6 +28,7 @@ import { mgrHealth } from './health.ts'
 import { INITIAL_MGR_STATE, type MgrNotes, type MgrPending, type MgrState } from './state.ts'
 import { printMgrSummary } from './summary.ts'
 import { onActive, tick } from './tick.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 const COMMAND_DESCS = 'mgr_command_descs'
 const METADATA = 'mgr_metadata'
@@ -138,8 +139,7 @@ export const mgrService: PaxosService<'mgr'> = {
   createPending,
   encodePending,
   // Only the leader handles the managers' beacons.
-  preprocessQuery: () => ({ _tag: 'NeedsUpdate' }),
-  prepareUpdate: prepareBeacon,
+  ...dispatchMessages({ MMgrBeacon: { update: prepareBeacon } }),
   tick,
   onActive,
   describe: ({ committed, now }) => {

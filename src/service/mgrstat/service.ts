@@ -34,6 +34,7 @@ import { storedHealth } from '../health/gather.ts'
 import { freeSpace, isPerPool } from './pool-usage.ts'
 import { preprocessReport, prepareReport } from './report.ts'
 import { INITIAL_MGRSTAT_STATE, type MgrstatPending, type MgrstatState } from './state.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 const updateFromPaxos = ({ store }: Context, state: MgrstatState): MgrstatState => {
   const lastCommitted = store.u64('mgrstat', 'last_committed')
@@ -128,20 +129,6 @@ const answerPoolStats = (context: Context, request: Request, m: MGetPoolStats): 
   })
 }
 
-const preprocessQuery = (context: Context, request: Request): QueryResult => {
-  const { message } = request
-  switch (message._tag) {
-    case 'MStatfs':
-      return answerStatfs(context, request, message)
-    case 'MGetPoolStats':
-      return answerPoolStats(context, request, message)
-    case 'MMonMgrReport':
-      return preprocessReport(context, request, message)
-    default:
-      return ignored(request)
-  }
-}
-
 const VERSIONS_KEPT = 5n
 
 export const mgrstatService: PaxosService<'mgrstat'> = {
@@ -155,11 +142,11 @@ export const mgrstatService: PaxosService<'mgrstat'> = {
   }),
   createPending,
   encodePending,
-  preprocessQuery,
-  prepareUpdate: (context, pendings, request) =>
-    request.message._tag === 'MMonMgrReport'
-      ? prepareReport(context, pendings, request, request.message)
-      : ignored(request),
+  ...dispatchMessages({
+    MStatfs: { query: answerStatfs },
+    MGetPoolStats: { query: answerPoolStats },
+    MMonMgrReport: { query: preprocessReport, update: prepareReport },
+  }),
   subscriptions: new Map([['servicemap', [READ_MON]]]),
   subscribe: (context, _session, { start }) => {
     const { serviceMap } = context.committed.mgrstat

@@ -23,7 +23,7 @@ import { preprocessJoin, prepareJoin } from './join.ts'
 import { followMoves } from './moved.ts'
 import { followQuorum } from './release.ts'
 import { INITIAL_MONMAP_STATE, type MonmapPending, type MonmapState } from './state.ts'
-import { NO_MESSAGES } from '../no-messages.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 const readMetadata = (state: MonmapState, bytes: Buffer | undefined): MonmapState => {
   if (bytes === undefined || bytes.equals(state.metadataBytes)) return state
@@ -93,14 +93,7 @@ export const monmapService: PaxosService<'monmap'> = {
   createInitial,
   createPending,
   encodePending,
-  preprocessQuery: (context, request) =>
-    request.message._tag === 'MMonJoin'
-      ? preprocessJoin(context, request, request.message)
-      : NO_MESSAGES.preprocessQuery(context, request),
-  prepareUpdate: (context, pendings, request) =>
-    request.message._tag === 'MMonJoin'
-      ? prepareJoin(context, pendings, request, request.message)
-      : NO_MESSAGES.prepareUpdate(context, pendings, request),
+  ...dispatchMessages({ MMonJoin: { query: preprocessJoin, update: prepareJoin } }),
   onActive: followQuorum,
   tick: followMoves,
   describe: ({ monmap }) => `monmap ${printMonMapSummary(monmap)}`,

@@ -18,8 +18,8 @@ import {
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context, PaxosService, ServicePendings, UpdateResult } from '../contract.ts'
 import { putNoHealth, putVersion } from '../encode.ts'
-import { NO_MESSAGES } from '../no-messages.ts'
 import { INITIAL_NVMEOFGW_STATE, type NvmeofgwPending, type NvmeofgwState } from './state.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 const updateFromPaxos = ({ store }: Context, state: NvmeofgwState): NvmeofgwState => {
   const lastCommitted = store.u64('nvmeofgw', 'last_committed')
@@ -61,7 +61,7 @@ export const nvmeofgwService: PaxosService<'nvmeofgw'> = {
     ...putVersion(context, 'nvmeofgw', BigInt(map.epoch), nvmeofGwMapBytes(map)),
     ...putNoHealth(context, 'nvmeofgw'),
   ],
-  ...NO_MESSAGES,
+  ...dispatchMessages({}),
   tick: enableFeatures,
   trimTo: ({ committed, options }) => {
     const keep = BigInt(options.int('mon_max_nvmeof_epochs'))

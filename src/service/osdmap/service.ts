@@ -1,6 +1,5 @@
 /** The osdmap service: pools, OSDs, CRUSH and flags. Source: ceph src/mon/OSDMonitor.cc. */
 import type { PaxosService } from '../contract.ts'
-import { ignored } from '../effects.ts'
 import { encodePending } from './encode.ts'
 import { createInitial } from './initial.ts'
 import { MESSAGE_HANDLERS } from './message/table.ts'
@@ -14,6 +13,7 @@ import { subscribeOsdmap } from './subscribe.ts'
 import { printOsdMapLine } from './summary.ts'
 import { tick } from './tick.ts'
 import { trimExtra, trimTo } from './trim.ts'
+import { dispatchMessages } from '../message-handler.ts'
 
 export const osdmapService: PaxosService<'osdmap'> = {
   name: 'osdmap',
@@ -24,10 +24,7 @@ export const osdmapService: PaxosService<'osdmap'> = {
   createInitial,
   createPending,
   encodePending,
-  preprocessQuery: (context, request) =>
-    MESSAGE_HANDLERS.get(request.message._tag)?.query(context, request) ?? ignored(request),
-  prepareUpdate: (context, pendings, request) =>
-    MESSAGE_HANDLERS.get(request.message._tag)?.update?.(context, pendings, request) ?? ignored(request),
+  ...dispatchMessages(MESSAGE_HANDLERS),
   trimTo,
   trimExtra,
   tick: (context, pendings) => followSites(context, pendings) ?? tick(context, pendings),

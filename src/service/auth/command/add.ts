@@ -45,16 +45,16 @@ export const authAdd = serviceCommand({
   perms: 'rwx',
   update: (context, { auth: pending }, request, command) => {
     const change = entityChange(command.args)
-    if (E.isLeft(change)) return answered(request, change.left)
+    if (E.isLeft(change)) return change
     const { entity: name, capsPairs } = change.right
     const keyType = newKeyType(context, command.args.key_type)
-    if (E.isLeft(keyType)) return answered(request, keyType.left)
+    if (E.isLeft(keyType)) return keyType
     const keyring = keyringIn(context, command.input)
-    if (E.isLeft(keyring)) return answered(request, keyring.left)
+    if (E.isLeft(keyring)) return keyring
     const caps = checkedCaps(context, capsPairs)
-    if (E.isLeft(caps)) return answered(request, caps.left)
+    if (E.isLeft(caps)) return caps
     const wanted = wantedOf(name, caps.right, keyring.right)
-    if (E.isLeft(wanted)) return answered(request, wanted.left)
+    if (E.isLeft(wanted)) return wanted
     const existing = authOf(keysOf(context), name)
     if (existing !== undefined) return answered(request, matchExisting(name, existing, wanted.right))
     const { key = freshKey(context, name, keyType.right) } = wanted.right

@@ -18,13 +18,13 @@ export const authCaps = serviceCommand({
   perms: 'rwx',
   update: (context, { auth: pending }, request, command) => {
     const change = entityChange(command.args)
-    if (E.isLeft(change)) return answered(request, change.left)
+    if (E.isLeft(change)) return change
     const { entity: name, capsPairs } = change.right
     const existing = authOf(keysOf(context), name)
     if (existing === undefined)
       return answered(request, failed(ERRNO.ENOENT, `couldn't find entry ${printEntityName(name)}`))
     const caps = checkedCaps(context, capsPairs)
-    if (E.isLeft(caps)) return answered(request, caps.left)
+    if (E.isLeft(caps)) return caps
     const entry = { name, auth: { ...existing, caps: caps.right } }
     const shown = context.release >= SINCE.printedCaps ? printEntityWithCaps(command, entry) : done()
     const reply = { ...shown, text: `updated caps for ${printEntityName(name)}` }

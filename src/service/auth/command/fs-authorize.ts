@@ -105,17 +105,17 @@ export const fsAuthorize = serviceCommand({
   update: (context, { auth: pending }, request, command) => {
     const { filesystem, entity, caps: words } = command.args
     const name = entityNamed(entity)
-    if (E.isLeft(name)) return answered(request, name.left)
+    if (E.isLeft(name)) return name
     const keyType = newKeyType(context, command.args.key_type)
-    if (E.isLeft(keyType)) return answered(request, keyType.left)
+    if (E.isLeft(keyType)) return keyType
     const caps = wantedCaps(context, filesystem, grantsOf(words))
-    if (E.isLeft(caps)) return answered(request, caps.left)
+    if (E.isLeft(caps)) return caps
     const auth = authOf(keysOf(context), name.right)
     if (auth !== undefined && context.release >= SINCE.mergedFsCaps) {
       const existing = new Map(capsTexts(auth.caps))
       const added = withFsCaps(fsCapsOf(existing), fsCapsOf(new Map(capsTexts(caps.right))))
       const all = checkedCaps(context, [...existing, ...Object.entries(added)].flat())
-      if (E.isLeft(all)) return answered(request, all.left)
+      if (E.isLeft(all)) return all
       if (differingCap(auth.caps, all.right) === undefined)
         return answered(request, done(`no update for caps of ${printEntityName(name.right)}`))
       const entry = { name: name.right, auth: { ...auth, caps: all.right } }

@@ -18,7 +18,7 @@ export const authRm = serviceCommand({
   perms: 'rwx',
   update: (context, { auth: pending }, request, { args }) => {
     const entity = entityNamed(args.entity)
-    if (E.isLeft(entity)) return answered(request, entity.left)
+    if (E.isLeft(entity)) return entity
     if (entryOf(context.committed.auth.keys.secrets, entity.right) === undefined)
       return answered(
         request,

@@ -20,9 +20,9 @@ export const authRotate = serviceCommand({
   since: RELEASE.squid,
   update: (context, { auth: pending }, request, command) => {
     const name = entityNamed(command.args.entity)
-    if (E.isLeft(name)) return answered(request, name.left)
+    if (E.isLeft(name)) return name
     const keyType = newKeyType(context, command.args.key_type)
-    if (E.isLeft(keyType)) return answered(request, keyType.left)
+    if (E.isLeft(keyType)) return keyType
     const existing = authOf(keysOf(context), name.right)
     if (existing === undefined) return answered(request, failed(ERRNO.ENOENT, 'entity does not exist'))
     const key = freshKey(context, name.right, keyType.right)

@@ -21,7 +21,7 @@ export const configSet = serviceCommand({
   update: (context, pendings, request, { args: { who, name: typed, value, force } }) => {
     const name = optionNameOf(typed)
     const normalized = force === true ? E.right(value) : normalizedValue(context, name, value)
-    if (E.isLeft(normalized)) return answered(request, normalized.left)
+    if (E.isLeft(normalized)) return normalized
     const target = typedTarget(who)
     if (target === undefined) return answered(request, unrecognizedTarget(who))
     const changes = new Map([[configKey(target, name), normalized.right]])

@@ -33,7 +33,7 @@ export const monDisableStretchMode = serviceCommand({
         ),
       )
     const osdmap = unstretched(context, pendings.osdmap, rule)
-    if (E.isLeft(osdmap)) return answered(request, osdmap.left)
+    if (E.isLeft(osdmap)) return osdmap
     const monmap = withMonmap(pendings.monmap, (map) => ({
       ...map,
       tiebreakerMon: '',

@@ -25,7 +25,7 @@ export const monEnableStretchMode = serviceCommand({
       noLeaderProblem(withTiebreaker(monmap, tiebreaker))
     if (problem !== undefined) return answered(request, problem)
     const osdmap = stretched(context, pendings.osdmap, rule, divider)
-    if (E.isLeft(osdmap)) return answered(request, osdmap.left)
+    if (E.isLeft(osdmap)) return osdmap
     const stretchedMonmap = withMonmap(pendings.monmap, (map) => ({
       ...withTiebreaker(map, tiebreaker),
       stretchModeEnabled: true,

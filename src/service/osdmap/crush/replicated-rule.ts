@@ -3,10 +3,11 @@ import * as E from 'fp-ts/lib/Either.js'
 import { addSimpleRule, ANY_SIZE } from '../../../map/crush/rule-edit.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import { SINCE } from '../../../map/release-rule.ts'
-import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
+import type { Command, Context, Request, ServicePendings } from '../../contract.ts'
 import { answered, done, prepared } from '../../reply.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
 import { ruleIdOfName, type RuleWords, ruleStart } from './crush-rule-start.ts'
+import type { CommandUpdate } from '../../command.ts'
 
 /** Adds the rule unless one with its name exists. */
 export const addReplicatedRule = (
@@ -14,14 +15,14 @@ export const addReplicatedRule = (
   pendings: ServicePendings,
   request: Request,
   { args }: Command<RuleWords & { readonly name: string }>,
-): UpdateResult => {
+): CommandUpdate => {
   const { name } = args
   const exists = done(`rule ${name} already exists`)
   if (ruleIdOfName(context.committed.osdmap.map.crush, name) !== undefined) return answered(request, exists)
   const draft = crushDraft(context, pendings)
   if (ruleIdOfName(draft, name) !== undefined) return prepared(request, { osdmap: pendings.osdmap }, exists)
   const start = ruleStart(draft, args)
-  if (E.isLeft(start)) return answered(request, start.left)
+  if (E.isLeft(start)) return start
   const sizes = context.release >= SINCE.rulesForAnySize ? ANY_SIZE : undefined
   addSimpleRule(draft, { name, poolType: POOL_TYPE.replicated, sizes, ...start.right })
   return proposeCrush(request, pendings, draft)

@@ -1,12 +1,11 @@
 /** Messages that the osdmap service handles, by name. */
-import type { Message } from '../../../message/message.ts'
 import { osdAlive } from '../osd/message/alive.ts'
 import { osdBeacon } from '../osd/message/beacon.ts'
 import { osdBoot } from '../osd/message/boot.ts'
 import { osdFailure } from '../osd/message/failure.ts'
 import { osdFull } from '../osd/message/full.ts'
 import { getOsdMap } from './get-osd-map.ts'
-import type { MessageHandler } from './handler.ts'
+import type { MessageHandlers } from '../../message-handler.ts'
 import { osdMarkMeDead, osdMarkMeDown } from '../osd/message/mark-me-down.ts'
 import { osdPgCreated } from '../pg/message/pg-created.ts'
 import { poolOp } from '../pool/message/pool-op.ts'
@@ -15,22 +14,19 @@ import { osdPgReadyToMerge } from '../pg/message/pg-ready-to-merge.ts'
 import { getPurgedSnaps } from '../pool/message/get-purged-snaps.ts'
 import { removeSnaps } from '../pool/message/remove-snaps.ts'
 
-export const MESSAGE_HANDLERS: ReadonlyMap<Message['_tag'], MessageHandler> = new Map<
-  Message['_tag'],
-  MessageHandler
->([
-  ['MMonGetOSDMap', getOsdMap],
-  ['MPoolOp', poolOp],
-  ['MOSDBoot', osdBoot],
-  ['MOSDAlive', osdAlive],
-  ['MOSDMarkMeDown', osdMarkMeDown],
-  ['MOSDMarkMeDead', osdMarkMeDead],
-  ['MOSDFailure', osdFailure],
-  ['MOSDBeacon', osdBeacon],
-  ['MOSDFull', osdFull],
-  ['MOSDPGTemp', osdPgTemp],
-  ['MOSDPGCreated', osdPgCreated],
-  ['MOSDPGReadyToMerge', osdPgReadyToMerge],
-  ['MRemoveSnaps', removeSnaps],
-  ['MMonGetPurgedSnaps', getPurgedSnaps],
-])
+export const MESSAGE_HANDLERS: MessageHandlers = {
+  MMonGetOSDMap: getOsdMap,
+  MPoolOp: poolOp,
+  MOSDBoot: osdBoot,
+  MOSDAlive: osdAlive,
+  MOSDMarkMeDown: osdMarkMeDown,
+  MOSDMarkMeDead: osdMarkMeDead,
+  MOSDFailure: osdFailure,
+  MOSDBeacon: osdBeacon,
+  MOSDFull: osdFull,
+  MOSDPGTemp: osdPgTemp,
+  MOSDPGCreated: osdPgCreated,
+  MOSDPGReadyToMerge: osdPgReadyToMerge,
+  MRemoveSnaps: removeSnaps,
+  MMonGetPurgedSnaps: getPurgedSnaps,
+}

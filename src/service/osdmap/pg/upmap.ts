@@ -7,18 +7,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import { RELEASE, releaseName } from '../../../codec/type/release.ts'
-import type {
-  Command,
-  CommandReply,
-  Context,
-  Request,
-  ServicePendings,
-  UpdateResult,
-} from '../../contract.ts'
+import type { Command, CommandReply, Context, Request, ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { answered, done, failed, prepared } from '../../reply.ts'
 import { withInc } from '../pending.ts'
 import { type KnownPg, readPg } from './known-pg.ts'
+import type { CommandUpdate } from '../../command.ts'
 
 type Kind = 'Upmap' | 'UpmapItems' | 'UpmapPrimaries'
 
@@ -68,17 +62,17 @@ export const changeUpmap =
     kind: Kind,
     change: (asked: Asked<Args>) => E.Either<CommandReply, Change>,
   ) =>
-  (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): UpdateResult => {
+  (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): CommandUpdate => {
     const { map } = context.committed.osdmap
     const { inc } = pendings.osdmap
     const tooOld = whyTooOld(map, kind)
     if (tooOld !== undefined) return answered(request, tooOld)
     const pg = readPg(context, args.pgid)
-    if (E.isLeft(pg)) return answered(request, pg.left)
+    if (E.isLeft(pg)) return pg
     const { key } = pg.right
     if (inc[`newPg${kind}`].has(key) || inc[`oldPg${kind}`].has(key)) return { _tag: 'RetryAfterCommit' }
     const result = change({ map, inc, pg: pg.right, args })
-    if (E.isLeft(result)) return answered(request, result.left)
+    if (E.isLeft(result)) return result
     const osdmap = withInc(pendings.osdmap, result.right.inc)
     return prepared(request, { osdmap }, done(result.right.text))
   }

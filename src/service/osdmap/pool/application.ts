@@ -6,11 +6,12 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Pool } from '../../../map/osd-map/pool.ts'
-import type { CommandReply, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
+import type { CommandReply, Context, Request, ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { done, failed, prepared } from '../../reply.ts'
 import { nextPool, withPool } from '../pending.ts'
 import { poolNamed } from './pool-name.ts'
+import type { CommandUpdate } from '../../command.ts'
 
 export const APPLICATIONS_MAX = 4
 export const KEYS_MAX = 64
@@ -34,15 +35,15 @@ export const changeApplications = (
   request: Request,
   poolName: string,
   change: (pool: Pool) => ApplicationChange,
-): UpdateResult => {
+): CommandUpdate => {
   const named = poolNamed(context.committed.osdmap.map, poolName)
-  if (E.isLeft(named)) return answered(request, named.left)
+  if (E.isLeft(named)) return named
   const { id, pool: committed } = named.right
   const now = change(committed)
-  if (E.isLeft(now)) return answered(request, now.left)
+  if (E.isLeft(now)) return now
   const pool = nextPool(context, pendings.osdmap, id)
   const next = change(pool)
-  if (E.isLeft(next)) return answered(request, next.left)
+  if (E.isLeft(next)) return next
   const osdmap = withPool(pendings.osdmap, id, {
     ...pool,
     applicationMetadata: next.right.apps,

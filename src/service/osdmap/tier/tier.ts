@@ -10,8 +10,9 @@ import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { done, failed } from '../../reply.ts'
 import { type NamedPool, poolNamed } from '../pool/pool-name.ts'
+import type { CommandUpdate } from '../../command.ts'
 
 /** Number of a cache mode; undefined for an unknown name. */
 export const cacheModeNumber = (name: string): number | undefined => {
@@ -25,12 +26,12 @@ export const withPools = (
   request: Request,
   names: readonly string[],
   run: (...pools: readonly NamedPool[]) => UpdateResult,
-): UpdateResult => {
+): CommandUpdate => {
   const { map } = context.committed.osdmap
   const found: NamedPool[] = []
   for (const name of names) {
     const pool = poolNamed(map, name)
-    if (E.isLeft(pool)) return answered(request, pool.left)
+    if (E.isLeft(pool)) return pool
     found.push(pool.right)
   }
   return run(...found)

@@ -19,10 +19,10 @@ export const crushRuleCreateErasure = serviceCommand({
     const first = defaultProfileFirst(context, pendings.osdmap, profile, (given) =>
       normalised(context, given, true),
     )
-    if (E.isLeft(first)) return answered(request, first.left)
+    if (E.isLeft(first)) return first
     if (first.right !== undefined) return first.right
     const rule = erasureRule(context, pendings, name, profile)
-    if (E.isLeft(rule)) return answered(request, rule.left)
+    if (E.isLeft(rule)) return rule
     const { id, osdmap, existed } = rule.right
     if (existed === undefined) return prepared(request, { osdmap }, done(`created rule ${name} at ${id}`))
     return answered(request, done(`rule ${name} already exists`))

@@ -31,7 +31,7 @@ export const crushWeightSetCreate = serviceCommand({
         ),
       )
     const pool = poolOfSet(context, name)
-    if (E.isLeft(pool)) return answered(request, pool.left)
+    if (E.isLeft(pool)) return pool
     if (mode !== 'flat' && mode !== 'positional')
       return answered(request, failed(ERRNO.EINVAL, `unrecognized weight-set mode '${mode}'`))
     return proposeWeightSet(request, pendings, draft, {

@@ -16,7 +16,7 @@ export const crushWeightSetReweight = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const pool = poolOfSet(context, args.pool)
-    if (E.isLeft(pool)) return answered(request, pool.left)
+    if (E.isLeft(pool)) return pool
     const draft = crushDraft(context, pendings)
     const set = draft.chooseArgs.get(pool.right)
     if (set === undefined)

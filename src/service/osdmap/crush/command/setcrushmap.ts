@@ -18,7 +18,7 @@ export const osdSetCrushMap = serviceCommand({
   update: (context, pendings, request, { args, input }) => {
     const { map } = context.committed.osdmap
     const crush = readCrushMap(input)
-    if (E.isLeft(crush)) return answered(request, crush.left)
+    if (E.isLeft(crush)) return crush
     const outcome =
       otherVersion(map, args.prior_version, crush.right) ?? crushMapRefusal(context, pendings, crush.right)
     if (outcome !== undefined) return answered(request, outcome)

@@ -29,17 +29,17 @@ export const erasureCodeProfileSet = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { name, profile: pairs, force = false, yes_i_really_mean_it: sure = false } = args
     const asked = askedProfile(context, pairs)
-    if (E.isLeft(asked)) return answered(request, asked.left)
+    if (E.isLeft(asked)) return asked
     const profile = E.flatMap(normalised(context, asked.right, force), (read) =>
       isBlaumRothTooWide(read)
         ? invalid(`blaum_roth: m=${read.get('m')} must be at most 2`)
         : withCountsRead(context, read),
     )
-    if (E.isLeft(profile)) return answered(request, profile.left)
+    if (E.isLeft(profile)) return profile
     const existing = context.committed.osdmap.map.erasureCodeProfiles.get(name)
     if (existing !== undefined) {
       const before = normalised(context, existing, force)
-      if (E.isLeft(before)) return answered(request, before.left)
+      if (E.isLeft(before)) return before
       if (printProfile(before.right) === printProfile(profile.right)) return answered(request, done())
       if (!force)
         return answered(

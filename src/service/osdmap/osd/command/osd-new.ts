@@ -7,7 +7,7 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { isUuid } from '../../../../codec/type/uuid.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { osdExists, osdIsDestroyed, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
+import { serviceCommand, type CommandUpdate } from '../../../command.ts'
 import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, failed, prepared } from '../../../reply.ts'
@@ -26,7 +26,7 @@ export const osdNew = serviceCommand({
   update: (context, pendings, request, command) => {
     const { uuid, id } = command.args
     const params = readOsdParams(command.input)
-    if (E.isLeft(params)) return answered(request, params.left)
+    if (E.isLeft(params)) return params
     const invalid = (text: string): UpdateResult => answered(request, failed(ERRNO.EINVAL, text))
     if (uuid === '') return invalid("requires the OSD's UUID to be specified.")
     if (!isUuid(uuid)) return invalid(`invalid UUID value '${uuid}'.`)
@@ -44,7 +44,7 @@ interface Making {
   readonly params: OsdParams
 }
 
-const makeOsd = (making: Making, asked: number | undefined): UpdateResult => {
+const makeOsd = (making: Making, asked: number | undefined): CommandUpdate => {
   const { context, pendings, request, command, uuid, params } = making
   const { map } = context.committed.osdmap
   const isReplacement = asked !== undefined && osdIsDestroyed(map, asked)
@@ -54,12 +54,12 @@ const makeOsd = (making: Making, asked: number | undefined): UpdateResult => {
     return answered(request, failed(ERRNO.EINVAL, `OSD ${asked} has not yet been destroyed`))
   const id = existing.right ?? asked ?? freeOsdId(map, pendings.osdmap)
   const secrets = secretsOf(params)
-  if (E.isLeft(secrets)) return answered(request, secrets.left)
+  if (E.isLeft(secrets)) return secrets
   const keys =
     secrets.right === undefined
       ? E.right(undefined)
       : addOsdSecrets(context, pendings, id, uuid, secrets.right)
-  if (E.isLeft(keys)) return answered(request, keys.left)
+  if (E.isLeft(keys)) return keys
   if (existing.right !== undefined)
     return keys.right?.isNew === true
       ? answered(request, failed(ERRNO.EEXIST, `osd.${id} exists but secrets do not match`))

@@ -4,22 +4,20 @@
  */
 import { osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { withUpThru } from '../up-thru.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { answeredWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
 import { ignored } from '../../../effects.ts'
+import type { MOSDAlive } from '../../../../message/osd-alive.ts'
 
-export const osdAlive: MessageHandler = {
-  query: (context, request) => {
-    const m = request.message
+export const osdAlive: MessageHandler<MOSDAlive> = {
+  query: (context, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (m._tag !== 'MOSDAlive' || !isUpAtSender(map, osd, request)) return ignored(request)
+    if (!isUpAtSender(map, osd, request)) return ignored(request)
     return osdOf(map, osd).info.upThru >= m.want ? answeredWithMaps(request, Number(m.version)) : NEEDS_UPDATE
   },
-  update: (context, pendings, request) => {
-    const m = request.message
+  update: (context, pendings, request, m) => {
     const osd = osdOfRequest(request)
-    if (m._tag !== 'MOSDAlive') return ignored(request)
     // Confirms the newest epoch that the OSD has seen, so that it does not soon ask again.
     const osdmap = withUpThru(context, pendings.osdmap, osd, Number(m.version))
     return proposedWithMaps(request, { osdmap }, Number(m.version))

@@ -4,17 +4,15 @@ import { compareUtime } from '../../../../codec/type/utime.ts'
 import { osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { withBeacon } from '../../leader-notes.ts'
 import { withInc, withNotes } from '../../pending.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import type { MessageHandler } from '../../../message-handler.ts'
 import { answeredWithMaps, isUpAtSender, osdOfRequest } from '../../message/sender.ts'
 import { ignored } from '../../../effects.ts'
+import type { MOSDBeacon } from '../../../../message/osd-beacon.ts'
 
-export const osdBeacon: MessageHandler = {
-  query: () => NEEDS_UPDATE,
-  update: (context, pendings, request) => {
-    const m = request.message
+export const osdBeacon: MessageHandler<MOSDBeacon> = {
+  update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (m._tag !== 'MOSDBeacon') return ignored(request)
     // The OSD may not know that it is marked down.
     if (!osdIsUp(map, osd)) return answeredWithMaps(request, Number(m.version) + 1)
     if (!isUpAtSender(map, osd, request)) return ignored(request)

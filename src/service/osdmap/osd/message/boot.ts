@@ -26,7 +26,7 @@ import { releaseOfMetadata } from '../metadata.ts'
 import { withInc } from '../../pending.ts'
 import { forkOf, HELD, isMarked } from '../../restored.ts'
 import type { OsdmapPending } from '../../state.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import {
   answeredWithMaps,
   isKnownSender,
@@ -267,11 +267,4 @@ const marksIn = (context: Context, pending: OsdmapPending, osd: number): boolean
   return wanted && canMarkIn(map, osd)
 }
 
-export const osdBoot: MessageHandler = {
-  query: (context, request) =>
-    request.message._tag === 'MOSDBoot' ? query(context, request, request.message) : ignored(request),
-  update: (context, pendings, request) =>
-    request.message._tag === 'MOSDBoot'
-      ? update(context, pendings, request, request.message)
-      : ignored(request),
-}
+export const osdBoot: MessageHandler<MOSDBoot> = { query, update }

@@ -18,7 +18,7 @@ import { checkFailure } from '../failure.ts'
 import { withFailureReport, withoutFailureReport } from '../../leader-notes.ts'
 import { canMarkDown, canMarkDownToo } from '../may-mark.ts'
 import { withInc, withNotes } from '../../pending.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { answeredWithMaps, isKnownSender, isOurs, osdOfRequest } from '../../message/sender.ts'
 
 const isSet = (m: MOSDFailure, flag: number): boolean => (m.flags & flag) !== 0
@@ -107,11 +107,4 @@ const refusedConnection = (
   }
 }
 
-export const osdFailure: MessageHandler = {
-  query: (context, request) =>
-    request.message._tag === 'MOSDFailure' ? query(context, request, request.message) : ignored(request),
-  update: (context, pendings, request) =>
-    request.message._tag === 'MOSDFailure'
-      ? update(context, pendings, request, request.message)
-      : ignored(request),
-}
+export const osdFailure: MessageHandler<MOSDFailure> = { query, update }

@@ -12,8 +12,9 @@ import type { Request, ServiceEffect } from '../../../contract.ts'
 import { clusterLog, ignored } from '../../../effects.ts'
 import { canMarkDown, canMarkDownToo } from '../may-mark.ts'
 import { withInc } from '../../pending.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { isOurs, osdOfRequest } from '../../message/sender.ts'
+import type { MOSDMarkMeDead } from '../../../../message/osd-mark-me-dead.ts'
 
 // The acknowledgement is the same message without a request for one.
 const acknowledged = (request: Request, m: MOSDMarkMeDown): readonly ServiceEffect[] =>
@@ -21,10 +22,8 @@ const acknowledged = (request: Request, m: MOSDMarkMeDown): readonly ServiceEffe
     ? [{ _tag: 'Reply', request, message: { ...m, version: 0n, requestAck: false, downAndDead: false } }]
     : [{ _tag: 'NoReply', request }]
 
-export const osdMarkMeDown: MessageHandler = {
-  query: (context, request) => {
-    const m = request.message
-    if (m._tag !== 'MOSDMarkMeDown') return ignored(request)
+export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
+  query: (context, request, m) => {
     const answered = { _tag: 'Answered', effects: acknowledged(request, m) } as const
     if (!isOurs(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return answered
     const { map } = context.committed.osdmap
@@ -33,10 +32,9 @@ export const osdMarkMeDown: MessageHandler = {
       return answered
     return canMarkDown(context.options, map, 0, m.targetOsd) ? NEEDS_UPDATE : answered
   },
-  update: (context, pendings, request) => {
-    const m = request.message
+  update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
-    if (m._tag !== 'MOSDMarkMeDown' || osdIsDown(map, m.targetOsd)) return ignored(request)
+    if (osdIsDown(map, m.targetOsd)) return ignored(request)
     const { inc } = pendings.osdmap
     if (!canMarkDownToo(context.options, map, inc, m.targetOsd))
       return { _tag: 'Answered', effects: acknowledged(request, m) }
@@ -64,18 +62,14 @@ export const osdMarkMeDown: MessageHandler = {
 }
 
 /** Marks an OSD dead whose process has ended and that is already down. Source: OSDMonitor::prepare_mark_me_dead. */
-export const osdMarkMeDead: MessageHandler = {
-  query: (context, request) => {
-    const m = request.message
-    if (m._tag !== 'MOSDMarkMeDead' || !isOurs(context, m.fsid) || m.targetOsd !== osdOfRequest(request))
-      return ignored(request)
+export const osdMarkMeDead: MessageHandler<MOSDMarkMeDead> = {
+  query: (context, request, m) => {
+    if (!isOurs(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ignored(request)
     const { map } = context.committed.osdmap
     const isDown = map.osds[m.targetOsd] !== undefined && osdIsDown(map, m.targetOsd)
     return isDown ? NEEDS_UPDATE : ignored(request)
   },
-  update: (context, pendings, request) => {
-    const m = request.message
-    if (m._tag !== 'MOSDMarkMeDead') return ignored(request)
+  update: (context, pendings, request, m) => {
     const { inc } = pendings.osdmap
     const xinfo = inc.newXinfo.get(m.targetOsd) ?? osdOf(context.committed.osdmap.map, m.targetOsd).xinfo
     const osdmap = withInc(pendings.osdmap, {

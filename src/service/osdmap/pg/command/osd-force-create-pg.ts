@@ -28,7 +28,7 @@ export const osdForceCreatePg = serviceCommand({
   update: (context, pendings, request, { args: { pgid, yes_i_really_mean_it: sure } }) => {
     const { map, creatingPgs } = context.committed.osdmap
     const pg = readPg(context, pgid, (name) => `pg ${name} should not exist`)
-    if (E.isLeft(pg)) return answered(request, pg.left)
+    if (E.isLeft(pg)) return pg
     if (sure !== true) return answered(request, failed(ERRNO.EPERM, WARNING))
     const { key, name } = pg.right
     const { forcedPgs } = pendings.osdmap

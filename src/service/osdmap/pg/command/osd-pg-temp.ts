@@ -21,7 +21,7 @@ export const osdPgTemp = serviceCommand({
     const { map } = context.committed.osdmap
     const { inc } = pendings.osdmap
     const pg = readPg(context, pgid)
-    if (E.isLeft(pg)) return answered(request, pg.left)
+    if (E.isLeft(pg)) return pg
     const { key, pool, name } = pg.right
     const stranger = osds.find((osd) => !osdExists(map, osd))
     if (stranger !== undefined)

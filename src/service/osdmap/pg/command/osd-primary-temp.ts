@@ -20,7 +20,7 @@ export const osdPrimaryTemp = serviceCommand({
   update: (context, pendings, request, { args: { pgid, id: osd } }) => {
     const { map } = context.committed.osdmap
     const pg = readPg(context, pgid)
-    if (E.isLeft(pg)) return answered(request, pg.left)
+    if (E.isLeft(pg)) return pg
     const { key, name } = pg.right
     // From release 18 on, `osd rm-primary-temp` ends it.
     const isEnd = osd === -1 && context.release < SINCE.rmPrimaryTemp

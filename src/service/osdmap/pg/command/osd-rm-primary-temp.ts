@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done, prepared } from '../../../reply.ts'
+import { done, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { readPg } from '../known-pg.ts'
 
@@ -16,7 +16,7 @@ export const osdRmPrimaryTemp = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { pgid } }) => {
     const pg = readPg(context, pgid)
-    if (E.isLeft(pg)) return answered(request, pg.left)
+    if (E.isLeft(pg)) return pg
     const { key, name } = pg.right
     const { newPrimaryTemp } = pendings.osdmap.inc
     const osdmap = withInc(pendings.osdmap, { newPrimaryTemp: withEntry(newPrimaryTemp, key, -1) })

@@ -21,7 +21,7 @@ export const pgRepeer = serviceCommand({
   update: (context, pendings, request, { args: { pgid } }) => {
     const { map } = context.committed.osdmap
     const pg = readPg(context, pgid, () => `pg '${pgid}' does not exist`)
-    if (E.isLeft(pg)) return answered(request, pg.left)
+    if (E.isLeft(pg)) return pg
     const retry = (text: string): UpdateResult => answered(request, failed(ERRNO.EAGAIN, text))
     const { acting, actingPrimary: primary } = placementOf(map, pg.right.key)
     if (primary < 0) return retry('pg currently has no primary')

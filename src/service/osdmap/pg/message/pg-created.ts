@@ -3,16 +3,15 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { printPgId } from '../../../../codec/type/pg.ts'
 import { pgKey } from '../../../../codec/type/pg-key.ts'
 import { ignored, notBelieved } from '../../../effects.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import type { MessageHandler } from '../../../message-handler.ts'
 import { isUpAtSender, osdOfRequest } from '../../message/sender.ts'
+import type { MOSDPGCreated } from '../../../../message/osd-pg-created.ts'
 
-export const osdPgCreated: MessageHandler = {
-  query: () => NEEDS_UPDATE,
-  update: (context, pendings, request) => {
-    const m = request.message
+export const osdPgCreated: MessageHandler<MOSDPGCreated> = {
+  update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (m._tag !== 'MOSDPGCreated' || !isUpAtSender(map, osd, request)) return ignored(request)
+    if (!isUpAtSender(map, osd, request)) return ignored(request)
     if (!map.pools.has(m.pg.pool))
       return m.pg.pool <= BigInt(map.poolMax)
         ? ignored(request)

@@ -12,7 +12,7 @@ import type { MOSDPGReadyToMerge } from '../../../../message/osd-pg-ready-to-mer
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
 import { ignored, notBelieved } from '../../../effects.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { proposedWithMaps } from '../../message/sender.ts'
 
 const query = (context: Context, request: Request, m: MOSDPGReadyToMerge): QueryResult => {
@@ -71,13 +71,4 @@ const merged = (pool: Pool, m: MOSDPGReadyToMerge, epoch: number): Pool => ({
   },
 })
 
-export const osdPgReadyToMerge: MessageHandler = {
-  query: (context, request) =>
-    request.message._tag === 'MOSDPGReadyToMerge'
-      ? query(context, request, request.message)
-      : ignored(request),
-  update: (context, pendings, request) =>
-    request.message._tag === 'MOSDPGReadyToMerge'
-      ? update(context, pendings, request, request.message)
-      : ignored(request),
-}
+export const osdPgReadyToMerge: MessageHandler<MOSDPGReadyToMerge> = { query, update }

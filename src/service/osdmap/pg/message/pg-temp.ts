@@ -13,7 +13,7 @@ import type { MOSDPGTemp } from '../../../../message/osd-pg-temp.ts'
 import { ignored, notBelieved } from '../../../effects.ts'
 import { nextPool, withInc } from '../../pending.ts'
 import { withUpThru } from '../../osd/up-thru.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { answeredWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
 
 type Entry = MOSDPGTemp['pgTemp'][number]
@@ -32,12 +32,11 @@ const changes = (map: OsdMap, [pg, osds]: Entry): boolean => {
 
 const isKnown = (map: OsdMap, osd: number): boolean => osd === CRUSH_ITEM_NONE || map.osds[osd] !== undefined
 
-export const osdPgTemp: MessageHandler = {
-  query: (context, request) => {
-    const m = request.message
+export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
+  query: (context, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (m._tag !== 'MOSDPGTemp' || !isUpAtSender(map, osd, request)) return ignored(request)
+    if (!isUpAtSender(map, osd, request)) return ignored(request)
     const unknown = m.pgTemp.flatMap(([, osds]) => osds).find((id) => !isKnown(map, id))
     if (unknown !== undefined)
       return notBelieved(request, `it wants PGs to be served by osd.${unknown}, which does not exist`)
@@ -46,11 +45,9 @@ export const osdPgTemp: MessageHandler = {
     if (current.some((entry) => changes(map, entry))) return NEEDS_UPDATE
     return current.length === 0 ? ignored(request) : answeredWithMaps(request, m.mapEpoch)
   },
-  update: (context, pendings, request) => {
-    const m = request.message
+  update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (m._tag !== 'MOSDPGTemp') return ignored(request)
     const { inc } = pendings.osdmap
     let { newPgTemp, newPrimaryTemp } = inc
     for (const [pg, osds] of m.pgTemp) {

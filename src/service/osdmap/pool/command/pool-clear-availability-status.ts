@@ -30,7 +30,7 @@ export const poolClearAvailabilityStatus = serviceCommand({
         ),
       )
     const pool = poolNamed(committed.osdmap.map, args.pool)
-    if (E.isLeft(pool)) return answered(request, pool.left)
+    if (E.isLeft(pool)) return pool
     const { id, name } = pool.right
     const before = mgrstat.poolAvailability
     if (before?.has(id) !== true) return answered(request, done())

@@ -1,8 +1,8 @@
 /** `osd pool create`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
 import { poolTypeName } from '../../../../map/osd-map/constant.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { Context, Request, ServicePendings, UpdateResult } from '../../../contract.ts'
+import { serviceCommand, type CommandUpdate } from '../../../command.ts'
+import type { Context, Request, ServicePendings } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, done, failed, prepared } from '../../../reply.ts'
 import { defaultProfileFirst, profileNamed } from '../../erasure/default-profile.ts'
@@ -42,7 +42,7 @@ export const poolCreate = serviceCommand({
       )
     if (typeName === 'erasure') return createErasure(context, pendings, request, args)
     const pool = planNewPool(context, args)
-    if (E.isLeft(pool)) return answered(request, pool.left)
+    if (E.isLeft(pool)) return pool
     if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
     const osdmap = withNewPool(pendings.osdmap, context, name, pool.right)
     return prepared(request, { osdmap }, done(`pool '${name}' created`))
@@ -55,12 +55,12 @@ const createErasure = (
   pendings: ServicePendings,
   request: Request,
   args: NewPoolRequest,
-): UpdateResult => {
+): CommandUpdate => {
   const first = defaultProfileFirst(context, pendings.osdmap, profileNamed(args.erasure_code_profile))
-  if (E.isLeft(first)) return answered(request, first.left)
+  if (E.isLeft(first)) return first
   if (first.right !== undefined) return first.right
   const counts = missingRule(context, args.rule) ?? pgCounts(context, args)
-  if (E.isLeft(counts)) return answered(request, counts.left)
+  if (E.isLeft(counts)) return counts
   const shape = erasureShape(context, pendings, args)
   if (E.isLeft(shape)) {
     const { left } = shape
@@ -69,7 +69,7 @@ const createErasure = (
       : answered(request, left)
   }
   const pool = planErasure(context, args, counts.right, shape.right)
-  if (E.isLeft(pool)) return answered(request, pool.left)
+  if (E.isLeft(pool)) return pool
   if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
   const osdmap = withNewPool(pendings.osdmap, context, args.pool, optimizedByDefault(pool.right, context))
   return prepared(request, { osdmap }, done(`pool '${args.pool}' created`))

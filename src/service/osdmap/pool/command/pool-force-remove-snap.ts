@@ -28,7 +28,7 @@ export const poolForceRemoveSnap = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const named = poolNamed(context.committed.osdmap.map, args.pool)
-    if (E.isLeft(named)) return answered(request, named.left)
+    if (E.isLeft(named)) return named
     const { id, pool } = named.right
     if (!hasPoolSnaps(pool) && !hasUnmanagedSnaps(pool))
       return answered(request, failed(ERRNO.EINVAL, `pool ${args.pool} invalid snaps mode`))

@@ -17,7 +17,7 @@ export const poolRmsnap = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { pool: name, snap } }) => {
     const named = poolNamed(context.committed.osdmap.map, name)
-    if (E.isLeft(named)) return answered(request, named.left)
+    if (E.isLeft(named)) return named
     const { id, pool: committed } = named.right
     if (hasUnmanagedSnaps(committed))
       return answered(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))

@@ -17,7 +17,7 @@ export const poolSetQuota = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { pool: name, field, val } }) => {
     const named = poolNamed(context.committed.osdmap.map, name)
-    if (E.isLeft(named)) return answered(request, named.left)
+    if (E.isLeft(named)) return named
     if (field !== 'max_objects' && field !== 'max_bytes')
       return answered(
         request,

@@ -5,7 +5,7 @@ import type { Pool } from '../../../../map/osd-map/pool.ts'
 import { isOptimized, pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply, Context } from '../../../contract.ts'
-import { answered, done, prepared } from '../../../reply.ts'
+import { done, prepared } from '../../../reply.ts'
 import { nextPool, withInc, withPool } from '../../pending.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { poolNamed } from '../pool-name.ts'
@@ -23,7 +23,7 @@ export const poolSet = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { pool: poolName, var: name, val: text, yes_i_really_mean_it: sure = false } = args
     const named = poolNamed(context.committed.osdmap.map, poolName)
-    if (E.isLeft(named)) return answered(request, named.left)
+    if (E.isLeft(named)) return named
     const { id: poolId } = named.right
     const { epoch } = pendings.osdmap.inc
     const pool = nextPool(context, pendings.osdmap, poolId)
@@ -38,7 +38,7 @@ export const poolSet = serviceCommand({
       ...readInput(context.release, name, text),
     }
     const changed = setterOf(name, context.release)(pool, input)
-    if (E.isLeft(changed)) return answered(request, changed.left)
+    if (E.isLeft(changed)) return changed
     // Setting pg_num to its current value proposes an epoch without changes.
     if (changed.right === pool) return prepared(request, { osdmap: pendings.osdmap }, done())
     const pending =

@@ -31,7 +31,7 @@ export const poolStretchSet = serviceCommand({
       answered(request, failed(errno, text))
     const { map } = context.committed.osdmap
     const named = poolNamed(map, args.pool)
-    if (E.isLeft(named)) return answered(request, named.left)
+    if (E.isLeft(named)) return named
     const { peering_crush_bucket_barrier: barrier, yes_i_really_mean_it: sure = false } = args
     const counts = ['peering_crush_bucket_count', 'peering_crush_bucket_target'] as const
     const missing = counts.find((name) => args[name] <= 0)
@@ -57,7 +57,7 @@ export const poolStretchSet = serviceCommand({
     if (huge !== undefined) return refuse(ERRNO.EINVAL, `${huge}=${args[huge]} must be <= ${COUNT_MAX}`)
     const pool = nextPool(context, pendings.osdmap, named.right.id)
     const shape = poolShape(map.crush, pool, args)
-    if (E.isLeft(shape)) return answered(request, shape.left)
+    if (E.isLeft(shape)) return shape
     const osdmap = withPool(pendings.osdmap, named.right.id, {
       ...pool,
       ...shape.right,

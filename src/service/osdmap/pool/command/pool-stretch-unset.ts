@@ -20,12 +20,12 @@ export const poolStretchUnset = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { map } = context.committed.osdmap
     const named = poolNamed(map, args.pool)
-    if (E.isLeft(named)) return answered(request, named.left)
+    if (E.isLeft(named)) return named
     const pool = nextPool(context, pendings.osdmap, named.right.id)
     if (!isStretchPool(pool))
       return answered(request, failed(ERRNO.ENOENT, `pool ${args.pool} is not a stretch pool`))
     const shape = poolShape(map.crush, pool, args)
-    if (E.isLeft(shape)) return answered(request, shape.left)
+    if (E.isLeft(shape)) return shape
     const osdmap = withPool(pendings.osdmap, named.right.id, {
       ...pool,
       ...shape.right,

@@ -9,9 +9,8 @@
 import type { SnapIntervals } from '../../../../codec/type/snap-intervals.ts'
 import type { MMonGetPurgedSnaps } from '../../../../message/mon-get-purged-snaps.ts'
 import type { Context } from '../../../contract.ts'
-import { ignored } from '../../../effects.ts'
 import { purgedEpochs } from '../snap-key.ts'
-import type { MessageHandler } from '../../message/handler.ts'
+import type { MessageHandler } from '../../../message-handler.ts'
 
 const BYTES_MAX = 1 << 20
 
@@ -27,10 +26,8 @@ const answerTo = (context: Context, { start, last }: MMonGetPurgedSnaps) => {
   return { last: Math.max(start - 1, Math.min(last, context.committed.osdmap.map.epoch)), purgedSnaps }
 }
 
-export const getPurgedSnaps: MessageHandler = {
-  query: (context, request) => {
-    const m = request.message
-    if (m._tag !== 'MMonGetPurgedSnaps') return ignored(request)
+export const getPurgedSnaps: MessageHandler<MMonGetPurgedSnaps> = {
+  query: (context, request, m) => {
     const message = {
       _tag: 'MMonGetPurgedSnapsReply',
       version: 0n,

@@ -25,7 +25,6 @@ import type {
   UpdateResult,
   Context,
 } from '../../../contract.ts'
-import { ignored } from '../../../effects.ts'
 import { keysOf } from '../../../auth/keys.ts'
 import { ERRNO } from '../../../errno.ts'
 import { planNewPool, withNewPool } from '../new-pool.ts'
@@ -43,7 +42,7 @@ import {
 import { removePool } from '../remove-pool.ts'
 import { isRemovedSnap, withRemovedSnaps } from '../removed-snaps.ts'
 import type { OsdmapPending } from '../../state.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 
 const reply = (
   context: Context,
@@ -235,11 +234,4 @@ const removeUnmanaged = (
   return { pending: { ...removed, pseudoPurgedSnaps: withEntry(removed.pseudoPurgedSnaps, id, spent) } }
 }
 
-export const poolOp: MessageHandler = {
-  query: (context, request) =>
-    request.message._tag === 'MPoolOp' ? query(context, request, request.message) : ignored(request),
-  update: (context, pendings, request) =>
-    request.message._tag === 'MPoolOp'
-      ? update(context, pendings, request, request.message)
-      : ignored(request),
-}
+export const poolOp: MessageHandler<MPoolOp> = { query, update }

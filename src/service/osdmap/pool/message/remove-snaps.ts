@@ -12,12 +12,12 @@ import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { MRemoveSnaps } from '../../../../message/remove-snaps.ts'
 import type { Request, ServiceEffect, Context } from '../../../contract.ts'
-import { ignored, notBelieved } from '../../../effects.ts'
+import { notBelieved } from '../../../effects.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { hasPoolSnaps } from '../pool-snap.ts'
 import { isRemovedSnap, withRemovedSnaps } from '../removed-snaps.ts'
 import type { OsdmapPending } from '../../state.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../message/handler.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 
 const SNAP_ID_MAX = 1n << 63n
 
@@ -69,19 +69,15 @@ const withoutSnaps = (
   return withRemovedSnaps(changed, id, fresh)
 }
 
-export const removeSnaps: MessageHandler = {
-  query: (context, request) => {
-    const m = request.message
-    if (m._tag !== 'MRemoveSnaps') return ignored(request)
+export const removeSnaps: MessageHandler<MRemoveSnaps> = {
+  query: (context, request, m) => {
     const why = whyNotBelieved(context.committed.osdmap.map, m)
     if (why !== undefined) return notBelieved(request, why)
     return leftToRemove(context, m).size === 0
       ? { _tag: 'Answered', effects: confirmed(request, m) }
       : NEEDS_UPDATE
   },
-  update: (context, pendings, request) => {
-    const m = request.message
-    if (m._tag !== 'MRemoveSnaps') return ignored(request)
+  update: (context, pendings, request, m) => {
     const osdmap = [...leftToRemove(context, m)].reduce<OsdmapPending>(
       (pending, [id, ids]) => withoutSnaps(context, pending, id, ids),
       pendings.osdmap,

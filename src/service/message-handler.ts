@@ -1,0 +1,40 @@
+/** How a service handles messages that are not commands: one handler for each message type, which receives the message with that type. */
+import type { Message } from '../message/message.ts'
+import type {
+  Context,
+  PaxosService,
+  QueryResult,
+  Request,
+  ServiceName,
+  ServicePendings,
+  UpdateResult,
+} from './contract.ts'
+import { ignored } from './effects.ts'
+
+// These are methods, so that a handler of one message type can be looked up as a handler of any message.
+export interface MessageHandler<M extends Message> {
+  /** Runs on any monitor, with committed state. Without a query, every message goes to `update`. */
+  query?(this: void, context: Context, request: Request, message: M): QueryResult
+  /** Runs on the leader when `query` has returned NEEDS_UPDATE. */
+  update?(this: void, context: Context, pendings: ServicePendings, request: Request, message: M): UpdateResult
+}
+
+export type MessageHandlers = { readonly [M in Message as M['_tag']]?: MessageHandler<M> }
+
+export const NEEDS_UPDATE: QueryResult = { _tag: 'NeedsUpdate' }
+
+/** The two entry points of a service. A message without a handler gets no reply, and a peon that forwarded it forgets it. */
+export const dispatchMessages = (
+  handlers: MessageHandlers,
+): Pick<PaxosService<ServiceName>, 'preprocessQuery' | 'prepareUpdate'> => {
+  const handlerOf = ({ message }: Request): MessageHandler<Message> | undefined => handlers[message._tag]
+  return {
+    preprocessQuery: (context, request) => {
+      const handler = handlerOf(request)
+      if (handler === undefined) return ignored(request)
+      return handler.query?.(context, request, request.message) ?? NEEDS_UPDATE
+    },
+    prepareUpdate: (context, pendings, request) =>
+      handlerOf(request)?.update?.(context, pendings, request, request.message) ?? ignored(request),
+  }
+}

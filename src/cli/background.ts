@@ -1,6 +1,6 @@
 /**
- * `monclave run --detach`: the same command in a session of its own. Until the cluster can be used, this process waits and shows
- * what the other one says, which is also in `monclave.log` in the cluster's directory.
+ * `monclave run --detach`: runs the same command as a background process in a new session. Until the cluster is ready, this process waits
+ * and prints the output of the background process, which also goes to `monclave.log` in the cluster's directory.
  */
 import { spawn } from 'node:child_process'
 import { appendFileSync, closeSync } from 'node:fs'
@@ -21,7 +21,7 @@ export const runInBackground = async (
   directory: string,
   { say }: Screen,
 ): Promise<number> => {
-  // Fetched here, where the user sees the progress.
+  // The foreground process downloads the library, so that the user sees the progress.
   const library = await rocksdbLibrary()
   if (E.isLeft(library)) {
     say(library.left.message)
@@ -41,7 +41,7 @@ export const runInBackground = async (
   // The reader of the output may have closed it.
   process.stdout.on('error', () => undefined)
   for await (const chunk of child.stdio[VOICE] as Readable) process.stdout.write(chunk as Buffer)
-  // The process closes the descriptor when it is ready, or when it ends.
+  // The process closes the descriptor when it is ready, or when it exits.
   if (missingIn(directory) === '' && runnerOf(directory) === child.pid) {
     child.unref()
     return 0
@@ -49,7 +49,9 @@ export const runInBackground = async (
   return ended
 }
 
-/** For the process in the background: its screen, and what it does when the cluster can be used. */
+/**
+ * Creates the output of the background process, and the callback that detaches it from the foreground process when the cluster is ready.
+ */
 export const backgroundScreen = (
   directory: string,
 ): { readonly screen: Screen; readonly onReady: () => void } => {

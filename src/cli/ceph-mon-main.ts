@@ -1,4 +1,4 @@
-/** What `bin/ceph-mon` runs. It is built as a script in CommonJS, which Node.js starts sooner than a module. */
+/** The entry point of `bin/ceph-mon`. It is built as a CommonJS script, which Node.js starts faster than an ES module. */
 import { reportEnd } from '../node/os/daemonize.ts'
 import { keepWhenQuiet } from '../node/compiled-script.ts'
 import { nameProcess } from '../node/os/process-name.ts'

@@ -27,12 +27,12 @@ import { CEPH_MON_USAGE } from './usage.ts'
 const STDOUT = 1
 const STDERR = 2
 
-/** The reader of a pipe may end early, as `head` does. */
+/** Prints a line and ignores errors: the reader of a pipe may exit early, as `head` does. */
 const say = (text: string, fd = STDERR): void => {
   E.tryCatch(() => writeSync(fd, `${text}\n`), String)
 }
 
-/** Runs `ceph-mon argv`; gives its exit code, once the monitor has ended. */
+/** Runs `ceph-mon argv`; resolves with the exit code once the monitor has stopped. */
 export const cephMon = async (
   argv: readonly string[],
   env: Environment,
@@ -104,7 +104,7 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   )
 }
 
-// Loaded only when needed: it starts a program to look up the name.
+// privileges.ts is loaded only when needed: it spawns a program to look up the user or group name.
 const becomeUser = async (options: Options): Promise<E.Either<string, readonly string[]>> => {
   if (options.string('setuser') === '' && options.string('setgroup') === '') return E.right([])
   const { dropPrivileges } = await import('../node/os/privileges.ts')

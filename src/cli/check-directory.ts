@@ -9,16 +9,16 @@ import { systemError } from '../node/os/system-error.ts'
 export interface StartProblem {
   readonly code: number
   readonly text: string
-  /** The store or its disk has failed, which deserves a crash report. */
+  /** The store or its disk has failed, so a crash report is written. */
   readonly isCrash?: boolean
 }
 
-/** Exit code 1, unless another is named. */
+/** Creates a `StartProblem`; the default exit code is 1. */
 export const problem = (text: string, code = 1): StartProblem => ({ code, text })
 
 const ENOSPC = 28
 
-/** Whether the data directory can be used at all. */
+/** Checks that the data directory exists, is not empty and has enough free space. */
 export const checkDirectory = (options: Options): StartProblem | undefined => {
   const directory = options.string('mon_data')
   if (!existsSync(directory))
@@ -47,7 +47,7 @@ const checkSpace = (directory: string, percentCritical: number, enough: number):
       )
 }
 
-/** Logs the problem and closes the log; gives the exit code. */
+/** Logs the problem and closes the log; returns the exit code. */
 export const failed = async (logger: Logger, { text, code }: StartProblem): Promise<number> => {
   logger.error(`${text}\n`)
   await logger.close()

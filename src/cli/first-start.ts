@@ -1,6 +1,6 @@
 /**
- * What a monitor knows of its cluster at its start, besides the monmap in its store: the members that `mon_initial_members`
- * names, and addresses at which others may answer.
+ * Collects a starting monitor's information about its cluster, beyond the monmap in its store: the members listed in
+ * `mon_initial_members`, and further addresses to probe for other monitors.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit.
  */
@@ -65,7 +65,7 @@ const hostsOf = (options: Options, conf: ConfFile) => async (): Promise<readonly
 /**
  * Whether a monitor that is alone in its monmap may create the cluster.
  *
- * Differs (refuses): A monitor that is alone in its first monmap does not start if another monitor's data directory beside its own
+ * Differs (refuses): A monitor that is alone in its first monmap does not start if another monitor's data directory next to its own
  *          belongs to the same cluster. Ceph's monitor creates a second cluster with the same fsid.
  */
 const mayFound = (
@@ -83,7 +83,7 @@ const mayFound = (
   if (owner === undefined) return TE.right(undefined)
   return async () => {
     const found = await neighbours(options, monmap.fsid)()
-    // A directory in which this monitor is alone too is an earlier one of its own.
+    // A directory whose monmap also contains only this monitor is an earlier data directory of this same monitor.
     const isOwn = ({ mons }: MonMap): boolean => mons.size === 1 && mons.has(name)
     const founded = found.find((other) => other.monmap.epoch > 0 && !isOwn(other.monmap))
     return founded === undefined

@@ -1,6 +1,6 @@
 /**
- * A process that runs monitors for a program that calls `startCluster`, one after another: see ReusedProcess. It ends when
- * that program ends or when a monitor fails.
+ * A process that runs monitors for a program that calls `startCluster`, one after another: see ReusedProcess. It exits when
+ * that program exits or when a monitor fails.
  *
  * It is built as a CommonJS script, which Node.js starts faster than a module.
  */
@@ -12,11 +12,11 @@ import { wakeWhenLeft } from '../node/os/wake-when-left.ts'
 import { IS_FREE, LOG_MODE, type StartRequest } from '../launch/monitor-request.ts'
 import { runRequest } from './run-request.ts'
 
-/** The other monitors end at the same time and may still write to the directory. */
+/** Retries for removing the cluster's directory: the other monitors stop at the same time and may still write to it. */
 const REMOVE_TRIES = 10
 
 let current: StartRequest | undefined
-/** Current log; at first that of the monitor for which this process was started. */
+/** Path of the current log file; initially the log of the monitor for which this process was started. */
 let [, , log] = process.argv
 
 sizeThreadPool()
@@ -34,7 +34,7 @@ const serve = async (request: StartRequest): Promise<void> => {
   // `wakeWhenLeft` must run after the store is open: the store configures koffi, which is impossible once koffi has loaded a
   // library.
   const code = await runRequest(request, wakeWhenLeft)
-  // The cause may also make the next monitor fail.
+  // The process is not reused after a failure, whose cause might also make the next monitor fail.
   if (code !== 0) endAtOnce(code)
   current = undefined
   process.send?.(IS_FREE)

@@ -12,8 +12,8 @@ const gate = workerData as Gate
 const AGAIN_MS = 10
 
 /**
- * Emits SIGTERM here, as threads get no signals. Repeats it until the monitor has a handler: before that, its store may be
- * half open.
+ * Emits SIGTERM in this thread, as worker threads receive no signals. Retries until the monitor has a handler: before that, its store may
+ * be half open.
  */
 const end = (): void => {
   if (!process.emit('SIGTERM', 'SIGTERM')) setTimeout(end, AGAIN_MS)

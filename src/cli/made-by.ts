@@ -1,7 +1,7 @@
 /**
- * Which release made a data directory, and when: two files beside the store, which `ceph mon metadata` shows.
+ * Two files next to the store record which release created the data directory, and when; `ceph mon metadata` shows them.
  *
- * Directories that a release before 18 has made lack them.
+ * Directories created by a release before 18 lack these files.
  * Source: ceph src/mon/MonitorDBStore.h MonitorDBStore::create_and_open; src/mon/Monitor.cc Monitor::collect_metadata.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -14,7 +14,7 @@ import { systemError } from '../node/os/system-error.ts'
 
 export const MADE_BY_FILES = ['ceph_version_when_created', 'created_at'] as const
 
-/** Name → text of the files for a directory that is made now. */
+/** Name → text of the files for a directory that is created now. */
 export const madeByFiles = (facts: ReleaseFacts, nowMs: number): readonly (readonly [string, string])[] =>
   facts.release < RELEASE.reef
     ? []

@@ -1,10 +1,10 @@
 /**
- * Making a monitor's data directory: `ceph-mon --mkfs`.
+ * Creates a monitor's data directory: `ceph-mon --mkfs`.
  *
  *   store.db     monitor/magic, monitor/feature_set, monitor/cluster_uuid, mkfs/monmap, mkfs/keyring, mkfs/osdmap
  *   keyring      the key that monitors share (`mon.`); all other keys go into the store and from there to the cluster
  *   kv_backend   "rocksdb"
- *   ceph_version_when_created, created_at   from release 18 on; see made-by.ts
+ *   ceph_version_when_created, created_at   from release 18 on; see `madeByFiles`
  *
  * The store is created under another name and renamed as the last step, so a directory with a store.db is complete. The next
  * --mkfs recreates what an interrupted one has left.
@@ -124,7 +124,7 @@ export const mkfs = (
   )
 }
 
-/** What marks a store as that of a monitor of this cluster. */
+/** The writes that mark a store as belonging to a monitor of cluster `fsid`. */
 export const identityOps = (fsid: string): readonly Op[] => [
   put('monitor', 'magic', Buffer.from(STORE_MAGIC)),
   put(
@@ -201,11 +201,11 @@ const importedMonMap = (path: string): E.Either<MkfsEnd, MonMap> => {
   const map = decodeFrom(decodeMonMap, bytes.right)
   return E.isLeft(map)
     ? end(`ceph-mon: error decoding monmap ${path}: ${describeDecodeError(map.left)}`)
-    : // Nothing is committed yet, whatever the map was made from.
+    : // The epoch is reset: this store has committed nothing yet, whatever the epoch in the file.
       E.right({ ...map.right, epoch: 0 })
 }
 
-// Without any known monitor, this one waits for hints at its admin socket.
+// If the generated monmap is empty, the monitor waits for bootstrap peer hints on its admin socket.
 const generatedMonMap =
   (options: Options, conf: ConfFile, warn: (text: string) => void): T.Task<MonMap> =>
   async () => {

@@ -1,4 +1,4 @@
-/** The `monclave` program, to try and watch the monitors. */
+/** The `monclave` program: runs and inspects local clusters, and hosts the other subcommands. */
 import { Command, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync, writeSync } from 'node:fs'
@@ -26,10 +26,10 @@ import { whatifCommand } from './whatif/command.ts'
 const STDOUT = 1
 const STDERR = 2
 const STDIN = 0
-/** Mode of a new output file: an answer may contain a key. */
+/** Mode of a new output file: a reply may contain a key. */
 const OUTPUT_MODE = 0o600
 
-// The reader of the output may have closed it; that must not end this program.
+// The reader of the output may have closed it; that must not crash this program.
 export const write = (text: string, fd = STDOUT): void => {
   E.tryCatch(() => writeSync(fd, `${text}\n`), String)
 }
@@ -38,7 +38,7 @@ export const sayError = (text: string): void => {
   write(text, STDERR)
 }
 
-/** The program; each command gives its exit code to `finish`. */
+/** Builds the program; each command passes its exit code to `finish`. */
 export const monclave = (finish: (code: number) => void): Command => {
   const program = new Command('monclave')
     .description('Run and inspect Ceph monitors written in TypeScript.')
@@ -67,7 +67,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .description('download the RocksDB library now, for use without network; `run` downloads it when needed')
     .addOption(new Option('--for-program', 'print an error on stdout').hideHelp())
     .action(async ({ forProgram }: { forProgram?: boolean }) => {
-      // Loaded only here: other commands let another process run this one.
+      // Loaded only here: other commands download the library by running `monclave fetch` in a child process.
       const { fetchRocksdb } = await import('../node/fetch-rocksdb.ts')
       const library = await rocksdbFrom(fetchRocksdb)()
       if (E.isLeft(library)) write(library.left.message, forProgram === true ? STDOUT : STDERR)
@@ -75,7 +75,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     })
   program
     .command('daemon')
-    .description('send a command to one monitor’s admin socket and print the answer')
+    .description('send a command to one monitor’s admin socket and print the reply')
     .argument('<socket>', 'path of the socket, such as cluster/ceph-mon.a.asok')
     .argument('<command...>', 'for example: mon_status, config show, perf dump')
     .action(async (socket: string, words: readonly string[]) => {
@@ -87,7 +87,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .summary('send a command to the quorum, as with Ceph’s own client, such as -s; -h lists the commands')
     .description(
       'send a command to the quorum, as with Ceph’s own client: monclave ceph osd pool create rbd 8\n\n' +
-        'Options, anywhere among the words: -d DIRECTORY (of monclave run), -c CONF, -m ADDR, -n NAME, --id ID, ' +
+        'Options, anywhere among the arguments: -d DIRECTORY (of monclave run), -c CONF, -m ADDR, -n NAME, --id ID, ' +
         '-k KEYRING, -f FORMAT, -i FILE, -o FILE, --connect-timeout SECONDS, -s, -h [WORD…] (lists commands)\n\n' +
         'Without -d, -c and CEPH_CONF: the cluster in ./cluster, else /etc/ceph/ceph.conf.',
     )
@@ -101,7 +101,7 @@ export const monclave = (finish: (code: number) => void): Command => {
   return program
 }
 
-/** Adds the commands that make monitors, or bring them back. */
+/** Adds the commands that create, simulate or restore daemons. */
 const addLifecycle = (program: Command, finish: (code: number) => void): void => {
   program.addCommand(runCommand(finish))
   program.addCommand(newCommand(finish, write))
@@ -145,7 +145,7 @@ const addRunning = (program: Command, finish: (code: number) => void): void => {
     })
 }
 
-/** Prints an error and gives undefined when there is no cluster. */
+/** Prints an error and returns undefined when there is no cluster. */
 const clusterIn = (directory: string): LocalCluster | undefined => {
   const cluster = findCluster(directory)
   if (E.isRight(cluster) && cluster.right !== undefined) return cluster.right
@@ -191,7 +191,7 @@ const ceph = async (argv: readonly string[]): Promise<number> => {
   return 1
 }
 
-/** Prints the error text to stderr and the output to stdout; gives the exit code. */
+/** Prints the error text to stderr and the output to stdout; returns the exit code. */
 const print = ({ code, out, err }: Said): number => {
   if (err !== '') write(err, STDERR)
   if (out.length > 0) E.tryCatch(() => writeFileSync(STDOUT, out), String)

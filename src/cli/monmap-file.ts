@@ -18,7 +18,7 @@ import type { StoreView } from '../store/view.ts'
 import type { OpenStore } from './open-monitor.ts'
 import { systemError } from '../node/os/system-error.ts'
 
-/** Writes the monmap that the monitor would start with to `path`. Errors: a sentence. */
+/** Writes the monmap that the monitor would start with to `path`. Errors: a message for the user. */
 export const extractMonMap = (store: StoreView, path: string): E.Either<string, void> =>
   pipe(
     loadMonmap(store),
@@ -35,7 +35,7 @@ export const extractMonMap = (store: StoreView, path: string): E.Either<string, 
     ),
   )
 
-/** Makes the monmap in `path` the newest of the store, with the next epoch. Errors: a sentence. */
+/** Stores the monmap in `path` as the latest monmap, with the next epoch. Errors: a message for the user. */
 export const injectMonMap = ({ kv, store }: OpenStore, path: string): TE.TaskEither<string, void> =>
   pipe(
     systemError(() => readFileSync(path)),
@@ -50,7 +50,7 @@ const injection = (store: StoreView, bytes: Buffer): E.Either<string, Transactio
     transactionOf(newMonMapOps(map, store.u64('monmap', 'last_committed') + 1n)),
   )(decodeFrom(decodeMonMap, bytes))
 
-/** Makes `map` the newest of a store, as `epoch`. */
+/** The writes that store `map` as the latest monmap, with `epoch`. */
 export const newMonMapOps = (map: MonMap, epoch: bigint): readonly Op[] => {
   const value = monMapBytes({ ...map, epoch: Number(epoch) })
   const latest = encoded((w) => {

@@ -1,8 +1,8 @@
 /**
- * Monitors of the same cluster whose data directories are beside this monitor's, as in /var/lib/ceph/mon. Their monmaps show which
- * addresses of this host are theirs, even while they are stopped.
+ * Finds neighbours: monitors of the same cluster whose data directories are next to this monitor's, as in /var/lib/ceph/mon. Their monmaps
+ * show which addresses of this host are theirs, even while they are stopped.
  *
- * Limits: NEIGHBOURS_MAX directories are read.
+ * Limits: at most NEIGHBOURS_MAX directories are read.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as T from 'fp-ts/lib/Task.js'
@@ -37,7 +37,7 @@ export const neighbours =
     return found
   }
 
-/** The addresses that neighbours have given to monitors other than `name`. */
+/** The addresses that the neighbours' monmaps assign to monitors other than `name`. */
 export const addrsTaken = (found: readonly Neighbour[], name: string): EntityAddrvec =>
   found.flatMap(({ monmap }) =>
     [...monmap.mons.values()]

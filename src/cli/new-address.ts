@@ -1,7 +1,7 @@
 /**
- * Whether a monitor's machine has moved to another address. A network that is only late at a boot must not look like that, so
- * the operator has to have said it: the monmap's address is not on this machine, the configuration no longer names it, and it
- * names exactly one other address of this machine. Ports stay.
+ * Detects that a monitor's machine has moved to another IP address. A network that merely comes up late at boot must not be mistaken
+ * for a move, so the configuration has to confirm it: the monmap's address is not on this machine, and the configuration no longer
+ * contains that address but exactly one other address of this machine. The ports do not change.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { createServer } from 'node:net'
@@ -21,7 +21,10 @@ import { withPublicAddr } from './public-network.ts'
 
 type IsLocal = (ip: string) => Promise<boolean>
 
-/** The list of interfaces lacks addresses that can be used, such as 127.0.0.2; trying takes longer. */
+/**
+ * Whether `ip` belongs to this machine. The list of interfaces lacks some usable addresses, such as 127.0.0.2, so a slower test bind
+ * follows.
+ */
 export const isLocalIp: IsLocal = async (ip) => {
   if (Object.values(networkInterfaces()).some((addrs) => addrs?.some(({ address }) => address === ip)))
     return true
@@ -38,7 +41,7 @@ export const newAddrs = async (
   isLocal: IsLocal = isLocalIp,
 ): Promise<EntityAddrvec | undefined> => {
   const [old] = listed
-  // With public_bind_addr, the monmap has an address that leads here from elsewhere.
+  // With public_bind_addr, the monmap's address is not expected on this machine: it is forwarded to it.
   const bindsElsewhere = !['', '-'].includes(options.string('public_bind_addr'))
   if (old === undefined || isBlankIp(old) || bindsElsewhere) return undefined
   const given = ownAddrs(options).filter((addr) => !isBlankIp(addr))

@@ -24,11 +24,11 @@ import { MONITORS_MAX, newKeyring } from '../launch/local-cluster.ts'
 const SECRET_MODE = 0o600
 const MONITOR = /^([A-Za-z0-9][\w.-]*)=(\S+)$/
 
-/** The command; it gives its exit code to `finish` and its messages to `say`. */
+/** Builds the command, which passes its exit code to `finish` and its messages to `say`. */
 export const newCommand = (finish: (code: number) => void, say: (text: string) => void): Command =>
   new Command('new')
     .description('create the files of a new cluster for several machines: ceph.conf, ceph.keyring, monmap')
-    .option('-d, --dir <directory>', 'where to', '.')
+    .option('-d, --dir <directory>', 'directory for the files', '.')
     .argument('<monitor...>', 'name and IP address of each: a=192.0.2.1 b=192.0.2.2 c=192.0.2.3')
     .action((monitors: readonly string[], { dir }: { dir: string }) => {
       const made = writeNewCluster(resolve(dir), monitors)
@@ -36,7 +36,7 @@ export const newCommand = (finish: (code: number) => void, say: (text: string) =
       finish(E.isLeft(made) ? 1 : 0)
     })
 
-/** Gives a sentence that says what was done. Errors: a sentence; an existing file is never overwritten. */
+/** Writes the files and returns a message that lists them. Errors: a message for the user; an existing file is never overwritten. */
 const writeNewCluster = (directory: string, texts: readonly string[]): E.Either<string, string> => {
   const mons = texts.map(monitorOf)
   const wrong = mons.find(E.isLeft)
@@ -67,7 +67,7 @@ const writeNewCluster = (directory: string, texts: readonly string[]): E.Either<
   )
 }
 
-/** `a=192.0.2.1`, on the standard ports. */
+/** Parses an argument such as `a=192.0.2.1`; the monitor gets the standard ports. */
 const monitorOf = (text: string): E.Either<string, MonInfo> => {
   const [, name, address = ''] = MONITOR.exec(text) ?? []
   const addr = parseAddr(address, 'any')

@@ -1,10 +1,10 @@
 /**
  * Opens the ports on which the monitor listened last time, as the first step of its process: half a second before the
- * monitor can answer. Clients and peers that connect in the meantime wait. If they were refused, they would retry only after
+ * monitor can reply. Clients and peers that connect in the meantime wait. If they were refused, they would retry only after
  * a delay that doubles each time, up to 15 s.
  *
- * The table of options is not loaded for this, as that takes too long. If the table would give another directory, this finds no
- * ports, or ports that the monitor closes again: the monitor listens on the addresses in its monmap.
+ * The option table is not loaded for this, as that takes too long. If the full option parser would choose another data directory, this
+ * module finds no ports, or ports that the monitor closes again: the monitor listens on the addresses in its monmap.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { hostname } from 'node:os'
@@ -24,7 +24,7 @@ import {
 /** Options of commands that exit by themselves and need no ports. */
 const ERRAND = /^(-[hv]|--(help|version|mkfs|show_config|show_config_value|inject_monmap|extract_monmap))$/
 
-/** The ports that could be opened. */
+/** Resolves with the ports that could be opened. */
 export const openLastPorts = async (
   argv: readonly string[],
   env: Environment,

@@ -39,7 +39,7 @@ import { withPublicAddr } from './public-network.ts'
 import { isKeyringRequired, STORE, STORE_MAGIC, UNFINISHED_STORE } from './mkfs.ts'
 import { systemError } from '../node/os/system-error.ts'
 
-/** An open store, and the view of what it holds. */
+/** An open store, and the view of its content. */
 export interface OpenStore {
   readonly kv: Kv
   readonly store: StoreView

@@ -1,6 +1,6 @@
 /**
- * Notices that the shell which waits for this process was killed. `npx`, `npm run`, and functions of many languages that run a
- * command line start `sh -c TEXT`, and pass signals only to that shell. It ends without passing them on, and would leave this
+ * Detects that the shell which waits for this process was killed. `npx`, `npm run`, and functions of many languages that run a
+ * command line start `sh -c TEXT`, and pass signals only to that shell. The shell exits without passing them on, and would leave this
  * process behind.
  *
  * Source: npm @npmcli/run-script lib/signal-manager.js; dash src/eval.c, which starts the last command in a new process.
@@ -10,19 +10,19 @@ import { commandOf } from '../client/process-table.ts'
 
 const POLL_MS = 500
 const SHELL_WITH_TEXT = /^(?:\S*\/)?(?:sh|dash|bash|zsh|ksh|ash|busybox sh) (?:-\S+ )*-\w*c (?<text>.*)$/s
-/** Not `&&`, `>&` or `&>`. */
+/** Matches an `&` that starts a background job, but not `&&`, `>&` or `&>`. */
 const IN_BACKGROUND = /(?<![&>])&(?![&>])/
 
 /**
- * Whether the process with this command line is a shell that runs a text, and waits for each of its commands. Any other
- * parent may end while this process goes on: a terminal's shell, or a script that starts something in the background.
+ * Whether the process with this command line is a shell that runs a `-c` command string and waits for each of its commands. Any other
+ * parent may exit while this process keeps running: a terminal's shell, or a script that starts something in the background.
  */
 export const isWaitingShell = (command: string): boolean => {
   const text = SHELL_WITH_TEXT.exec(command)?.groups?.['text']
   return text !== undefined && !IN_BACKGROUND.test(text)
 }
 
-/** Resolves when the shell that waits for this process has ended; never when there is no such shell. */
+/** Resolves when the shell that waits for this process has exited; never when there is no such shell. */
 export const waitingShellEnded = async (signal: AbortSignal): Promise<void> => {
   const { ppid } = process
   if (!isWaitingShell(commandOf(ppid) ?? '')) return new Promise(() => undefined)

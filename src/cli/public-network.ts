@@ -1,5 +1,5 @@
 /**
- * A monitor's address by its network: `public_network` has networks, of which this machine must have an address, and
+ * Picks a monitor's address by network: this machine must have an address in one of the networks of `public_network`, and
  * `public_network_interface` may limit the choice to some interfaces.
  *
  * Differs (accepts): `ceph-mon --mkfs --monmap FILE` ignores `public_network`, as the file has the addresses; Ceph fails if this machine has
@@ -13,7 +13,7 @@ import { listOf } from '../base/text.ts'
 import { isBlankIp, parseAddr } from '../codec/type/entity-addr.ts'
 import type { Options } from '../config/options.ts'
 
-/** Interface → its addresses, as node:os gives them. */
+/** Interface → its addresses, as node:os returns them. */
 export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>
 
 /** Whether `public_addr` names an address. */
@@ -23,8 +23,8 @@ const hasAddr = (options: Options): boolean => {
 }
 
 /**
- * `options` with the address in `public_addr`, if only its network is given. Addresses of the machine itself, such as
- * 127.0.0.1, are taken last.
+ * Returns `options` with `public_addr` filled in, if only the network is configured. Loopback addresses, such as
+ * 127.0.0.1, are chosen last.
  *
  * Errors: Ceph's message, when a network is malformed or this machine has no address in any.
  */
@@ -55,7 +55,7 @@ const IP_BITS: ReadonlyMap<number, number> = new Map([
   [6, 128],
 ])
 
-// A prefix that is too long is the whole address.
+// A prefix length that is too large is clamped to the length of the address.
 const addNetwork = (list: BlockList, network: string): boolean => {
   const [, ip = '', prefix = ''] = /^([^/]+)\/(\d+)$/.exec(network) ?? []
   const version = isIP(ip)

@@ -14,14 +14,14 @@ const withPath = async <A>(path: string, promise: Promise<A>): Promise<E.Either<
     (error: unknown) => E.left(`${path}: ${describeSystemError(error)}`),
   )
 
-/** The traces in a directory, by the monitors' names in alphabetical order. Errors: those of the system. */
+/** The traces in a directory, by the monitors' names in alphabetical order. Errors: system errors. */
 export const tracesIn = async (directory: string): Promise<E.Either<string, ReadonlyMap<string, string>>> =>
   E.map((names: readonly string[]) => {
     const traces = names.filter((name) => name.endsWith(TRACE_SUFFIX)).sort()
     return new Map(traces.map((name) => [basename(name, TRACE_SUFFIX), join(directory, name)]))
   })(await withPath(directory, readdir(directory)))
 
-/** All lines of one monitor's file. Errors: those of the system and of `parseTraceLines`, with the file's name. */
+/** All lines of one monitor's file. Errors: system errors and those of `parseTraceLines`, with the file's name. */
 export const readTrace = async (path: string): Promise<E.Either<string, readonly TraceLine[]>> => {
   const text = await withPath(path, readFile(path, 'utf8'))
   if (E.isLeft(text)) return text

@@ -1,4 +1,4 @@
-/** `monclave run`: monitors on this machine, and Ceph's own daemons beside them, in the foreground until Ctrl-C. */
+/** `monclave run`: runs monitors and Ceph's own daemons on this machine, in the foreground until Ctrl-C. */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -31,21 +31,21 @@ import type { Screen } from '../launch/screen.ts'
 import { supervise, type Supervision } from './supervise.ts'
 
 interface RunOptions {
-  /** Absolute. */
+  /** Absolute path of the cluster's directory. */
   readonly directory: string
-  /** Undefined: as many as exist, or three in a new cluster. */
+  /** Number of monitors. Undefined: as many as exist, or three in a new cluster. */
   readonly monitors: number | undefined
   readonly port: number | undefined
-  /** Of a new cluster; an existing one takes only the settings. */
+  /** The properties of a new cluster; for an existing cluster only `settings` is used. */
   readonly kind: ClusterKind
   readonly daemons: DaemonCounts
   /** Root directory of another system whose Ceph daemons are used; undefined: the same as last time. */
   readonly cephRoot: string | undefined
-  /** Of new OSDs. */
+  /** The object store of new OSDs. */
   readonly store: OsdStore
   /** A directory for a trace of each monitor; undefined for none. */
   readonly traceDirectory: string | undefined
-  /** The same for monclave_recorder. */
+  /** The directory for `monclave_recorder`; undefined for no recording. */
   readonly recorderDirectory: string | undefined
   readonly screen: Screen
   readonly isTemporary: boolean
@@ -59,10 +59,10 @@ interface RunOptions {
 const MONITORS_DEFAULT = 3
 const PORT_DEFAULT = 3300
 const OTHER_PORTS = 'choose others: --port N --dir DIRECTORY, or PORT=N DIR=DIRECTORY with make'
-/** Where a cluster keeps the path of the directory that its daemons were taken from. */
+/** The file in the cluster's directory that remembers `--ceph-root`. */
 const ROOT_FILE = 'ceph-root'
 
-/** Runs until SIGINT, SIGTERM or SIGHUP, or until every monitor has ended; gives the exit code. */
+/** Runs until SIGINT, SIGTERM or SIGHUP, or until every monitor has exited; returns the exit code. */
 export const runCluster = async (options: RunOptions): Promise<number> => {
   const { traceDirectory, recorderDirectory, screen } = options
   const began = awakeMs()
@@ -105,7 +105,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
   })
 }
 
-/** Undefined when no daemons are planned; a sentence when their programs are missing. */
+/** Returns undefined when no daemons are planned, and an error message when their programs are missing. */
 const planOf = async (
   { cephRoot, store, daemons: counts }: RunOptions,
   cluster: LocalCluster,
@@ -125,7 +125,7 @@ const planOf = async (
 const readyCluster = async (options: RunOptions): Promise<E.Either<string, LocalCluster>> => {
   const found = findCluster(options.directory)
   if (E.isLeft(found)) return found
-  // Fetched here, where the user sees it, and once for all monitors.
+  // The library is downloaded here, so that the user sees the progress, and only once for all monitors.
   const library = await rocksdbLibrary()
   if (E.isLeft(library)) return E.left(library.left.message)
   return found.right === undefined ? newCluster(options) : existingCluster(options, found.right)

@@ -51,7 +51,7 @@ interface RunArguments {
 
 const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value]
 
-/** The command; it gives its exit code to `finish`. */
+/** Builds the command, which passes its exit code to `finish`. */
 export const runCommand = (finish: (code: number) => void): Command =>
   new Command('run')
     .summary('start a cluster on this machine, until Ctrl-C or beside a command')
@@ -129,7 +129,7 @@ const runTemporary = async (args: RunArguments, words: readonly string[]): Promi
 
 const run = async (args: RunArguments, words?: readonly string[], isTemporary = false): Promise<number> => {
   const directory = resolve(args.dir)
-  // The output of the user's command stays free of other lines.
+  // With a user command, our own messages go to stderr, so that stdout has only that command's output.
   const terminal = screenOn(words === undefined ? STDOUT : STDERR, () => process.stdout.columns)
   if (args.detach === true)
     return runInBackground(
@@ -181,7 +181,7 @@ const run = async (args: RunArguments, words?: readonly string[], isTemporary = 
   })
 }
 
-/** Undefined for a key type that the release does not know. */
+/** Returns undefined for a key type that the release does not support. */
 const kindOf = ({ release, keyType }: RunArguments): ClusterKind | undefined => {
   const isNew = (releaseOfName(release ?? '') ?? RELEASE.unknown) >= RELEASE.tentacle
   const type = cryptoTypeOfName(keyType ?? '') ?? (isNew ? CRYPTO_TYPE.aes256k : CRYPTO_TYPE.aes)

@@ -1,4 +1,4 @@
-/** Runs a monitor: from the check of its data directory to its end. */
+/** Runs a monitor: from the check of its data directory to its exit. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -39,11 +39,11 @@ export interface ProcessContext {
   readonly earlyPorts?: readonly EarlyPort[]
   /** Called when the monitor listens. */
   readonly onRunning: () => void
-  /** Called when signals no longer end the process at once. */
+  /** Called when the signal handlers are installed, so that a signal no longer kills the process. */
   readonly onSignals?: () => void
 }
 
-/** Gives the exit code, once the monitor has ended. */
+/** Resolves with the exit code once the monitor has stopped. */
 export const runMonitor = async (
   args: MonArguments,
   loaded: LoadedOptions,
@@ -60,7 +60,7 @@ export const runMonitor = async (
   })
 }
 
-/** A fatal error before the monitor runs, and so before its release is known. */
+/** Reports a fatal error that occurs before the monitor runs, and so before its release is known. */
 const crashed = async (
   { options }: LoadedOptions,
   logger: Logger,
@@ -97,7 +97,7 @@ const runUntilEnd = async (
 /** Returned instead of an exit code when the monitor must be started again. */
 const AGAIN = 'again'
 
-/** Ceph makes data directories that every user of the machine can read. */
+/** Restricts the permissions of the data directory: Ceph creates data directories that every user of the machine can read. */
 const closeDataDirectory = (directory: string, logger: Logger): void => {
   const { mode, openCount, problem } = closeDirectory(directory)
   const before = `mon_data '${directory}' had mode 0${mode.toString(8)}`
@@ -176,8 +176,8 @@ const runDaemon = async (
 }
 
 /**
- * The monmap for which this monitor has restarted is used once. If its addresses cannot be used here, the next start uses the
- * old ones again, and so learns whether the cluster has changed them since.
+ * Erases the newer monmap that caused this monitor to restart, so that it is used only once. If its addresses cannot be bound here, the
+ * next start uses the old addresses again, and so learns whether the cluster has changed them since.
  */
 const forgetNewerMonmap = ({ kv, store }: OpenStore): TE.TaskEither<StartProblem, void> =>
   store.has('mon_sync', 'temp_newer_monmap')
@@ -187,18 +187,20 @@ const forgetNewerMonmap = ({ kv, store }: OpenStore): TE.TaskEither<StartProblem
     : TE.right(undefined)
 
 /**
- * Only a store without a committed monmap needs that of `--mkfs`. If this write fails or is lost, the next start repeats it.
+ * Erases the monmap of `--mkfs`, which only a store without a committed monmap needs. If this write fails or is lost, the next start
+ * repeats it.
  *
- * Differs (timing): the monmap of `--mkfs` is erased at the first start after a commit; Ceph erases it with that commit.
+ * Differs (timing): The initial monmap that `--mkfs` stores is erased at the monitor's first start after a monmap has been committed; Ceph
+ * erases it with that commit.
  */
 const forgetSeedMonmap = ({ kv }: OpenStore): void =>
   void kv.commit(transactionOf([erase('mkfs', 'monmap')]), { sync: false })()
 
-/** `datacenter=east`, or several pairs with blanks between; empty when the text has none. */
+/** Parses a CRUSH location: `datacenter=east`, or several pairs separated by spaces. The map is empty when the text has no pair. */
 export const locationOf = (text: string): ReadonlyMap<string, string> =>
   parseLocation(text.split(/\s+/).filter((word) => word !== ''))
 
-/** The addresses of a cluster's member are in the monmap; only the cluster can change them. */
+/** Advice to append to a failure to start: a member's addresses are in the monmap, and only the cluster can change them. */
 const addrsRemedy = ({ options, monmap, addrs }: Omit<MonitorSetup, 'logger'>): string => {
   const name = options.identity.id
   return monmap.epoch === 0 || !monmap.mons.has(name)
@@ -243,7 +245,7 @@ const announce = (
   if (ignored.length > 0) logger.log('mon', 0, `set, but without effect here: ${ignored.join(', ')}`)
 }
 
-/** What becomes of the erasure code plugins that Ceph's monitor would load at its start. */
+/** The log lines about the erasure code plugins that Ceph's monitor would load at its start. */
 export const pluginLines = (option: string): readonly string[] => {
   const names = listOf(option)
   const warnings = names.flatMap((name) => {

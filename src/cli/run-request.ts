@@ -1,4 +1,4 @@
-/** Runs a monitor of a program, in a separate process or in a thread. */
+/** Runs a monitor for a program that uses the npm library, in a separate process or in a thread. */
 import { join } from 'node:path'
 import { keepCompiled, keepWhenQuiet } from '../node/compiled-script.ts'
 import { loadProgram } from './load-program.ts'
@@ -6,7 +6,7 @@ import type { StartRequest } from '../launch/monitor-request.ts'
 
 const { cephMon } = loadProgram()
 
-/** Runs a monitor until it ends; gives the exit code. `onRunning` is called when the monitor listens. */
+/** Runs a monitor until it stops; returns the exit code. `onRunning` is called when the monitor listens. */
 export const runRequest = async (
   { name, directory, options }: StartRequest,
   onRunning: () => void = () => undefined,

@@ -5,12 +5,12 @@ import { awakeMs } from '../node/os/clock.ts'
 import { missingIn, runnerOf } from '../client/run-file.ts'
 
 const POLL_MS = 100
-/** Each kind of daemon has ten seconds to stop: process-group.ts. */
+/** How long `monclave stop` waits. launch/process-group.ts allows each kind of daemon ten seconds to stop. */
 const STOP_MS = 60_000
 
 type Say = (text: string) => void
 
-/** Waits until pools can be created in the cluster, which need not exist yet; gives the exit code. */
+/** Waits until pools can be created in the cluster, which need not exist yet; returns the exit code. */
 export const awaitCluster = async (directory: string, seconds: number, say: Say): Promise<number> => {
   const end = awakeMs() + seconds * 1000
   let wasRunning = false
@@ -39,7 +39,7 @@ export const awaitCluster = async (directory: string, seconds: number, say: Say)
   }
 }
 
-/** Stops the cluster and waits for its end; gives the exit code. */
+/** Stops the cluster and waits until its launcher has exited; returns the exit code. */
 export const stopCluster = async (directory: string, say: Say): Promise<number> => {
   const runner = runnerOf(directory)
   if (runner === undefined) {

@@ -19,7 +19,7 @@ const printStatus = ({ osds, running, up, pgs, movingPgs, bytesPerSecond }: Simu
   `${osds} OSDs: ${up} up, ${running - up} booting, ${osds - running} stopped; ${pgs} PGs, ${movingPgs} with data to move; ` +
   `backfill at ${printBytes(BigInt(bytesPerSecond))}/s per OSD`
 
-/** The command; it gives its exit code to `finish`. */
+/** Builds the command, which passes its exit code to `finish`. */
 export const simulateCommand = (finish: (code: number) => void, say: Say, sayError: Say): Command => {
   const simulate = new Command('simulate').description(
     'change the simulated OSDs of a cluster from monclave run --simulate',

@@ -1,6 +1,6 @@
 /**
  * Runs the monitors and daemons of one cluster in the foreground: starts, watches and stops them together. Ctrl-C and a
- * closed terminal reach only this process and the user's command; the others are stopped in order, after that command has ended.
+ * closed terminal reach only this process and the user's command; the daemons are stopped in order, after that command has exited.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { isatty } from 'node:tty'
@@ -26,7 +26,7 @@ const POLL_MS = 100
 /** Signals from the user, who may repeat them to stop waiting. */
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const
 /**
- * Signals within this time are one request: a parent such as `npx` passes on the Ctrl-C that the terminal has sent here too.
+ * Signals within this time count as one: a parent such as `npx` forwards the Ctrl-C that the terminal has also sent to this process.
  * Source: npm @npmcli/run-script lib/signal-manager.js.
  */
 const SAME_SIGNAL_MS = 500
@@ -41,26 +41,26 @@ export interface Supervision {
   readonly screen: Screen
   /** Start time of the command, in milliseconds. */
   readonly began: number
-  /** Undefined for monitors alone; a sentence when the daemons' programs are missing. */
+  /** The daemons to start. Undefined for monitors only; an error message when the daemons' programs are missing. */
   readonly plan: DaemonPlan | string | undefined
-  /** As NAME[:APPLICATION]. */
+  /** The pools to create, as NAME[:APPLICATION]. */
   readonly pools: readonly string[]
   /** Address of each monitor's live page and metrics, by the monitor's name. */
   readonly pages: ReadonlyMap<string, string>
   /** Options of `ceph-mon` for one monitor. */
   readonly optionsOf: (monitor: LocalMonitor) => readonly string[]
-  /** To run beside the cluster, which is stopped when the command ends; undefined: run until a signal arrives. */
+  /** The user's command; the cluster is stopped when it exits; undefined: run until a signal arrives. */
   readonly command: readonly string[] | undefined
-  /** Whether to stop, with exit code 1, when something is missing: a script would not see it. */
+  /** Whether to stop, with exit code 1, when a part of the cluster does not come up: a script would not notice a mere message. */
   readonly needsAll: boolean
   /** Called when the cluster can be used. */
   readonly onReady: () => void
-  /** For the user: `Ctrl-C`. */
+  /** How to stop the cluster, as shown to the user, such as `Ctrl-C`. */
   readonly howToStop: string
 }
 
 /**
- * Starts monitors and daemons, and runs until the user's command ends, a signal arrives or all monitors have ended; gives the
+ * Starts monitors and daemons, and runs until the user's command exits, a signal arrives or all monitors have exited; returns the
  * exit code, which is that of the user's command.
  */
 export const supervise = async (supervision: Supervision): Promise<number> => {
@@ -151,7 +151,10 @@ const terminalClosed = async (signal: AbortSignal): Promise<void> => {
   while (!signal.aborted && isatty(1)) await sleep(TERMINAL_POLL_MS, undefined, { ref: false })
 }
 
-/** Gives what is missing, in a text for the user; undefined when the cluster can be used. */
+/**
+ * Waits for a quorum and starts the rest of the cluster. Returns a message about what is missing, or undefined when the cluster can be
+ * used.
+ */
 const bringUp = async (supervision: Supervision, group: ProcessGroup): Promise<string | undefined> => {
   const { cluster, screen, plan, pools, needsAll } = supervision
   const hasDaemons = typeof plan === 'object'
@@ -193,7 +196,7 @@ To watch it in a browser, as each monitor sees it (metrics for Prometheus are at
 ${[...pages].map(([name, address]) => `  mon.${name}  http://${address}/\n`).join('')}`)
 }
 
-/** Waits until all monitors are in the quorum, a monitor has ended, or time is up; gives whether there is a quorum. */
+/** Waits until all monitors are in the quorum, a monitor has exited, or the timeout has expired; returns whether there is a quorum. */
 const awaitQuorum = async (
   { cluster: { monitors }, screen, began }: Supervision,
   group: ProcessGroup,
@@ -216,7 +219,7 @@ const awaitQuorum = async (
   return statuses.some((status) => (status?.quorum.length ?? 0) > monitors.length / 2)
 }
 
-// A quorum that was just made takes a moment to agree on the keys of its clients.
+// Retries, because a quorum that has just formed takes a moment to commit the keys of its clients.
 const statusText = async (cluster: LocalCluster): Promise<string> => {
   const until = awakeMs() + STATUS_WAIT_MS
   const ask = (): Promise<Said> =>

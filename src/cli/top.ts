@@ -2,7 +2,7 @@
  * `monclave top`: shows the monitors of a cluster in a terminal, updated every two seconds, until `q` or Ctrl-C. Without a
  * terminal it prints them once.
  *
- * The monitors record its commands in the audit log, so each update costs a commit. The live page costs none.
+ * The monitors record the commands that `top` sends in the audit log, so each update costs a commit. The live page costs none.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -17,7 +17,7 @@ import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
 const STDIN = 0
 const STDOUT = 1
 const PERIOD_MS = 2000
-/** Without a quorum there is no answer. */
+/** Timeout of the `health` command, which gets no reply without a quorum. */
 const HEALTH_WAIT_S = 1
 const COLUMNS_DEFAULT = 80
 const ROWS_DEFAULT = 24
@@ -29,13 +29,13 @@ const Counters = t.type({
 
 /** State of the cluster at one moment. */
 export interface Sample {
-  /** ms since 1970. */
+  /** When the sample was taken, by `awakeMs()`. */
   readonly atMs: number
   readonly health: string
   readonly monitors: readonly {
     readonly name: string
     readonly port: number
-    /** Undefined while it does not answer. */
+    /** Undefined while the monitor does not reply. */
     readonly status: MonitorStatus | undefined
     readonly counters: t.TypeOf<typeof Counters> | undefined
   }[]
@@ -93,7 +93,7 @@ export const topLines = (sample: Sample, before: Sample | undefined): readonly s
       .map((text, column) => text.padEnd(widths[column] ?? 0))
       .join(COLUMN_GAP)
       .trimEnd()
-  // A line for each check, below the first one's text.
+  // One line for each health check, aligned with the text of the first check.
   const health = sample.health.replaceAll('; ', `\n${' '.repeat(sample.health.indexOf(' ') + 1)}`)
   return [...health.split('\n'), '', line(HEAD), ...rows.map(line)]
 }
@@ -111,7 +111,7 @@ const write = (text: string): void => {
   E.tryCatch(() => writeSync(STDOUT, text), String)
 }
 
-/** Gives the exit code: 1 when there was no quorum at the end. */
+/** Returns the exit code: 1 when there was no quorum at the end. */
 export const top = async (cluster: LocalCluster): Promise<number> => {
   let sample = await sampleOf(cluster)
   if (isatty(STDOUT)) {
@@ -137,7 +137,7 @@ const draw = (lines: readonly string[], directory: string): void => {
   const width = columns > 0 ? columns : COLUMNS_DEFAULT
   const height = rows > 0 ? rows : ROWS_DEFAULT
   const all = [`monclave top (q to quit)  ${directory}`, ...lines]
-  // After the last line the cursor is in the next one.
+  // The bottom row stays empty, because the last line break moves the cursor there.
   const text = all
     .slice(0, height - 1)
     .map((line) => `${line.slice(0, width)}${REST_OF_LINE}\r\n`)
@@ -146,13 +146,13 @@ const draw = (lines: readonly string[], directory: string): void => {
 }
 
 interface Asked {
-  /** True when the user asks to end before `ms` are over. */
+  /** Resolves with true if the user quits within `ms`. */
   readonly within: (ms: number) => Promise<boolean>
   readonly isOver: () => boolean
   readonly end: () => void
 }
 
-/** Waits for `q`, Ctrl-C, SIGTERM or the end of the terminal. */
+/** Waits for `q`, Ctrl-C, SIGTERM or a hangup of the terminal. */
 const untilAsked = (): Asked => {
   const over = new AbortController()
   const stop = (): void => over.abort()

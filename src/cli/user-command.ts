@@ -9,15 +9,15 @@ import { killIfLeft } from '../launch/watchdog.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 
 export interface UserCommand {
-  /** Its exit code, as a shell gives it. */
+  /** Resolves with the command's exit code, as a shell would report it. */
   readonly ended: Promise<number>
-  /** Asks it to end, unless it has received the signal too: a second one would interrupt its clean-up. */
+  /** Forwards the signal to the command, unless it has already received it: a second signal would interrupt its clean-up. */
   readonly stop: (signal: 'SIGINT' | 'SIGTERM') => Promise<void>
-  /** Kills it and its descendants. */
+  /** Kills the command and its descendants. */
   readonly kill: () => void
 }
 
-// As in shells.
+// The exit codes that shells use.
 const NOT_FOUND = 127
 const NOT_STARTED = 126
 const SIGNALLED = 128
@@ -27,8 +27,8 @@ const isInPath = (program: string): boolean =>
   (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
 
 /**
- * Node.js does not tell whether a signal was sent to this process alone or, as a terminal sends Ctrl-C, to its process group.
- * So an idle shell joins the group. The returned function ends the shell, and gives whether a signal had ended it before.
+ * Node.js does not report whether a signal was sent to this process alone or, as a terminal sends Ctrl-C, to its process group.
+ * So an idle shell joins the group. The returned function stops the shell, and resolves with whether a signal had already killed it.
  */
 const watchOwnGroup = (): (() => Promise<boolean>) => {
   const shell = spawn('/bin/sh', ['-c', 'read -r line; exit 0'], { stdio: ['pipe', 'ignore', 'ignore'] })
@@ -42,7 +42,7 @@ const watchOwnGroup = (): (() => Promise<boolean>) => {
   }
 }
 
-/** Starts it in this terminal and process group. `variables` change its environment; undefined removes one. */
+/** Starts the command in this terminal and process group. `variables` change its environment; undefined removes one. */
 export const startUserCommand = (
   [program = '', ...args]: readonly string[],
   variables: Readonly<Record<string, string | undefined>>,
@@ -53,7 +53,7 @@ export const startUserCommand = (
   killIfLeft(child)
   const ended = new Promise<number>((resolve) => {
     child.once('error', (error: NodeJS.ErrnoException) => {
-      // Also the error for a program that does not exist, when PATH names a directory that this user may not read.
+      // EACCES is also reported for a program that does not exist, when PATH contains a directory that this user may not read.
       const isHidden = error.code === 'EACCES' && !isInPath(program)
       const why = isHidden
         ? 'No such file in the directories of PATH that can be read'
@@ -73,7 +73,7 @@ export const startUserCommand = (
     stop: async (signal) => {
       // A command may move to a group of its own, as `timeout` does.
       if ((await endWatch()) && sharesGroup(child.pid ?? 0)) return
-      // A shell that gets SIGINT waits for its current command, so that one needs the signal too.
+      // A shell that gets SIGINT waits for its current command, so the descendants need the signal too.
       if (signal === 'SIGINT') signalAll(signal)
       else child.kill(signal)
     },

@@ -1,9 +1,12 @@
-/** Cleans up after a launcher that was killed. The argument is the last list of launch/watchdog.ts. */
+/**
+ * Cleans up after a launcher that was killed. The argument is the last list of process ids and directories that launch/watchdog.ts has
+ * sent, as JSON.
+ */
 import { rmSync } from 'node:fs'
 import { signalTrees } from '../launch/process-tree.ts'
 import { systemError } from '../node/os/system-error.ts'
 
-/** A process that was killed may still finish a write to the directory. */
+/** Retries for removing a directory: a process that was killed may still finish a write to the directory. */
 const REMOVE_TRIES = 10
 
 const list: unknown = JSON.parse(process.argv[2] ?? '[]')

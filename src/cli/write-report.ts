@@ -1,5 +1,5 @@
 /**
- * `monclave report`: one HTML page of the traces of some monitors, for a browser without network.
+ * `monclave report`: writes the traces of monitors as one self-contained HTML page.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
@@ -16,12 +16,12 @@ import { parseVerdict, VERDICT_FILE, type Verdict } from '../report/verdict.ts'
 import type { TraceLine } from '../trace/line.ts'
 import { readTrace, tracesIn } from './read-trace.ts'
 
-/** The build puts the template and the specification there. */
+/** The directory in which the build puts the page template and the specification. */
 const PARTS = join(import.meta.dirname, '..', 'report')
 const MODULES = ['MonElection', 'MonPaxos', 'TraceMonPaxos']
-/** Beyond it browsers cannot scroll: the page's height has a limit. */
+/** The most events on a page: browsers limit the height of a page, and cannot scroll beyond it. */
 export const EVENTS_MAX = 500_000
-/** The same mode as that of a trace. */
+/** File mode of the page, the same as that of a trace. */
 export const OUTPUT_MODE = 0o600
 
 interface Traces {
@@ -88,7 +88,7 @@ const specText = (): E.Either<string, SpecText> => {
 }
 
 /**
- * Writes the page of the traces that `paths` name, files or directories, to `out`; gives a summary for the user.
+ * Writes the page of the traces that `paths` name, files or directories, to `out`; returns a summary for the user.
  *
  * Errors: the first file that cannot be read or written, or is not a trace.
  */
@@ -107,7 +107,10 @@ export const writeReport = async (
   return E.isLeft(page) ? page : E.right(page.right.summary)
 }
 
-/** Gives a summary for the user, and the lines in the order of the page. Errors: a file that cannot be read or written. */
+/**
+ * Writes the page to `out`. Returns a summary for the user, and the lines in the order of the page. Errors: a file that cannot be read or
+ * written.
+ */
 export const writePage = (
   traces: Traces,
   about: { readonly title: string; readonly verdict: Verdict | undefined },

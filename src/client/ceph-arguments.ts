@@ -1,6 +1,6 @@
 /**
- * The command line of `monclave ceph`: the stock program's own options, allowed in any position, and the words of the
- * command, which include all other options.
+ * The command line of `monclave ceph`: the options of the stock `ceph` program, allowed in any position, and the arguments of the
+ * monitor command, which include all other options.
  *
  * Source: ceph src/ceph.in parse_cmdargs, and what librados takes from a command line.
  */
@@ -18,13 +18,13 @@ export interface CephArguments {
   readonly keyring?: string
   readonly monHost?: string
   readonly format?: string
-  /** `-` is standard input, or output. */
+  /** `-` means standard input here, and standard output in `outFile`. */
   readonly inFile?: string
   readonly outFile?: string
   readonly connectTimeoutS?: number
-  /** A UNIX socket to ask instead of the quorum. */
+  /** An admin socket to send the command to, instead of the quorum. */
   readonly adminSocket?: string
-  /** Options of Ceph before the first word of the command. */
+  /** Ceph configuration options given before the command. */
   readonly settings?: readonly (readonly [name: string, text: string])[]
   readonly help: boolean
   readonly words: readonly string[]
@@ -59,7 +59,7 @@ const FIELDS: ReadonlyMap<string, Field> = new Map([
 
 const FORMATS: readonly string[] = ['json', 'json-pretty', 'xml', 'xml-pretty', 'plain', 'yaml']
 
-/** Errors: a sentence. */
+/** Errors: a message for the user. */
 export const parseCephArguments = (argv: readonly string[]): E.Either<string, CephArguments> => {
   let result: CephArguments = { help: false, words: [] }
   for (let at = 0; at < argv.length; at++) {

@@ -1,6 +1,6 @@
 /**
  * `monclave ceph`: sends a command to the quorum, with the syntax and the output of the stock `ceph`, for machines without
- * Ceph's packages. The configuration gives the monitors' addresses and the key.
+ * Ceph's packages. The configuration provides the monitors' addresses and the key.
  *
  * Source: ceph src/ceph.in main, src/pybind/ceph_argparse.py.
  */
@@ -77,7 +77,7 @@ export const cephCommand = async (args: CephArguments, env: Environment, input: 
   return SHARED_FORMATS.includes(args.format ?? '') ? withBlankLine(said) : said
 }
 
-/** The monitors that `args` lead to. Errors: a sentence. */
+/** The monitors that `args` and the configuration specify. Errors: a message for the user. */
 export const targetsOfArguments = (
   args: CephArguments,
   env: Environment,
@@ -116,8 +116,8 @@ const confIn = (folder: string | undefined): string | undefined => {
 }
 
 /**
- * Sends the command, in the form for the monitor's release, to the monitor `told`, else to the first monitor that answers. A
- * peon forwards it to the leader if necessary. Gives a text when none answers: why.
+ * Sends the command, in the form for the monitor's release, to the monitor `told` (for `ceph tell`), else to the first monitor that
+ * replies. A peon forwards it to the leader if necessary. Returns an error message when no monitor replies.
  */
 const ask = async (
   targets: readonly MonTarget[],
@@ -171,14 +171,14 @@ const saidOf = ({ code, text, data }: { code: number; text: string; data: Buffer
   }
 }
 
-// `target` is the socket's path, or a name such as `mon.a`: then that monitor's configuration gives the path.
+// `target` is the socket's path, or a name such as `mon.a`: then that monitor's configuration provides the path.
 const socketOf = (target: string, args: CephArguments, env: Environment): string => {
   if (target.includes('/') || !target.startsWith('mon.')) return target
   const loaded = loadOptions({ ...confArguments(args), id: target.slice('mon.'.length) }, env, 'mon')
   return E.isLeft(loaded) ? target : loaded.right.options.string('admin_socket')
 }
 
-/** Asks the quorum of the cluster in `folder`. Errors: its error message, or why no monitor answered. */
+/** Sends a command to the quorum of the cluster in `folder`. Errors: the command's error message, or why no monitor replied. */
 export const askQuorum = async (
   folder: string,
   words: readonly string[],

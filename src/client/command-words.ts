@@ -1,5 +1,5 @@
 /**
- * Converts a typed command to the JSON that monitors take: `osd pool create rbd 8` becomes
+ * Converts a command line to the JSON that monitors accept: `osd pool create rbd 8` becomes
  * `{"prefix": "osd pool create", "pool": "rbd", "pg_num": 8}`.
  *
  * Source: ceph src/pybind/ceph_argparse.py validate_command; only commands whose prefix matches are tried.
@@ -14,7 +14,10 @@ const TRUE = /^(true|1)$/i
 
 export type CommandJson = Readonly<Record<string, unknown>>
 
-/** `words` as JSON, by the first of `commands` (signatures) that fits; longer prefixes are tried first. Errors: a sentence. */
+/**
+ * Converts `words` to JSON, using the first signature in `commands` that matches; longer prefixes are tried first. Errors: a message for
+ * the user.
+ */
 export const commandOfWords = (
   commands: readonly string[],
   words: readonly string[],
@@ -77,7 +80,7 @@ const assign = (
       misfit ??= `invalid value for ${name}`
       if (isRequired) return E.left(misfit)
     }
-    // A word that does not fit an optional parameter is left for the next one.
+    // An argument that is not valid for an optional parameter is left for the next parameter.
     if (values.includes(undefined) || values.length === 0) continue
     rest.splice(0, values.length)
     args[name] = isList ? values : values[0]
@@ -85,7 +88,7 @@ const assign = (
   return rest.length === 0 ? E.right(args) : E.left(misfit ?? `unused: ${rest.join(' ')}`)
 }
 
-// `--name value`, `--name=value`, or `--name` alone for a boolean; removed from `rest`.
+// Parses `--name value`, `--name=value`, or `--name` alone for a boolean, and removes it from `rest`.
 const takeNamed = (parameter: Parameter, rest: string[]): unknown => {
   const option = `--${parameter.get('name') ?? ''}`
   const at = rest.findIndex((word) => argumentWord(word).name === option)
@@ -93,7 +96,7 @@ const takeNamed = (parameter: Parameter, rest: string[]): unknown => {
   if (word === undefined) return undefined
   const { inline } = argumentWord(word)
   if (parameter.get('type') === 'CephBool') {
-    // Another word stays in `rest`, which refuses the command.
+    // An argument with a value that is not a boolean stays in `rest`, so that the command is rejected.
     if (inline !== undefined && !BOOLEAN.test(inline)) return undefined
     rest.splice(at, 1)
     return inline === undefined || TRUE.test(inline)
@@ -103,7 +106,7 @@ const takeNamed = (parameter: Parameter, rest: string[]): unknown => {
   return parameter.has('n') ? [valueOf(parameter, value)] : valueOf(parameter, value)
 }
 
-// Undefined for a word that is not a valid value of this parameter.
+// Returns undefined for an argument that is not a valid value of this parameter.
 const valueOf = (parameter: Parameter, word: string): unknown => {
   switch (parameter.get('type') ?? '') {
     case 'CephInt':

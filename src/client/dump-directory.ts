@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { systemError } from '../node/os/system-error.ts'
 import { DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
 
-/** `option` is how the user has named the directory. Errors: a sentence. */
+/** `option` is the command line option that named the directory, for error messages. Errors: a message for the user. */
 export const readDumps = (directory: string, option = '--from'): E.Either<string, Dumps> =>
   E.mapLeft((why: string) => `${option} ${directory}: ${why}`)(
     systemError(() => {
@@ -15,7 +15,7 @@ export const readDumps = (directory: string, option = '--from'): E.Either<string
     }),
   )
 
-/** Only into a new or empty directory, so that files of two moments are never mixed. Errors: a sentence. */
+/** Writes only into a new or empty directory, so that dumps from different times are never mixed. Errors: a message for the user. */
 export const saveDumps = (directory: string, dumps: Dumps): E.Either<string, void> =>
   E.mapLeft((why: string) => `--save ${directory}: ${why}`)(
     E.flatten(
@@ -23,7 +23,7 @@ export const saveDumps = (directory: string, dumps: Dumps): E.Either<string, voi
         if (existsSync(directory) && readdirSync(directory).length > 0)
           return E.left('the directory is not empty; name a new one')
         mkdirSync(directory, { recursive: true })
-        // The osdmap is last: without it, an incomplete directory cannot be read.
+        // The osdmap is written last: without it, an incomplete directory cannot be read.
         for (const name of [...DUMP_NAMES.filter((one) => one !== 'osdmap'), 'osdmap'] as const) {
           const bytes = dumps[name]
           if (bytes !== undefined) writeFileSync(join(directory, name), bytes)

@@ -1,4 +1,4 @@
-/** The configuration file of a program. Source: ceph src/common/config.cc md_config_t::parse_config_files. */
+/** Finds and reads a program's configuration file. Source: ceph src/common/config.cc md_config_t::parse_config_files. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -18,7 +18,7 @@ export const NO_FILE: FoundConf = { path: undefined, conf: EMPTY_CONF, warnings:
 const DEFAULT_CLUSTER = 'ceph'
 
 interface ConfPlace {
-  /** One file, or several with commas between. */
+  /** One file, or a comma-separated list. */
   readonly conf?: string | undefined
   readonly cluster?: string | undefined
   /** A monitor's data directory, if it is known before the file is read. */
@@ -26,9 +26,10 @@ interface ConfPlace {
 }
 
 /**
- * Errors: a text for the user, when the file cannot be read or has bad syntax.
+ * Errors: a message for the user, when the file cannot be read or has bad syntax.
  *
- * Differs (accepts): When there is no other file, a monitor reads `config` in its data directory, where cephadm keeps it. Ceph's search list
+ * Differs (accepts): When no other configuration file is found, a monitor reads `config` in its data directory, where cephadm keeps it.
+ * Ceph's search list
  *          begins with this file, but none of its programs reads it there.
  */
 export const findConf = (args: ConfPlace, env: Environment): E.Either<string, FoundConf> => {
@@ -77,7 +78,7 @@ export const defaultDataDirectory = (cluster = DEFAULT_CLUSTER, id = ''): string
   `/var/lib/ceph/mon/${cluster}-${id}`
 
 /**
- * The arguments in CEPH_ARGS, then those of the command line; those behind `--` come last.
+ * The arguments in CEPH_ARGS, then those of the command line; those after `--` come last.
  * Source: ceph src/common/ceph_argparse.cc env_to_vec.
  */
 export const argumentsOf = (env: Environment, argv: readonly string[]): readonly string[] => {

@@ -33,7 +33,7 @@ import { resolveHosts, type Lookup } from './resolve-hosts.ts'
 /**
  * The monmap of `options`, in which this monitor has no name yet; `lookup` resolves host names.
  *
- * Errors: a sentence.
+ * Errors: a message for the user.
  */
 export const buildMonMap = (
   options: Options,
@@ -59,8 +59,9 @@ export const monMapOf = (options: Options, mons: readonly MonInfo[], now: Utime)
  * Gives this monitor's name to the entry with its address: the address in the options, else one of this machine's that is
  * not in `taken`.
  *
- * Differs (safe): A new monitor without an address takes one of this machine's from `mon_host`, unless a data directory beside its
- *          own shows that it is another monitor's. Ceph takes the first one in any case.
+ * Differs (safe): A new monitor without an address takes one of this machine's addresses from `mon_host`, unless a data directory next to
+ * its
+ *          own shows that the address belongs to another monitor. Ceph always takes the first local address.
  */
 export const withOwnName = (map: MonMap, options: Options, taken: EntityAddrvec = []): MonMap => {
   const name = options.identity.id
@@ -81,8 +82,8 @@ export const ownAddrs = (options: Options): EntityAddrvec => {
 }
 
 /**
- * What an address in a monitor's own options means. One without a port means both standard ports, even when it has a type: the
- * options show `10.0.0.1` as `v2:10.0.0.1:0/0`. Source: ceph src/ceph_mon.cc make_mon_addrs.
+ * Expands an address from a monitor's own options to an address vector. An address without a port means both standard ports, even when it
+ * has a type: the options show `10.0.0.1` as `v2:10.0.0.1:0/0`. Source: ceph src/ceph_mon.cc make_mon_addrs.
  */
 export const ownMonAddrs = (addr: EntityAddr): EntityAddrvec => {
   const port = portOf(addr)
@@ -90,7 +91,7 @@ export const ownMonAddrs = (addr: EntityAddr): EntityAddrvec => {
   return monAddrs(isAmbiguous ? entityAddr('any', ipOf(addr), port) : addr)
 }
 
-/** What an address without type or port means in `mon_host`. Source: ceph src/mon/MonMap.cc MonMap::_add_ambiguous_addr. */
+/** Expands an address from `mon_host`, which may lack its type or port. Source: ceph src/mon/MonMap.cc MonMap::_add_ambiguous_addr. */
 export const monAddrs = (addr: EntityAddr): EntityAddrvec => {
   const ip = ipOf(addr)
   const port = portOf(addr)
@@ -128,7 +129,7 @@ const monsOfHosts = (parts: readonly string[], text: string): E.Either<string, r
   return E.right(mons)
 }
 
-// `mon addr` dates from before msgr v2: without a type, it is an old address.
+// `mon addr` dates from before msgr v2: without a type, it is a v1 address.
 const monsOfSections = (conf: ConfFile): readonly MonInfo[] =>
   [...conf.keys()].flatMap((section): readonly MonInfo[] => {
     if (!section.startsWith('mon.') || section.length === 'mon.'.length) return []

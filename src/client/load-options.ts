@@ -47,7 +47,7 @@ const MON_DEFAULTS: ReadonlyMap<string, string> = new Map([
 export type ConfArguments = Pick<MonArguments, 'conf' | 'cluster' | 'id' | 'settings' | 'problems'> &
   Partial<Pick<MonArguments, 'defaults'>>
 
-/** Errors: a text for the user, when the named configuration file cannot be read, or one has bad syntax. */
+/** Errors: a message for the user, when the specified configuration file cannot be read, or the file that was found has bad syntax. */
 export const loadOptions = (
   args: ConfArguments,
   env: Environment,
@@ -96,7 +96,7 @@ export const loadOptions = (
   })(isUnwanted ? E.right(NO_FILE) : findConf(place, env))
 }
 
-/** `--keyfile FILE` sets `key` to what the file has. Source: ceph src/common/config.cc md_config_t::parse_argv. */
+/** `--keyfile FILE` sets `key` to the file's content. Source: ceph src/common/config.cc md_config_t::parse_argv. */
 const withKeyRead = (setting: readonly [string, string]): readonly [string, string] => {
   const [name, path] = setting
   if (name !== 'keyfile') return setting
@@ -104,7 +104,7 @@ const withKeyRead = (setting: readonly [string, string]): readonly [string, stri
   return E.isLeft(key) ? setting : ['key', key.right.trim()]
 }
 
-// A file may name options of other programs and of other releases.
+// Unknown options in a file are not reported: it may contain options of other programs and of other releases.
 const isBadValue = (error: OptionError): boolean => error._tag === 'InvalidValue'
 
 const settingProblem = (error: OptionError): string => {

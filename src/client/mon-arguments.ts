@@ -10,7 +10,7 @@ import { argumentWord, type ArgumentWord } from '../config/argument-word.ts'
 import { settingOf } from '../config/argument.ts'
 
 export interface MonArguments {
-  /** Configuration file, or several with commas between. */
+  /** Configuration file, or a comma-separated list. */
   readonly conf?: string
   readonly cluster?: string
   readonly id?: string
@@ -119,14 +119,14 @@ const EMPTY: MonArguments = {
 
 interface Step {
   readonly result: MonArguments
-  /** How many arguments it took. */
+  /** How many arguments the step consumed. */
   readonly taken: number
 }
 
 /**
- * The arguments in `argv` (without program and script).
+ * Parses the arguments in `argv` (without program and script).
  *
- * Errors: a text for the user when one of ceph-mon's own arguments lacks its value or the given name is not a monitor's.
+ * Errors: a message for the user when one of ceph-mon's own arguments lacks its value or the given name is not a monitor's.
  */
 export const parseMonArguments = (argv: readonly string[]): E.Either<string, MonArguments> => {
   let result = EMPTY

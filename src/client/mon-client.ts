@@ -44,7 +44,7 @@ interface Request {
 const ENTROPY_BYTES = 32
 const TID = 1n
 
-/** Asks the monitor at `target`. Errors: why there was no reply. */
+/** Sends a command to the monitor at `target`. Errors: why there was no reply. */
 export const askMonitor = (
   target: MonTarget,
   { fsid, command, input, isTell }: Request,
@@ -60,7 +60,7 @@ export const askMonitor = (
   )
 }
 
-/** The monmap that the monitor at `target` has. Errors: why there was none. */
+/** Fetches the monmap from the monitor at `target`. Errors: why that failed. */
 export const askMonMap = (target: MonTarget): TE.TaskEither<string, MonMap> =>
   pipe(
     exchange(target, { _tag: 'MMonGetMap' }, (reply) =>
@@ -102,7 +102,7 @@ export const clientMessenger = (
   new Messenger({
     entityType: ENTITY_TYPE.client,
     num: -1n,
-    // The nonce tells monitors that a repeated request comes from the same client; see monitor/request/once.ts.
+    // The nonce lets monitors recognize that a repeated request comes from the same client; see monitor/request/once.ts.
     addrs: [withNonce(BLANK_ADDR, randomBytes(4).readUInt32LE())],
     featuresSupported: FEATURES_16,
     featuresRequired: () => 0n,
@@ -122,7 +122,7 @@ export const clientMessenger = (
         randomBytes(ENTROPY_BYTES),
       ),
     onEvent,
-    // Whether monitors send checksums is their choice.
+    // Monitors may be configured to send no data checksums.
     limits: { optionalCrcs: { data: true }, ...limits },
   })
 

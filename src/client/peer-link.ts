@@ -1,4 +1,4 @@
-/** One connection of a tool to a monitor or an OSD, on which it asks one thing at a time. */
+/** One connection of a tool to a monitor or an OSD, with one request in flight at a time. */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
 import { authorizerNoneClient, monAuthorizerClient } from '../auth/cephx/client.ts'
@@ -13,7 +13,7 @@ import type { RawMessage } from '../message/raw.ts'
 import { Messenger } from '../net/messenger.ts'
 import { awakeMs, now } from '../node/os/clock.ts'
 
-/** `refused`: the machine is there, and nothing listens. `silent` says nothing about the peer. */
+/** `refused`: the host is reachable, but nothing listens on the port. `silent`: a timeout, which proves nothing about the peer. */
 export type AskFailure = 'refused' | 'silent' | 'closed'
 
 /** The identity with which the tool connects. */
@@ -47,7 +47,7 @@ export class PeerLink {
       entityType: caller.type,
       num: -1n,
       addrs: caller.addrs,
-      // With fewer, an OSD would leave the newer fields out of its maps.
+      // With fewer features, an OSD would leave the newer fields out of its maps.
       featuresSupported: factsOfRelease(NEWEST_TRIED).connectionFeatures,
       featuresRequired: () => 0n,
       limits: { optionalCrcs: { data: true } },

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { systemError } from '../node/os/system-error.ts'
 
-/** Its words, separated by spaces; undefined when there is no such process. */
+/** Returns the process's arguments, separated by spaces; undefined when there is no such process. */
 export const commandOf = (pid: number): string | undefined => {
   const file =
     process.platform === 'linux' ? systemError(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) : undefined

@@ -11,7 +11,7 @@ import { promisify } from 'node:util'
 import { parseAddrvec } from '../codec/type/entity-addr.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 
-/** Gives the IP addresses of a name; throws when it has none. */
+/** Returns the IP addresses of a name; throws when it has none. */
 export type Lookup = (name: string) => Promise<readonly string[]>
 
 // Addresses separated by blanks, commas or semicolons. A vector is in brackets, and so is an IPv6 address inside it.
@@ -26,7 +26,7 @@ const lookupAll = promisify(dns.lookup)
 export const systemLookup: Lookup = async (name) =>
   (await lookupAll(name, { all: true })).map(({ address }) => address)
 
-/** The parts of `text` with names replaced by addresses. Errors: a sentence with the first name that has none. */
+/** The parts of `text` with names replaced by addresses. Errors: a message with the first name that cannot be resolved. */
 export const resolveHosts = (
   text: string,
   lookup: Lookup = systemLookup,
@@ -50,7 +50,7 @@ const resolvePart = (part: string, lookup: Lookup): TE.TaskEither<string, readon
   }
 }
 
-// The resolver's own codes, in the words of gai_strerror.
+// The resolver's error codes, with the messages of gai_strerror.
 const RESOLVER: Readonly<Record<string, string>> = {
   ENOTFOUND: 'Name or service not known',
   EAI_AGAIN: 'Temporary failure in name resolution',

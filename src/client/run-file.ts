@@ -1,7 +1,7 @@
 /**
- * Two files with which `monclave run` tells other commands about itself, in the cluster's directory: `monclave.pid` has its
- * process id while it runs, and `monclave.ready` exists from when all has been started until the cluster is being stopped. That file is
- * empty when the cluster can be used; else it says what is missing.
+ * `monclave run` publishes its state to other commands in two files in the cluster's directory. `monclave.pid` contains its
+ * process id while it runs. `monclave.ready` exists from the end of startup to the beginning of shutdown; it is
+ * empty when the cluster can be used, and otherwise describes what is missing.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { commandOf } from './process-table.ts'
 const pidFile = (directory: string): string => join(directory, 'monclave.pid')
 const readyFile = (directory: string): string => join(directory, 'monclave.ready')
 
-/** The cluster runs without these files too: only the other commands need them. */
+/** Errors are ignored here and below: only other commands need these files, not the cluster itself. */
 export const noteRunning = (directory: string): void => {
   systemError(() => rmSync(readyFile(directory), { force: true }))
   systemError(() => writeFileSync(pidFile(directory), `${process.pid}\n`))
@@ -43,7 +43,7 @@ export const runnerOf = (directory: string): number | undefined => {
   return Number.isInteger(pid) && pid > 0 && commandOf(pid)?.includes('monclave') === true ? pid : undefined
 }
 
-/** What the running cluster in `directory` lacks: empty when it can be used, undefined when it does not run or still starts. */
+/** What the running cluster in `directory` lacks: empty when it can be used, undefined when it is not running or is still starting. */
 export const missingIn = (directory: string): string | undefined => {
   const text = systemError(() => readFileSync(readyFile(directory), 'utf8'))
   return runnerOf(directory) !== undefined && E.isRight(text) ? text.right : undefined

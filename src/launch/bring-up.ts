@@ -26,9 +26,9 @@ import type { SimulationStatus } from '../simulation/contract.ts'
 export interface DaemonPlan {
   readonly programs: CephPrograms
   readonly daemons: readonly LocalDaemon[]
-  /** Of new OSDs. */
+  /** The object store of new OSDs. */
   readonly store: OsdStore
-  /** As NAME[:APPLICATION]. */
+  /** The pools to create, as NAME[:APPLICATION]. */
   readonly pools?: readonly string[]
   readonly rgw?: boolean
 }
@@ -42,7 +42,7 @@ interface BringUp {
 }
 
 const POLL_MS = 150
-/** Each question makes the manager count all PGs. */
+/** A simulation is polled less often: each query makes the manager count all PGs. */
 const SIMULATION_POLL_MS = 500
 /** After this time without progress, the wait ends with a report of what is missing. */
 const WAIT_MS = 180_000
@@ -55,7 +55,7 @@ const secondsSince = (began: number): string => `${((awakeMs() - began) / 1000).
 
 /**
  * Starts with the work that needs no monitors. The returned function does the rest, once there is a quorum.
- * Errors: what is missing, in a text for the user.
+ * Errors: a message for the user about what is missing.
  */
 export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.Either<string, void>>) => {
   const { cluster, group, screen } = up
@@ -147,7 +147,7 @@ const awaitHealth = async (
         screen.say(`${state.health} after ${seconds()}`)
         return E.right(undefined)
       }
-      // The lack of a manager is a lasting warning, and a simulation may have any.
+      // Do not wait for health: a cluster without a manager has a permanent warning, and a simulation may have any warning.
       if (rest.length === 0 && (counts.mgr === 0 || isSimulated)) return E.right(undefined)
       missing = rest.length === 0 ? state.health : rest.map(describeStep).join(', ')
       completeSince = rest.length === 0 ? (completeSince ?? awakeMs()) : undefined

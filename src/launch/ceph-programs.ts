@@ -14,14 +14,14 @@ import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 export interface CephPrograms {
   /** The directory of the other system; undefined for this one. */
   readonly root: string | undefined
-  /** `16.2.15` */
+  /** Ceph's version, such as `16.2.15`. */
   readonly release: string
 }
 
-// The mount is visible only to the new process and ends with it.
+// The mount is visible only to the new process and disappears when that process exits.
 const WITH_OTHER_USR = 'mount --bind "$0/usr" /usr && exec "$@"'
 
-/** The programs of `kinds`. Errors: a sentence that says what is missing and how to get it. */
+/** Checks that the programs for the daemons of `kinds` can be run. Errors: a message that says what is missing and how to get it. */
 export const findPrograms = async (
   root: string | undefined,
   kinds: readonly DaemonKind[],

@@ -2,14 +2,15 @@
 import { spawn, spawnSync, type ChildProcess, type StdioOptions } from 'node:child_process'
 import { killIfLeft } from './watchdog.ts'
 
-// Part of util-linux. Other versions of the program lack the option, and systems other than Linux lack the program.
+// Makes the kernel kill a child when this process exits. `setpriv` is part of util-linux. Other versions of the program lack the option,
+// and systems other than Linux lack the program.
 const TIE: readonly string[] = ['setpriv', '--pdeathsig', 'KILL']
 
 let canTie: boolean | undefined
 
-/** What is needed to watch and end a process; a monitor in a thread implements it too. */
+/** The interface for watching and stopping a process; a monitor in a thread implements it too. */
 export interface Child {
-  /** Undefined when it could not be started. */
+  /** Undefined when the process could not be started. */
   readonly pid?: number | undefined
   readonly exitCode: number | null
   readonly signalCode: NodeJS.Signals | null
@@ -35,7 +36,7 @@ export const startApart = (command: readonly string[], stdio: StdioOptions, cwd?
   return spawn(program, args, { stdio, cwd, detached: true, env: environment() })
 }
 
-/** Like `startApart`; `command` is also killed when this process ends without stopping it: by the kernel, or else by the watchdog. */
+/** Like `startApart`; `command` is also killed when this process exits without stopping it: by the kernel, or else by the watchdog. */
 export const startProcess = (command: readonly string[], stdio: StdioOptions, cwd?: string): ChildProcess => {
   canTie ??= spawnSync(TIE[0] ?? '', [...TIE.slice(1), 'true']).status === 0
   const child = startApart(canTie ? [...TIE, ...command] : command, stdio, cwd)
@@ -46,7 +47,7 @@ export const startProcess = (command: readonly string[], stdio: StdioOptions, cw
 export const hasEnded = (child: Child): boolean =>
   child.exitCode !== null || child.signalCode !== null || child.pid === undefined
 
-/** Ends a process and waits for it; one that has not ended `timeoutMs` after SIGTERM is killed. */
+/** Stops a process and waits for it; a process that has not exited `timeoutMs` after SIGTERM is killed. */
 export const stopProcess = async (child: Child, timeoutMs = 10_000): Promise<void> => {
   if (hasEnded(child)) return
   const ended = new Promise((resolve) => void child.once('exit', resolve))

@@ -6,11 +6,11 @@ import { describeSystemError, systemError } from '../node/os/system-error.ts'
 import { MONITORS_MAX, PORT_END, portsOf } from './local-cluster.ts'
 import { portProblem } from './monitor-process.ts'
 
-/** Of the ports that are chosen for a temporary cluster. */
+/** The lowest port that is chosen for a temporary cluster. */
 export const PORT_MIN = 10_000
 const PORT_TRIES = 100
 
-/** Why `directory`, or the ports from `port` on, cannot be used for a new cluster of `count` monitors, in a sentence. */
+/** Returns an error message if `directory`, or the ports from `port` on, cannot be used for a new cluster of `count` monitors. */
 export const badPlace = (directory: string, count: number, port: number): string | undefined =>
   badNumbers(count, port) ?? badDirectory(directory)
 

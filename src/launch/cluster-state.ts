@@ -1,6 +1,6 @@
 /**
- * The progress of a cluster with daemons. The monitors' data may date from before the cluster was last stopped, so each
- * daemon is asked directly, at its admin socket, and the manager is asked for the placement groups.
+ * The startup progress of a cluster with daemons. The monitors' data may date from before the cluster was last stopped, so each
+ * daemon is queried directly, at its admin socket, and the manager is queried for the PGs.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -13,9 +13,9 @@ export interface ClusterState {
   /** Number of active and standby daemons of each kind. */
   readonly ready: Readonly<Record<DaemonKind, number>>
   readonly hasFileSystem: boolean
-  /** Placement groups, and those of them that are active and clean, or have any state; undefined while no manager knows. */
+  /** Numbers of PGs: all, the active+clean ones, and those whose state is not `unknown`; undefined until a manager has PG statistics. */
   readonly pgs: { readonly total: number; readonly clean: number; readonly reported: number } | undefined
-  /** `HEALTH_OK`, or why not. */
+  /** The health status, followed by the summaries of the health checks. */
   readonly health: string
   /** No health check is left that waiting could clear: those of weak key types are permanent. */
   readonly isSettled: boolean
@@ -57,7 +57,7 @@ const decoded = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined =
   return E.isRight(value) ? value.right : undefined
 }
 
-/** Asks monitors and daemons; undefined while there is no quorum. */
+/** Queries monitors and daemons; returns undefined while there is no quorum. */
 export const stateOf = async (
   directory: string,
   daemons: readonly LocalDaemon[],
@@ -85,7 +85,7 @@ export const stateOf = async (
   }
 }
 
-// Asks the manager: the monitors' copy may come from the previous one.
+// Queries the manager: the monitors' copy of the statistics may come from the previous manager.
 const pgsOf = async (directory: string): Promise<ClusterState['pgs']> => {
   const options = { format: 'json', connectTimeoutS: MANAGER_ANSWER_S }
   const said = await askQuorum(directory, ['pg', 'stat'], options)
@@ -120,12 +120,12 @@ export const stepsOf = (state: ClusterState, counts: ClusterState['ready']): rea
     { what: 'metadata servers', count: ready.mds, wanted: counts.mds },
     { what: 'file systems active', count: hasFileSystem ? 1 : 0, wanted: Math.min(counts.mds, 1) },
   ].filter(({ wanted }) => wanted > 0)
-  // Only a manager knows the states of PGs. Requests wait for them anyway.
+  // Only a manager has the states of PGs. Without this step, client requests simply wait until their PGs are active.
   if (counts.osd === 0 || counts.mgr === 0) return steps
   return [...steps, { what: `PGs ${CLEAN}`, count: pgs?.clean ?? 0, wanted: pgs?.total ?? 0 }]
 }
 
-/** A simulation may have been left with any health, so it is complete when the manager knows its PGs. */
+/** A simulation may have been stopped in any state of health, so it counts as ready once its PGs have been reported to the manager. */
 export const simulationSteps = (
   { ready, pgs }: ClusterState,
   managers: number,

@@ -1,4 +1,7 @@
-/** Ceph's S3 gateway in a local cluster, with one user. The file `s3.env` has what a client needs, as lines for a shell. */
+/**
+ * Ceph's S3 gateway in a local cluster, with one user. The file `s3.env` sets the environment variables that a client needs, in shell
+ * syntax.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -17,7 +20,10 @@ import { lastWords, type ProcessGroup } from './process-group.ts'
 
 const ENTITY = 'client.rgw'
 const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
-/** The gateway would create them one after another. `.rgw.root` is left to it: newer releases refuse a leading dot in the command. */
+/**
+ * Pools that are created in advance, as the gateway would create them one by one. `.rgw.root` is left to the gateway: newer releases refuse
+ * a leading dot in the command.
+ */
 const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.data', 'buckets.non-ec']
 /**
  * Amazon's JavaScript client prefers a profile to the keys in the environment, and botocore takes an empty name for a missing
@@ -34,7 +40,7 @@ export const gatewayFile = ({ directory }: ClusterFiles): string => join(directo
 
 const credentialsFile = ({ directory }: ClusterFiles): string => join(directory, 's3.credentials')
 
-/** A cluster keeps its gateway, like its other daemons. */
+/** Whether the cluster has ever had a gateway. Like the other daemons, it is then started every time. */
 export const hasGateway = (cluster: ClusterFiles): boolean => existsSync(gatewayFile(cluster))
 
 const gatewayVariables = (cluster: ClusterFiles): Variables => {
@@ -51,7 +57,7 @@ export const commandVariables = (cluster: ClusterFiles): Readonly<Record<string,
   ...Object.fromEntries(hasGateway(cluster) ? PROFILE_VARIABLES.map((name) => [name, undefined]) : []),
 })
 
-/** The same for a caller that can only add variables to `inherited`: a profile named there is replaced by the gateway's. */
+/** Like `commandVariables`, for a caller that can only add variables to `inherited`: a profile named there is replaced by the gateway's. */
 export const clientVariables = (cluster: ClusterFiles, inherited = process.env): Variables => {
   const profiles = hasGateway(cluster) ? PROFILE_VARIABLES.filter((name) => name in inherited) : []
   return {
@@ -62,7 +68,7 @@ export const clientVariables = (cluster: ClusterFiles, inherited = process.env):
   }
 }
 
-/** The keys of an earlier start stay, and so does its port if that is free. */
+/** Reuses the keys of an earlier start, and also its port if that is free. */
 const chooseVariables = async (cluster: ClusterFiles) => {
   const former = gatewayVariables(cluster)
   const port = Number(former['AWS_ENDPOINT_URL']?.split(':').at(-1))
@@ -82,7 +88,7 @@ const chooseVariables = async (cluster: ClusterFiles) => {
   }
 }
 
-/** Writes the files from which clients get the gateway's address and keys, and gives the variables. Errors: a sentence. */
+/** Writes the files from which clients get the gateway's address and keys, and returns the variables. Errors: a message for the user. */
 export const writeClientFiles = async (cluster: ClusterFiles) => {
   const variables = await chooseVariables(cluster)
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables
@@ -104,7 +110,7 @@ const serves = (url: string): Promise<boolean> =>
     ).on('error', () => resolve(false))
   })
 
-/** Gives the URL once it serves. The OSDs may still be starting. Errors: a text for the user. */
+/** Starts the gateway and returns its URL once it serves requests. The OSDs may still be starting. Errors: a message for the user. */
 export const startGateway = async (
   programs: CephPrograms,
   cluster: ClusterFiles,
@@ -148,7 +154,7 @@ export const startGateway = async (
       group.run(start('radosgw-admin', 'user', verb, ...user)),
       sleep(WAIT_MS, false, { ref: false }),
     ])
-  // Before the gateway, since each would create the default zone.
+  // radosgw-admin must finish before the gateway starts, since both would create the default zone.
   const [likely, other] = mayHaveUser ? (['modify', 'create'] as const) : (['create', 'modify'] as const)
   if (!(await admin(likely)) && !(await admin(other))) return failure()
   const gateway = start(

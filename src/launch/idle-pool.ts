@@ -1,7 +1,7 @@
 /** How long an unused entry is kept. */
 const IDLE_MS = 10_000
 
-/** Idle processes or threads that can be used again. One that is not used in time is ended. */
+/** Idle processes or threads that can be reused. An entry that stays unused for IDLE_MS is terminated. */
 export class IdlePool<T> {
   private readonly idle = new Map<T, NodeJS.Timeout>()
 
@@ -23,7 +23,7 @@ export class IdlePool<T> {
     this.idle.set(one, timer.unref())
   }
 
-  /** Removes `one` from the pool, also when it has ended by itself. */
+  /** Removes `one` from the pool, also when it has exited by itself. */
   forget(one: T): void {
     clearTimeout(this.idle.get(one))
     this.idle.delete(one)

@@ -29,18 +29,18 @@ import { type Settings, withQuotes, withSettings } from './settings.ts'
 
 export interface LocalMonitor {
   readonly name: string
-  /** Where it listens for msgr v2. */
+  /** The monitor's msgr v2 port. */
   readonly port: number
   readonly addrs: EntityAddrvec
-  /** Its data directory. */
+  /** The monitor's data directory. */
   readonly directory: string
   readonly adminSocket: string
   readonly log: string
 }
 
-/** What daemons and clients need to know of a cluster. */
+/** The paths of a cluster that daemons and clients need. */
 export interface ClusterFiles {
-  /** Absolute. */
+  /** Absolute path of the cluster's directory. */
   readonly directory: string
   readonly conf: string
 }
@@ -54,9 +54,9 @@ export interface LocalCluster extends ClusterFiles {
 
 /** Properties of a new cluster. */
 export interface ClusterKind {
-  /** A name of monclave_release; undefined for its default. */
+  /** The value of `monclave_release`; undefined for the default. */
   readonly release: string | undefined
-  /** Type of its keys, one of CRYPTO_TYPE. */
+  /** Type of the cluster's keys, one of CRYPTO_TYPE. */
   readonly keyType: number
   /** Further options by name, written to its ceph.conf. */
   readonly settings?: Settings
@@ -65,7 +65,7 @@ export interface ClusterKind {
 }
 
 export const MONITORS_MAX = 9
-/** The system gives ports from here on to outgoing connections, so they may be taken at any moment. */
+/** Start of the ephemeral port range: the system assigns these ports to outgoing connections, so they may be taken at any moment. */
 export const PORT_END = 32_768
 
 const HOST = '127.0.0.1'
@@ -76,7 +76,7 @@ const SECRET_MODE = 0o600
 const DIRECTORY_MODE = 0o700
 const ENTROPY_BYTES = 32
 
-/** The cluster in `directory`; undefined when there is none yet. Errors: a sentence. */
+/** The cluster in `directory`; undefined when there is none yet. Errors: a message for the user. */
 export const findCluster = (directory: string): E.Either<string, LocalCluster | undefined> => {
   const path = join(directory, 'monmap')
   if (!existsSync(path)) return E.right(undefined)
@@ -99,7 +99,7 @@ export const creationOptions = ({ monmap, directory }: LocalCluster): readonly s
   return ['--monclave-mkfs', '--monmap', monmap, ...(existsSync(osdmap) ? ['--osdmap', osdmap] : [])]
 }
 
-/** For the monitors of a temporary cluster. As a default, `ceph config set` can change it. */
+/** Options for the monitors of a temporary cluster. They change only the default, so that `ceph config set` can override them. */
 export const TEMPORARY_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
 
 const clusterIn = (directory: string, fsid: string, monitors: readonly LocalMonitor[]): LocalCluster => ({
@@ -134,7 +134,7 @@ export const logsOf = (directory: string, count: number): readonly string[] =>
 export const portsOf = (count: number, port: number): readonly (readonly [v2: number, v1: number])[] =>
   Array.from({ length: count }, (_, i) => [port + i, port + count + i])
 
-/** Makes the files of a new cluster of `count` monitors on the ports from `port` on. Errors: a sentence. */
+/** Creates the files of a new cluster of `count` monitors on the ports from `port` on. Errors: a message for the user. */
 export const createCluster = (
   directory: string,
   count: number,
@@ -161,7 +161,7 @@ export const createCluster = (
 /** `sun_path` in sys/un.h has 108 bytes on Linux and 104 on macOS, the last of which is 0. */
 const socketPathBytesMax = (platform: NodeJS.Platform): number => (platform === 'linux' ? 107 : 103)
 
-/** Why the monitors cannot have their admin sockets, in a sentence. */
+/** Returns an error message if the path of a monitor's admin socket is too long. */
 export const socketProblem = (
   { monitors }: LocalCluster,
   platform = process.platform,
@@ -177,7 +177,7 @@ const MON_DATA = /^mon data = "?(.+)\/mon\.\$id"?$/m
 
 /**
  * Updates the ceph.conf of a cluster that was moved or copied; otherwise its monitors would use the data in the former
- * directory. Gives the former directory; undefined when the directory has not changed. Errors: a sentence.
+ * directory. Returns the former directory, or undefined when the directory has not changed. Errors: a message for the user.
  */
 export const settleCluster = (cluster: LocalCluster): E.Either<string, string | undefined> => {
   const { conf, directory } = cluster
@@ -187,7 +187,7 @@ export const settleCluster = (cluster: LocalCluster): E.Either<string, string | 
   if (former === undefined)
     return E.left(`${conf} does not belong to a cluster of 'monclave run'; choose another directory`)
   if (former === directory) {
-    // Earlier releases wrote no quotes.
+    // A ceph.conf written by an earlier release may lack the quotes.
     const quoted = withQuotes(text.right)
     return quoted === text.right
       ? E.right(undefined)

@@ -15,11 +15,11 @@ export type DaemonKind = 'mgr' | 'osd' | 'mds'
 
 export interface LocalDaemon {
   readonly kind: DaemonKind
-  /** `osd.0` */
+  /** The entity name, such as `osd.0`. */
   readonly name: string
-  /** `0` */
+  /** The name without the type, such as `0`. */
   readonly id: string
-  /** Its data directory. */
+  /** The daemon's data directory. */
   readonly directory: string
   readonly keyring: string
   readonly adminSocket: string
@@ -37,7 +37,7 @@ export interface DaemonCounts {
 
 interface Kind {
   readonly what: string
-  /** Of `monclave run`; in parentheses that of `make run`. */
+  /** The option of `monclave run` that sets the count, with the variable of `make run` in parentheses. */
   readonly option: string
   readonly ids: readonly string[]
 }
@@ -54,12 +54,12 @@ const KINDS: Readonly<Record<DaemonKind, Kind>> = {
   },
 }
 
-/** In the order in which they are started. */
+/** The order in which the kinds of daemons are started. */
 const ORDER: readonly DaemonKind[] = ['mgr', 'osd', 'mds']
 
 /**
  * The planned daemons of `cluster`: those in its directory, and new ones up to `counts`. A kind without a count gets one daemon
- * when another kind needs it: a manager for OSDs, an OSD for metadata servers. Errors: a sentence.
+ * when another kind needs it: a manager for OSDs, an OSD for metadata servers. Errors: a message for the user.
  */
 export const plannedDaemons = (
   cluster: ClusterFiles,

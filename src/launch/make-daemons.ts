@@ -1,6 +1,6 @@
 /**
  * Prepares new daemons: an OSD needs a store and an entry in the osdmap, and every daemon needs a key. The key's file is
- * written last, so a directory that has one is complete. The next start finishes the work of an interrupted one.
+ * written last, so a directory with a keyring is complete. If this is interrupted, the next start finishes the work.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomUUID } from 'node:crypto'
@@ -16,7 +16,7 @@ import { lastWords, type ProcessGroup } from './process-group.ts'
 /** How an OSD keeps its data. */
 export interface OsdStore {
   readonly kind: 'bluestore' | 'memstore'
-  /** It grows up to this size as it fills. */
+  /** The capacity; the store takes up space only as it fills. */
   readonly bytes: bigint
 }
 
@@ -35,7 +35,7 @@ const CAPS: Readonly<Record<DaemonKind, readonly string[]>> = {
 
 export const isComplete = ({ keyring }: LocalDaemon): boolean => existsSync(keyring)
 
-/** Creates the store of an OSD that has none; this does not need the monitors. Errors: a text for the user. */
+/** Creates the store of an OSD that has none; this does not need the monitors. Errors: a message for the user. */
 export const makeStore = async (
   programs: CephPrograms,
   cluster: ClusterFiles,
@@ -45,7 +45,7 @@ export const makeStore = async (
 ): Promise<E.Either<string, void>> => {
   if (existsSync(join(osd.directory, 'ready'))) return E.right(undefined)
   const uuid = systemError(() => {
-    // Keeps the UUID, as the monitors may already know the OSD by it.
+    // Keeps the UUID, as the osdmap may already have the OSD under it.
     const known = uuidOf(osd)
     rmSync(osd.directory, { recursive: true, force: true })
     mkdirSync(osd.directory, { mode: DIRECTORY_MODE })
@@ -68,7 +68,7 @@ export const makeStore = async (
   )
 }
 
-/** Lines that say what to try when such a store could not be created. */
+/** Lines of advice for the user when a store could not be created. */
 export const storeRemedy = ({ kind, bytes }: OsdStore): readonly string[] => {
   if (kind === 'memstore') return []
   return [
@@ -84,13 +84,16 @@ const uuidFile = ({ directory }: LocalDaemon): string => join(directory, 'fsid')
 const uuidOf = (osd: LocalDaemon): string =>
   existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
 
-/** Options of a daemon that keeps running. An OSD writes its memstore to its directory only when it does not shut down fast. */
+/**
+ * Options for running a daemon, as opposed to creating it. An OSD writes its memstore to its directory only when it does not shut down
+ * fast.
+ */
 export const lastingOptions = ({ directory }: LocalDaemon): readonly string[] => {
   const kind = systemError(() => readFileSync(join(directory, 'type'), 'utf8').trim())
   return E.isRight(kind) && kind.right === 'memstore' ? ['-f', '--osd-fast-shutdown=false'] : ['-f']
 }
 
-/** Sets the number of copies in new pools: POOL_SIZE, or fewer when there are fewer OSDs. Errors: a text for the user. */
+/** Sets the number of copies in new pools: POOL_SIZE, or fewer when there are fewer OSDs. Errors: a message for the user. */
 export const setPoolSize = async (
   { directory }: ClusterFiles,
   osdCount: number,
@@ -106,7 +109,7 @@ export const setPoolSize = async (
   return said.find(E.isLeft) ?? E.right(undefined)
 }
 
-/** Registers a new daemon with the monitors. Errors: a text for the user. */
+/** Registers a new daemon with the monitors. Errors: a message for the user. */
 export const registerDaemon = async (
   cluster: ClusterFiles,
   daemon: LocalDaemon,

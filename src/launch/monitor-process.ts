@@ -1,4 +1,4 @@
-/** Starts monitors as separate processes and asks them for their status. */
+/** Starts monitors as separate processes and queries their status. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { ChildProcess } from 'node:child_process'
 import { createServer } from 'node:net'
@@ -12,7 +12,7 @@ import type { LocalCluster, LocalMonitor } from './local-cluster.ts'
 const CEPH_MON = fileURLToPath(new URL('../../bin/ceph-mon', import.meta.url))
 const HOST = '127.0.0.1'
 
-/** Starts a monitor. `onLine` gets each line of its stderr; `options` are `ceph-mon`'s. */
+/** Starts a monitor. `onLine` gets each line of its stderr; `options` are further arguments of `ceph-mon`. */
 export const startMonitorProcess = (
   cluster: LocalCluster,
   { name }: LocalMonitor,
@@ -32,7 +32,7 @@ export const startMonitorProcess = (
   return child
 }
 
-/** Why it is not possible to listen on `port` of the loopback address now; undefined when it is. */
+/** The error from a trial listen on `port` of the loopback address; undefined when the port is free. */
 export const portProblem = async (port: number): Promise<Error | undefined> => {
   const probe = await listenAt(createServer(), HOST, port)
   if (E.isLeft(probe)) return probe.left
@@ -64,7 +64,7 @@ const Status = t.type({
 
 export type MonitorStatus = t.TypeOf<typeof Status>
 
-/** The status that a monitor reports; undefined while it does not answer. */
+/** The status that a monitor reports; undefined while it does not reply. */
 export const statusOf = async ({ adminSocket }: LocalMonitor): Promise<MonitorStatus | undefined> => {
   const answer = await askAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' })()
   if (E.isLeft(answer)) return undefined

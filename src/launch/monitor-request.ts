@@ -1,11 +1,11 @@
 /** Messages between a program and the processes or threads that run its monitors. */
 
-/** Run this monitor. */
+/** The request to run one monitor. */
 export interface StartRequest {
   readonly name: string
   /** The cluster's directory. */
   readonly directory: string
-  /** Whether the directory is deleted when the program ends, even by a crash. */
+  /** Whether the directory is deleted when the program exits, even by a crash. */
   readonly isTemporary: boolean
   /** Path of the file for what the process writes to stderr. */
   readonly log: string
@@ -13,7 +13,7 @@ export interface StartRequest {
   readonly options: readonly string[]
 }
 
-/** Sent when the monitor has ended without an error, and the process can run another. */
+/** Sent when the monitor has stopped without an error, and the process can run another. */
 export const IS_FREE = 'free'
 
 /** File mode of the log. */

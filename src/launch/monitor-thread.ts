@@ -1,6 +1,6 @@
 /**
  * A monitor in a thread of this process. It accepts the same signals as a monitor process: SIGSTOP pauses its thread,
- * SIGCONT resumes it, any other signal ends the monitor. The thread then runs the next monitor, which starts faster.
+ * SIGCONT resumes it, any other signal stops the monitor. The thread then runs the next monitor, which starts faster.
  *
  * Unlike a process, it always shuts down cleanly, because RocksDB cannot reopen a store that this process has not closed.
  * Its pending writes are therefore completed.
@@ -14,9 +14,9 @@ import { IdlePool } from './idle-pool.ts'
 import { GATE, type Gate, type StartRequest, type ThreadRequest } from './monitor-request.ts'
 
 const PROGRAM = new URL('../../dist/cli/library-mon-thread.cjs', import.meta.url)
-/** A monitor that has not ended by then is terminated, and its store stays open. */
+/** If a monitor has not stopped within this time, its thread is terminated, and its store stays open. */
 const STOP_TIMEOUT_MS = 10_000
-/** No pid file: the process is the program's, and must not be killed to end a monitor. */
+/** No pid file: the process belongs to the calling program, and must not be killed to stop a monitor. */
 const OWN_OPTIONS = ['--pid-file=']
 
 interface Thread {
@@ -84,7 +84,7 @@ export class MonitorThread extends EventEmitter implements Child {
     this.emit('exit', code, null)
   }
 
-  /** The thread sends no other message. */
+  /** Handles IS_FREE, the only message that the thread sends. */
   private readonly onFree = (): void => {
     const { worker } = this.thread
     worker.off('error', this.onError)

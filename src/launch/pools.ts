@@ -8,7 +8,7 @@ export const poolsProblem = (pools: readonly string[]): string | undefined => {
   return wrong === undefined ? undefined : `the pool '${wrong}' is not NAME or NAME:APPLICATION`
 }
 
-/** Pools that exist keep their data. Errors: a text for the user. */
+/** Creates the pools; existing pools keep their data. Errors: a message for the user. */
 export const makePools = async (
   { directory }: ClusterFiles,
   pools: readonly string[],

@@ -1,5 +1,5 @@
 /**
- * Watches the processes of one cluster and stops them together, in order. When a process ends unexpectedly, the end of its
+ * Watches the processes of one cluster and stops them together, in order. When a process exits unexpectedly, the end of its
  * log is shown and the other processes continue.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
@@ -8,7 +8,7 @@ import { systemError } from '../node/os/system-error.ts'
 import { hasEnded, stopProcess, type Child } from './child-process.ts'
 
 interface Member {
-  /** `mon.a` */
+  /** The entity name, such as `mon.a`. */
   readonly name: string
   readonly log: string
   readonly child: Child
@@ -16,7 +16,7 @@ interface Member {
 
 /**
  * The order in which the kinds of daemons stop, and how long each may take: a daemon stops before those that it needs. A
- * metadata server tells the monitors at once that it stops and then waits five seconds for one of its own threads;
+ * metadata server notifies the monitors at once that it is stopping and then waits five seconds for one of its own threads;
  * everything that it has acknowledged is in its journal.
  */
 const STOP_ORDER = [
@@ -26,11 +26,12 @@ const STOP_ORDER = [
   ['mgr', 10_000],
   ['mon', 10_000],
 ] as const
-/** Lines to show from the log of a process that has ended. */
+/** Lines to show from the log of a process that has exited. */
 const WORDS_LINES = 5
 const TAIL_BYTES = 65_536
 /**
- * After such a line, Ceph's daemons log thousands of lines about earlier events. The first pattern is the most informative.
+ * Log lines that mark a crash. After such a line, Ceph's daemons log thousands of lines about earlier events. The first pattern is the most
+ * informative.
  */
 const CRASHES = [/FAILED ceph_assert/, /\*\*\* Caught signal/]
 
@@ -47,7 +48,7 @@ export class ProcessGroup {
     return this.stopping
   }
 
-  /** Adds a process that ends by itself; gives whether it succeeded. */
+  /** Adds a process that is expected to exit by itself; resolves with whether it succeeded. */
   run(member: Member): Promise<boolean> {
     this.hold(member)
     return new Promise((resolve) => {
@@ -94,7 +95,7 @@ export class ProcessGroup {
 
 const kindOf = (name: string): string => name.split('.', 1)[0] ?? ''
 
-/** The lines of a log that say why its process ended: those from the crash message on, else the last ones. */
+/** The lines of a log that show why its process exited: those from the crash message on, else the last ones. */
 export const lastWords = (path: string): readonly string[] => {
   const text = systemError(() => {
     const fd = openSync(path, 'r')

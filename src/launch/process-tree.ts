@@ -16,7 +16,7 @@ const entryOf = (...[pid, parent, group]: readonly string[]): ProcessEntry => ({
   group: Number(group),
 })
 
-/** Containers often lack `ps`. Source: proc_pid_stat(5); the name in parentheses may have any character. */
+/** Lists processes from /proc, as containers often lack `ps`. Source: proc_pid_stat(5); the name in parentheses may have any character. */
 export const processesInProc = (): readonly ProcessEntry[] =>
   E.getOrElse((): string[] => [])(systemError(() => readdirSync('/proc')))
     .filter((name) => /^\d+$/.test(name))
@@ -27,7 +27,7 @@ export const processesInProc = (): readonly ProcessEntry[] =>
       return [entryOf(pid, ...afterState)]
     })
 
-/** These options of `ps` are those of POSIX. */
+/** Lists processes with `ps`, using only POSIX options. */
 export const processesOfPs = (): readonly ProcessEntry[] => {
   const listed = spawnSync('/bin/ps', ['-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'pgid='], {
     encoding: 'utf8',

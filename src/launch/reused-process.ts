@@ -1,5 +1,5 @@
 /**
- * A monitor in a process that runs the next monitor after this one has ended without an error. The next one starts in a
+ * A monitor in a process that runs the next monitor after this one has stopped without an error. The next one starts in a
  * fraction of the time, as its code is already loaded and compiled.
  */
 import type { ChildProcess } from 'node:child_process'
@@ -13,8 +13,8 @@ import { LOG_MODE, type StartRequest } from './monitor-request.ts'
 const PROGRAM = fileURLToPath(new URL('../../dist/cli/library-mon-main.cjs', import.meta.url))
 
 /**
- * As in `bin/ceph-mon`: megabytes for young objects from the start, unless that makes Node.js recompile its own modules, and
- * no compiler threads. A release that was not tried gets no options, because it may not know them.
+ * Node.js options, as in `bin/ceph-mon`: a larger initial young generation, unless that makes Node.js recompile its own modules, and
+ * no concurrent Sparkplug compilation. An untested release of Node.js gets no options, because it may reject them.
  */
 export const nodeOptions = (major: number): readonly string[] => {
   if (major > 26) return []
@@ -39,7 +39,7 @@ export class ReusedProcess extends EventEmitter implements Child {
     this.host.once('error', this.onError)
     this.host.once('exit', this.onExit)
     this.host.once('message', this.onFree)
-    // When sending fails, the process has ended, and the 'exit' event reports that.
+    // When sending fails, the process has exited, and the 'exit' event reports that.
     this.host.send(request, () => undefined)
   }
 
@@ -60,7 +60,7 @@ export class ReusedProcess extends EventEmitter implements Child {
     this.emit('exit', code, signal)
   }
 
-  /** The process sends no other message. */
+  /** Handles IS_FREE, the only message that the process sends. */
   private readonly onFree = (): void => {
     const { host } = this
     host.off('error', this.onError)
@@ -70,7 +70,7 @@ export class ReusedProcess extends EventEmitter implements Child {
   }
 }
 
-/** An idle process does not keep this program running, and ends with it. */
+/** Puts a process into the idle pool. An idle process does not keep this program running, and exits with it. */
 const rest = (host: ChildProcess): void => {
   host.unref()
   host.channel?.unref()

@@ -14,7 +14,7 @@ const COLUMNS_DEFAULT = 80
 
 export const screenOn = (fd: number, columns: () => number | undefined): Screen => {
   let shown = 0
-  // The reader of the output may have closed it; that must not end this program.
+  // The reader of the output may have closed it; that must not crash this program.
   const write = (text: string): void => {
     E.tryCatch(() => writeSync(fd, text), String)
   }

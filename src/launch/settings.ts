@@ -7,7 +7,7 @@ import { systemError } from '../node/os/system-error.ts'
 
 export type Settings = readonly (readonly [name: string, value: string])[]
 
-/** Options by which `monclave run` finds and starts the cluster. */
+/** Options that the user may not set, because `monclave run` depends on them to find and start the cluster. */
 const RESERVED = /^(?:fsid|mon_host|keyring|admin_socket|(?:mon|mgr|osd|mds)_data)$/
 
 /** Validates the settings here: a daemon would report errors only in its log. */
@@ -30,7 +30,7 @@ export const settingsProblem = (settings: Settings): string | undefined => {
   return E.isLeft(loaded) ? loaded.left : loaded.right.warnings[0]?.trim()
 }
 
-/** The values of `--set`. */
+/** Parses the values of `--set`. */
 export const parseSettings = (texts: readonly string[]): E.Either<string, Settings> => {
   const settings: Settings[number][] = []
   for (const text of texts) {
@@ -53,7 +53,9 @@ export const withQuotes = (conf: string): string =>
     /\P{ASCII}/u.test(value) ? `${start}"${value.trimEnd()}"` : line,
   )
 
-/** Puts them under [global], in place of every line that sets the same option: one in another section would win. */
+/**
+ * Puts the settings under [global] and removes every other line that sets the same option: a line in another section would take precedence.
+ */
 export const withSettings = (conf: string, settings: Settings): string => {
   const values = new Map(settings.map(([name, value]) => [optionNameOf(name), [name, value] as const]))
   const added = [...values.values()].map(([name, value]) => `${name} = ${value.replace(/[\\#;"']/g, '\\$&')}`)

@@ -22,7 +22,7 @@ export interface SimulationOptions {
 }
 
 const SETTINGS: Settings = [
-  // The simulation asks for each pg_temp itself, so the monitors need not map all PGs for each epoch.
+  // The simulation requests each pg_temp itself, so the monitors need not map all PGs for each epoch.
   ['mon_osd_prime_pg_temp', 'false'],
   // From release 17 on, the module devicehealth fails if it cannot store its database. Source: ceph src/pybind/mgr/mgr_module.py db.
   ['mgr_pool', 'false'],
@@ -31,7 +31,7 @@ const SETTINGS: Settings = [
 const NO_DUMPS =
   'it has no dumps; make them with monclave whatif --save. A backup is refused: it has keys and addresses'
 
-/** The release is that of the dumps, unless one is given. */
+/** The layout of the cluster whose dumps are in `directory`. `release` defaults to the release of the dumps. */
 const dumpedLayout = (directory: string, release: number | undefined): E.Either<string, Layout> => {
   const dumps = readDumps(directory, '--like')
   if (E.isLeft(dumps)) return dumps
@@ -53,7 +53,7 @@ const layoutOf = (
     : E.left(problem)
 }
 
-/** `kind`, with the files and options of a simulation if one is asked for. Errors: a sentence. */
+/** `kind`, with the files and options of a simulation if one is requested. Errors: a message for the user. */
 export const simulatedKind = (
   directory: string,
   kind: ClusterKind,

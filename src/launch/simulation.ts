@@ -17,12 +17,12 @@ import type { ProcessGroup } from './process-group.ts'
 
 const PROGRAM = fileURLToPath(new URL('../../dist/cli/simulation-main.js', import.meta.url))
 const SECRET_BYTES = 32
-/** About what a hard disk achieves. */
+/** The initial backfill rate of each OSD: about what a hard disk achieves. */
 const BYTES_PER_SECOND = 100 << 20
 
 export const hasSimulation = (directory: string): boolean => existsSync(join(directory, PLAN_FILE))
 
-/** By name, for the directory of a new cluster. */
+/** The files of a simulation, by name, for the directory of a new cluster. */
 export const simulationFiles = ({ map, osds, pools }: Layout): ReadonlyMap<string, Buffer> => {
   const secret = randomBytes(SECRET_BYTES).toString('hex')
   const plan: Plan = { version: PLAN_VERSION, secret, bytesPerSecond: BYTES_PER_SECOND, osds, pools }
@@ -33,10 +33,10 @@ export const simulationFiles = ({ map, osds, pools }: Layout): ReadonlyMap<strin
   ])
 }
 
-/** Options of the manager's modules. The balancer would move data for hours, and devicehealth would store objects. */
+/** Options of the manager's modules that are turned off: the balancer would move data for hours, and devicehealth would store objects. */
 const MODULE_OPTIONS = ['mgr/balancer/active', 'mgr/devicehealth/enable_monitoring']
 
-/** Does nothing in a cluster without a simulation. `isFirst`: no manager has run yet. Errors: a text for the user. */
+/** Does nothing in a cluster without a simulation. `isFirst`: no manager has run yet. Errors: a message for the user. */
 export const startSimulation = async (
   directory: string,
   group: ProcessGroup,
@@ -60,7 +60,7 @@ const Status: t.Decoder<unknown, SimulationStatus> = t.type({
   bytesPerSecond: t.number,
 })
 
-/** Errors: a sentence. */
+/** Sends a request to the simulation's admin socket. Errors: a message for the user. */
 export const askSimulation = async (
   directory: string,
   request: SimulationRequest,

@@ -1,8 +1,8 @@
 /**
- * Kills processes and deletes directories that this process leaves when it ends without cleaning up, as after SIGKILL.
+ * Kills processes and deletes directories that this process leaves behind when it exits without cleaning up, as after SIGKILL.
  *
  * The watchdog is a shell in a session of its own, which runs while there is something to clean up. It reads the current list
- * as a line from a pipe. The pipe closes when this process ends; if the last list is not empty, the shell passes it to
+ * as a line from a pipe. The pipe closes when this process exits; if the last list is not empty, the shell passes it to
  * cli/watchdog-main.ts.
  */
 import { spawn, type ChildProcess } from 'node:child_process'
@@ -51,10 +51,10 @@ const watch = (entry: number | string): (() => void) => {
   }
 }
 
-/** Has `child` and its descendants killed if this process ends first. */
+/** Registers `child` and its descendants to be killed if this process exits first. */
 export const killIfLeft = (child: ChildProcess): void => {
   if (child.pid !== undefined) child.once('exit', watch(child.pid))
 }
 
-/** Has `directory`, an absolute path, deleted if this process ends before the returned function is called. */
+/** Registers `directory`, an absolute path, to be deleted if this process exits before the returned function is called. */
 export const deleteIfLeft = (directory: string): (() => void) => watch(directory)

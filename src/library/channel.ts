@@ -17,7 +17,7 @@ export class Channel<A> implements AsyncIterableIterator<A, undefined> {
   private isEnded = false
   private error: Error | undefined
 
-  /** `onEnd` is called once: when the reader has left, or after `end`. */
+  /** `onEnd` is called once: when the reader has stopped iterating, or after `end`. */
   constructor(onEnd: () => void) {
     this.onEnd = onEnd
   }
@@ -33,7 +33,7 @@ export class Channel<A> implements AsyncIterableIterator<A, undefined> {
     if (this.waiting.length > WAITING_MAX) this.waiting.shift()
   }
 
-  /** Ends the iterator. With `error`, the reader gets that error after it has read the values that still wait. */
+  /** Ends the iterator. With `error`, the reader gets that error after it has read the values that are still queued. */
   end(error?: Error): void {
     if (this.isEnded) return
     this.isEnded = true

@@ -22,7 +22,7 @@ export interface ConnectOptions {
   readonly conf: string
   /** The client's name without its type: `admin`, the default, means `client.admin`. */
   readonly id?: string
-  /** How long to wait for an answer; the default is 30 s. Units: milliseconds. */
+  /** How long to wait for a reply; the default is 30 s. Units: milliseconds. */
   readonly timeoutMs?: number
 }
 
@@ -32,7 +32,7 @@ export type CommandArguments = Readonly<Record<string, string | number | boolean
 export interface Client extends AsyncDisposable {
   readonly fsid: string
   /**
-   * Sends a command to the quorum. The answers of the most common commands are typed; all others give the text that `ceph`
+   * Sends a command to the quorum. The replies to the most common commands are typed; all others return the text that `ceph`
    * prints, or JSON as text with `format: 'json'`. Rejects with a CommandError when the command is refused.
    */
   readonly command: <P extends string>(prefix: P, args?: CommandArguments) => Promise<ResultOf<P>>
@@ -114,7 +114,7 @@ class MonClient implements Client {
     })
   }
 
-  /** Asks a monitor for the cluster's fsid. */
+  /** Fetches the cluster's fsid from a monitor. */
   async open(): Promise<E.Either<string, void>> {
     const bytes = await this.session.ask({
       message: () => ({ _tag: 'MMonGetMap' }),
@@ -199,7 +199,7 @@ class MonClient implements Client {
   }
 }
 
-/** The message that subscribes to a feed; none for a feed without followers. */
+/** The message that subscribes to a feed; none for a feed without subscribers. */
 const subscriptionTo = ({ name, wanted }: Pick<LogFeed, 'name' | 'wanted'>): readonly Message[] => {
   if (wanted === undefined) return []
   const what = new Map([[name, { start: wanted, onetime: false }]])
@@ -213,7 +213,7 @@ const resultOf = <P extends string>(
   { text, data }: MMonCommandAck,
 ): E.Either<Error, ResultOf<P>> => {
   const output = data.toString()
-  // Commands without output report their result in the text beside it.
+  // Commands without output report their result in the status text.
   const said = output === '' ? text : output
   const value = isKnown(prefix) ? decoded(prefix, said) : E.right(said)
   // The compiler does not see that the table and the type of the result are looked up by the same prefix.
@@ -224,5 +224,5 @@ const decoded = (prefix: keyof Results, text: string): E.Either<Error, unknown> 
   const known: t.Decoder<unknown, unknown> = RESULTS[prefix]
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
   const value = E.flatMap(json, (found) => E.mapLeft(() => 'it has unknown fields')(known.decode(found)))
-  return E.mapLeft((why: string) => new Error(`the answer to ${prefix} cannot be decoded: ${why}`))(value)
+  return E.mapLeft((why: string) => new Error(`the reply to ${prefix} cannot be decoded: ${why}`))(value)
 }

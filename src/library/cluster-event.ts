@@ -6,15 +6,15 @@ import type { Maps } from './map-feed.ts'
 import type { Quorum } from './quorum.ts'
 
 export type ClusterEvent =
-  /** An election is over. */
+  /** An election has completed. */
   | ({ readonly type: 'quorum' } & Quorum)
-  /** A new epoch of a map was committed. The first event of each map has the epoch at the beginning. */
+  /** A new epoch of a map was committed. The first event of each map has the epoch that was current when iteration began. */
   | { readonly type: 'commit'; readonly map: keyof Maps; readonly epoch: number }
 
 const POLL_MS = 50
 const MAPS = ['monmap', 'osdmap', 'mgrmap', 'fsmap'] as const
 
-/** Begins with the current state; ends when the reader leaves or the client is closed. */
+/** The stream of events. It begins with the current state, and ends when the reader stops iterating or the client is closed. */
 export const eventsOf = (
   client: Client,
   look: () => Promise<Quorum | undefined>,

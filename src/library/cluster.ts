@@ -17,7 +17,7 @@ import { type SimulatedOsds, simulatedOsdsIn } from './simulation.ts'
 import type { SimulationOptions } from '../launch/simulated-kind.ts'
 import { spawn, type ChildProcess } from 'node:child_process'
 
-/** Ceph's own daemons, which must be installed. */
+/** Which of Ceph's own daemons to start; their programs must be installed. */
 export interface DaemonWishes extends SimulationOptions {
   /** Number of OSDs. They keep their data in memory. One manager is started with them. */
   readonly osds?: number
@@ -35,13 +35,13 @@ export interface DaemonWishes extends SimulationOptions {
 export interface ClusterWishes extends DaemonWishes {
   /**
    * Whether monitors are threads of this program instead of separate processes. Threads start sooner; `kill` shuts them down
-   * cleanly, and a monitor that runs out of memory ends the program too.
+   * cleanly, and a monitor that runs out of memory crashes the program too.
    */
   readonly inProcess?: boolean
 }
 
 export interface Cluster extends AsyncDisposable {
-  /** Path of its `ceph.conf`, which is all that clients need. */
+  /** Path of the cluster's `ceph.conf`, which is all that clients need. */
   readonly conf: string
   /** Environment variables for its clients: `CEPH_CONF` and, with `rgw`, `AWS_ENDPOINT_URL`, `AWS_ACCESS_KEY_ID` and others. */
   readonly env: Readonly<Record<string, string>>
@@ -55,7 +55,7 @@ export interface Cluster extends AsyncDisposable {
   /** A client that has logged in as `client.admin`. */
   readonly client: Client
   readonly command: Client['command']
-  /** Ends a monitor at once, like a power failure; a monitor in a thread shuts down cleanly instead. */
+  /** Kills a monitor at once, like a power failure; a monitor in a thread shuts down cleanly instead. */
   readonly kill: (monitor: string) => Promise<void>
   /** Starts a monitor that was killed; resolves when it is in a quorum, or when it runs but no quorum is possible yet. */
   readonly start: (monitor: string) => Promise<void>
@@ -65,13 +65,13 @@ export interface Cluster extends AsyncDisposable {
   /** Partitions the network: monitors on different sides cannot reach each other. A monitor on no side reaches all others. */
   readonly partition: (...sides: readonly (readonly string[])[]) => Promise<void>
   readonly heal: () => Promise<void>
-  /** Waits until exactly these monitors form a quorum, by default all monitors; gives the quorum. */
+  /** Waits until exactly these monitors form a quorum, by default all monitors; resolves with the quorum. */
   readonly quorum: (members?: readonly string[]) => Promise<Quorum>
   /** Elections and new maps from now on; begins with the current quorum and maps. */
   readonly events: () => AsyncIterableIterator<ClusterEvent>
-  /** For a cluster with `simulate` or `like`. */
+  /** Controls the simulated OSDs of a cluster with `simulate` or `like`. */
   readonly simulation: SimulatedOsds
-  /** Ends all processes; deletes the directory unless the caller has named it. */
+  /** Stops all processes; deletes the directory unless the caller has named it. */
   readonly stop: () => Promise<void>
 }
 
@@ -88,7 +88,7 @@ const QUORUM_MS = 30_000
 const LOGIN_MS = 10_000
 const REMOVE_TRIES = 10
 
-/** Starts the monitors of `files` and the daemons in `wishes`. Errors: what went wrong; all processes have ended then. */
+/** Starts the monitors of `files` and the daemons in `wishes`. Errors: what went wrong; all processes have been stopped then. */
 export const runCluster = async (
   files: LocalCluster,
   isTemporary: boolean,
@@ -104,7 +104,7 @@ export const runCluster = async (
   for (const member of members) member.start()
   const ended = (): Member | undefined => members.find(({ isRunning }) => !isRunning)
   const [first] = files.monitors
-  // All monitors are asked only after the first one reports a full quorum: each answer delays a monitor that is starting.
+  // The other monitors are queried only after the first one reports a full quorum: each query delays a monitor that is starting.
   const isWhole = await comesTrue(
     async () =>
       first !== undefined &&
@@ -255,9 +255,9 @@ class RunningCluster implements Cluster {
   }
 }
 
-// The script's input ends when this process ends. Daemons end at the same time and may still write to the directory.
+// The script's input is closed when this process exits. Daemons exit at the same time and may still write to the directory.
 const SCRIPT = 'read -r _; rm -rf -- "$0" || { sleep 1; rm -rf -- "$0"; }'
 
-/** Starts a process that deletes `directory` when this process has ended, even by a crash. */
+/** Starts a process that deletes `directory` when this process has exited, even by a crash. */
 const removeWhenLeft = (directory: string): ChildProcess =>
   spawn('sh', ['-c', SCRIPT, directory], { stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', detached: true })

@@ -10,11 +10,11 @@ import type { ProcessGroup } from '../launch/process-group.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import type { DaemonWishes } from './cluster.ts'
 
-/** In memory: directories for temporary files are often on file systems without direct I/O. */
+/** OSDs keep their data in memory: directories for temporary files are often on file systems without direct I/O. */
 const STORE = { kind: 'memstore', bytes: 1n << 30n } as const
 const SILENT = { say: () => undefined, show: () => undefined }
 
-/** Resolves when all of them work. Errors: what is missing. */
+/** Starts the requested daemons and creates the pools; resolves when all are ready. Errors: what is missing. */
 export const bringUpWished = async (
   cluster: LocalCluster,
   group: ProcessGroup,

@@ -1,4 +1,4 @@
-/** The cluster log that a client receives: each follower gets the lines of its level and above. */
+/** The cluster log that a client receives: each subscriber gets the lines of its level and above. */
 import { CLOG, type LogEntry } from '../codec/type/log-entry.ts'
 import { printEntityName } from '../codec/type/entity-name.ts'
 import { msOfUtime } from '../codec/type/utime.ts'
@@ -31,18 +31,18 @@ export class LogFeed {
   private version = 0n
   private newest: readonly LogEntry[] = []
 
-  /** The subscription that includes the lines for all followers. */
+  /** The subscription that includes the lines for all subscribers. */
   get name(): string {
     return `log-${LEVEL_NAMES.get(Math.min(...this.followers.values())) ?? 'info'}`
   }
 
-  /** The next version to request, 0 for the newest; undefined while the log has no followers. */
+  /** The next version to request, 0 for the newest; undefined while the log has no subscribers. */
   get wanted(): bigint | undefined {
     if (this.followers.size === 0) return undefined
     return this.version === 0n ? 0n : this.version + 1n
   }
 
-  /** Adds a follower, which first gets the newest known lines. */
+  /** Adds a subscriber, which first gets the newest known lines. */
   follow(level: LogLevel): Channel<LogLine> {
     const channel: Channel<LogLine> = new Channel(() => void this.followers.delete(channel))
     this.followers.set(channel, CLOG[level])

@@ -1,4 +1,4 @@
-/** The cluster's maps that a client receives: decodes them, keeps the newest, and passes them to all followers. */
+/** The cluster's maps that a client receives: decodes them, keeps the newest, and passes them to all subscribers. */
 import * as E from 'fp-ts/lib/Either.js'
 import { byNumber } from '../base/ordered.ts'
 import { describeDecodeError, type DecodeError } from '../codec/error.ts'
@@ -14,7 +14,7 @@ import type { Message } from '../message/message.ts'
 import type { MOSDMap } from '../message/osd-map.ts'
 import { Channel } from './channel.ts'
 
-/** The maps that a client can follow, by the names of their subscriptions. */
+/** The maps that a client can subscribe to, by the names of their subscriptions. */
 export interface Maps {
   readonly osdmap: OsdMap
   readonly monmap: MonMap
@@ -72,12 +72,12 @@ export class MapFeed<M extends keyof Maps> {
     this.name = name
   }
 
-  /** The next epoch to request, 0 for the newest; undefined while the map has no followers. */
+  /** The next epoch to request, 0 for the newest; undefined while the map has no subscribers. */
   get wanted(): bigint | undefined {
     return this.channels.size === 0 ? undefined : BigInt(this.last === undefined ? 0 : this.last.epoch + 1)
   }
 
-  /** Adds a follower, which first gets the newest known map. */
+  /** Adds a subscriber, which first gets the newest known map. */
   follow(): Channel<Maps[M]> {
     const channel: Channel<Maps[M]> = new Channel(() => void this.channels.delete(channel))
     if (this.last !== undefined) channel.push(this.last)

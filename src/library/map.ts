@@ -59,7 +59,7 @@ export type { PoolOptions, PoolOptionValue } from '../map/osd-map/pool-option.ts
 export type { PoolSnap } from '../map/osd-map/pool-snap.ts'
 export type { Pool } from '../map/osd-map/pool.ts'
 
-/** Says what is wrong with the bytes, and where. */
+/** An invalid map or incremental. The message states what is wrong with the bytes, and where. */
 export class MapError extends Error {
   override readonly name = 'MapError'
 }
@@ -106,7 +106,7 @@ export const encodeCrushMap = (map: CrushMap): Buffer => crush.crushMapBytes(map
 export const decodeMgrMap = (bytes: Uint8Array): mgr.MgrMap => read('mgrmap', mgr.decodeMgrMap, bytes)
 export const encodeMgrMap = (map: mgr.MgrMap): Buffer => mgr.mgrMapBytes(map)
 
-/** All file systems, each with its MDSMap, and the metadata servers that stand by. */
+/** All file systems, each with its MDSMap, and the standby metadata servers. */
 export const decodeFsMap = (bytes: Uint8Array): fs.FsMap => read('fsmap', fs.decodeFsMap, bytes)
 export const encodeFsMap = (map: fs.FsMap): Buffer => fs.fsMapBytes(map)
 
@@ -115,14 +115,14 @@ export const decodeMdsMap = (bytes: Uint8Array): mds.MdsMap => read('mdsmap', md
 export const encodeMdsMap = (map: mds.MdsMap): Buffer => mds.mdsMapBytes(map)
 
 export interface ObjectPlace {
-  /** Its placement group, such as `1.3f`. */
+  /** The object's PG, such as `1.3f`. */
   readonly pg: string
   /**
-   * The OSDs that serve it now. For an erasure-coded pool they are in shard order, with undefined for a shard without an
+   * The PG's acting set. For an erasure-coded pool they are in shard order, with undefined for a shard without an
    * OSD.
    */
   readonly osds: readonly (number | undefined)[]
-  /** The OSD that clients talk to; undefined when there is none. */
+  /** The acting primary, which clients talk to; undefined when there is none. */
   readonly primary: number | undefined
 }
 

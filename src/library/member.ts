@@ -1,6 +1,6 @@
 /**
- * A monitor of a test's cluster: a process or thread that ends with this process, and that a test can kill, pause and cut
- * off.
+ * A monitor of a test's cluster: a process or thread that exits with this process, and that a test can kill, pause and
+ * partition from other monitors.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { askAdminSocket } from '../admin/client.ts'
@@ -21,7 +21,7 @@ const OPTIONS = ['--monclave-allow-cut-off', '--err-to-stderr=false']
 interface MemberSetup {
   readonly cluster: LocalCluster
   readonly group: ProcessGroup
-  /** Whether the cluster's directory is deleted when this process ends, even by a crash. */
+  /** Whether the cluster's directory is deleted when this process exits, even by a crash. */
   readonly isTemporary: boolean
   readonly inProcess: boolean
 }
@@ -32,7 +32,7 @@ export class Member {
   private child: Child | undefined
   private ended: Promise<boolean> = Promise.resolve(true)
   private isPaused = false
-  /** Names of the monitors that it is cut off from. */
+  /** Names of the monitors that this monitor is cut off from. */
   private lost: readonly string[] = []
 
   constructor(setup: MemberSetup, monitor: LocalMonitor) {
@@ -83,7 +83,7 @@ export class Member {
     return this.cutOff(this.lost)
   }
 
-  /** Cuts the monitor off from `peers`. If it cannot answer now, it is told when it can. Errors: why it did not do so. */
+  /** Cuts the monitor off from `peers`. A paused or stopped monitor gets the command when it runs again. Errors: why the command failed. */
   async cutOff(peers: readonly string[]): Promise<E.Either<string, void>> {
     this.lost = peers
     if (!this.canAnswer) return E.right(undefined)

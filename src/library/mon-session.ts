@@ -1,9 +1,9 @@
 /**
  * A client's session with the quorum: a connection to one monitor, and to the next one when that connection is lost or
- * silent. Requests without an answer are sent again there, under the same number, by which monitors recognize them; see
+ * silent. Requests without a reply are resent there with the same tid, by which monitors recognize them; see
  * monitor/request/once.ts.
  *
- * Limits: At most REQUESTS_MAX requests wait for an answer. They are sent in their order, SENT_BYTES_MAX at a time.
+ * Limits: At most REQUESTS_MAX requests wait for a reply. They are sent in order, SENT_BYTES_MAX at a time.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
@@ -20,14 +20,14 @@ import { awakeMs } from '../node/os/clock.ts'
 
 interface Request<A> {
   readonly message: (tid: bigint) => Message
-  /** The answer in `message`; undefined when it has none. `isOwn` says whether `message` has the request's number. */
+  /** Extracts the reply from `message`; undefined when it has none. `isOwn`: whether `message` has the request's tid. */
   readonly answerOf: (message: Message, isOwn: boolean) => A | undefined
   readonly timeoutMs: number
 }
 
 interface Pending {
   readonly raw: RawMessage
-  /** False when the message does not answer this request. */
+  /** Completes the request with `message`; returns false when the message is not its reply. */
   readonly take: (message: Message, tid: bigint) => boolean
   readonly fail: (why: string) => void
 }
@@ -35,21 +35,21 @@ interface Pending {
 interface MonSessionHost {
   /** The first messages to each monitor, such as the client's subscriptions. */
   readonly greeting: () => readonly Message[]
-  /** Called with each message that answers no request. */
+  /** Called with each message that is not the reply to a request. */
   readonly onMessage: (message: Message) => void
 }
 
 const REQUESTS_MAX = 10_000
-/** Of requests that have been sent and have no reply; a larger request is sent alone. It fills several proposals of the leader. */
+/** Bytes of requests in flight; a larger request is sent alone. This is enough to fill several proposals of the leader. */
 export const SENT_BYTES_MAX = 16 * 1024 * 1024
 /** The messenger closes a connection with more unsent bytes, so a larger request could never be sent. */
 export const REQUEST_BYTES_MAX = UNSENT_BYTES_MAX - SENT_BYTES_MAX
-/** A monitor that does not shake hands within this time may be stopped; the next one is tried. */
+/** A monitor that does not complete the handshake within this time may be stopped; the next one is tried. */
 const READY_TIMEOUT_MS = 2000
 const KEEPALIVE_MS = 1000
 const SILENCE_MS = 3000
 /**
- * Delay before the next attempt: until there is a quorum, monitors accept no clients. The delay is a fixed part of the time
+ * Delay before the next attempt: until there is a quorum, monitors accept no clients. The delay is a fixed fraction of the time
  * without a monitor, within these limits, so that it adds little to that time.
  */
 const REDIAL_MS = 20
@@ -60,7 +60,7 @@ export class MonSession {
   private readonly targets: readonly MonTarget[]
   private readonly host: MonSessionHost
   private readonly messenger: Messenger
-  /** Each request without a reply is in one of these two, by its number. */
+  /** Each request without a reply is in `sent` or `unsent`, keyed by its tid. */
   private sent = new Map<bigint, Pending>()
   private unsent = new Map<bigint, Pending>()
   private sentBytes = 0
@@ -86,7 +86,7 @@ export class MonSession {
     this.dial()
   }
 
-  /** Sends a request and waits for its answer. Errors: why there was none. */
+  /** Sends a request and waits for its reply. Errors: why there was none. */
   ask<A>({ message, answerOf, timeoutMs }: Request<A>): TE.TaskEither<string, A> {
     return () =>
       new Promise((resolve) => {
@@ -120,7 +120,7 @@ export class MonSession {
       })
   }
 
-  /** Sends a message that has no answer; it is lost if the connection is lost. */
+  /** Sends a message that has no reply; it is lost if the connection is lost. */
   tell(message: Message): void {
     if (!this.isClosed) this.send(message)
   }
@@ -187,7 +187,7 @@ export class MonSession {
       return
     }
     const message = decoded.right
-    // The reply to MMonGetMap has no number; it is the first request of a client.
+    // The reply to MMonGetMap has no tid, so it goes to the oldest request: MMonGetMap is a client's first request.
     const request = this.sent.get(raw.tid) ?? this.sent.values().next().value
     const isTaken = request?.take(message, raw.tid) === true
     if (!isTaken) this.host.onMessage(message)

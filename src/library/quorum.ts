@@ -6,17 +6,17 @@ import { awakeMs } from '../node/os/clock.ts'
 
 export interface Quorum {
   readonly leader: string
-  /** By rank. */
+  /** Names of the members, ordered by rank. */
   readonly members: readonly string[]
   readonly electionEpoch: number
 }
 
 const POLL_MS = 10
-/** A monitor that was paused during the request does not answer. */
+/** Timeout of a status query: a monitor that was paused during the query does not reply. */
 const ANSWER_MS = 1000
 const AT_WORK: readonly string[] = ['leader', 'peon']
 
-/** The quorum of the last election, once all its members know of it; undefined when there is none. */
+/** The quorum of the last election, once all its members report it; undefined when there is none. */
 export const quorumOf = async (monitors: readonly LocalMonitor[]): Promise<Quorum | undefined> => {
   const answers = await Promise.all(monitors.map(answerOf))
   const atWork = answers.filter(
@@ -33,7 +33,7 @@ export const quorumOf = async (monitors: readonly LocalMonitor[]): Promise<Quoru
 const answerOf = (monitor: LocalMonitor): Promise<MonitorStatus | undefined> =>
   Promise.race([statusOf(monitor), sleep(ANSWER_MS, undefined, { ref: false })])
 
-/** Repeats `isSo` until it is true; gives false after `timeoutMs`, or as soon as `isHopeless` is true. */
+/** Polls `isSo` until it is true; returns false after `timeoutMs`, or as soon as `isHopeless` is true. */
 export const comesTrue = async (
   isSo: () => Promise<boolean>,
   timeoutMs: number,

@@ -1,4 +1,4 @@
-/** The answers of the most common commands. The types have the fields that all releases share; the values have all fields. */
+/** The replies to the most common commands. The types have the fields that all releases share; the values have all fields. */
 import * as t from 'io-ts'
 
 export interface Health {
@@ -9,7 +9,7 @@ export interface Health {
   >
 }
 
-/** Answers by the command's prefix; the answer of any other command is a string. */
+/** Reply types by command prefix; the reply to any other command is a string. */
 export interface Results {
   readonly status: {
     readonly fsid: string
@@ -60,7 +60,7 @@ export interface Results {
   readonly 'mon dump': {
     readonly epoch: number
     readonly fsid: string
-    /** Ranks. */
+    /** Ranks of the quorum's members. */
     readonly quorum: readonly number[]
     readonly mons: readonly { readonly rank: number; readonly name: string; readonly addr: string }[]
   }

@@ -8,11 +8,11 @@ export interface SimulatedOsds {
   readonly status: () => Promise<SimulationStatus>
   /** Each name is an OSD or a CRUSH bucket, such as `osd.3`, `host2` or `rack0`. Resolves when their OSDs are down. */
   readonly stop: (...names: readonly string[]) => Promise<SimulationStatus>
-  /** Resolves when they are up. */
+  /** Starts the named OSDs or buckets; resolves when their OSDs are up. */
   readonly start: (...names: readonly string[]) => Promise<SimulationStatus>
-  /** Sets what a pool stores; `60%` is its share of the raw capacity. */
+  /** Sets the amount of data in a pool; a size such as `60%` is its share of the raw capacity. */
   readonly fill: (pool: string, size: number | string) => Promise<SimulationStatus>
-  /** Sets what each OSD receives by backfill in a second. */
+  /** Sets the backfill rate: the bytes per second that each OSD receives. */
   readonly setRate: (size: number | string) => Promise<SimulationStatus>
 }
 

@@ -35,11 +35,11 @@ export interface ClusterOptions extends ClusterWishes {
 }
 
 const MONITORS_DEFAULT = 3
-/** Another process may take a port between the check and its use. */
+/** Attempts to start a temporary cluster: another process may take a port between the check and its use. */
 const TRIES = 3
 
 /**
- * Starts monitors and, if requested, Ceph's own daemons; resolves when all of them work. Rejects with the problem and the
+ * Starts monitors and, if requested, Ceph's own daemons; resolves when all of them are ready. Rejects with the problem and the
  * end of the log that shows it.
  */
 export const startCluster = async (options: ClusterOptions = {}): Promise<Cluster> => {

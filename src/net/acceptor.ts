@@ -28,7 +28,7 @@ export interface AcceptorHost {
   readonly ownType: number
   readonly isLossless: (peerType: number) => boolean
   readonly newId: () => ConnectionId
-  /** Connections that end with their socket. */
+  /** The number of lossy connections, which close with their socket. */
   readonly lossyCount: () => number
   /** Whether a test has cut the link to this peer monitor. */
   readonly isCutOff: (addrs: EntityAddrvec) => boolean
@@ -40,8 +40,9 @@ export interface AcceptorHost {
 }
 
 /**
- * Of the entities' keys, only `mon.` is a monitor's: `auth add mon.x` creates an ordinary key. Without an entity's key, a peer has
- * shown a ticket that is sealed under `mon.`, or the cluster requires no keys; the name may then be the monitor's own.
+ * Whether the peer has authenticated as a monitor. Among the entities' keys, only `mon.` is a monitor's: `auth add mon.x` creates an
+ * ordinary key. A peer that has not proved an entity's key has presented a ticket encrypted with the key of `mon.`, or the cluster
+ * requires no keys; its name may then be a monitor's own name, such as `mon.a`.
  */
 const isMonitor = (identity: AuthIdentity | undefined): boolean =>
   identity?.entityName.type === ENTITY_TYPE.mon &&
@@ -108,7 +109,8 @@ export class Acceptor {
   }
 
   private validate(attempt: Attempt, frame: SessionFrame, peerType: number): HandshakeEvent {
-    // Differs (refuses): a peer that calls itself a monitor in HELLO must also have authenticated as one. Ceph trusts HELLO, so
+    // Differs (refuses): A peer that declares itself a monitor in the msgr v2 HELLO frame must also have authenticated as one. Ceph trusts
+    // HELLO, so
     //          a client could take over a monitor's session.
     if (this.host.isLossless(peerType) && !isMonitor(attempt.identity))
       return { type: 'SessionRefused', reason: 'peer says it is a monitor, but has not authenticated as one' }
@@ -122,7 +124,7 @@ export class Acceptor {
   }
 
   private validateClientIdent(attempt: Attempt, ident: ClientIdent, peerType: number): HandshakeEvent {
-    // A client leaves a server that does not name the address that it has dialled. Source: ceph ProtocolV2::handle_server_ident.
+    // A client disconnects if SERVER_IDENT lacks the address that the client connected to. Source: ceph ProtocolV2::handle_server_ident.
     const isFormer = !this.host.isLossless(peerType) && this.host.isFormer(ident.target)
     const own = isFormer ? { ...this.net.own(peerType), addrs: [ident.target] } : this.net.own(peerType)
     const problem = identProblem(ident, own)
@@ -184,7 +186,7 @@ export class Acceptor {
     verdict: Extract<Verdict, { readonly _tag: 'Accept' }>,
     identified: { readonly num: bigint; readonly features: bigint } | undefined,
   ): void {
-    // The node knows this connection by its own id, and can drop what it keeps for the attempt.
+    // The connection keeps its existing id, so the node can drop its state for the attempt.
     if (connection.id !== attempt.id) this.net.emit({ _tag: 'AuthAttemptClosed', attempt: attempt.id })
     connection.adoptIncoming(
       attempt.link,

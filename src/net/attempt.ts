@@ -31,12 +31,12 @@ type EffectOfType<Type extends HandshakeEffect['type']> = Extract<HandshakeEffec
 export interface AttemptHost {
   /** Accepting: the peer has sent a valid banner or frame. */
   readonly progressed: (attempt: Attempt) => void
-  /** Accepting: the peer wants to authenticate; answered by `Attempt.authReply`. */
+  /** Accepting: the peer requests authentication; the host replies with `Attempt.authReply`. */
   readonly askAuth: (attempt: Attempt, params: EffectOfType<'AskAuth'>['params']) => void
   readonly askAuthMore: (attempt: Attempt, payload: Buffer) => void
-  /** Connecting: the peer has told us our address as it sees it. */
+  /** Connecting: the peer has reported our address as it sees it. */
   readonly learnAddr: (addr: EntityAddr) => void
-  /** Connecting: how to ask for the session. */
+  /** Connecting: returns the event that opens or resumes the session. */
   readonly openSession: (attempt: Attempt) => HandshakeEvent
   readonly validateSession: (attempt: Attempt, frame: SessionFrame, peerType: number) => HandshakeEvent
   readonly adopt: (attempt: Attempt) => void
@@ -48,7 +48,7 @@ export class Attempt implements LinkHandler {
   readonly link: Link
   /** Accepting: the peer's authenticated identity, after AUTH_DONE. */
   identity: AuthIdentity | undefined
-  /** Accepting: the node was asked to authenticate the peer, and must be told when the attempt ends. */
+  /** Accepting: the node was asked to authenticate the peer, and must be notified when the attempt ends. */
   asked = false
   /** Accepting: hands the socket to its connection, once the session is accepted. */
   adoption: (() => void) | undefined
@@ -92,7 +92,7 @@ export class Attempt implements LinkHandler {
     this.feed(authRepliedEvent(reply))
   }
 
-  /** Ends the attempt without telling the host. */
+  /** Ends the attempt without notifying the host. */
   abandon(): void {
     this.end()
     this.link.abandon()
@@ -189,7 +189,7 @@ export class Attempt implements LinkHandler {
   private fail(reason: string): void {
     if (this.over) return
     this.end()
-    // Still sends what was written, which tells the peer the reason: AUTH_BAD_METHOD, WAIT.
+    // Closing still flushes the frames already written, which carry the reason to the peer: AUTH_BAD_METHOD, WAIT.
     this.link.close()
     this.host.failed(this, reason)
   }

@@ -1,8 +1,8 @@
 /**
- * The sockets that have large frames to send. When thousands of peers ask for a map at once, they get it one after the other.
+ * The sockets that have large frames to send. When thousands of peers request a map at once, they get it one after the other.
  *
- * Limits: A full socket holds a chunk and the kernel's buffer, so no further one begins while BLOCKED_MAX are full. After
- *         BLOCKED_MS it no longer counts: peers that have stopped reading must not hold up the others.
+ * Limits: A full socket holds a chunk and the kernel's buffer, so no further socket starts sending while BLOCKED_MAX are full. After
+ *         BLOCKED_MS a full socket no longer counts: peers that have stopped reading must not hold up the others.
  */
 import { BLOCKED_MAX, BLOCKED_MS } from './limit.ts'
 import { BULK_BYTES_MIN } from './outgoing.ts'
@@ -11,7 +11,7 @@ import { type Pump, TaskQueue } from './pump.ts'
 /** Buffers for chunks are reused: a new one costs more than encrypting its content. */
 const SPARE_MAX = 8
 
-/** Sends a few chunks, and adds itself again if it has more. */
+/** Sends a few chunks, and queues itself again if it has more. */
 type Sender = () => void
 
 export class BulkQueue {
@@ -36,7 +36,7 @@ export class BulkQueue {
     this.pump.add('bulk', this.sendNext)
   }
 
-  /** The socket is full. */
+  /** Records that the sender's socket is full. */
   block(sender: Sender): void {
     this.blocked.set(sender, this.pump.awakeMs())
   }
@@ -53,7 +53,7 @@ export class BulkQueue {
     if (this.spare.length < SPARE_MAX) this.spare.push(buffer)
   }
 
-  /** A socket begins (+1) or ceases (-1) to hold these buffers. */
+  /** Updates the reference counts when a socket takes (+1) or releases (-1) these buffers. */
   use(sources: readonly Buffer[], change: 1 | -1): void {
     for (const source of sources) {
       if (source.length < BULK_BYTES_MIN / 2) continue
@@ -63,7 +63,7 @@ export class BulkQueue {
     }
   }
 
-  /** One socket's part of the memory of these buffers. */
+  /** One socket's share of the memory of these buffers. */
   shareOf(sources: readonly Buffer[]): number {
     return sources.reduce((sum, source) => sum + Math.ceil(source.length / (this.users.get(source) ?? 1)), 0)
   }

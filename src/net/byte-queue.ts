@@ -5,7 +5,7 @@
 import { append } from '../base/append.ts'
 import { invariant, known } from '../base/assert.ts'
 
-/** Chunks that are read and still held. */
+/** How many fully read chunks may accumulate before they are dropped. */
 const READ_CHUNKS_MAX = 32
 /** Waiting chunks up to this size are copied together: a peer that sends byte by byte must not cost an object per byte. */
 const SMALL_CHUNK_BYTES = 512
@@ -21,7 +21,7 @@ export class ByteQueue {
   private bytes = 0
   private record: Buffer[] | undefined
   private recordBytes = 0
-  /** The buffer behind the last chunk, when it is our own, and how much of it is used. */
+  /** The buffer in which small chunks are coalesced, while it backs the last chunk, and how much of it is used. */
   private gatherer: Buffer | undefined
   private gathered = 0
 
@@ -32,7 +32,7 @@ export class ByteQueue {
   push(chunk: Buffer): void {
     if (chunk.length === 0) return
     this.bytes += chunk.length
-    // Small chunks are gathered only behind unread bytes; a frame that arrives in one chunk is not copied.
+    // Small chunks are coalesced only after unread bytes; a frame that arrives in one chunk is not copied.
     if (chunk.length <= SMALL_CHUNK_BYTES && this.first < this.chunks.length) this.pushSmall(chunk)
     else {
       this.gatherer = undefined
@@ -93,7 +93,7 @@ export class ByteQueue {
     return removed
   }
 
-  /** From now on `take` also records the bytes that it returns; `recorded` gives them. */
+  /** From now on `take` also records the bytes that it returns; `recorded` returns them. */
   startRecord(): void {
     this.record = []
   }

@@ -12,11 +12,11 @@ export type ConnectionId = number
 export interface Peer {
   /** Entity type from HELLO, or from CONNECT of the legacy protocol: see ENTITY_TYPE. */
   readonly type: number
-  /** Number from the IDENT frame, or from messages of the legacy protocol: rank, OSD id, global id; -1 while the peer has none. */
+  /** Entity id from the IDENT frame, or from messages of the legacy protocol: rank, OSD id, global id; -1 while the peer has none. */
   readonly num: bigint
-  /** The addresses that the peer says are its own. */
+  /** The addresses that the peer claims as its own. */
   readonly addrs: EntityAddrvec
-  /** The address that its socket connects from. */
+  /** The remote address of the socket. */
   readonly socketAddr: EntityAddr
   /** Features that both sides support. */
   readonly features: bigint
@@ -28,7 +28,7 @@ export interface Peer {
 }
 
 export type NetEvent =
-  /** The connecting side of a socket wants to authenticate; answered by `authReply` with the same `attempt`. */
+  /** The connecting side of a socket requests authentication; the node replies by calling `authReply` with the same `attempt`. */
   | {
       readonly _tag: 'AuthRequestReceived'
       readonly attempt: ConnectionId
@@ -45,8 +45,8 @@ export type NetEvent =
       readonly payload: Buffer
     }
   /**
-   * A peer of the legacy protocol sent a message before it has logged in. Answered by `send`, and finally by `admit` or
-   * `close`, with `attempt` as the connection's id, which it keeps after the login.
+   * A peer of the legacy protocol sent a message before it has logged in. The node replies with `send`, and finally calls `admit` or
+   * `close`. `attempt` is the connection's id, both during and after the login.
    */
   | {
       readonly _tag: 'LoginMessageReceived'
@@ -57,12 +57,12 @@ export type NetEvent =
       readonly socketAddr: EntityAddr
       readonly message: RawMessage
     }
-  /** The handshake ended without a new connection; the node can drop what it keeps for the attempt. */
+  /** The handshake ended without a new connection; the node can drop its state for the attempt. */
   | { readonly _tag: 'AuthAttemptClosed'; readonly attempt: ConnectionId }
   | { readonly _tag: 'ConnectionReady'; readonly connection: ConnectionId; readonly peer: Peer }
   | { readonly _tag: 'MessageReceived'; readonly connection: ConnectionId; readonly message: RawMessage }
   | { readonly _tag: 'KeepaliveReceived'; readonly connection: ConnectionId }
-  /** A lossy connection has ended, or a lossless one was closed for good. */
+  /** A lossy connection has closed, or a lossless one was closed permanently. */
   | { readonly _tag: 'ConnectionClosed'; readonly connection: ConnectionId; readonly reason: string }
   /** A socket to a peer monitor was lost or could not be opened. `isRefused`: no process listens at its address. */
   | {
@@ -78,7 +78,7 @@ export type NetError =
   | { readonly _tag: 'AddressInUse'; readonly addr: EntityAddr }
   | { readonly _tag: 'CannotBind'; readonly addr: EntityAddr; readonly cause: Error }
 
-/** Gives the authentication client for a peer that we connect to; undefined without a key. */
+/** Returns the authentication client for a peer that we connect to; undefined without a key. */
 export type AuthClientFor = (peer: {
   readonly type: number
   readonly addrs: EntityAddrvec

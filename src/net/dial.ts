@@ -31,7 +31,7 @@ export const dialler =
         }),
     })
 
-/** A socket that fails if the peer's host does not answer in time. */
+/** Opens a socket that fails if the peer's host does not accept the connection within `connectTimeoutMs`. */
 const connectInTime = (network: Network, { pump, limits }: SocketPool, target: EntityAddr): Socket => {
   const ms = limits.connectTimeoutMs
   const socket = network.connect(ipOf(target), portOf(target))

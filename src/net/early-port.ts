@@ -9,7 +9,7 @@ import { park } from './parked-socket.ts'
 
 const BACKLOG = 512
 
-/** In newer releases of Node.js than the one whose types are used here: an address that is bound at once. */
+/** `net.BoundSocket`, a socket that is bound at once. It exists only in releases of Node.js newer than the type declarations used here. */
 interface NewerNet {
   readonly BoundSocket?: new (place: { readonly host: string; readonly port: number }) => object
 }
@@ -17,13 +17,13 @@ interface NewerNet {
 const { BoundSocket }: typeof net & NewerNet = net
 
 /**
- * Where `Server.listen` listens. Given a host, newer releases of Node.js compile a long regular expression at the first call,
- * which takes 11 ms; a BoundSocket does without.
+ * The first argument for `Server.listen`. Given a host, newer releases of Node.js compile a long regular expression at the first call,
+ * which takes 11 ms; a BoundSocket avoids that.
  */
 const placeOf = (host: string, port: number): object =>
   BoundSocket === undefined ? { host, port } : new BoundSocket({ host, port })
 
-/** `host` is an IP address. Errors: the system's. */
+/** `host` is an IP address. Errors: system errors. */
 export const listenAt = (
   server: Server,
   host: string,
@@ -45,14 +45,14 @@ export const listenAt = (
 export class EarlyPort {
   readonly host: string
   readonly port: number
-  /** Each with what ends its wait. */
+  /** The parked sockets, each with the function that unparks it. */
   private readonly waiting = new Map<Socket, () => void>()
   private readonly server: Server
 
   private constructor(host: string, port: number) {
     this.host = host
     this.port = port
-    // Waiting connections must not keep a process alive that ends without starting a monitor.
+    // Waiting connections must not keep a process alive that exits without starting a monitor.
     this.server = createServer((socket) => this.keep(socket.unref()))
       .on('error', ignore)
       .unref()
@@ -68,7 +68,7 @@ export class EarlyPort {
   handOver(accept: (socket: Socket) => void): Server {
     this.server.removeAllListeners('connection').on('connection', accept)
     for (const [socket, unpark] of this.waiting) {
-      // A client that has just left, whose 'close' event is still to come.
+      // Skips a client that has just disconnected, and whose 'close' event is still to come.
       if (!socket.readable) continue
       unpark()
       accept(socket.ref())
@@ -87,7 +87,7 @@ export class EarlyPort {
       socket.destroy()
       return
     }
-    // Most clients leave after a while, and connect again or to another monitor.
+    // Most clients disconnect after a while, and connect again or to another monitor.
     this.waiting.set(
       socket,
       park(socket, () => this.waiting.delete(socket)),

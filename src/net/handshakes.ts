@@ -1,9 +1,9 @@
 /**
  * Sockets whose peer has not authenticated yet, of both protocols. They share one limit.
  *
- * At the limit, one must end before another begins: one whose peer has been silent for too long. That is soon for peers that have
- * sent nothing useful, so that an attacker who only opens sockets does not keep others out. Clients that are only slow must
- * not push each other out, because all would begin again, and none would log in.
+ * At the limit, a new handshake can begin only by evicting one whose peer has been silent for too long. That timeout is short for peers
+ * that have sent no valid banner, so that an attacker who only opens sockets does not keep others out. It is longer for the others:
+ * slow clients must not evict each other, because all would begin again, and none would log in.
  *
  * New sockets wait in an accept queue. The newest is next, because a client gives up after three seconds.
  *
@@ -28,9 +28,9 @@ interface Arrival {
 interface Handshake {
   readonly id: ConnectionId
   readonly link: { readonly peerAddr: EntityAddr }
-  /** The node was asked to authenticate the peer, and must be told when the handshake ends. */
+  /** The node was asked to authenticate the peer, and must be notified when the handshake ends. */
   readonly asked: boolean
-  /** Ends it without calling `failed`. */
+  /** Ends the handshake without calling `failed`. */
   readonly abandon: () => void
 }
 
@@ -45,9 +45,9 @@ export class Handshakes {
   /** Silence is measured up to this time: what has arrived since may not have been read. */
   private polledMs = -Infinity
   private readonly open = new Map<ConnectionId, Handshake>()
-  /** Those whose peer has not sent a valid banner, with the time of their beginning; oldest first. */
+  /** Handshakes whose peer has not sent a valid banner, with their start time; oldest first. */
   private readonly unheard = new Map<Handshake, number>()
-  /** The others, with the time of their last frame; the one that has been silent for the longest time first. */
+  /** The other handshakes, with the time of their last frame; longest silent first. */
   private readonly heard = new Map<Handshake, number>()
 
   constructor(net: Handshakes['net'], pump: Pump) {

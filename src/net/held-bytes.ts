@@ -1,8 +1,8 @@
 /**
- * Limits the bytes that a group of sockets buffers in one direction. While it `isFull`, they are paused (socket-link.ts).
+ * Limits the bytes that a group of sockets buffers in one direction. While the group `isFull`, its sockets are paused (socket-link.ts).
  *
  * That does not help against peers that never read, or never finish a frame. So the sockets that hold the most are closed when
- * it stays full for the stall timeout, or reaches a multiple of its limit.
+ * the group stays full for the stall timeout, or reaches a multiple of its limit.
  */
 import type { Pump } from './pump.ts'
 
@@ -11,17 +11,17 @@ const STEP = 1 / 32
 
 export interface Holder {
   readonly bytes: () => number
-  /** It waits for this monitor, not for its peer, so the stall timeout does not run. */
+  /** The socket waits for this monitor, not for its peer, so the stall timeout does not run. */
   readonly isBlocked?: () => boolean
-  /** Its peer has stopped reading: it is closed whenever the group is full. */
+  /** The peer has stopped reading, so the socket is closed whenever the group is full. */
   readonly isStalled?: () => boolean
   readonly close: (reason: string) => void
 }
 
 export class HeldBytes {
-  /** While it is full: the socket that holds the most. */
+  /** While the group is full: the socket that holds the most bytes. */
   largest: Holder | undefined
-  /** Without idle sockets, which are the most. */
+  /** The sockets that hold bytes. Idle sockets, which are the majority, are left out. */
   private readonly holders = new Set<Holder>()
   private readonly pump: Pump
   private readonly limits: { readonly heldBytesMax: number; readonly stallTimeoutMs: number }

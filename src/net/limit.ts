@@ -1,4 +1,4 @@
-/** What the messenger accepts from a peer, and what it keeps for one. Each limit is enforced where its constant is used. */
+/** Limits on what the messenger accepts from a peer and buffers for a peer. Each limit is enforced where its constant is used. */
 
 /** All segments of one frame of a client or daemon. Ceph has no such limit; a full map is far below it. */
 export const FRAME_BYTES_MAX = 64 * 1024 * 1024
@@ -30,12 +30,12 @@ export const READY_TIMEOUT_MS = 10_000
 /** Time without a byte from the peer. Source: ceph ms_connection_idle_timeout. */
 export const IDLE_TIMEOUT_MS = 900_000
 /**
- * Time until the peer's host accepts a connection. The system repeats a lost request after 1, 2, 4 and more seconds, so a new
+ * Time until the peer's host accepts a connection. The system retransmits a lost SYN after 1, 2, 4 and more seconds, so a new
  * attempt succeeds sooner when the network works again.
  */
 export const CONNECT_TIMEOUT_MS = 1500
 /**
- * How often a peer monitor that has sent nothing since is sent a keepalive; the option monclave_keepalive. Two a second would
+ * Interval of keepalives to a peer monitor that has sent nothing in the meantime; see the option `monclave_keepalive`. Two a second would
  * double the processor time of an idle quorum. Leases find a silent member of a busy quorum sooner.
  */
 export const KEEPALIVE_MS = 2000
@@ -46,8 +46,9 @@ export const BACKOFF_MS_INITIAL = 200
 /**
  * The longest delay between these attempts.
  *
- * Differs (timing): a monitor tries about once a second to reach a peer monitor, so that it is back in the quorum soon after a
- *          failure of the network. Ceph waits up to 15 seconds (ms_max_backoff).
+ * Differs (timing): A monitor tries about once a second to reconnect to an unreachable peer monitor, so that it is back in the quorum soon
+ * after a
+ *          network failure. Ceph waits up to 15 seconds (ms_max_backoff).
  */
 export const BACKOFF_MS_MAX = 1000
 
@@ -66,9 +67,15 @@ export const ACK_BYTES_MAX = 8 * 1024 * 1024
 export const CHUNK_BYTES = 128 * 1024
 /** How long a message that can wait is held back, to be sent in one write with the next message to the same peer. */
 export const LATE_MS = 5
-/** Unsent bytes for a client or daemon. At an eighth it is paused, at the limit closed. `report` of 10,000 OSDs has 60 MB. */
+/**
+ * Unsent bytes for a client or daemon. Its socket is paused at an eighth of this, and closed at the limit. The reply to `ceph report` has
+ * 60 MB with 10,000 OSDs.
+ */
 export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
-/** Each of: unsent bytes for all OSDs, those for all other peers, large incomplete frames. Beyond it, OSDs or clients are paused. */
+/**
+ * A separate limit for each of three totals: unsent bytes for all OSDs, unsent bytes for all other peers, and large incomplete frames.
+ * Beyond it, OSDs or clients are paused.
+ */
 export const HELD_BYTES_MAX = 160 * 1024 * 1024
 /** After this time above HELD_BYTES_MAX, or at twice as many bytes, the sockets that hold the most are closed. */
 export const STALL_TIMEOUT_MS = 5000
@@ -76,7 +83,7 @@ export const STALL_TIMEOUT_MS = 5000
 export const OSD_STALL_TIMEOUT_MS = 15_000
 /** Unsent bytes for a client or daemon that the kernel holds, on Linux. Beyond that, its socket is full. */
 export const KERNEL_UNSENT_BYTES_MAX = 64 * 1024
-/** Full sockets, beyond which large frames for further peers wait. Each counts for a second. */
+/** While this many sockets are full, large frames for further peers wait. A full socket counts for at most BLOCKED_MS. */
 export const BLOCKED_MAX = 128
 export const BLOCKED_MS = 1000
 /** Established lossy connections. Authenticated monitors are not counted. */
@@ -90,7 +97,7 @@ export const ARRIVALS_MAX = 4096
 export const SLICE_MS = 20
 /** Bytes of one client or daemon that wait to be handled. Beyond that, its socket is paused. */
 export const UNREAD_BYTES_MAX = 64 * 1024
-/** Waiting messages of one client or daemon behind which its keepalives are no longer answered. */
+/** Queued messages of one client or daemon beyond which reading stops, so that its keepalives are no longer acknowledged. */
 export const READ_AHEAD_MAX = 64
 
 /**

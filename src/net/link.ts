@@ -73,7 +73,7 @@ export class Link extends SocketLink<LinkHandler> {
     return { own, expected }
   }
 
-  /** What the two sides have agreed on, for the log. */
+  /** The negotiated mode and revision, for the log. */
   get negotiated(): { readonly mode: 'crc' | 'secure'; readonly revision: Revision } {
     return { mode: this.isSealed ? 'secure' : 'crc', revision: this.revision }
   }

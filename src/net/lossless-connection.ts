@@ -1,5 +1,5 @@
 /**
- * A connection to a peer monitor: a session that outlives its sockets. Runs what `msgr2/session.ts` decides.
+ * A connection to a peer monitor: a session that outlives its sockets. The pure session logic is in `msgr2/session.ts`.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { AuthIdentity } from '../auth/contract.ts'
@@ -31,7 +31,7 @@ import { openingOf, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 import type { Cancel } from './system.ts'
 
-/** What an IDENT frame says about the peer. */
+/** The peer's id and features, from its IDENT frame. */
 interface Identified {
   readonly num: bigint
   readonly features: bigint
@@ -52,15 +52,15 @@ export class LosslessConnection implements Connection, LinkHandler {
   private link: Link | undefined
   private attempt: Attempt | undefined
   private cancelRedial: Cancel | undefined
-  /** Of the timer that sends an ACK frame, unless a message has carried the acknowledgement by then. */
+  /** Cancels the timer that sends an ACK frame, unless a message has carried the acknowledgement by then. */
   private cancelAck: Cancel | undefined
   private identified: Identified = { num: -1n, features: 0n }
   /** Messages received and not yet acknowledged. */
   private unacknowledged = 0
   private unacknowledgedBytes = 0
-  /** When the peer was last heard, at the last check for silence. */
+  /** The value of `heardMs` at the last `checkSilence`. */
   private checkedMs: number | undefined
-  /** Keepalives since then. */
+  /** Keepalives sent since the peer's last bytes arrived. */
   private unanswered = 0
   private ended = false
   private isCut = false
@@ -98,9 +98,9 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   /**
-   * Called at regular intervals. Sends a keepalive to a silent peer, and replaces the socket when it does not answer: after a
-   * failure of the network, TCP may wait for a minute until it sends the next packet. Calls are counted, not milliseconds,
-   * so a pause of this process is not taken for the peer's.
+   * Called at regular intervals. Sends a keepalive to a silent peer, and replaces the socket when it does not reply: after a
+   * network failure, TCP may wait for a minute until it retransmits. Calls are counted, not milliseconds,
+   * so a pause of this process is not mistaken for silence of the peer.
    */
   checkSilence(): void {
     const { heardMs } = this
@@ -218,7 +218,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     else this.lost(reason)
   }
 
-  /** A session cannot skip a message, so it ends. When the peer reconnects, it is told to drop its queue. */
+  /** Closes the session, which cannot skip a message. When the peer reconnects, SESSION_RESET makes it drop its queue. */
   private giveUp(reason: string): void {
     const peer = printAddrvec(this.session.peerAddrs)
     this.net.log.warn('the session with a monitor is reset', { connection: this.id, peer, reason })

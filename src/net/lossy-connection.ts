@@ -1,5 +1,5 @@
 /**
- * A connection that ends with its socket: to clients, OSDs, managers and metadata servers, and every one that we open as a
+ * A connection that closes with its socket: to clients, OSDs, managers and metadata servers, and every connection that we open as a
  * client. Messages are numbered, but not kept for a later socket.
  */
 import { provenType } from '../auth/contract.ts'
@@ -48,7 +48,7 @@ export class LossyConnection implements Connection, LinkHandler {
     return this.waiting.length
   }
 
-  /** A monitor sends whole maps and long outputs. */
+  /** Whether we are a client of a monitor. Larger limits apply then, as a monitor sends full maps and long outputs. */
   private get isMonitorsClient(): boolean {
     return !this.incoming && this.peerType === ENTITY_TYPE.mon
   }
@@ -84,7 +84,7 @@ export class LossyConnection implements Connection, LinkHandler {
     this.waiting = []
   }
 
-  /** Opens our own connection. There is only one attempt. */
+  /** Opens an outgoing connection. There is only one attempt. */
   dial(addrs: EntityAddrvec): void {
     const target = msgr2Addr(addrs)
     const authClient = this.net.authClientFor({ type: this.peerType, addrs })
@@ -96,7 +96,7 @@ export class LossyConnection implements Connection, LinkHandler {
     this.attempt = this.net.dial(peer, authClient, this.connectingHost(addrs, target))
   }
 
-  /** The connection is established. If messages were exchanged to log in, `numbering` says where to continue counting. */
+  /** The connection is established. If messages were exchanged to log in, `numbering` has their last sequence numbers. */
   establish(link: Link | LegacyLink, peer: Peer, numbering?: Numbering): void {
     this.link = link
     this.inSeq = numbering?.inSeq ?? 0n
@@ -158,7 +158,7 @@ export class LossyConnection implements Connection, LinkHandler {
     }
   }
 
-  /** Closes the connection only if the message has no reply for a refusal. */
+  /** Refuses an oversized message with an error reply, or closes the connection if its type has no such reply. */
   private refuse(message: RawMessage, why: string): void {
     const reply = this.incoming ? this.net.tooLargeReply?.(message, why) : undefined
     if (reply === undefined) {

@@ -65,8 +65,9 @@ export class Messenger {
    * Counts connect attempts, beginning with the start time of the process.
    *
    * Units: at first milliseconds since 1970.
-   * Differs (timing): connect attempts are numbered from the start time of the process; Ceph numbers them from 0. Peers
-   *          remember the last number of a dead process, and refuse its successor as stale until it has counted past that
+   * Differs (timing): A monitor numbers its connect attempts (global_seq) from the start time of its process; Ceph numbers them from 0.
+   * Peers
+   *          remember the last number of a dead process, and so refuse a restarted Ceph monitor as stale until it has counted past that
    *          number, with a growing delay per attempt.
    */
   private globalSeq: bigint
@@ -127,7 +128,7 @@ export class Messenger {
 
   /**
    * A connection to a peer; messages may be sent on it at once. For a peer monitor it is the one session with
-   * those addresses, unless `lossy` asks for a connection of its own.
+   * those addresses, unless `lossy` requests a separate connection.
    */
   connectTo(peer: {
     readonly type: number
@@ -148,7 +149,7 @@ export class Messenger {
 
   /**
    * Sends the message, or queues it until the connection is established. It is dropped if the connection is closed. With
-   * `canWait` a message to a peer monitor may leave together with the next one.
+   * `canWait` a message to a peer monitor may be delayed and written together with the next one.
    */
   send(connection: ConnectionId, message: RawMessage, canWait = false): void {
     this.counts.sent(message)
@@ -158,7 +159,7 @@ export class Messenger {
       this.net.log.debug('dropped a message for a closed connection', { connection })
   }
 
-  /** Sends a keepalive, which the peer answers; any frame resets the idle timeout on both sides. */
+  /** Sends a keepalive, which the peer acknowledges; any frame resets the idle timeout on both sides. */
   keepalive(connection: ConnectionId): void {
     this.connections.get(connection)?.sendKeepalive()
   }
@@ -168,7 +169,7 @@ export class Messenger {
     return this.connections.get(connection)?.heardMs
   }
 
-  /** Open connections. */
+  /** The number of open connections. */
   get connectionCount(): number {
     return this.connections.size
   }
@@ -178,7 +179,7 @@ export class Messenger {
     return this.connections.get(connection)?.queuedCount ?? 0
   }
 
-  /** Closes a connection for good. Written messages are still sent; those queued for a lossless peer are dropped. */
+  /** Closes a connection permanently. Written messages are still sent; those queued for a lossless peer are dropped. */
   close(connection: ConnectionId, reason: string): void {
     const found = this.connections.get(connection)
     if (found === undefined) {
@@ -202,7 +203,7 @@ export class Messenger {
   }
 
   /**
-   * Our rank has changed. Peers know us by the old one, so every connection and session ends. Handshakes continue: they send
+   * Our rank has changed. Peers identify us by the old rank, so every connection and session is closed. Handshakes continue: they send
    * the rank only at their end.
    */
   setNum(num: bigint): void {

@@ -1,4 +1,4 @@
-/** What connections share: the messenger's identity, ports and limits. Given by `messenger.ts`. */
+/** What connections share: the messenger's identity, ports and limits. `messenger.ts` provides them. */
 import type { AuthClient } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
@@ -33,7 +33,7 @@ import type { Membership } from './staggered-accept.ts'
 import type { Throttle } from './throttle.ts'
 import type { Network, Scheduler } from './system.ts'
 
-/** limit.ts explains each one, at the constant of the same name. */
+/** The size limits. limit.ts explains each one, at the constant of the same name. */
 export interface NetSizes extends QueueLimits {
   readonly frameBytesMax: number
   readonly frontBytesMax: number
@@ -92,24 +92,24 @@ export interface MessengerOptions {
   readonly featuresRequired: (peerType: number) => bigint
   readonly clock: Clock
   readonly random: Random
-  /** Those of Node.js by default. */
+  /** Timers and TCP; those of Node.js by default. */
   readonly scheduler?: Scheduler
   readonly network?: Network
   readonly log: Logger
   readonly authClientFor: AuthClientFor
   readonly onEvent: (event: NetEvent) => void
-  /** Of a monitor; see staggered-accept.ts. */
+  /** For a monitor: its place in the quorum; see staggered-accept.ts. */
   readonly membership?: () => Membership
   readonly limits?: Partial<NetLimits>
-  /** Back pressure: whether the node takes no message of this client or daemon now. */
+  /** Back pressure: true while the node accepts no further messages from this client or daemon. */
   readonly mustWait?: (connection: ConnectionId) => boolean
   /** The reply to a message beyond a limit, of which only the header may have been read. Without one, its connection is closed. */
   readonly tooLargeReply?: (message: RawMessage, why: string) => RawMessage | undefined
-  /** For clients; daemons are never throttled. */
+  /** Throttles clients; daemons are never throttled. */
   readonly throttle?: Throttle
   /** Called with the socket of each client or daemon that has logged in. */
   readonly limitSendQueue?: SocketPool['limitSendQueue']
-  /** Seals and opens frames; NODE_GCM by default. */
+  /** Encrypts and decrypts frames; NODE_GCM by default. */
   readonly gcm?: Gcm
 }
 
@@ -119,22 +119,22 @@ export interface NetContext {
   readonly log: Logger
   readonly limits: NetLimits
   readonly counts: NetCounts
-  /** For every socket. */
+  /** The options of every link. */
   readonly socketOptions: {
     readonly pool: SocketPool
     readonly gcm: Gcm
     readonly optionalCrcs: OptionalCrcs
   }
-  /** What we tell a peer of this type about ourselves. */
+  /** Our identity and features, as sent to a peer of this type. */
   readonly own: (peerType: number) => Own
-  /** `isUrgent`: of a peer monitor; see pump.ts. */
+  /** Queues an event for the node. `isUrgent`: the event concerns a peer monitor; see pump.ts. */
   readonly emit: (event: NetEvent, isUrgent?: boolean) => void
   readonly throttle: Throttle | undefined
   readonly mustWait: MessengerOptions['mustWait']
   readonly tooLargeReply: MessengerOptions['tooLargeReply']
-  /** Greater than every earlier one and than `above`. */
+  /** Returns a global_seq greater than every earlier one and than `above`. */
   readonly nextGlobalSeq: (above?: bigint) => bigint
-  /** Random, not 0. */
+  /** Returns a random session cookie that is not 0. */
   readonly newCookie: () => bigint
   readonly learnAddr: (addr: EntityAddr) => void
   readonly authClientFor: (peer: {
@@ -147,9 +147,9 @@ export interface NetContext {
     authClient: AuthClient,
     host: AttemptHost,
   ) => Attempt
-  /** The session is also known by these addresses: a peer may have more than the one that was dialled. */
+  /** Registers the session under these addresses too: a peer may have more than the one that was dialled. */
   readonly register: (connection: Connection, addrs: EntityAddrvec) => void
-  /** The connection is closed for good. */
+  /** Removes a permanently closed connection from the messenger, and emits ConnectionClosed. */
   readonly forget: (connection: Connection, reason: string) => void
 }
 
@@ -159,18 +159,18 @@ export interface Connection {
   readonly peerType: number
   /** When the last bytes arrived from the peer, by the monotonic clock; undefined without an established socket. */
   readonly heardMs: number | undefined
-  /** Messages kept for the peer. */
+  /** The number of messages queued for the peer. */
   readonly queuedCount: number
   /** `canWait`: the message may be sent some milliseconds later. */
   readonly send: (message: RawMessage, canWait?: boolean) => void
   readonly sendKeepalive: () => void
   /** Drops the socket, as if it had broken. */
   readonly breakSocket: (reason: string) => void
-  /** Ends it for good, without telling the messenger. */
+  /** Closes the connection permanently, without notifying the messenger. */
   readonly end: () => void
 }
 
-/** What a connection that we open to this peer needs to ask for its session. */
+/** The parameters with which an outgoing connection to this peer requests its session. */
 export const openingOf = (net: NetContext, peerType: number, target: EntityAddr): Opening => ({
   own: net.own(peerType),
   target,

@@ -1,10 +1,10 @@
-/** What the messenger has done so far; the messenger counts. */
+/** The messenger's performance counters. */
 import type { RawMessage } from '../message/raw.ts'
 import { messageBytes } from './msgr2/session.ts'
 
 export class NetCounts {
   receivedMessages = 0
-  /** Of messages, without frames and encryption. */
+  /** Payload bytes of messages, without the overhead of framing and encryption. */
   receivedBytes = 0
   sentMessages = 0
   sentBytes = 0

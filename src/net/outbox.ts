@@ -1,5 +1,5 @@
 /**
- * What one socket has yet to send, in order. Small frames go to the socket at once and together. A large one, and all that
+ * The send queue of one socket. Small frames go to the socket at once and together. A large one, and all that
  * follows it, waits here for the bulk queue and for space in the socket.
  */
 import type { BulkQueue } from './bulk-queue.ts'
@@ -8,7 +8,7 @@ import type { Socket } from './system.ts'
 
 /** Up to this many bytes, buffers are joined and written as one. */
 const COALESCE_BYTES_MAX = 16 * 1024
-/** What one task of the pump sends. */
+/** How many chunks one task of the pump sends. */
 const TASK_CHUNKS = 4
 
 /** A large part, and the small ones that follow it. */
@@ -24,9 +24,9 @@ export class Outbox {
   private readonly bulkQueue: BulkQueue
   private waiting: Waiting[] = []
   private waitingBytes = 0
-  /** Of these, the bytes of small parts. */
+  /** The part of `waitingBytes` that is in small parts. */
   private smallBytes = 0
-  /** What the operating system had accepted when that was last seen to grow. */
+  /** The bytes that the operating system has accepted, and when that count was last seen to grow. */
   private progress = { bytes: -1, atMs: 0 }
   private whenEmpty: (() => void) | undefined
 
@@ -40,13 +40,13 @@ export class Outbox {
     return this.socket.writableLength + this.waitingBytes
   }
 
-  /** The memory that these take. */
+  /** The memory that the unsent bytes occupy; a buffer shared with other sockets counts only in part. */
   get heldBytes(): number {
     const own = this.socket.writableLength + this.smallBytes
     return this.waiting.reduce((sum, { bulk }) => sum + this.bulkQueue.shareOf(bulk.sources), own)
   }
 
-  /** For how long calls have found the socket full and unchanged. */
+  /** For how long successive calls of this method have found the socket full and without progress. */
   stalledMs(nowMs: number): number {
     const { writableLength } = this.socket
     if (writableLength === 0) return 0
@@ -79,7 +79,7 @@ export class Outbox {
     else this.whenEmpty = then
   }
 
-  /** The socket is closed. */
+  /** Discards the queue, after the socket has closed. */
   drop(): void {
     for (const { bulk } of this.waiting) {
       bulk.drop()
@@ -132,7 +132,7 @@ export class Outbox {
       this.bulkQueue.returnBuffer(buffer)
       this.resume(true)
     })
-    // A socket that has failed is dropped when it reports its end.
+    // A socket that has failed is dropped at its 'close' event.
     isFull = this.socket.writableLength > 0 || !this.socket.writable
     if (!isFull) this.bulkQueue.returnBuffer(buffer)
     else if (!this.isUrgent) this.bulkQueue.block(this.sendSome)

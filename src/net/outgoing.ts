@@ -1,20 +1,20 @@
-/** What a framing gives to a socket. */
+/** The output of a framer, which a socket sends. */
 
 /** From this size on, bytes are handed to the socket in chunks, as fast as the peer takes them. */
 export const BULK_BYTES_MIN = 64 * 1024
 
 /**
- * A large part of a frame, which is made only when the socket has space for it. So a map that thousands of peers wait for is in
+ * A large part of a frame, which is produced only when the socket has space for it. So a map that thousands of peers wait for is in
  * memory once, and not once for each of their keys.
  */
 export interface Bulk {
   /** Bytes that are left. */
   readonly length: number
-  /** What it is made from, which other sockets may be sending too. */
+  /** The buffers from which it is produced, which other sockets may be sending too. */
   readonly sources: readonly Buffer[]
-  /** The next bytes: at most as many as `buffer` has, in `buffer` or elsewhere. */
+  /** Returns the next bytes, at most `buffer.length`. The result may or may not be a view of `buffer`. */
   readonly take: (buffer: Buffer) => Buffer
-  /** The rest is not needed. */
+  /** Discards the remaining bytes. */
   readonly drop: () => void
 }
 

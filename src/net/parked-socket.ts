@@ -1,10 +1,13 @@
-/** A socket that waits for its handshake. It is read meanwhile, because only reading shows that its client has left. */
+/** A socket that waits for its handshake. It is read meanwhile, because only reading shows that its client has disconnected. */
 import type { Duplex } from 'node:stream'
 
-/** Before the monitor answers, clients send less than a hundred bytes. */
+/** Before the monitor replies, clients send less than a hundred bytes. */
 const GREETING_BYTES_MAX = 4096
 
-/** Calls `left` when the socket closes. The result ends the wait: the socket is then paused, with all that it has sent unread. */
+/**
+ * Calls `left` when the socket closes. The returned function unparks the socket: it is then paused, with all received bytes put back
+ * unread.
+ */
 export const park = (socket: Duplex, left = (): void => undefined): (() => void) => {
   let greeting = NOTHING
   const keep = (chunk: Buffer): void => {

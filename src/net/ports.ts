@@ -1,5 +1,5 @@
 /**
- * The ports on which a messenger listens: its own, and those that monitors had before they moved. A client that asks for a
+ * The ports on which a messenger listens: its own, and those that monitors had before they moved. A client that connects to a
  * former address is served, whether it was forwarded to our own port or this machine has that address too.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -20,7 +20,7 @@ import type { Network, Server, Socket } from './system.ts'
 export class Ports {
   private readonly own: Server[] = []
   private formerAddrs: EntityAddrvec = []
-  /** Undefined while it is being opened. */
+  /** The servers at former addresses, by address; undefined while a server is being opened. */
   private readonly former = new Map<string, Server | undefined>()
   private readonly network: Network
   private readonly accept: (socket: Socket, addr: EntityAddr) => void
@@ -32,7 +32,7 @@ export class Ports {
     this.log = log
   }
 
-  /** Takes over `early` if that port is already open. Gives the port, which the system chooses if `addr` has none. */
+  /** Takes over `early` if that port is already open. Returns the port, which the system chooses if `addr` has none. */
   async open(addr: EntityAddr, early?: EarlyPort): Promise<E.Either<NetError, number>> {
     const server = await this.listen(addr, early)
     if (E.isLeft(server)) {
@@ -51,7 +51,7 @@ export class Ports {
     return this.formerAddrs.some((former) => sameAddr(former, addr))
   }
 
-  /** Each is listened on from the first call after this machine has got it. */
+  /** Sets the former addresses and tries to listen on each. An address that this machine lacks is tried again at the next call. */
   setFormer(addrs: EntityAddrvec): void {
     this.formerAddrs = addrs
     const wanted = new Map(addrs.map((addr) => [printAddr(addr), addr]))
@@ -68,7 +68,7 @@ export class Ports {
     await Promise.all(this.own.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))))
   }
 
-  /** It is no error that this machine lacks the address, or that another monitor on it was first. */
+  /** Failures are ignored: this machine may lack the address, or another monitor on it may have bound the address first. */
   private async openFormer(name: string, addr: EntityAddr): Promise<void> {
     this.former.set(name, undefined)
     const server = await this.listen(addr)
@@ -96,6 +96,6 @@ export class Ports {
   }
 }
 
-/** The one of our public v1 addresses that a client has dialled if it arrives at `bound`. */
+/** The public v1 address that a client must have dialled to arrive at the listening address `bound`. */
 export const legacyAddrFor = (own: EntityAddrvec, bound: EntityAddr): EntityAddr =>
   own.find((addr) => sameAddr(addr, bound)) ?? legacyAddr(own) ?? bound

@@ -11,13 +11,13 @@ import { NODE_SCHEDULER, type Scheduler } from './system.ts'
 type Task = () => void
 export type Queue = 'peerEvent' | 'event' | 'read' | 'pausedRead' | 'handshake' | 'bulk'
 
-/** These queues are served round robin. Paused sockets are polled apart, so that keepalives and beacons do not wait behind them. */
+/** These queues are served round robin. Paused sockets have their own queue, so that keepalives and beacons do not wait behind them. */
 const AFTER = { read: 'pausedRead', pausedRead: 'handshake', handshake: 'bulk', bulk: 'read' } as const
 const RETRY_MS = 20
 
 /** First in, first out, without duplicates. */
 export class TaskQueue extends Set<Task> {
-  /** It never reaches the end. A new iterator would have to pass all deleted entries. */
+  /** One long-lived iterator, which is never advanced to its end. A new iterator would have to skip all deleted entries. */
   private readonly cursor = this.values()
 
   take(): Task | undefined {
@@ -48,7 +48,7 @@ export class Pump {
     this.awakeMs = awakeMs
   }
 
-  /** The task never runs inside this call. One that is queued already keeps its position. */
+  /** The task never runs inside this call. A task that is queued already keeps its position. */
   add(queue: Queue, task: Task): void {
     this.queues[queue].add(task)
     if (this.isScheduled) return
@@ -56,7 +56,7 @@ export class Pump {
     queueMicrotask(this.run)
   }
 
-  /** Adds a task that cannot proceed now again within RETRY_MS. With polling, no wake-up can be lost. */
+  /** Queues a blocked task again within RETRY_MS. With polling, no wake-up can be lost. */
   retry(queue: Queue, task: Task): void {
     if (this.blocked.size === 0)
       this.scheduler.afterUnref(RETRY_MS, () => {

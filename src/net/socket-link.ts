@@ -3,9 +3,10 @@
  * run of the pump is sent in one write.
  *
  * Back pressure: no request of a peer is delivered while the node has too many of them, or too many replies are unsent. When
- * UNREAD_BYTES_MAX wait, its socket is paused, and TCP slows the sender. Peer monitors are never paused. The limits are in limit.ts.
+ * UNREAD_BYTES_MAX bytes are waiting, the peer's socket is paused, and TCP slows the sender. Peer monitors are never paused. The limits are
+ * in limit.ts.
  *
- * Frames are read ahead of the waiting requests, because a peer leaves after 30 s without a reply to its keepalives.
+ * Frames are read ahead of the waiting requests, because a peer disconnects after 30 s without a reply to its keepalives.
  * Source: ceph src/mon/MonClient.cc MonClient::tick; option mon_client_ping_timeout.
  */
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
@@ -21,7 +22,7 @@ import type { Cancel, Socket } from './system.ts'
 
 /** Handles what a link reads. The handler may be replaced while the frames of one chunk are read. */
 export interface ChunkHandler {
-  /** Of a peer monitor: all frames that have arrived have been handed over. */
+  /** Called for a peer monitor when all frames that have arrived have been passed to the handler. */
   readonly chunkDone?: () => void
   /**
    * The socket is closed, or its stream is invalid. Called once, unless `close` or `abandon` was called first. `isTooLarge`: a frame
@@ -37,7 +38,7 @@ export interface SocketPool {
   /** Large incomplete frames, and unsent bytes. */
   readonly input: HeldBytes
   readonly output: HeldBytes
-  /** Apart from `output`: clients must not pause OSDs, nor booting OSDs the operator. */
+  /** Separate from `output`: clients must not cause OSDs to be paused, nor booting OSDs the operator's clients. */
   readonly osdOutput: HeldBytes
   readonly limits: NetLimits
   readonly limitSendQueue?: ((socket: Socket) => void) | undefined
@@ -48,7 +49,7 @@ export const socketPool = (pump: Pump, limits: NetLimits): SocketPool => ({
   bulkQueue: new BulkQueue(pump, limits.chunkBytes),
   input: new HeldBytes(pump, limits),
   output: new HeldBytes(pump, limits),
-  // The replies to pending requests keep it full for long, although all OSDs read.
+  // The replies to pending requests keep this group full for a long time even when all OSDs read, so it has no stall timeout.
   osdOutput: new HeldBytes(pump, { ...limits, stallTimeoutMs: Infinity }, 3),
   limits,
 })
@@ -136,7 +137,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     })
   }
 
-  /** Takes a chunk that has arrived. */
+  /** Buffers a chunk that has arrived. */
   protected abstract push(chunk: Buffer): void
   /** Passes the next frame to the handler; false when it is incomplete, or the link is lost. */
   protected abstract readOne(): boolean
@@ -159,14 +160,14 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return this.pressure?.isOsd === true ? this.pool.osdOutput : this.pool.output
   }
 
-  /** The peer is a monitor: it is read at once, and its session has its own limits. */
+  /** Marks the peer as a monitor: its socket is read at once, and its session has its own limits. */
   trust(): void {
     this.outputGroup.remove(this.output)
     this.isTrusted = true
     this.outbox.isUrgent = true
   }
 
-  /** The peer is a client or a daemon that has logged in. */
+  /** Turns on back pressure, once a client or daemon has logged in. */
   serve(pressure: BackPressure): void {
     this.outputGroup.remove(this.output)
     this.queue = 'read'
@@ -174,7 +175,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.pool.limitSendQueue?.(this.socket)
   }
 
-  /** For a message that was just read: calls `deliver` in its turn. */
+  /** Queues a message that was just read: `deliver` is called in order, when back pressure allows. */
   enqueue(bytes: number, deliver: () => void): void {
     if (this.pressure === undefined) return void deliver()
     this.requests.push({ bytes, deliver })
@@ -199,7 +200,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.socket.destroy()
   }
 
-  /** Sends what was written, and gives up the open socket for another link. The handler is not called again. */
+  /** Sends what was written, and releases the open socket for use by another link. The handler is not called again. */
   protected detach(): Socket {
     this.flush()
     this.closed = true

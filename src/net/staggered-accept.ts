@@ -1,18 +1,18 @@
 /**
  * In a connection storm, the monitors of a quorum accept clients in alternating time slots.
  *
- * A client logs in at three monitors at once, keeps the first that lets it in, and closes the others. So two of three handshakes
- * are in vain. While clients arrive faster than one in ARRIVAL_MS, up to two monitors leave a new socket alone for WAIT_MS; by
- * then its client has usually logged in elsewhere and left. Which two follows from the time of day and the client's host, so
- * monitors need not talk about it, and each gets its share of the sessions.
+ * A client logs in at three monitors at once, keeps the first connection that succeeds, and closes the others. So two of three
+ * handshakes are wasted. While clients arrive faster than one per ARRIVAL_MS, up to two monitors delay a new socket for WAIT_MS; by
+ * then its client has usually logged in elsewhere and disconnected. Which two follows from the time of day and the client's host, so
+ * monitors need not coordinate, and each gets its share of the sessions.
  *
- * No socket waits here for longer than WAIT_MS, whatever the other monitors do or their clocks show. That holds for a peer
- * monitor's too, which cannot be told apart yet. If no client leaves in that time, these clients ask only this monitor, and
- * nobody waits for the next BACKOFF_MS.
+ * No socket waits here for longer than WAIT_MS, whatever the other monitors do or their clocks show. That also holds for the
+ * socket of a peer monitor, which cannot be recognized yet. If no client disconnects in that time, the clients evidently connect only
+ * to this monitor, and no socket is delayed for the next BACKOFF_MS.
  *
- * Differs (timing): In a connection storm, a monitor may answer a new connection 0.3 s late, because another
+ * Differs (timing): In a connection storm, a monitor may accept a new connection 0.3 s late, because another
  * monitor is likely to serve that client.
- * Limits: ARRIVALS_MAX sockets wait. Further ones begin at once.
+ * Limits: At most ARRIVALS_MAX sockets wait. Further sockets are not delayed.
  * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, _finish_hunting; option mon_client_hunt_parallel.
  */
 import type { Duplex } from 'node:stream'
@@ -23,7 +23,7 @@ import { type Cancel, NODE_SCHEDULER, type Scheduler } from './system.ts'
 
 /** A monitor's place in its quorum. */
 export interface Membership {
-  /** Among the members, from 0; -1 outside a quorum. */
+  /** This monitor's index among the members, from 0; -1 outside a quorum. */
   readonly index: number
   readonly members: number
   /** Monitors of the monmap that are not members. */
@@ -34,7 +34,7 @@ export const NO_MEMBERSHIP: Membership = { index: -1, members: 0, absent: 0 }
 
 const HUNT_PARALLEL = 3
 const ARRIVAL_MS = 20
-/** So many more than one in ARRIVAL_MS are a storm. */
+/** A storm begins when arrivals exceed the rate of one per ARRIVAL_MS by more than this many. */
 export const STORM_MIN = 20
 export const SLOT_MS = 250
 /** The sockets of one client reach the monitors at slightly different times: better two accepting than none. */
@@ -57,10 +57,10 @@ export class StaggeredAccept {
   private readonly scheduler: Scheduler
   private readonly membership: () => Membership
   private readonly waiting = new Map<Duplex, Cancel>()
-  /** Arrivals beyond one in ARRIVAL_MS, as of `arrivedMs`. */
+  /** Arrivals in excess of one per ARRIVAL_MS, as of `arrivedMs`. */
   private surplus = 0
   private arrivedMs = 0
-  /** How many sockets have left while they waited. */
+  /** How many sockets have closed while they waited. */
   private leftCount = 0
   private backoffMs = -Infinity
 

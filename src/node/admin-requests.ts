@@ -1,4 +1,4 @@
-/** The admin socket of a running monitor: turns requests into events and returns the answers. */
+/** The admin socket of a running monitor: turns requests into events and returns the replies. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { AdminReply } from '../admin/protocol.ts'
 import { listenAdminSocket, type AdminError, type AdminSocket } from '../admin/socket.ts'

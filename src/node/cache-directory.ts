@@ -1,6 +1,6 @@
 /**
- * The cache of downloaded files (download.ts) and of compiled code (compiled-script.ts). One for all projects of a user, and one
- * for all users of the machine. Its files are programs, so those that another user could have changed are not used.
+ * The cache of downloaded files (download.ts) and of compiled code (compiled-script.ts). There is one cache for all projects of a user,
+ * and one for all users of the machine. The files are executable code, so files that another user could have changed are not used.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync } from 'node:fs'
@@ -15,7 +15,7 @@ const ROOT = 0
 
 interface CacheUser {
   readonly xdgCacheHome: string | undefined
-  /** Undefined for a daemon without one. */
+  /** Undefined for a daemon without a home directory. */
   readonly home: string | undefined
   readonly isRoot: boolean
 }
@@ -64,7 +64,7 @@ const copiesOf = (directories: readonly string[], file: string): readonly string
 export const cached = (directories: readonly string[], file: string): string | undefined =>
   copiesOf(directories, file).find((path) => whyNotUsed(path) === undefined)
 
-/** A sentence for each copy of a file that `cached` ignores. */
+/** A warning for each copy of a file that `cached` ignores. */
 export const ignoredCopies = (directories: readonly string[], file: string): readonly string[] =>
   copiesOf(directories, file).flatMap((path) => {
     const why = whyNotUsed(path)

@@ -1,4 +1,4 @@
-/** Compacts the store of a running monitor, because the operator asked for it. */
+/** Compacts the store of a running monitor, at the operator's request. */
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
 import { awakeMs } from './os/clock.ts'

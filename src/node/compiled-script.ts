@@ -8,8 +8,8 @@
  *   runs                                u32; number of successive processes that have added to the code
  *   code                                as V8 writes it; at a multiple of eight, so that V8 need not copy it
  *
- * The file has code, so only users who can change the script itself may write it. A process that may not write beside the script,
- * such as a service of an installed package, has the file in its user's cache instead. V8 saves the functions that have run. The
+ * The file contains executable code, so only users who can change the script itself may write it. A process that may not write beside the
+ * script, such as a service of an installed package, keeps the file in its user's cache instead. V8 saves the functions that have run. The
  * first process has rarely served a client or been leader when it saves them; later processes add the functions that they have
  * run, up to RUNS_MAX processes. Node.js' own module cache exists only since release 22, in a directory that all users share.
  */
@@ -72,7 +72,7 @@ export const keepWhenQuiet = (): void => {
   process.once('exit', keepCompiled)
 }
 
-/** Runs the script at `path`; gives what it exports. */
+/** Runs the script at `path`; returns its exports. */
 export const runScript = (path: string): unknown => {
   const bytes = readFileSync(path)
   const isBeside = isWritable(dirname(path))
@@ -89,7 +89,8 @@ export const runScript = (path: string): unknown => {
   const run = script.runInThisContext() as (...scope: readonly unknown[]) => void
   const module: { exports: unknown } = { exports: {} }
   run(module.exports, createRequire(path), module, path, dirname(path))
-  // With `--setuser`, root is another user by the time the process is quiet, and must not run code that this user has saved.
+  // With `--setuser`, the process has dropped root by the time it is quiet, and root must not run code saved by another user. So root saves
+  // now.
   if (!isCompiled && process.geteuid?.() === ROOT) saveCode(path, isBeside, bytes, script, 0)
   return module.exports
 }
@@ -125,7 +126,10 @@ const ownCode = (path: string, script: Buffer): CachedCode | undefined => {
   return codePath === undefined ? undefined : cachedCode(codePath, script)
 }
 
-/** A file of another user than the script's owner is ignored, and so is one that more users can write than the script. */
+/**
+ * The compiled code next to the script. It is ignored if its owner is neither the script's nor a trusted user, or if more users can write
+ * it than the script.
+ */
 const codeBeside = (path: string, script: Buffer): CachedCode | undefined => {
   const codePath = codePathOf(path)
   const [ofCode, ofScript] = [E.tryCatch(() => statSync(codePath), String), statSync(path)]
@@ -159,7 +163,7 @@ const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script
   const unfinished = `${codePath}.${randomUUID()}`
   try {
     writeFileSync(unfinished, Buffer.concat([header, code]), { flag: 'wx', mode })
-    // The monitor's umask closes new files to others, who may read the script.
+    // The monitor's umask would hide the file from other users who may read the script.
     chmodSync(unfinished, mode)
     renameSync(unfinished, codePath)
   } finally {
@@ -175,7 +179,7 @@ const ownDirectory = (): string | undefined =>
     return isWritable(directory) && whyNotSavedIn(directory) === undefined
   })
 
-/** After a failure, the next start takes as long as this one. */
+/** Errors are ignored: the next start then merely takes as long as this one. */
 const saveCode = (path: string, isBeside: boolean, bytes: Buffer, script: Script, runs: number): void => {
   E.tryCatch(() => {
     const directory = isBeside ? undefined : ownDirectory()

@@ -1,4 +1,4 @@
-/** What the core learns of its process, once, at the start. */
+/** Builds the configuration that the core receives once, at the start. */
 import { MONITOR_LIMITS } from '../monitor/limits.ts'
 import type { MonitorConfig } from '../monitor/state.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -20,6 +20,6 @@ export const configOf = (
   metadata,
   ...startOfClocks(),
   trace,
-  // Recordings contain this value, and those of production replay with the limits of the code that replays them.
+  // Recordings contain this configuration. The default limits are left out, so that a replay uses those of the code that runs it.
   ...(limits.monitor === MONITOR_LIMITS ? {} : { limits: limits.monitor }),
 })

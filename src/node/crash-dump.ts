@@ -1,10 +1,10 @@
 /**
- * A directory about the fatal error of a monitor, which Ceph's service `ceph-crash` posts to the cluster:
+ * Writes a crash report directory for a fatal error of a monitor, which Ceph's service `ceph-crash` posts to the cluster:
  * `ceph crash ls` shows it.
  *
- * Grammar: crash_dir/CRASH_ID/{meta, log, done}; meta is JSON, and done says that the others are complete.
- * Source: ceph src/global/signal_handler.cc handle_fatal_signal; src/ceph-crash.in; src/pybind/mgr/crash/module.py, which reads
- *         the function's name of each line of the backtrace between brackets, and parts of assert_msg between its words.
+ * Grammar: crash_dir/CRASH_ID/{meta, log, done}; meta is JSON, and done marks the other two as complete.
+ * Source: ceph src/global/signal_handler.cc handle_fatal_signal; src/ceph-crash.in; src/pybind/mgr/crash/module.py, which takes
+ *         the function name from between the parentheses of each backtrace line, and splits assert_msg at its fixed words.
  */
 import { randomUUID } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -33,7 +33,7 @@ interface Crash {
   readonly log: string
 }
 
-/** `    at name (file:1:2)`, or without a name. */
+/** Matches a line of a stack trace: `    at name (file:1:2)`, or the same without a name. */
 const FRAME = /^\s+at (?:(.+) \((.*)\)|(.*))$/
 
 interface Frame {

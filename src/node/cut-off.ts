@@ -1,9 +1,9 @@
 /**
  * `monclave cut off` at the admin socket: this monitor drops all messages to and from the named monitors, until the next
- * such command. A command without names ends this. Tests use it to partition a quorum without privileges over the network.
+ * such command. A command without names ends the partition. Tests use it to partition a quorum without privileges over the network.
  *
  * A monitor does so only when its own `ceph.conf` or command line sets monclave_allow_cut_off. Ceph has no such command, and
- * `ceph tell` does not know it.
+ * `ceph tell` does not accept it.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'

@@ -1,10 +1,10 @@
 /**
  * Downloads files that the project needs and that no npm package has: from a Maven repository, on first use, into a cache.
- * The caller knows the file's hash and accepts no other file.
+ * The caller verifies the file against a pinned hash.
  *
  * MVNW_REPOURL names a repository to use instead of Maven Central, and MVNW_USERNAME and MVNW_PASSWORD log in to it, as for
- * Maven's own wrapper. The URL may also have the password, or be that of a directory (file:). Without a repository of the user,
- * Maven is tried when Maven Central cannot be read: its settings may name a mirror.
+ * Maven's own wrapper. The URL may also contain the password, or name a directory (file:). If the user has named no repository,
+ * the `mvn` program is tried when Maven Central cannot be read: its settings may name a mirror.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { execFile } from 'node:child_process'
@@ -26,7 +26,7 @@ export interface Artifact {
   readonly version: string
 }
 
-/** Bytes of a file, from `offset` on. */
+/** A byte range of a file, from `offset` on. */
 export interface Part {
   readonly offset: number
   readonly length: number
@@ -76,7 +76,7 @@ export const fetchJar = async (
   )(copied)
 }
 
-/** The repository's URL with the name and the password of the environment, unless it has others. */
+/** The repository's URL with the user name and password from the environment, unless it already contains credentials. */
 const withLogin = (repository: string): string => {
   const username = process.env['MVNW_USERNAME'] ?? ''
   if (username === '' || !URL.canParse(repository)) return repository
@@ -91,7 +91,7 @@ const withLogin = (repository: string): string => {
 const partOf = (file: Buffer, part: Part | undefined): Buffer =>
   part === undefined ? file : file.subarray(part.offset, part.offset + part.length)
 
-/** Undefined where there is no Maven. */
+/** Fetches the jar with `mvn`; undefined when Maven is not installed. */
 const copyWithMaven = async (artifact: Artifact): Promise<E.Either<string, Buffer> | undefined> => {
   const coordinates = `${artifact.group}:${artifact.name}:${artifact.version}`
   const directory = await mkdtemp(join(tmpdir(), 'monclave-maven-'))
@@ -138,7 +138,7 @@ export const fetchUrl = async (
     // Not every server supports ranges.
     return E.right(partOf(content, statusCode === PARTIAL_CONTENT ? undefined : part))
   } catch (problem) {
-    // What looks like the host is then a part of the password.
+    // With an @ in the path, what was parsed as the host is a part of the credentials, and must not be shown.
     const why = place.pathname.includes('@')
       ? reason(problem).replaceAll(place.hostname, '…')
       : reason(problem)
@@ -172,7 +172,7 @@ const reason = (problem: unknown): string => {
 export const sha256Of = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
 
 /**
- * Saves a file in the first directory that this user can write and no other can change; gives its path. Every user can read it,
+ * Saves a file in the first directory that this user can write and no other can change; returns its path. Every user can read it,
  * whatever the umask: root may download it for a monitor with a user of its own. Errors: why no directory can be used.
  */
 export const keep = async (

@@ -1,10 +1,10 @@
-/** Encodes a message for several peers in a row once, and a large one once for any number. */
+/** Caches encodings: a message sent to several peers in a row is encoded once, and so is a large message, whenever it is sent. */
 import { encodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { BULK_BYTES_MIN } from '../net/outgoing.ts'
 
 export class Encoder {
-  /** Services give the same message to all who subscribe to the same maps. */
+  /** Services send the same message object to all subscribers of the same maps. */
   private readonly large = new WeakMap<Message, RawMessage>()
   private last: { readonly message: Message; readonly raw: RawMessage } | undefined
 

@@ -5,13 +5,14 @@
  * neither heartbeats nor elections. Then the event is handled again, as if it had arrived only now. Events of the same lane,
  * such as the messages of one connection, keep their order and wait behind it.
  *
- * It is also the scheduler of monitor/run-queue.ts. What an event leaves to later steps follows it at once, while the lease that
- * it has found still holds. After SLICE_MS the rest waits until sockets and timers have been served.
+ * It is also the scheduler of monitor/run-queue.ts. Work that an event defers to later steps runs right after it, while the lease
+ * that the event has seen is still valid. After SLICE_MS the rest waits until sockets and timers have been served.
  *
- * Limits: An event reads from the disk directly, and all other events wait, when the cache does not keep what it needs: after
- * MISSES_MAX misses in ranges or of values that were loaded for it before, after RANGE_BYTES_MAX of ranges, or after VALUES_MAX
- * values, or when it misses one after LOADS_PER_VALUE_MAX loads. So does the first event of a lane with more than LANE_EVENTS_MAX, or with more
- * than LANE_BYTES_MAX of messages behind it.
+ * Limits: An event reads from the disk directly, and all other events wait, when the cache does not retain the data that it needs:
+ * - after MISSES_MAX misses, counting those in ranges and those of values that were already loaded for this event;
+ * - after RANGE_BYTES_MAX of ranges or VALUES_MAX values were loaded for it;
+ * - when it misses a value that was loaded LOADS_PER_VALUE_MAX times;
+ * - when it is first in a lane with more than LANE_EVENTS_MAX events, or with more than LANE_BYTES_MAX of messages behind it.
  */
 import type { MonitorEvent, Stamp, TimerName } from '../monitor/event.ts'
 import type { Runnable } from '../monitor/run-queue.ts'
@@ -46,7 +47,10 @@ export const EVENT_LIMITS: EventLimits = {
 }
 
 export const BACKLOG_SLICE_MS_MAX = 200
-/** Waiting requests get twice the time of all else. With a fixed slice, a busy monitor would read more than it ever answers. */
+/**
+ * The request queue gets twice the time that sockets and timers have just used. With a fixed slice, a busy monitor would read more requests
+ * than it ever replies to.
+ */
 const backlogSliceMs = (othersMs: number): number =>
   Math.min(Math.max(SLICE_MS, 2 * othersMs), BACKLOG_SLICE_MS_MAX)
 
@@ -54,14 +58,14 @@ const backlogSliceMs = (othersMs: number): number =>
 type Unstamped<A> = A extends unknown ? Omit<A, keyof Stamp> : never
 export type UnstampedEvent = Unstamped<MonitorEvent>
 
-/** What an event has had to wait for so far. */
+/** The cache misses and loads of one event so far. */
 interface Tried {
   readonly misses: number
   /** The key of each load of a value; the first miss of each value is not among `misses`. */
   readonly values: readonly string[]
   /** Total size of the ranges read. */
   readonly rangeBytes: number
-  /** What the next miss in a range reads ahead. */
+  /** How many bytes the next miss in a range reads ahead. */
   readonly aheadBytes: number
 }
 
@@ -97,7 +101,7 @@ export class EventQueue {
   private readonly lanes = new Map<string, UnstampedEvent[]>()
   /** Events before `Started`, which reads the data that the others need; undefined after `Started`. */
   private early: UnstampedEvent[] | undefined = []
-  /** Those for which a Resume is due. */
+  /** The runnables for which a Resume event is pending. */
   private readonly scheduled = new Set<Runnable>()
   private sliceEndMs: number | undefined
   private isRunning = false

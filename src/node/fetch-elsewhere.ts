@@ -1,5 +1,5 @@
 /**
- * Has another process fetch the RocksDB library. So the monitor's program has no code for downloads, and the process has the
+ * Downloads the RocksDB library in a child process. So the monitor's program needs no code for downloads, and the child gets the
  * user's certificates, which Node.js reads only when it starts and which `bin/ceph-mon` does not pass on.
  */
 import * as E from 'fp-ts/lib/Either.js'

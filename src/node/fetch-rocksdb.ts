@@ -9,7 +9,7 @@ import { cacheDirectories, ignoredCopies } from './cache-directory.ts'
 import { fetchJar, jarUrl, keep, sha256Of, type Artifact, type Progress } from './download.ts'
 import { BY_NAME, JAR, keptNameOf, platformName, VERSION, type JarFile } from './rocksdb-file.ts'
 
-/** The path of the library, which is in the cache from now on. Errors: what was tried, and what the user can do. */
+/** Downloads the library into the cache and returns its path. Errors: what was tried, and what the user can do. */
 export const fetchRocksdb = async (file: JarFile): Promise<E.Either<Error, string>> => {
   for (const line of ignoredCopies(cacheDirectories('rocksdb'), keptNameOf(file)))
     process.stderr.write(`${line}\n`)
@@ -34,7 +34,7 @@ Do one of these:
   - take ${file.name} out of ${jarUrl(JAR)}, and name it: ${BY_NAME}`
 
 const MEGABYTE = 1e6
-/** Without a terminal, a line for each such part of the file. */
+/** Without a terminal, progress is printed in this many lines. */
 const PARTS = 4
 
 /** Reports progress on a terminal in one line, which each call overwrites; elsewhere, such as in CI, in a few lines. */

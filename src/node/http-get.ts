@@ -1,5 +1,5 @@
 /**
- * GET over HTTP and HTTPS, through the user's proxy if there is one. The `fetch` of Node.js knows no proxies before releases
+ * GET over HTTP and HTTPS, through the user's proxy if there is one. The `fetch` of Node.js supports no proxies before releases
  * 22.21 and 24.5, and refuses URLs with a password.
  */
 import { HttpProxyAgent } from 'http-proxy-agent'
@@ -15,7 +15,7 @@ const REDIRECTS_MAX = 5
 const SILENCE_MS_MAX = 30_000
 const REDIRECTS: readonly (number | undefined)[] = [301, 302, 303, 307, 308]
 
-/** The answer to a GET; redirects are followed. Rejects when there is none; no error message has a password. */
+/** Sends a GET and follows redirects. Rejects when there is no response; no error message contains a password. */
 export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): Promise<IncomingMessage> => {
   let target = url
   let login = basicOf(url)
@@ -30,7 +30,7 @@ export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): 
     answer.destroy()
     if (redirects === REDIRECTS_MAX) return Promise.reject(new Error('too many redirects'))
     const next = new URL(location, target)
-    // A password is for the server that the user named.
+    // Credentials are sent only to the origin that they were given for.
     login = basicOf(next) ?? (next.origin === target.origin ? login : undefined)
     target = next
   }

@@ -18,7 +18,7 @@ export interface Limits {
   readonly unwrittenBytesMax: number
   /** Not enforced by this value, but the others must have room for it: the longest output of a command. */
   readonly outputBytes: number
-  /** Likewise: the other fields of a message. */
+  /** Not enforced either: the room that is left for the other fields of a message. */
   readonly marginBytes: number
 }
 
@@ -54,7 +54,7 @@ const relationsOf = ({ monitor, net, store, events, outputBytes }: Limits): read
   ]
 }
 
-/** The first relation that `limits` violate, as a sentence. */
+/** Describes the first relation that `limits` violate. */
 export const brokenRelation = (limits: Limits): string | undefined => {
   const broken = relationsOf(limits).find(([, bytes, limit]) => bytes + limits.marginBytes > limit)
   return broken && `the limits violate that ${broken[0]}: ${broken[1]} of ${broken[2]} bytes`

@@ -1,4 +1,4 @@
-/** Where a monitor listens: on each of its addresses, with the protocol that the address names. */
+/** Makes a monitor listen on each of its addresses, with the protocol that the address names. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import {
@@ -29,7 +29,7 @@ const V1_ONLY =
   "this monitor has only a v1 address, so it cannot form a quorum with Ceph's own monitors; if there are any, run " +
   "'ceph mon enable-msgr2' before you replace one"
 
-/** Errors: a sentence. Closes those of `earlyPorts` that are not in `bindAddrs`. */
+/** Errors: a message for the user. Closes those of `earlyPorts` that are not in `bindAddrs`. */
 export const listenOn = (
   messenger: Pick<Messenger, 'bind'>,
   setup: ListenSetup,

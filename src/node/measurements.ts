@@ -1,4 +1,4 @@
-/** Measures what happens outside of the core and Ceph's monitors count: messages, the store, the process. */
+/** Collects the performance counters of Ceph's monitors that lie outside the core: messages, the store, the process. */
 import { performance } from 'node:perf_hooks'
 import type { Average } from '../monitor/tell/counter-type.ts'
 import type { Tally } from '../monitor/tell/tally.ts'
@@ -7,7 +7,7 @@ import { type StoreMeasures, Times } from '../store/store-measures.ts'
 import type { Step } from '../watch/history.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 
-/** Whether the answer to this event may show counters. */
+/** Whether the reply to this event may show counters. */
 export const showsCounters = (unstamped: UnstampedEvent): boolean =>
   unstamped._tag === 'AdminRequest' ||
   (unstamped._tag === 'TimerFired' && unstamped.timer === 'mgrReport') ||
@@ -25,7 +25,7 @@ export class Measurements {
     this.store = store
   }
 
-  /** The core has no clock that runs during a step. */
+  /** Times the steps that refresh from Paxos: the core has no clock that runs during a step. */
   follow({ before, after, event, endedAwakeMs }: Step): void {
     if (before.counters['paxos.refresh'] !== after.counters['paxos.refresh'])
       this.refresh.add(endedAwakeMs - event.awakeMs)

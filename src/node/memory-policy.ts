@@ -7,10 +7,10 @@ import type { MemoryShortage } from '../service/health/memory.ts'
 export const CHECK_MS = 1000
 const MIB = 1 << 20
 
-/** As a share of one processor. */
+/** The highest load that counts as idle, as a share of one processor. */
 const IDLE_LOAD_MAX = 0.03
 const IDLE_CHECKS = 10
-/** Between two releases, unless memory grows near a limit. */
+/** Checks between two releases of memory, unless memory grows near a limit. */
 const PAUSE_CHECKS = 60
 /** A busy monitor empties its block cache this often: it would fill with blocks of tables that compaction has deleted. */
 const CACHE_CHECKS = 300
@@ -21,14 +21,14 @@ const NEAR_GROWTH = 1.1
 const NEAR = 0.8
 const RELIEVED = 0.7
 /**
- * A monitor exits when so many releases in a row leave it above monclave_memory_limit. It throttles its clients after the first, and
+ * A monitor exits when this many releases in a row leave it above monclave_memory_limit. It throttles its clients after the first, and
  * the other monitors theirs a tick later.
  */
 const RELEASES_ABOVE_MAX = 3
 
 export type MemoryAction = 'DropCaches' | 'Collect' | 'Trim' | 'Exit'
 
-/** For successive checks. One collection compacts only a part of the heap. */
+/** The actions of one release, spread over successive checks. One collection compacts only a part of the heap. */
 const RELEASE: readonly (readonly MemoryAction[])[] = [
   ['DropCaches', 'Collect'],
   ['Trim', 'Collect'],
@@ -40,7 +40,7 @@ export interface MemorySample {
   readonly bytes: number
   /** The share of a processor that was used since the last check. */
   readonly load: number
-  /** Infinity without such a limit. */
+  /** The limits of `monclave_memory_limit` and of the cgroup; Infinity without such a limit. */
   readonly optionBytes: number
   readonly cgroupBytes: number
   /** V8's heap, which has a limit of its own. */
@@ -84,7 +84,7 @@ export class MemoryPolicy {
     return RELEASE[this.checksSinceRelease] ?? this.periodicActions()
   }
 
-  /** These are cheap even under load. */
+  /** Periodic actions that are cheap even under load. */
   private periodicActions(): readonly MemoryAction[] {
     // Freed buffers leave gaps in the C library's heap.
     const trim = ++this.checks % PAUSE_CHECKS === 0 ? (['Trim'] as const) : []

@@ -1,8 +1,8 @@
 /**
- * Orders network after disk: a message to a peer monitor is sent only when every durable write that was ordered before it is
+ * Orders sends after writes: a message to a peer monitor is sent only when every durable write that was ordered before it is
  * on disk. Messages keep their order.
  *
- * They also wait while more than UNWRITTEN_BYTES_MAX are not written yet, durable or not: when this monitor copies the store
+ * Messages also wait while more than UNWRITTEN_BYTES_MAX are not written yet, durable or not: when this monitor copies the store
  * of a peer, it requests more data only as fast as it can write it.
  */
 import type { Message } from '../message/message.ts'
@@ -51,7 +51,7 @@ export class MonSender {
     else this.held.push({ after, depart })
   }
 
-  /** A write, durable or not, and all before it are done. */
+  /** Called when a write, durable or not, and all writes before it have completed. */
   writeDone(write: number): void {
     this.pending = this.pending.filter((one) => one.write > write)
     const ready = this.held.filter(({ after }) => after <= write)

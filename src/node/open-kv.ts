@@ -1,4 +1,4 @@
-/** Opens the store on disk with the RocksDB library that this machine has, or fetches. */
+/** Opens the store on disk with the RocksDB library of this machine, which is downloaded if necessary. */
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { Kv, StoreError } from '../store/kv.ts'

@@ -1,4 +1,4 @@
-/** The monitor's HTTP server for metrics and the live page, when an option asks for it; else none of its code is loaded. */
+/** The monitor's HTTP server for metrics and the live page, if `monclave_metrics_addr` is set; else none of its code is loaded. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { MonitorState } from '../monitor/state.ts'
 import type { PeerPoller } from '../watch/peer-poller.ts'

@@ -1,6 +1,6 @@
 /**
- * `ceph daemon … --daemon-output-file PATH`: the monitor writes a command's JSON to a file on its own machine, and answers with
- * the file's path and size. The path `:tmp:` asks for a new file, named after tmp_file_template.
+ * `ceph daemon … --daemon-output-file PATH`: the monitor writes a command's JSON to a file on its own machine, and replies with
+ * the file's path and size. The path `:tmp:` requests a new file, named after tmp_file_template.
  *
  * Source: ceph src/common/admin_socket.cc AdminSocket::execute_command of release 20.
  */

@@ -28,7 +28,10 @@ export const proxyFor = (url: URL, env: Environment): URL | string | undefined =
     : `${name} is not the address of an HTTP proxy, such as http://proxy:3128`
 }
 
-/** `entry` is an address or a network: `::1`, `10.0.0.0/8`. Names are not resolved. Source: curl(1), NO_PROXY. */
+/**
+ * Whether the URL's host is within `entry`, an address or a network: `::1`, `10.0.0.0/8`. Names are not resolved. Source: curl(1),
+ * NO_PROXY.
+ */
 const isInNetwork = ({ hostname }: URL, entry: string): boolean => {
   const host = hostname.replace(/^\[|\]$/g, '')
   const [, address = '', bits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(entry) ?? []

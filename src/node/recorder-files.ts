@@ -2,7 +2,7 @@
  * The files of one monitor in the directory of a recording. They are written in the background, so that a slow disk holds up no
  * step, and only the monitor's user can read them.
  *
- * Limits: `bytesMax` bytes in FILES_MAX files, of which the oldest are removed first; BACKLOG_BYTES_MAX that wait for the disk.
+ * Limits: `bytesMax` bytes in FILES_MAX files, of which the oldest are removed first; at most BACKLOG_BYTES_MAX wait for the disk.
  */
 import { type FileHandle, mkdir, open, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -20,7 +20,7 @@ interface Written {
 }
 
 export class RecorderFiles {
-  /** Of the newest file, including what waits for the disk. */
+  /** The size of the newest file, including what waits for the disk. */
   currentBytes = 0
   private readonly directory: string
   private readonly name: string
@@ -72,7 +72,7 @@ export class RecorderFiles {
     }
   }
 
-  /** Ends when all that was appended is written. */
+  /** Resolves when all that was appended is written. */
   close(): Promise<void> {
     this.later(() => this.closeFile())
     return this.done
@@ -97,7 +97,7 @@ export class RecorderFiles {
       files.length > FILES_MAX || files.reduce((sum, file) => sum + file.bytes, 0) > this.bytesMax
     while (files.length > 1 && isFull()) await rm(this.pathOf(files.shift()?.number ?? 0), { force: true })
     const { bytesWritten } = await handle.writev([...parts])
-    // A write that fills the disk is only short. The next one has the error.
+    // A write that fills the disk returns a short count without an error; the next write reports the error.
     if (bytesWritten < length) await handle.writeFile(Buffer.concat(parts).subarray(bytesWritten))
   }
 

@@ -1,7 +1,7 @@
 /**
  * `monclave_recorder`: keeps the last steps of a monitor in a few files, each of which can be replayed without the earlier ones.
- * No problem of the recorder ends the monitor: it is logged, and the recording goes on in a new file after PAUSE_MS.
- * Steps that cannot be replayed without an earlier file never push that file out.
+ * An error of the recorder never stops the monitor: it is logged, and the recording continues in a new file after PAUSE_MS.
+ * A file is never deleted to make room for steps that cannot be replayed without it.
  *
  * Limits: a step is passed to the system within FLUSH_MS, so a killed process loses the steps of that time.
  */
@@ -23,13 +23,16 @@ import { MONCLAVE_VERSION } from './version.ts'
 
 const FLUSH_MS = 500
 const BLOCK_BYTES_MAX = 96 << 10
-/** Blocks wait until they are so long together, or for FLUSH_MS: a write costs more than the bytes of one. */
+/** Blocks are buffered up to this total size, or for FLUSH_MS: the overhead of a write exceeds the cost of one block's bytes. */
 const UNSENT_BYTES_MAX = 1 << 20
 const PIECES_PER_BLOCK = 4
 const PAUSE_MS = 60_000
-/** After a snapshot that was too large; it doubles with each. The state is large for a moment while a monitor catches up. */
+/**
+ * The first delay before retrying a snapshot that was too large; it doubles with each failure. The state is large for a moment while a
+ * monitor catches up.
+ */
 const RETRY_MS_FIRST = 1000
-/** Left free for the heads of files whose snapshots are given up. */
+/** Space reserved for the headers of files whose snapshots are abandoned. */
 const HEADS_BYTES = 16 << 10
 /**
  * The snapshot of a file may take this share of the recording's size, and at most PART_BYTES_MAX, because a replay reads a file at
@@ -37,7 +40,10 @@ const HEADS_BYTES = 16 << 10
  */
 const PART_SHARE = 1 / 5
 const PART_BYTES_MAX = 256 << 20
-/** An idle monitor deflates everything, in at most a thousandth of its time. One that records more than that deflates nothing. */
+/**
+ * The compression budget, at most a thousandth of the monitor's time. An idle monitor deflates everything; a monitor that records at a
+ * higher rate deflates nothing.
+ */
 const DEFLATED_BYTES_PER_MS = 32
 const DEFLATED_AT_ONCE_MAX = 1 << 20
 
@@ -49,21 +55,21 @@ export class Recorder {
   private readonly partBytes: number
   private readonly bytesMax: number
   private fileBytes = 0
-  /** Of the earlier files that a replay of the current one needs; Infinity if steps between them are lost. */
+  /** The size of the earlier files that a replay of the current one needs; Infinity if steps between them are lost. */
   private neededBytes = 0
   private retryMs = RETRY_MS_FIRST
   /** When to try a snapshot again. */
   private retryAtMs: number | undefined
-  /** Frames that are not given to `files` yet. */
+  /** Frames that have not been passed to `files` yet. */
   private unsent = new Writer()
-  /** Memory for the next of them. New memory would wait so long that only a full garbage collection frees it. */
+  /** A buffer to reuse for `unsent`. A new buffer would live so long that only a full garbage collection frees it. */
   private spare: Writer | undefined
   /** The state with which the current file begins, until it is written. */
   private snapshot:
     { readonly pieces: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
   private pausedUntilMs: number | undefined
   private timer: NodeJS.Timeout | undefined
-  /** By `awakeMs`: when all that has been deflated, or was too much for that, is paid for. */
+  /** The rate limiter of compression: the time, by `awakeMs`, up to which the budget is used by the bytes recorded so far. */
   private deflatedUntilMs = -Infinity
 
   constructor(config: MonitorConfig, disk: Disk, log: Recorder['log'], jobs?: Jobs) {
@@ -79,13 +85,13 @@ export class Recorder {
     )
   }
 
-  /** As `initialMonitor`. */
+  /** Like `initialMonitor`, and starts the recording. */
   start(monmap: MonMap): MonitorState {
     this.beginFile()
     return this.tape.start(this.config, monmap)
   }
 
-  /** As `step`. */
+  /** Like the core's `step`, and records the step. */
   readonly step = (state: MonitorState, event: MonitorEvent): Stepped => {
     if (this.tape.length >= BLOCK_BYTES_MAX) {
       this.endBlock()
@@ -98,7 +104,7 @@ export class Recorder {
     return this.tape.step(state, event)
   }
 
-  /** Before the step of a message, so that large ones do not make a file much longer than it should be. */
+  /** Announces a message before its step, so that large messages do not make a file much longer than it should be. */
   expect({ front, data }: RawMessage): void {
     this.tape.expect(front.length + data.length)
   }
@@ -136,13 +142,13 @@ export class Recorder {
     this.continueSnapshot()
   }
 
-  /** One piece in each turn of the event loop: the state of a large cluster takes seconds. */
+  /** Adds one chunk in each turn of the event loop: a snapshot of a large cluster takes seconds. */
   private continueSnapshot(): void {
     this.addPiece()
     if (this.snapshot !== undefined) setImmediate(() => this.continueSnapshot())
   }
 
-  /** The pieces are written when all are made: a snapshot that is given up must not push out the files before it. */
+  /** The chunks are written only when all exist: an abandoned snapshot must not cause earlier files to be deleted. */
   private addPiece(): void {
     const { snapshot } = this
     if (snapshot === undefined) return

@@ -5,7 +5,7 @@ import type { Artifact, Part } from './download.ts'
 
 /** Tables of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md, 9.0.0. */
 export const VERSION = '8.11.4'
-/** What earlier versions of Monclave have downloaded. */
+/** The RocksDB version that earlier versions of Monclave have downloaded. */
 const FORMER_VERSION = '7.10.2'
 export const JAR: Artifact = { group: 'org.rocksdb', name: 'rocksdbjni', version: VERSION }
 
@@ -15,7 +15,7 @@ export interface JarFile extends Part {
   readonly sha256: string
 }
 
-/** How users name their own library. */
+/** How users specify their own library, for error messages. */
 export const BY_NAME = 'MONCLAVE_ROCKSDB=FILE'
 
 export const FILES: Readonly<Record<string, JarFile>> = {

@@ -4,7 +4,7 @@
  * Order: the file named by MONCLAVE_ROCKSDB; the cache; Maven Central.
  *
  * It is not part of the package, because each platform needs another file of 3 to 5 MB, and no package of npm can be a
- * dependency instead: `rocksdb-native` is the only one whose files export RocksDB's C interface, and it has a release 10 for
+ * dependency instead: `rocksdb-native` is the only one whose files export RocksDB's C interface, and it contains RocksDB 10 for
  * all platforms, in 60 MB.
  *
  * The system's own library is used only when it is named. A later version may write files that Ceph cannot read, and
@@ -18,7 +18,10 @@ import { BY_NAME, FILES, formerLibrary, type JarFile, keptNameOf, platformName }
 
 type Fetch = (file: JarFile) => Promise<E.Either<Error, string>>
 
-/** The library, loaded; `fetch` gives its path when it is not in the cache. Errors: what was tried, and what the user can do. */
+/**
+ * Loads the library; `fetch` downloads it and returns its path when it is not in the cache. Errors: what was tried, and what the user can
+ * do.
+ */
 export const rocksdbFrom =
   (fetch: Fetch): TE.TaskEither<Error, RocksdbLibrary> =>
   async () => {

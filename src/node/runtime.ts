@@ -48,7 +48,7 @@ import { NODE_SYSTEM, type System } from './system.ts'
 import { isDoneWithin, timers, type Timers } from './timer.ts'
 import { openTrace, type TraceFile } from './trace-file.ts'
 
-/** How long the end of a monitor waits for a disk that may hang. */
+/** How long a stopping monitor waits for a disk that may hang. */
 const CLOSE_MS = 10_000
 
 export const startMonitorOn =
@@ -190,7 +190,7 @@ class Runtime {
     this.messenger.close(connection, why)
   }
 
-  /** Queues what happened; events that effects cause are handled after the effects. */
+  /** Queues an event; events that effects cause are handled after the effects. */
   private post(unstamped: UnstampedEvent): void {
     if (showsCounters(unstamped)) this.events.add({ _tag: 'Measured', measured: this.measurements.tally() })
     this.events.add(unstamped)
@@ -353,7 +353,7 @@ class Runtime {
     this.tasks.storeChanged()
     const done = this.setup.kv.commit(transaction, { sync: durable })()
     void done.then((result) => {
-      if (this.isEnding) return // What waited for it can no longer be sent.
+      if (this.isEnding) return // Messages held for this write can no longer be sent.
       if (E.isLeft(result)) {
         // The store's content is now unknown, so no message that depends on it may be sent.
         void this.stop(1, describeStoreError(result.left))

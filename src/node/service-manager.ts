@@ -1,5 +1,5 @@
 /**
- * A monitor that runs as a systemd service (Type=notify) tells systemd when it is ready, what it does, and when it ends;
+ * A monitor that runs as a systemd service (Type=notify) notifies systemd when it is ready, of its status, and when it stops;
  * with WatchdogSec also that it is still alive. Without NOTIFY_SOCKET in the environment it does none of this.
  *
  * A monitor is ready when it listens, with or without a quorum: the first monitors of a cluster wait for the others, which
@@ -20,18 +20,18 @@ const INFINITY_USEC = 2 ** 64
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-/** The part of a monitor's state that is reported to the manager. */
+/** The part of a monitor's state that is reported to systemd. */
 type Work = Pick<MonitorState, 'phase' | 'quorum' | 'monmap'>
 
 export interface ServiceManager {
-  /** Reports what the monitor does, if that has changed. */
+  /** Reports the monitor's status, if that has changed. */
   readonly stepped: (before: Work, after: Work) => void
   readonly stopping: () => void
   /** Sends the last report. */
   readonly ended: (reason: string) => void
 }
 
-/** How often process `pid` reports that it is alive, in milliseconds; undefined when the manager does not expect that. */
+/** How often process `pid` reports that it is alive, in milliseconds; undefined when systemd does not expect that. */
 export const aliveMs = (env: Environment, pid: number): number | undefined => {
   const microseconds = Number(env['WATCHDOG_USEC'])
   const isOther = Number(env['WATCHDOG_PID'] ?? pid) !== pid
@@ -40,7 +40,7 @@ export const aliveMs = (env: Environment, pid: number): number | undefined => {
   return isDue ? Math.min(microseconds / 2000, TIMER_MS_MAX) : undefined
 }
 
-/** `leader, quorum a,b of a,b,c` */
+/** The status line, such as `leader, quorum a,b of a,b,c`. */
 export const describeWork = (work: Work): string => {
   const { phase, monmap } = work
   const members = quorumNames(work)
@@ -50,8 +50,8 @@ export const describeWork = (work: Work): string => {
 }
 
 /**
- * Tells the manager that started this process, if there is one, that the monitor is ready. `complain` is called with the
- * first of several failures in a row to reach the manager.
+ * Notifies the service manager that started this process, if there is one, that the monitor is ready. `complain` is called with the
+ * first of consecutive failures to reach the service manager.
  */
 export const tellReady = (
   env: Environment,

@@ -12,20 +12,20 @@ import type { Logger } from './log/logger.ts'
 
 export interface MonitorSetup {
   readonly options: Options
-  /** Open, and closed by the runtime when the monitor ends. */
+  /** The open store, which the runtime closes when the monitor stops. */
   readonly kv: Kv
   /** The content of `kv`. */
   readonly store: StoreView
   readonly monmap: MonMap
   /** Where others reach this monitor. */
   readonly addrs: EntityAddrvec
-  /** What the monmap has in their place, if this machine has moved. */
+  /** The old addresses that the monmap still has, if this machine has moved. */
   readonly movedFrom?: EntityAddrvec | undefined
   /** Addresses at which other monitors of this cluster may be, besides those in the monmap. */
   readonly hosts: readonly EntityAddrvec[]
   /** The CRUSH location that the command line gives to this monitor. */
   readonly location?: ReadonlyMap<string, string>
-  /** Where it listens; the same unless public_bind_addr says otherwise. */
+  /** Where this monitor listens; the same as `addrs` unless `public_bind_addr` is set. */
   readonly bindAddrs: EntityAddrvec
   /** The data directory's keyring. */
   readonly keyring: KeyMap
@@ -33,7 +33,7 @@ export interface MonitorSetup {
   readonly logger: Logger
   /** Without it, a start repeats the last lines of the cluster log. */
   readonly logPosition?: LogPosition
-  /** Open already; the runtime closes those that are not among `bindAddrs`. */
+  /** Ports that are already open; the runtime closes those that are not among `bindAddrs`. */
   readonly earlyPorts?: readonly EarlyPort[]
 }
 
@@ -44,12 +44,12 @@ export interface Ending {
 }
 
 export interface RunningMonitor {
-  /** Asks the monitor to end; `ended` resolves when it has, and says whether it must be started again. */
+  /** Requests a shutdown; `ended` resolves when the monitor has stopped, and reports whether it must be started again. */
   readonly shutdown: () => void
-  /** Ends the monitor after an exception that nothing has caught. */
+  /** Stops the monitor after an uncaught exception. */
   readonly crash: (error: unknown) => void
   readonly ended: Promise<Ending>
 }
 
-/** The task ends when the monitor listens. Errors: a sentence for the operator. */
+/** The task resolves when the monitor listens. Errors: a message for the operator. */
 export type StartMonitor = (setup: MonitorSetup) => TE.TaskEither<string, RunningMonitor>

@@ -1,4 +1,4 @@
-/** Loads the data that events have missed: first that for which commits or leases wait. */
+/** Loads the data that events have missed: data for which commits or leases wait comes first. */
 import * as E from 'fp-ts/lib/Either.js'
 import { isUrgent } from '../monitor/run-queue.ts'
 import type { MonitorState } from '../monitor/state.ts'
@@ -6,7 +6,7 @@ import { splitKey } from '../store/key.ts'
 import type { Kv } from '../store/kv.ts'
 import type { EventQueueOptions, UnstampedEvent } from './event-queue.ts'
 
-/** Half of the time after which a silent monitor is replaced by default. */
+/** An urgent load that takes this long is logged. It is half of the time after which a silent monitor is replaced by default. */
 export const SLOW_MS = 500
 
 type State = Pick<MonitorState, 'monConnections' | 'encodingJob'>

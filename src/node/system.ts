@@ -26,7 +26,7 @@ export interface Observer {
   readonly step: typeof step
   /** Called before the effects are run. */
   readonly stepped: (done: Step, effects: readonly MonitorEffect[]) => void
-  /** A message for a peer monitor is handed to the messenger, perhaps long after the step that made it. */
+  /** Called when a message for a peer monitor is handed to the messenger, perhaps long after the step that produced it. */
   readonly sent: (message: Message) => void
 }
 

@@ -3,7 +3,7 @@
  *
  * After a long step, Node.js runs the timers that have expired meanwhile before it reads the sockets, which may hold the message
  * that a timer waits for. So a timer that has expired fires only once the sockets have been read, and that message can still
- * stop it: otherwise a busy monitor would believe that its peers are silent.
+ * stop it: otherwise a busy monitor would wrongly conclude that its peers are silent.
  */
 import { type Cancel, NODE_SCHEDULER } from '../net/system.ts'
 

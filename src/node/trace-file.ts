@@ -22,7 +22,10 @@ const MODE = 0o600
 const WAIT_MS = 1000
 const POLL_MS = 10
 
-/** Answers each message with a number of bytes or a negative errno. A call in libuv's pool cannot be awaited within a step. */
+/**
+ * The script of the worker thread that writes the trace. For each message it stores the number of bytes written, or a negative errno. A
+ * call in libuv's pool cannot be awaited within a step.
+ */
 const THREAD = `
 const { parentPort, workerData: { file, result } } = require('node:worker_threads')
 parentPort.on('message', (bytes) => {
@@ -63,7 +66,7 @@ export const openTrace = (path: string, node: string, report: (text: string) => 
     const began = awakeMs()
     Atomics.store(result, 0, 0)
     thread.postMessage(bytes.toString('latin1'))
-    // A notification may be the late one of the last write.
+    // A loop, because a wake-up may be a late notification of the previous write.
     while (!isSlow && isPending() && Atomics.wait(result, 0, 0, WAIT_MS) !== 'timed-out');
     if (!isPending()) return written()
     if (!isSlow) report(`the trace ${path} is slow: its last lines may be lost if this monitor is killed`)

@@ -8,7 +8,7 @@ import { cgroupLimitBytes } from './os/cgroup-limit.ts'
 import { privateBytes, startCollection, trimAllocator } from './os/process-memory.ts'
 import type { MonitorSetup } from './setup.ts'
 
-/** The limit of a cgroup rarely changes, and takes several files to read. */
+/** The cgroup's limit is read once in this many checks: it rarely changes, and takes several files to read. */
 const CGROUP_CHECKS = 10
 
 /** V8 aborts the process when its old objects reach their limit, and the limit that it reports includes the space for young ones. */

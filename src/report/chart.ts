@@ -16,7 +16,7 @@ const entered = (node: StateNode): StateNode => {
   return Object.keys(node.states).length === 0 || first === undefined ? node : entered(first)
 }
 
-/** One way out of a mode. */
+/** A transition from one mode. */
 interface Transition {
   readonly from: string
   readonly event: string
@@ -57,7 +57,7 @@ const arrow = ({ from, event, to }: Transition): string => `${from} -${event}-> 
 /**
  * The arrows of the election's chart that the specification can show.
  *
- * Ignored messages, answers of the store, and new ranks while probing are left out: they do not change the specification's
+ * Ignored messages, completions of store writes, and new ranks while probing are left out: they do not change the specification's
  * state of a monitor.
  */
 export const electionArrows = (machine: AnyStateMachine): ReadonlySet<string> =>

@@ -3,7 +3,7 @@
  *
  * Lines carry no time, and clocks of different machines would not agree. So each line gets Lamport's logical time: later
  * than its monitor's last line, and later than the line that sent the message it received. A restarted monitor would
- * continue at the time of its crash, so its first lines are moved to shortly before the others hear from it.
+ * continue at the time of its crash, so its first lines are moved to shortly before the others receive its first message.
  */
 import type { TraceLine } from '../trace/line.ts'
 import type { Message, Place } from './match-messages.ts'
@@ -30,7 +30,7 @@ const lamportTimes = (perNode: PerNode, senders: readonly (Place | undefined)[][
   const next = perNode.map(() => 0)
   const isReady = (sender: Place | undefined): boolean =>
     sender === undefined || (next[sender.monitor] ?? 0) > sender.at
-  /** Gives times to a monitor's lines until one waits for another monitor; returns how many. */
+  /** Assigns times to a monitor's lines until one waits for another monitor; returns how many. */
   const advance = (monitor: number, isForced: boolean): number => {
     const own = times[monitor] ?? new Int32Array()
     const first = next[monitor] ?? 0

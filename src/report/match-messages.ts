@@ -1,7 +1,7 @@
 /**
  * Finds the event that sent each received message.
  *
- * The sender's line says what was sent and to whom, but not the message's number, which the messenger assigns later. The
+ * The sender's line records what was sent and to whom, but not the message's sequence number, which the messenger assigns later. The
  * receiver's line has the number. Within a session numbers only grow, so messages of one monitor to another arrive in the
  * order in which they were sent, except for lost ones; the contents show which ones arrived.
  */
@@ -9,7 +9,7 @@ import { known } from '../base/assert.ts'
 import type { TraceLine } from '../trace/line.ts'
 import type { Machine } from './page-data.ts'
 
-/** A line: the monitor's place among the files, and the line's place in its file, both from 0. */
+/** The position of a line: the monitor's index among the files, and the line's index in its file, both from 0. */
 export interface Place {
   readonly monitor: number
   readonly at: number
@@ -20,7 +20,7 @@ export interface Message {
   readonly sent: Place | undefined
   /** Undefined when it was lost, or still in transit at the end. */
   readonly received: Place | undefined
-  /** Places of the monitors; -1 for a monitor without a trace. */
+  /** Indexes of the sending and the receiving monitor; -1 for a monitor without a trace. */
   readonly from: number
   readonly to: number
 }
@@ -30,7 +30,7 @@ type PerNode = readonly (readonly TraceLine[])[]
 
 const PAXOS_FIELDS = ['epoch', 'firstCommitted', 'lastCommitted', 'pn', 'uncommittedPn', 'values'] as const
 
-/** Equal for a message as it was sent and as it was received. */
+/** A key that is equal for a message as it was sent and as it was received. */
 const keyOf = (machine: Machine, kind: string, fields: Fields): string =>
   machine === 'election'
     ? `${kind} ${String(fields['epoch'])} ${JSON.stringify(fields['quorum'] ?? [])}`
@@ -47,7 +47,7 @@ const kindOf = ({ action, args }: TraceLine): string | null => {
 
 const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 
-/** Places of monitors by rank: from their last term, else in the order of the files. */
+/** Indexes of monitors by rank: from their last term, else in the order of the files. */
 const byRank = (perNode: PerNode): ReadonlyMap<number, number> => {
   const told = perNode.map((lines) => lines.findLast(({ action }) => BEGINS.has(action))?.args['rank'])
   const places = new Map<number, number>()
@@ -66,7 +66,7 @@ interface Alike {
 /** What one monitor has sent to another, for one machine. */
 class Direction {
   private readonly alike = new Map<string, Alike>()
-  /** The number of the last message that arrived, among those sent. */
+  /** The index, among all sent messages, of the last message that arrived. */
   private last = -1
 
   send(key: string, number: number): void {
@@ -75,7 +75,7 @@ class Direction {
     else same.places.push(number)
   }
 
-  /** The number of the message that arrives, or undefined when no equal message is in transit. */
+  /** The index of the message that arrives, or undefined when no equal message is in transit. */
   receive(key: string): number | undefined {
     const same = this.alike.get(key)
     if (same === undefined) return undefined
@@ -115,9 +115,9 @@ export const matchMessages = (perNode: PerNode): readonly Message[] => {
       if (kind === null) continue
       const received = { monitor, at }
       const from = placeOf(line.args['from'])
-      // Connections without message numbers report 0. Two messages of different kinds may share a frame.
+      // Connections without sequence numbers report 0. Two messages of different kinds may share a frame.
       const id = (line.received?.seq ?? '0') === '0' ? '' : JSON.stringify([kind, line.received])
-      // A second message with the same number was not sent a second time.
+      // A second message with the same sequence number is a duplicate, and matches no further send.
       const number = seen.has(id)
         ? undefined
         : direction(line.machine, from, monitor).receive(keyOf(line.machine, kind, line.args))

@@ -2,7 +2,7 @@
  * The data of a trace's page, as make-page.ts passes it to the script in the page.
  *
  * An event is a line of some monitor's trace. Events are numbered from 0 in the order of the page, in which every message is
- * received after it was sent; a monitor is its place in `monitors`. -1 means none.
+ * received after it was sent; a monitor is its index in `monitors`. -1 means none.
  */
 import type { TraceLine } from '../trace/line.ts'
 
@@ -50,7 +50,7 @@ export interface Definition {
 export interface Action {
   readonly machine: Machine
   readonly name: string
-  /** Place in `definitions`, -1 when the specification has no such operator. */
+  /** Index in `definitions`, -1 when the specification has no such operator. */
   readonly definition: number
   /** Ceph's name for it; empty when there is none. */
   readonly ceph: string
@@ -71,9 +71,9 @@ export interface Arrow {
 export interface EventColumns {
   readonly monitor: readonly number[]
   readonly action: readonly number[]
-  /** Place in `modes` of the monitor's mode after this event; `down` after the last event of a process. */
+  /** Index in `modes` of the monitor's mode after this event; `down` after the last event of a process. */
   readonly mode: readonly number[]
-  /** Place in `notes` of a short text about what has changed. */
+  /** Index in `notes` of a short text about what has changed. */
   readonly note: readonly number[]
 }
 

@@ -17,7 +17,7 @@ export interface WatchAddress {
 const PORT_MAX = 65_535
 const LOOPBACK = '127.0.0.1'
 
-/** `PORT`, `IP:PORT` or `[IPv6]:PORT`. Errors: a sentence that names what is wrong. */
+/** `PORT`, `IP:PORT` or `[IPv6]:PORT`. Errors: a message that names what is wrong. */
 export const parseWatchAddress = (text: string): E.Either<string, WatchAddress> => {
   const colon = text.lastIndexOf(':')
   const host = colon < 0 ? LOOPBACK : text.slice(0, colon).replace(/^\[|\]$/g, '')
@@ -31,8 +31,8 @@ export const parseWatchAddress = (text: string): E.Either<string, WatchAddress> 
 export const isLoopback = (host: string): boolean => /^127(\.\d+){3}$/.test(host) || host === '::1'
 
 /**
- * Whether a request for this host may be answered without a token. Otherwise another site could point its own host name at
- * this machine, and its page could read the answers in the browser of a local user.
+ * Whether a request for this host may be served without a token. Otherwise another site could point its own host name at
+ * this machine, and its page could read the responses in the browser of a local user.
  */
 export const isLocalName = (hostHeader: string): boolean => {
   const name = hostHeader.replace(/:\d+$/, '').replace(/^\[|\]$/g, '')

@@ -3,7 +3,7 @@ import { byNumber } from '../base/ordered.ts'
 import { ELECTIONS_MAX, PROPOSALS_MAX } from './history.ts'
 import type { Election, Proposal } from './word.ts'
 
-/** The items of all accounts by their number, the highest first; items of one number keep the order of the accounts. */
+/** Groups the items of all reports by `numberOf`, the highest first; within a group the items keep the order of the reports. */
 const grouped = <A>(
   accounts: readonly (readonly A[])[],
   numberOf: (item: A) => number,

@@ -1,5 +1,5 @@
 /**
- * Records what a monitor's steps have shown since it started and its state does not keep: elections and their causes,
+ * Records the history since a monitor's start that its state does not keep: elections and their causes,
  * proposals and what they waited for, lines of the cluster log, refused logins.
  *
  * Limits: the newest ELECTIONS_MAX, PROPOSALS_MAX and LINES_MAX are kept.
@@ -35,9 +35,9 @@ export interface Step {
 
 export interface LogLine {
   readonly atMs: number
-  /** `mon.a` */
+  /** The line's author, such as `mon.a`. */
   readonly who: string
-  /** `[WRN]` */
+  /** The level as in the log, such as `[WRN]`. */
   readonly level: string
   readonly text: string
 }

@@ -40,11 +40,11 @@ interface HttpOptions {
   readonly address: WatchAddress
   /** Empty when no token is required. */
   readonly token: string
-  /** By path; each function gets the media types that the client accepts. */
+  /** The documents by path; each function gets the media types that the client accepts. */
   readonly documents: ReadonlyMap<string, (accepted: string) => Promise<Document>>
   /** The path of the stream, and the first events for a new reader. */
   readonly stream: { readonly path: string; readonly first: () => readonly StreamEvent[] }
-  /** Called with later errors, such as too many open files. */
+  /** Called with errors of the running server, such as too many open files. */
   readonly onError: (error: Error) => void
 }
 
@@ -120,7 +120,7 @@ const printEvent = ({ name, data }: StreamEvent): string =>
   `${name === undefined ? '' : `event: ${name}\n`}data: ${data}\n\n`
 
 /**
- * Whether the request comes from a page of another site. Its script could not read the answers, but could occupy all
+ * Whether the request comes from a page of another site. Its script could not read the responses, but could occupy all
  * streams. Following a link from another site is allowed.
  */
 const isFromElsewhere = (headers: IncomingHttpHeaders): boolean =>

@@ -1,6 +1,6 @@
 /**
- * The processor time of long steps, with their effects. Unlike the time on a clock it does not grow when other programs use the
- * machine, so it tells a monitor that computes too long from one that lacks a processor.
+ * The processor time of long steps, with their effects. Unlike elapsed time it does not grow when other programs use the
+ * machine, so it distinguishes a monitor that computes too long from one that lacks a processor.
  *
  * Reading it is a system call, so it is read at most once in GRAIN_MS, and after long steps. A figure may be that much too high.
  */
@@ -39,7 +39,7 @@ export class LongSteps {
     this.clocks = clocks
   }
 
-  /** A step that throws, because it has to wait for the disk, has taken its time too. */
+  /** Runs and times `handle`. A step that throws, because it has to wait for the disk, is measured too. */
   measure<E extends Named, A>(event: E, handle: (event: E) => A): A {
     const { awakeMs, threadMs } = this.clocks
     const beganMs = awakeMs()

@@ -35,9 +35,9 @@ interface Place {
 }
 
 interface BucketRow extends Place {
-  /** `host`, `rack`. */
+  /** The bucket type, such as `host` or `rack`. */
   readonly type: string
-  /** Of all OSDs below it. */
+  /** Counts of all OSDs below the bucket. */
   readonly counts: Counts
 }
 

@@ -1,11 +1,11 @@
 /**
- * Remembers what a monitor has seen, sends it to peer monitors that ask, and asks them for the same while somebody reads
- * this monitor's page. It takes no part in any step, and its questions need no commit.
+ * Keeps a monitor's history, reports it to peer monitors on request, and polls them for their reports while somebody reads
+ * this monitor's live page. It takes no part in any step, and its requests need no commit.
  *
- * The question is a command to one daemon, like those of `ceph tell`, over the connection that two monitors already have.
- * Only monitors get an answer. A `ceph-mon` is not asked: it would log an unknown command.
+ * The request is a command to one daemon, like those of `ceph tell`, over the connection that two monitors already have.
+ * Only monitors get a reply. Ceph's own monitors are not polled: it would log an unknown command.
  *
- * Limits: one question at a time to a peer, again after SILENT_MS without an answer.
+ * Limits: one request in flight for each peer; it is repeated after SILENT_MS without a reply.
  */
 import { NEWEST_RELEASE_FIELD } from '../codec/type/mon-metadata.ts'
 import { addrsOfRank, monOfAddrs } from '../map/mon-map/rank.ts'
@@ -26,18 +26,18 @@ interface PeerPollerOptions {
   readonly send: (message: Extract<MonitorEffect, { _tag: 'Send' | 'SendToMon' }>) => void
 }
 
-/** What a peer has answered. */
+/** A peer's last reply. */
 export interface PeerReply {
-  /** Undefined before its first answer. */
+  /** Undefined before the peer's first reply. */
   readonly word: PeerReport | undefined
-  /** Time of its last answer, by `awakeMs`. */
+  /** Time of the peer's last reply, by `awakeMs`. */
   readonly heardMs: number
-  /** It has not answered for some time. */
+  /** The peer has not replied for SILENT_MS. */
   readonly isSilent: boolean
 }
 
-interface Peer extends Pick<PeerReply, 'word' | 'heardMs'> {
-  /** The unanswered question; `sinceMs` is the time of the first question since the last answer. */
+interface Peer extends Omit<PeerReply, 'isSilent'> {
+  /** The request in flight; `sinceMs` is the time of the first request since the last reply. */
   readonly asked: { readonly tid: bigint; readonly atMs: number; readonly sinceMs: number } | undefined
 }
 
@@ -58,7 +58,7 @@ export class PeerPoller {
     return this.history.follow(step)
   }
 
-  /** Asks every peer that may be reachable. */
+  /** Polls every peer that may be reachable. */
   ask(): void {
     const { monmap, config, lease, services } = this.options.state()
     const awakeMs = this.options.awakeMs()
@@ -84,7 +84,7 @@ export class PeerPoller {
     }
   }
 
-  /** The peers that have been asked, by name. */
+  /** The last reply of each peer that has been polled, by name. */
   told(): ReadonlyMap<string, PeerReply> {
     const awakeMs = this.options.awakeMs()
     return new Map(
@@ -95,7 +95,7 @@ export class PeerPoller {
     )
   }
 
-  /** Handles a message that is such a question or an answer; false for any other message. */
+  /** Handles a message that is such a request or its reply; false for any other message. */
   takes(connection: number, message: Message, tid: bigint): boolean {
     const state = this.options.state()
     // Only a monitor has such a connection.

@@ -23,7 +23,7 @@ type Labels = Readonly<Record<string, string>>
 type Value = readonly [value: number, labels?: Labels]
 
 export interface Reading {
-  /** Without `monclave_`. */
+  /** The metric's name without the prefix `monclave_`. */
   readonly name: string
   readonly help: string
   readonly kind: 'gauge' | 'counter'

@@ -8,7 +8,7 @@ export interface Traffic {
   /** Ceph's class name. */
   readonly type: string
   readonly count: number
-  /** Of the payload. */
+  /** Payload bytes. */
   readonly bytes: number
 }
 

@@ -29,9 +29,9 @@ export interface Clocks {
 interface Sight {
   readonly state: MonitorState
   readonly history: History
-  /** The answers of peers, by name. */
+  /** The replies of peers, by name. */
   readonly told: ReadonlyMap<string, PeerReply>
-  /** Undefined while it cannot be read. */
+  /** Undefined while the health cannot be read. */
   readonly health: Health | undefined
   readonly clocks: Clocks
 }
@@ -44,11 +44,11 @@ interface MonitorView {
   readonly host: string
   readonly version: string
   readonly role: 'leader' | 'peon' | 'outside'
-  /** The phase that it reports; empty when it has reported none. */
+  /** The phase that the monitor reports; empty when it has reported none. */
   readonly phase: string
-  /** Whether it refuses connections of this monitor, or does not answer. */
+  /** Whether the monitor refuses our connections, or does not reply. */
   readonly isAway: boolean
-  /** How much longer it may answer reads by its lease, at most. */
+  /** How much longer the monitor may serve reads under its lease, at most. */
   readonly leaseMs: number
   /** The skew of its clock, as the leader last measured it; null when it has not. */
   readonly skewMs: number | null
@@ -64,7 +64,7 @@ interface View {
   readonly monitors: readonly MonitorView[]
   readonly links: readonly { readonly between: readonly [string, string]; readonly reach: Reach }[]
   readonly lastCommitted: number
-  /** Null while it cannot be read. */
+  /** Null while the health cannot be read. */
   readonly health: {
     readonly status: string
     readonly checks: readonly { readonly code: string; readonly severity: string; readonly text: string }[]
@@ -79,7 +79,7 @@ interface View {
   }
 }
 
-/** Lists of events have the newest first. */
+/** Builds the page's data. Lists of events have the newest first. */
 export const viewOf = (sight: Sight): View => {
   const { state, history, told, health, clocks } = sight
   const { config, monmap, phase } = state
@@ -113,17 +113,17 @@ export const viewOf = (sight: Sight): View => {
   }
 }
 
-/** The reports of the peers that answer. */
+/** The reports of the peers that currently reply. */
 const heardWords = (
   { lease }: MonitorState,
-  told: Sight['told'],
+  told: ReadonlyMap<string, PeerReply>,
 ): readonly (readonly [string, PeerReport])[] =>
   [...told].flatMap(([name, { word, isSilent }]) =>
     word === undefined || isSilent || lease.away.has(name) ? [] : [[name, word] as const],
   )
 
 /**
- * The quorum of the highest epoch that any monitor is in. Answers from before this monitor left its own quorum are ignored:
+ * The quorum of the highest epoch that any monitor is in. Replies from before this monitor left its own quorum are ignored:
  * they may be about that quorum, which has ended.
  */
 const newestQuorum = ({ told, history }: Sight, own: PeerReport): PeerReport['quorum'] => {
@@ -160,7 +160,7 @@ const monitorView = (
 }
 
 /**
- * The rest of a monitor's lease. This monitor knows its own, and until when others may read by the leases that it granted or
+ * The remaining time of a monitor's lease. This monitor knows its own, and until when others may read by the leases that it granted or
  * acknowledged.
  */
 const leaseMs = (state: MonitorState, rank: number, { now, bootMs, awakeMs }: Clocks): number => {
@@ -181,7 +181,7 @@ const reachBetween = (
   return said.includes(false) ? 'down' : said.includes(true) ? 'up' : 'unknown'
 }
 
-/** Whether the monitor of rank `by` hears that of rank `of`: by its own report, or by what this monitor knows of its pings. */
+/** Whether the monitor of rank `by` can reach that of rank `of`, according to its own report, or else to our connection tracker. */
 const heardBy = (
   { monmap, lease, quorum, tracker }: MonitorState,
   words: ReadonlyMap<string, PeerReport>,

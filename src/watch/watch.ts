@@ -1,9 +1,9 @@
 /**
- * A monitor seen from outside: metrics for Prometheus and a live page for people, over HTTP. It follows the monitor's steps
+ * Serves metrics for Prometheus and a live page for people, over HTTP. It observes the monitor's steps
  * and never takes part in one.
  *
  * Limits: VIEW_MS between two events of the stream, or SOON_MS after a monitor came or went or a value was committed.
- *         Without readers, no event is made and no peer is asked.
+ *         Without readers, no event is built and no peer is polled.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -27,7 +27,7 @@ import { viewOf, type Clocks } from './view.ts'
 import type { Proposal } from './word.ts'
 
 const VIEW_MS = 1000
-/** Usually enough time for the answers of the peers. */
+/** Usually enough time for the replies of the peers. */
 const SOON_MS = 50
 
 interface WatchOptions {
@@ -84,7 +84,7 @@ export class Watch {
     this.regular = setInterval(() => this.look(), VIEW_MS)
   }
 
-  /** Errors: a sentence for the operator. */
+  /** Errors: a message for the operator. */
   static open(options: WatchOptions): TE.TaskEither<string, Watch> {
     return pipe(
       TE.fromEither(parseWatchAddress(options.address)),
@@ -157,7 +157,7 @@ export class Watch {
     this.metrics.close()
   }
 
-  /** Asks the peers, and soon afterwards publishes the result to the readers. */
+  /** Polls the peers, and soon afterwards publishes the result to the readers. */
   private look(): void {
     if (!this.isRead) return
     this.options.poller.ask()
@@ -188,7 +188,7 @@ export class Watch {
     return { data: JSON.stringify(viewOf(sight)) }
   }
 
-  /** Made again only when the OSDs have changed: there may be thousands. */
+  /** The event with the OSD tree. It is rebuilt only when the OSDs have changed: there may be thousands. */
   private readOsds(): Osds {
     const { map } = this.options.state().services.osdmap
     const { crush, osds } = map

@@ -1,5 +1,5 @@
 /**
- * What a monitor itself has observed, as it reports it to its peers: its place in the quorum, which monitors it hears, and
+ * What a monitor itself has observed, as it reports it to its peers: its place in the quorum, which monitors it can reach, and
  * what it has seen of elections and proposals. JSON, so that monitors of different versions understand each other.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -23,7 +23,7 @@ const Election = t.readonly(
     members: t.readonlyArray(t.string),
     /** Why the quorum before it ended, as this monitor saw it. */
     why: t.string,
-    /** Another monitor has called the election, and knows the cause. */
+    /** True when another monitor has called the election, so that only that monitor has the real cause. */
     isHearsay: t.boolean,
     /** For how long this monitor was in no quorum. */
     tookMs: t.number,
@@ -45,7 +45,7 @@ const Proposal = t.readonly(
     peersMs: MaybeMs,
     /** From BEGIN to the commit. */
     commitMs: t.number,
-    /** From the commit until all services had read it, and answers were ready. */
+    /** From the commit until all services had read it, and replies were ready. */
     applyMs: t.number,
   }),
 )
@@ -60,7 +60,7 @@ const PeerReport = t.readonly(
     ),
     /** The last version that Paxos has committed. */
     committed: t.number,
-    /** Whether it hears each other monitor; monitors that it has not tried are omitted. */
+    /** Whether the reporting monitor can reach each other monitor; monitors that it has not tried are omitted. */
     hears: t.record(t.string, t.boolean),
     /** The oldest first, as in `proposals`. */
     elections: t.readonlyArray(Election),

@@ -10,7 +10,7 @@ export interface ReplayArguments {
 
 const collect = (one: string, earlier: readonly string[] = []): readonly string[] => [...earlier, one]
 
-/** The command; it gives its exit code to `finish`. */
+/** Builds the command, which passes its exit code to `finish`. */
 export const replayCommand = (finish: (code: number) => void): Command =>
   new Command('replay')
     .summary(

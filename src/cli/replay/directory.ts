@@ -8,11 +8,11 @@ import { MonitorReplay, type ReplayResult, type ReplaySettings } from '../../rep
 
 export interface RecordedMonitor {
   readonly name: string
-  /** Oldest first. */
+  /** The monitor's recording files, oldest first. */
   readonly paths: readonly string[]
 }
 
-/** In alphabetical order. Errors: those of the system, and a directory without a recording. */
+/** The monitors recorded in `directory`, in alphabetical order. Errors: system errors, and a directory without a recording. */
 export const monitorsIn = (directory: string): E.Either<string, readonly RecordedMonitor[]> => {
   const files = systemError(() => readdirSync(directory).sort())
   if (E.isLeft(files)) return E.left(`${directory}: ${files.left}`)
@@ -31,7 +31,10 @@ export const monitorsIn = (directory: string): E.Either<string, readonly Recorde
   )
 }
 
-/** `goesOn` is asked every few hundred steps. Errors: the first file that cannot be read, and why. */
+/**
+ * Replays the files in order. `goesOn` is called every few hundred steps and can stop the replay. Errors: the first file that cannot be
+ * read, and why.
+ */
 export const replayFiles = (
   paths: readonly string[],
   settings: ReplaySettings = {},

@@ -22,7 +22,7 @@ const errors = screenOn(2, () => process.stderr.columns)
 
 type OptionTexts = ReadonlyMap<string, string>
 
-/** Gives the exit code. */
+/** Returns the exit code. */
 export const runReplay = (directory: string, args: ReplayArguments): number => {
   const code = E.flatMap(optionsOf(args.option ?? []), (options) =>
     E.flatMap(monitorsIn(directory), (monitors) =>
@@ -54,7 +54,7 @@ const optionsOf = (words: readonly string[]): E.Either<string, OptionTexts> => {
   return E.right(options)
 }
 
-/** Replays a monitor up to the step `last`, and shows how far it is. */
+/** Replays a monitor up to the step `last`, and shows the progress. */
 const replay = (
   { name, paths }: RecordedMonitor,
   settings: ReplaySettings,
@@ -106,7 +106,7 @@ class Trace {
   }
 
   add(node: string, { number, before, effects }: ReplayedStep): void {
-    // As in a monitor's own trace, the count begins again where the lines before do not lead to the state.
+    // As in a monitor's own trace, line numbering restarts where the state does not follow from the preceding lines.
     if (before === undefined || number !== this.lastStep + 1) this.n = 0
     this.lastStep = number
     for (const effect of effects) {
@@ -169,7 +169,7 @@ const replayAll = (
   return E.map(() => (all.some(({ result }) => result.findingCount > 0) ? EXIT.differs : EXIT.same))(page)
 }
 
-/** For each finding its step; with options, also what the step does without them. */
+/** Describes the step of each finding; with `--option`, also how its effects differ from those without the option. */
 const explained = (
   monitor: RecordedMonitor,
   options: OptionTexts,
@@ -208,7 +208,10 @@ const stackOf = (error: unknown): readonly string[] =>
     .filter((line) => line.startsWith('at '))
     .slice(0, STACK_LINES_MAX)
 
-/** What only one of two replays of a step does. A recording has hashes, so without options there is nothing to compare with. */
+/**
+ * The diff between the effects of two replays of a step. A recording stores only hashes of effects, so without `--option` there is no
+ * baseline to compare with.
+ */
 const changes = (
   unchanged: ReplayedStep | undefined,
   changed: ReplayedStep,

@@ -11,7 +11,7 @@ A step is a command of Ceph on OSDs, pools, PGs or CRUSH, or one of these:
   down|up|out|in NAME...    for OSDs, or for all OSDs of hosts, racks or other CRUSH buckets
   add NEW_HOST like HOST    a new host with the same OSDs, in the same place
 
-Options, anywhere among the words:
+Options, anywhere among the arguments:
   --from DIRECTORY          read saved dumps instead of a running cluster
   --save DIRECTORY          save the dumps, which have no secrets; needs no step
   --set NAME=VALUE          an option of the monitors; may be repeated
@@ -22,7 +22,7 @@ Options, anywhere among the words:
 
 Exit code: 0 if no data would become unavailable, 1 if some would, 2 if a command would be refused, 3 for other errors.`
 
-/** The command; it gives its exit code to `finish`. */
+/** Builds the command, which passes its exit code to `finish`. */
 export const whatifCommand = (finish: (code: number) => void): Command =>
   new Command('whatif')
     .summary('predict what commands or failures would do to a cluster, without changing it')

@@ -1,10 +1,13 @@
-/** Takes the dumps of a running cluster. This is all that `monclave whatif` sends: no word of the user's steps gets here. */
+/**
+ * Reads the dumps from a running cluster. These are the only commands that `monclave whatif` sends: the user's steps never reach this
+ * module.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 import { askMonitor, askMonMap, type MonTarget } from '../../client/mon-client.ts'
 import { errnoName } from '../../service/errno.ts'
 import { configFile, type Dumps, manifestFile } from '../../whatif/dumps.ts'
 
-/** Each needs only the capability `r`. The monitor passes the last two on to the manager. */
+/** The commands that are sent. Each needs only the capability `r`. The monitor forwards the last two to the manager. */
 type Read = 'osd getmap' | 'mon getmap' | 'config dump' | 'fs ls' | 'mgr stat' | 'config show' | 'pg getmap'
 
 interface Taken {
@@ -35,7 +38,7 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, Taken>> => {
   }
   const osdmap = await read('osd getmap')
   if (E.isLeft(osdmap)) return osdmap
-  // Without an active manager, a monitor would keep its commands waiting.
+  // Without an active manager, a monitor would keep the manager's commands waiting.
   const managers = await optional('mgr stat', JSON_FORMAT)
   const hasManager = /"available":\s?true/.test(managers?.toString() ?? '')
   if (managers !== undefined && !hasManager) problems.push('no manager is active')
@@ -55,7 +58,7 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, Taken>> => {
   return E.right({ dumps, problems })
 }
 
-/** From the first of the monitors that gives its osdmap. Errors: why the last one did not. */
+/** Reads the dumps from the first monitor that returns its osdmap. Errors: the error of the last monitor tried. */
 export const readCluster = async (targets: readonly MonTarget[]): Promise<E.Either<string, Taken>> => {
   let taken: E.Either<string, Taken> = E.left('no monitor')
   for (const target of targets) {

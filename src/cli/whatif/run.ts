@@ -1,4 +1,4 @@
-/** Runs `monclave whatif`: reads its arguments and the dumps, and prints the rehearsal. */
+/** Runs `monclave whatif`: reads its arguments and the dumps, and prints the prediction. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -68,7 +68,7 @@ const questionOf = ({ words, set, inFile }: Arguments): E.Either<string, Questio
     })),
   )
 
-// The streams wait for a slow reader, and one that has gone must not change the exit code.
+// Writes through the stream, which waits for a slow reader. A reader that has closed the pipe must not change the exit code.
 const say = (stream: NodeJS.WriteStream, text: string): void => {
   if (stream.listenerCount('error') === 0) stream.on('error', () => undefined)
   stream.write(`${text}\n`)
@@ -127,10 +127,10 @@ const answer = async (args: Arguments, help: string): Promise<E.Either<string, n
   )
 }
 
-/** Gives the exit code. */
+/** Returns the exit code. */
 export const runWhatif = async (argv: readonly string[], help: string): Promise<number> => {
   const args = parseArguments(argv)
-  // Node.js ends with 1 after an exception, which here would mean a prediction.
+  // Exceptions are caught because Node.js would exit with 1, which here means that data would become unavailable.
   const result = E.isLeft(args)
     ? args
     : await answer(args.right, help).catch((error: unknown) =>

@@ -1,5 +1,5 @@
 /**
- * Opens a connection of the legacy protocol, accepting side: `(state, bytes) → state, answer`. This does not authenticate
+ * Opens a connection of the legacy protocol, accepting side: `(state, bytes) → state, reply`. This does not authenticate
  * the peer: clients and daemons log in afterwards, by messages.
  *
  * Grammar: server banner = "ceph v027", legacy address of the server, legacy address that the client comes from
@@ -7,10 +7,11 @@
  *          CONNECT       = u64 features, u32 host type, u32 global_seq, u32 connect_seq, u32 protocol version,
  *                          u32 authorizer protocol, u32 authorizer length, u8 flags, authorizer
  *          reply         = u8 tag, u64 features, u32 global_seq, u32 connect_seq, u32 protocol version,
- *                          u32 authorizer length, u8 flags; after the tag SEQ: u64 in_seq, answered by u64 in_seq
+ *                          u32 authorizer length, u8 flags; after the tag SEQ: u64 in_seq, to which the peer replies with its u64 in_seq
  *
- * Differs (refuses): clients of Ceph before release 14 are refused. A refusal also closes the socket. In Ceph the peer may
- *          ask again on the same socket, but only monitors do that with each other, and here they use msgr v2.
+ * Differs (refuses): Clients of Ceph before release 14 are refused. Refusing a msgr v1 connection also closes its socket. In Ceph the peer
+ * may
+ *          retry on the same socket, but only monitors do that with each other, and Monclave's monitors use msgr v2.
  * Source:  ceph src/msg/async/ProtocolV1.cc handle_connect_message_2, src/include/msgr.h ceph_msg_connect.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -32,9 +33,9 @@ import type { ByteQueue } from '../byte-queue.ts'
 import { AUTHORIZER_BYTES_MAX } from '../limit.ts'
 import type { StreamError } from './stream-error.ts'
 
-/** What a peer is told about this monitor. */
+/** What this monitor sends to a peer in its banner and its connect reply. */
 export interface LegacyServer {
-  /** The address that the peer dialled; the peer checks that we name it. */
+  /** The address that the peer dialled; the peer checks that our banner contains it. */
   readonly addr: EntityAddr
   /** The peer's address, as its socket shows it. */
   readonly peerAddr: EntityAddr
@@ -136,7 +137,7 @@ const takeBanner = (
   return E.right({ next: { phase: 'CONNECT', addr: completed(said, peerAddr) } })
 }
 
-// Linux does not know its own address, nor does a peer that is bound to the wildcard address.
+// Fills in a blank IP address from the socket: the Linux kernel client sends none, nor does a peer bound to the wildcard address.
 const completed = (said: EntityAddr, from: EntityAddr): EntityAddr => {
   const ip = isBlankIp(said) ? ipOf(from) : ipOf(said)
   return entityAddr('legacy', ip, portOf(said), said.nonce)

@@ -26,7 +26,7 @@ export class LegacyAcceptor {
     this.handshakes = handshakes
   }
 
-  /** `addr` is the address that the peer dialled; the peer checks that we name it. */
+  /** `addr` is the address that the peer dialled; the peer checks that our banner contains it. */
   accept(socket: Socket, addr: EntityAddr): void {
     const { counts, limits, socketOptions, own, nextGlobalSeq } = this.net
     const { ownType, newId } = this.host

@@ -3,7 +3,7 @@
  * this class takes the place of msgr v2's handshake, with the same limits. The peer's messages are passed to the node as
  * LoginMessageReceived, and the node admits or refuses the peer.
  *
- * Limits: LOGIN_MESSAGES_MAX messages; their size; the time for all of it.
+ * Limits: LOGIN_MESSAGES_MAX messages, each of at most FRAME_BYTES_MAX_BEFORE_READY bytes, and one timeout for the whole login.
  */
 import type { AuthIdentity } from '../../auth/contract.ts'
 import type { RawMessage } from '../../message/raw.ts'
@@ -15,7 +15,7 @@ import type { Unit } from './unit.ts'
 import { messageFrame } from '../ready-frame.ts'
 import type { Cancel, Scheduler, Socket } from '../system.ts'
 
-/** Numbers of the last messages: the peer expects the next ones without a gap. */
+/** Sequence numbers of the last messages: the peer expects the next ones without a gap. */
 export interface Numbering {
   readonly inSeq: bigint
   readonly outSeq: bigint
@@ -33,12 +33,12 @@ export interface LegacyAttemptHost {
 export class LegacyAttempt implements LoginHandler {
   readonly id: ConnectionId
   readonly link: LegacyLink
-  /** The node was asked to authenticate the peer, and must be told when the attempt ends. */
+  /** The node was asked to authenticate the peer, and must be notified when the attempt ends. */
   asked = false
   private readonly host: LegacyAttemptHost
   private readonly cancelTimeout: Cancel
   private peer: LegacyPeer | undefined
-  /** The number in the peer's entity name; -1 while it has none. */
+  /** The id in the peer's entity name; -1 while it has none. */
   private num = -1n
   private messageCount = 0
   private inSeq = 0n
@@ -79,13 +79,13 @@ export class LegacyAttempt implements LoginHandler {
     )
   }
 
-  /** Ends the attempt without telling the host. */
+  /** Ends the attempt without notifying the host. */
   abandon(): void {
     this.cancelTimeout()
     this.link.abandon()
   }
 
-  /** Closes the socket, but still sends what was written, which tells the peer the reason. */
+  /** Closes the socket, but first flushes the bytes already written, which carry the reason to the peer. */
   fail(reason: string): void {
     this.cancelTimeout()
     this.link.close()

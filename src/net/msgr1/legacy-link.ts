@@ -19,7 +19,7 @@ interface LegacyHandler extends ChunkHandler {
 export interface LoginHandler extends LegacyHandler {
   readonly opened: (peer: LegacyPeer) => void
   readonly refused: (reason: string) => void
-  /** The peer has asked for msgr v2. */
+  /** The peer has requested msgr v2. */
   readonly upgraded: (socket: Socket) => void
 }
 
@@ -59,7 +59,7 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
   }
 
   send(frame: ReadyFrame): void {
-    // Linux treats a keepalive that it did not ask for as an error.
+    // The Linux kernel client treats an unsolicited keepalive as an error.
     if (this.isClosed || frame._tag === 'KEEPALIVE2') return
     writeUnit(frame, this.src(), this.out)
     this.scheduleFlush()

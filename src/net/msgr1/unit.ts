@@ -4,8 +4,8 @@
  * Grammar: 7, message header, front, middle, data, footer { u32 front crc, u32 middle crc, u32 data crc,
  *             u64 signature, u8 flags }
  *          | 8, u64 seq                                 acknowledgement
- *          | 9                                          a sign of life of the oldest peers
- *          | 14, utime | 15, utime                      a sign of life, and its answer
+ *          | 9                                          keepalive of the oldest peers
+ *          | 14, utime | 15, utime                      keepalive, and its acknowledgement
  * Every crc has seed 0. Only peers that connect with an authorizer sign their messages, and those are refused here.
  * Source:  ceph src/msg/async/ProtocolV1.cc, src/include/msgr.h CEPH_MSGR_TAG_*, ceph_msg_footer.
  */
@@ -43,8 +43,8 @@ const UNSIGNED = 0n
 export type Unit = Exclude<ReadyFrame, MessageFrame> | (MessageFrame & { readonly src: EntityNumber })
 
 /**
- * The next unit of `bytes`; undefined while it is incomplete. Remembers what it has read of an incomplete unit. Of a message
- * between the two limits only the header is kept.
+ * The next unit of `bytes`; undefined while it is incomplete. Remembers what it has read of an incomplete unit. A message larger
+ * than `messageBytesMax` but within `skippedBytesMax` is skipped: only its header is kept.
  *
  * Errors: UnknownTag, BadCrc, MessageTooLarge, MessageAborted.
  */
@@ -66,7 +66,7 @@ const BODY_BYTES: ReadonlyMap<number, number> = new Map([
 
 export const unitReader = (optional: OptionalCrcs = {}): UnitReader => {
   let header: MessageHeader | undefined
-  /** What is still to be discarded of a message that is skipped. */
+  /** Bytes of a skipped message that remain to be discarded. */
   let restBytes: number | undefined
   return (bytes, messageBytesMax, skippedBytesMax = 0) => {
     while (header === undefined) {

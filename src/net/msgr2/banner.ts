@@ -1,5 +1,5 @@
 /**
- * The first bytes that each side sends: the name of the protocol, and the features of msgr v2 that it has.
+ * The first bytes that each side sends: the name of the protocol, and the features of msgr v2 that the sender supports.
  *
  * Grammar: "ceph v2\n", u16 payload length, payload { u64 supported features, u64 required features, … }.
  * Source:  ceph src/msg/async/ProtocolV2.cc _banner_exchange, src/include/msgr.h CEPH_BANNER_V2_PREFIX.

@@ -1,5 +1,5 @@
 /**
- * Bytes of one direction, in chunks of any size → banner, then frames. The caller asks for one frame at a time, because a
+ * Bytes of one direction, in chunks of any size → banner, then frames. The caller reads one frame at a time, because a
  * frame may change how the next one is read: after AUTH_DONE the rest of the same chunk can be ciphertext.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -42,7 +42,7 @@ export class FrameReader {
     return this.bytes.length
   }
 
-  /** The banner; undefined while it is incomplete. Must be called until it gives the banner, before the first `next`. */
+  /** The banner; undefined while it is incomplete. Must be called until it returns the banner, before the first `next`. */
   banner(): E.Either<FrameError, Banner | undefined> {
     return takeBanner(this.bytes)
   }
@@ -72,7 +72,7 @@ export class FrameReader {
     this.deframe = crcDeframer(revision, this.isCrcOptional)
   }
 
-  /** From the next frame on, frames are sealed with this key. */
+  /** From the next frame on, frames are decrypted with this key. */
   useKey(key: StreamKey, revision: Revision, gcm: Gcm): void {
     this.deframe = secureDeframer(key, revision, gcm)
   }

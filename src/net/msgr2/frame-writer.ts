@@ -24,7 +24,7 @@ export class FrameWriter {
   write(frame: Frame, out: Outgoing[]): E.Either<FrameError, void> {
     const from = out.length
     const written = this.framer(encodeFrame(frame), out)
-    // Only sealed frames have parts that are not buffers, and the transcript ends before these.
+    // Only encrypted frames have parts that are not buffers, and the transcript ends before the first such frame.
     if (this.record !== undefined)
       append(
         this.record,
@@ -37,7 +37,7 @@ export class FrameWriter {
     this.framer = crcFramer(revision)
   }
 
-  /** From the next frame on, frames are sealed with this key. */
+  /** From the next frame on, frames are encrypted with this key. */
   useKey(key: StreamKey, revision: Revision, gcm: Gcm): void {
     this.framer = secureFramer(key, revision, gcm)
   }

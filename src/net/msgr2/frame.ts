@@ -1,7 +1,7 @@
 /**
  * The content of frames. Control frames have one segment, a message one to four; `wire-frame.ts` carries the segments.
  *
- * Grammar of each payload: at its codec. Bytes after the known fields are from a newer sender and are ignored.
+ * The grammar of a payload is given at its type or by its decoder. Bytes after the known fields are from a newer sender and are ignored.
  * Source: ceph src/msg/async/frames_v2.h.
  */
 import * as E from 'fp-ts/lib/Either.js'

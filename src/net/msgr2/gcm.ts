@@ -1,10 +1,10 @@
-/** AES-128-GCM without additional data, as frames need it: the caller says where the result goes. */
+/** AES-128-GCM without additional data, as frames need it: the caller provides the output buffer. */
 import { createCipheriv, createDecipheriv, type DecipherGCM } from 'node:crypto'
 
 export const GCM_CIPHER = 'aes-128-gcm'
 export const TAG_BYTES = 16
 
-/** One sealing or opening. `end` must be called exactly once. */
+/** One authenticated encryption (sealing) or decryption (opening). `end` must be called exactly once. */
 export interface GcmRun {
   /** Writes as many bytes as `input` has to the beginning of `output`, which may be the same buffer. */
   readonly update: (input: Buffer, output: Buffer) => void
@@ -28,7 +28,7 @@ export const hasTag = (decipher: DecipherGCM, tag: Buffer): boolean => {
   }
 }
 
-/** Works wherever Node.js does. A monitor has a faster one: node/os/openssl-gcm.ts. */
+/** The portable implementation, with node:crypto. A monitor uses a faster one: node/os/openssl-gcm.ts. */
 export const NODE_GCM: Gcm = {
   sealing: (key, nonce) => {
     const cipher = createCipheriv(GCM_CIPHER, key, nonce)

@@ -1,4 +1,4 @@
-/** The events of a handshake: frames of the peer, and answers to the effects of `handshake-machine.ts`. */
+/** The events of a handshake: frames of the peer, and results of the effects of `handshake-machine.ts`. */
 import type { AuthReply, AuthSecrets } from '../../auth/contract.ts'
 import type { Banner } from './banner.ts'
 import type { ControlFrame, Frame } from './frame.ts'
@@ -45,7 +45,7 @@ export type SessionFrame = FrameOf<
 
 type ReplyOf<Tag extends AuthReply['_tag']> = Extract<AuthReply, { readonly _tag: Tag }>
 
-/** Answers AskAuth and AskAuthMore. */
+/** The result of AskAuth and AskAuthMore. */
 type AuthRepliedEvent =
   | { readonly type: 'AuthRepliedMore'; readonly reply: ReplyOf<'AuthReplyMore'> }
   | { readonly type: 'AuthRepliedDone'; readonly reply: ReplyOf<'AuthDone'> }
@@ -58,24 +58,24 @@ export type HandshakeEvent =
   /** A frame that is only valid on an established connection. */
   | { readonly type: 'EarlyFrameReceived'; readonly frame: Frame }
   | AuthRepliedEvent
-  /** Answers ContinueAuth. */
+  /** The result of ContinueAuth. */
   | { readonly type: 'AuthContinued'; readonly payload: Buffer }
-  /** Answers FinishAuth. */
+  /** The result of FinishAuth. */
   | { readonly type: 'AuthFinished'; readonly mode: number; readonly secrets: AuthSecrets }
-  /** Answers ContinueAuth and FinishAuth: the peer is not authentic, or our key is wrong. */
+  /** A result of ContinueAuth and FinishAuth: the peer is not authentic, or our key is wrong. */
   | { readonly type: 'AuthFailed'; readonly reason: string }
-  /** Answers Sign: the signature to send, and the one to expect. */
+  /** The result of Sign: the signature to send, and the one to expect. */
   | { readonly type: 'Signed'; readonly own: Buffer; readonly expected: Buffer }
-  /** Answer OpenSession and ValidateSession on the connecting side: how to ask for the session. */
+  /** Results of OpenSession and ValidateSession on the connecting side: the frame that requests the session. */
   | { readonly type: 'IdentChosen'; readonly frame: FrameOf<'CLIENT_IDENT'> }
   | { readonly type: 'ReconnectChosen'; readonly frame: FrameOf<'SESSION_RECONNECT'> }
-  /** Answers ValidateSession on the connecting side: the validated frame has established the session. */
+  /** A result of ValidateSession on the connecting side: the validated frame has established the session. */
   | { readonly type: 'SessionEstablished' }
-  /** Answers ValidateSession on the accepting side: the peer has to send another request. */
+  /** A result of ValidateSession on the accepting side: the peer has to send another request. */
   | { readonly type: 'SessionCorrected'; readonly frame: SessionFrame }
-  /** Answers ValidateSession on the accepting side: this frame establishes the session. */
+  /** A result of ValidateSession on the accepting side: this frame establishes the session. */
   | { readonly type: 'SessionAccepted'; readonly frame: SessionFrame }
-  /** Answers OpenSession and ValidateSession: the handshake ends without a session. */
+  /** A result of OpenSession and ValidateSession: the handshake ends without a session. */
   | { readonly type: 'SessionRefused'; readonly reason: string }
   | { readonly type: 'HandshakeTimeout' }
 

@@ -1,8 +1,8 @@
 /**
  * The handshake of one socket, both sides: banner, HELLO, authentication, signatures, session. The machine decides what is
- * sent and in what order, and which frames are invalid. What it cannot know, it asks by an effect that is answered by an
- * event: whether to admit a peer (AskAuth), how our key answers (ContinueAuth, FinishAuth), the signatures of the bytes so
- * far (Sign), and which session a peer continues (OpenSession, ValidateSession).
+ * sent and in what order, and which frames are invalid. It delegates other decisions as effects, whose results come back as
+ * events: whether to admit a peer (AskAuth), the next step of our own authentication (ContinueAuth, FinishAuth), the signatures of the
+ * bytes so far (Sign), and which session a peer continues (OpenSession, ValidateSession).
  *
  * States have the names of ceph src/msg/async/ProtocolV2.h. AUTH_DECIDING, SIGNING and SESSION_DECIDING wait for a reply
  * from our own side. A frame that arrives in one of them, or out of order in any other state, ends the handshake.
@@ -104,7 +104,7 @@ const sendIn =
 
 const ADOPT: HandshakeEffect = { type: 'AdoptSession', params: undefined }
 
-/** What each state expects; all else ends the handshake. */
+/** The events that each state expects; any other event ends the handshake. */
 const STATES: Readonly<Record<HandshakeState, Handlers>> = {
   BANNER_ACCEPTING: { BannerReceived: bannerReceived('HELLO_ACCEPTING') },
   HELLO_ACCEPTING: {

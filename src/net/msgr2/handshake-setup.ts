@@ -1,4 +1,4 @@
-/** What the handshake of `handshake-machine.ts` remembers, and what it asks for. */
+/** The input, context and effects of the handshake in `handshake-machine.ts`. */
 import { CON_MODE, type AuthClient } from '../../auth/contract.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import { MSGR2_FEATURES_REQUIRED, MSGR2_FEATURES_SUPPORTED, type Banner } from './banner.ts'
@@ -39,24 +39,24 @@ interface EffectParams {
   /** Sets the layout of all later frames, from the features in the peer's banner. */
   readonly UseBanner: { readonly banner: Banner }
   readonly SendFrame: { readonly frame: ControlFrame }
-  /** Connecting: the peer has told us our address as it sees it. */
+  /** Connecting: the peer has reported our address as it sees it. */
   readonly LearnAddr: { readonly addr: EntityAddr }
-  /** Accepting: answered by AuthReplied…, as is AskAuthMore. */
+  /** Accepting: results in one of the AuthReplied… events, as does AskAuthMore. */
   readonly AskAuth: { readonly peerType: number; readonly request: FrameOf<'AUTH_REQUEST'> }
   readonly AskAuthMore: { readonly payload: Buffer }
-  /** Connecting: answered by AuthContinued or AuthFailed. */
+  /** Connecting: results in AuthContinued or AuthFailed. */
   readonly ContinueAuth: { readonly payload: Buffer }
-  /** Connecting: answered by AuthFinished or AuthFailed. */
+  /** Connecting: results in AuthFinished or AuthFailed. */
   readonly FinishAuth: FrameOf<'AUTH_DONE'>
-  /** In secure mode all frames from now on, in both directions, are sealed. */
+  /** In secure mode all frames from now on, in both directions, are encrypted. */
   readonly UseSecret: { readonly mode: number; readonly secret: Buffer }
-  /** Answered by Signed. The bytes so far need not be kept any longer. */
+  /** Results in Signed. The bytes so far need not be kept any longer. */
   readonly Sign: { readonly sessionKey: Buffer | undefined }
-  /** Connecting: how to ask for the session; answered by IdentChosen, ReconnectChosen or SessionRefused. */
+  /** Connecting: chooses the frame that requests the session; results in IdentChosen, ReconnectChosen or SessionRefused. */
   readonly OpenSession: undefined
   /**
-   * Validates the peer's frame. Answered on the accepting side by SessionCorrected, SessionAccepted or SessionRefused; on the
-   * connecting side by IdentChosen, ReconnectChosen, SessionEstablished or SessionRefused.
+   * Validates the peer's frame. On the accepting side it results in SessionCorrected, SessionAccepted or SessionRefused; on the
+   * connecting side in IdentChosen, ReconnectChosen, SessionEstablished or SessionRefused.
    */
   readonly ValidateSession: { readonly frame: SessionFrame; readonly peerType: number }
   /** The handshake is over and the socket belongs to the session. */

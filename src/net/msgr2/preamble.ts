@@ -21,7 +21,7 @@ const DATA_SEGMENT = 3
 
 export interface Preamble {
   readonly tag: number
-  /** One to four, in bytes. */
+  /** The lengths of the one to four segments, in bytes. */
   readonly segmentBytes: readonly number[]
   /** The size of a message that is too large to be kept, and whose header is read for the refusal. */
   readonly skippedBytes?: number

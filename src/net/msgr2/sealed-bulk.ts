@@ -1,4 +1,4 @@
-/** One large seal of a frame: its parts are encrypted in chunks, and its tag comes last. */
+/** One large AES-GCM block (a seal, see secure.ts) of a frame: its parts are encrypted in chunks, and its tag comes last. */
 import type { Bulk } from '../outgoing.ts'
 import { type GcmRun, TAG_BYTES } from './gcm.ts'
 

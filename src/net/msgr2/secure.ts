@@ -1,5 +1,5 @@
 /**
- * Frames under AES-128-GCM, and the keys for them.
+ * Frames encrypted with AES-128-GCM (secure mode), and their keys. A seal is one authenticated encryption: ciphertext and its tag.
  *
  * Grammar, revision 1: sealed { preamble, 48 bytes of segment 0 }; if segment 0 is longer: sealed { its rest }; if
  *          there are more segments: sealed { segments 1 to n, u8 late status, 15 zero bytes }. Every segment is
@@ -147,7 +147,10 @@ const bytesIn = (parts: readonly Buffer[]): number => {
   return bytes
 }
 
-/** Returns where the seal ends. A call of the cipher costs more than copying a few bytes. */
+/**
+ * Encrypts `plain` into `frame` and returns the end offset. The parts are joined first: a call of the cipher costs more than copying a few
+ * bytes.
+ */
 const sealInto = (frame: Buffer, from: number, plain: readonly Buffer[], run: GcmRun): number => {
   let at = from
   for (const part of plain) {
@@ -163,7 +166,7 @@ const sealInto = (frame: Buffer, from: number, plain: readonly Buffer[], run: Gc
 /** The plaintext of each seal, in parts. */
 export const partsRevision1 = (tag: number, segments: readonly Buffer[]): readonly (readonly Buffer[])[] => {
   const first = segments[0] ?? EMPTY
-  // From the pool: memory of its own for each frame is work for the garbage collector.
+  // Allocated from Node's buffer pool: a separate allocation for each frame would load the garbage collector.
   const head = Buffer.allocUnsafe(HEAD_BYTES).fill(0)
   writePreamble(head, tag, segments)
   first.copy(head, PREAMBLE_BYTES, 0, INLINE_BYTES)
@@ -204,7 +207,7 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     const iv = nonces.next()
     if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
     const length = before.length + count - TAG_BYTES
-    // Views of a body may be kept for long, and would each keep a whole part of Node's pool. A head is not kept.
+    // Views of a body may be kept for long, and each would retain a whole slab of Node's pool. A head is not kept.
     const plain = head === undefined ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length)
     plain.set(before)
     const run = gcm.opening(key, iv)
@@ -270,7 +273,7 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
   }
 }
 
-/** A message's header is in the head. The other segments are one seal, whose nonce is left out. */
+/** Skips an oversized message. Its header is in the already decrypted head; the other segments are one seal, whose nonce is skipped. */
 const skippedFrame = (
   { preamble, inline }: Head,
   frameBytes: number,

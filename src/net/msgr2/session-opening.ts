@@ -1,5 +1,5 @@
 /**
- * The connecting side of a lossless session: how it asks for the session, and how it handles the peer's reply.
+ * The connecting side of a lossless session: how it requests the session, and how it handles the peer's reply.
  *
  * Source: ceph src/msg/async/ProtocolV2.cc handle_server_ident, handle_session_reset, handle_session_retry,
  *         handle_session_retry_global, handle_reconnect_ok, handle_wait, handle_ident_missing_features.
@@ -21,7 +21,7 @@ export interface Opening {
   readonly own: Own
   /** The peer's address that was dialled. */
   readonly target: EntityAddr
-  /** Random, not 0. */
+  /** The client cookie for a new session: random, and not 0. */
   readonly cookie: bigint
   /** The next global_seq of this process, greater than the argument. */
   readonly nextGlobalSeq: (above: bigint) => bigint
@@ -29,13 +29,13 @@ export interface Opening {
 
 export interface Outcome {
   readonly session: Session
-  /** For the handshake machine. */
+  /** The next event for the handshake machine. */
   readonly event: HandshakeEvent
   /** The peer has forgotten the session. */
   readonly remoteReset: boolean
 }
 
-/** Asks for the session over a new socket. */
+/** Requests the session over a new socket. */
 export const ask = (session: Session, { own, target, cookie }: Opening): Outcome => {
   const [opened, frame] = openSession(session, own, target, cookie)
   const event: HandshakeEvent =
@@ -43,7 +43,7 @@ export const ask = (session: Session, { own, target, cookie }: Opening): Outcome
   return { session: opened, event, remoteReset: false }
 }
 
-/** Applies the peer's reply to the session, and gives the next event of the handshake. */
+/** Applies the peer's reply to the session, and returns the next event of the handshake. */
 export const applyReply = (session: Session, frame: SessionFrame, opening: Opening): Outcome => {
   const refused = (reason: string, after = session): Outcome => ({
     session: after,

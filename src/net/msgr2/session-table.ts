@@ -1,9 +1,9 @@
 /**
- * How the accepting side validates a peer that asks for a session. `existing` is the session known for the same peer addresses,
+ * How the accepting side validates a peer that requests a session. `existing` is the session known for the same peer addresses,
  * in any phase; undefined if there is none.
  *
- * Differs (output): a socket is moved into a session in one synchronous step. Ceph moves it from one thread to another, and
- * answers a peer that asks meanwhile with WAIT or SESSION_RETRY_GLOBAL.
+ * Differs (output): When a peer monitor reconnects, its new socket is attached to the session in one synchronous step. Ceph moves the
+ * socket between threads, and replies to a further connect request in the meantime with a WAIT or SESSION_RETRY_GLOBAL frame.
  * Source: ceph src/msg/async/ProtocolV2.cc handle_client_ident, handle_existing_connection, handle_reconnect.
  */
 import {
@@ -60,8 +60,9 @@ export const lossyServerIdent = (own: Own, globalSeq: bigint): ServerIdent => ({
 /**
  * Validates CLIENT_IDENT of a lossless peer; `identProblem` has found nothing.
  *
- * Differs (accepts): a lower global_seq is accepted when a Ceph monitor has replaced a Monclave monitor at the same address.
- *          Ceph counts it from 1 after each start, Monclave from the time of day.
+ * Differs (accepts): When a Ceph monitor has replaced a Monclave monitor at the same address, its connection is accepted although its count
+ * of
+ *          connect attempts (global_seq) is lower than before. Ceph counts from 1 after each start, Monclave from the time of day.
  */
 export const validateIdent = (
   existing: Session | undefined,
@@ -134,8 +135,8 @@ export const peerKey = (addrs: EntityAddrvec): string =>
  * True when both sides are connecting to each other and our socket wins. The side with the lower address wins. A peer
  * without an address cannot be dialled, so there is no socket of ours.
  *
- * Differs (timing): when two monitors connect to each other, only an attempt that is under way can win. In Ceph one that still
- *          waits to try again can win too, and the peer then waits for it for up to 15 s.
+ * Differs (timing): When two monitors connect to each other at the same time, only an attempt that is under way can win. In Ceph an attempt
+ *          that is still in its backoff delay can win too, and the peer then waits for it for up to 15 s.
  */
 const ourSocketWins = ({ phase }: Session, peerAddrs: EntityAddrvec, own: Own): boolean => {
   if (phase !== 'CONNECTING' && phase !== 'WAIT') return false

@@ -17,38 +17,38 @@ import { EMPTY_FIFO, itemsOf, oldest, pushed, shifted, type Fifo } from '../../b
 import { FLAG_LOSSY, type ClientIdent, type ServerIdent, type SessionReconnect } from './frame.ts'
 import { BACKOFF_MS_INITIAL, BACKOFF_MS_MAX } from '../limit.ts'
 
-/** CONNECTING: we are opening a socket. BACKOFF: waits to try again. WAIT: the peer said that its socket wins. */
+/** CONNECTING: we are opening a socket. BACKOFF: waits to try again. WAIT: the peer's socket has won a connection race. */
 type SessionPhase = 'CONNECTING' | 'BACKOFF' | 'WAIT' | 'READY' | 'STANDBY'
 
 export interface Session {
   readonly phase: SessionPhase
-  /** The peer's addresses as it gave them, or as we were told to reach it. */
+  /** The peer's addresses from its IDENT frame, or as they were passed to `connectTo`. */
   readonly peerAddrs: EntityAddrvec
-  /** Set by a server that keeps no sessions: this one ends with its socket. */
+  /** Set by a server that keeps no sessions: the session then ends with its socket. */
   readonly lossy: boolean
   readonly clientCookie: bigint
   /** 0 until the session is first established. */
   readonly serverCookie: bigint
-  /** Of our current attempt. */
+  /** The global_seq of our current connect attempt. */
   readonly globalSeq: bigint
-  /** Of the peer's last attempt. */
+  /** The global_seq of the peer's last connect attempt. */
   readonly peerGlobalSeq: bigint
   readonly connectSeq: bigint
-  /** Last message received, last number given out. */
+  /** The sequence number of the last message received, and the last one assigned to an outgoing message. */
   readonly inSeq: bigint
   readonly outSeq: bigint
-  /** Sent, numbered, not acknowledged. */
+  /** Messages that have a sequence number and were sent, but are not acknowledged. */
   readonly sent: Fifo<RawMessage>
-  /** Not sent, not numbered. */
+  /** Messages that were not sent and have no sequence number yet. */
   readonly waiting: Fifo<RawMessage>
   /** Payload bytes of both queues. */
   readonly queuedBytes: number
   readonly backoffMs: number
-  /** The peer wants us to connect, even with nothing to send. */
+  /** We have replied to the peer with WAIT, so we must connect even with nothing to send. */
   readonly nudged: boolean
 }
 
-/** What IDENT frames say about this process. */
+/** The properties of this process that IDENT frames carry. */
 export interface Own {
   readonly addrs: EntityAddrvec
   readonly num: bigint
@@ -128,7 +128,7 @@ export const connecting = (session: Session, globalSeq: bigint): Session => ({
 })
 
 /**
- * How to ask for the session over a new socket: CLIENT_IDENT until it is first established, SESSION_RECONNECT later.
+ * The frame that requests the session over a new socket: CLIENT_IDENT until it is first established, SESSION_RECONNECT later.
  * `cookie` is random and not 0, and is used for a session that has none.
  */
 export const openSession = (

@@ -1,4 +1,4 @@
-/** A message of revision 0 that is too large. Only the end of its frame vouches for its header, so that is kept until then. */
+/** Skips an oversized message of revision 0. Its header can be verified only at the end of the frame, so the header is kept until then. */
 import type { ByteQueue } from '../byte-queue.ts'
 import { HEADER_BYTES, MESSAGE_TAG } from './message-frame.ts'
 import type { WireFrame } from './wire-frame.ts'
@@ -7,10 +7,10 @@ export class Skipping {
   private readonly header = Buffer.alloc(HEADER_BYTES)
   private readBytes = 0
   private readonly streamBytes: number
-  /** Has the header once `isDone`. */
+  /** Contains the header once `isDone` returns true. */
   readonly frame: WireFrame
 
-  /** `frameBytes` is the size of all segments, and `streamBytes` that with their padding. */
+  /** `frameBytes` is the size of all segments, and `streamBytes` their size with their padding. */
   constructor(frameBytes: number, streamBytes: number) {
     this.streamBytes = streamBytes
     this.frame = { tag: MESSAGE_TAG, segments: [this.header], skipped: { frameBytes, restBytes: 0 } }

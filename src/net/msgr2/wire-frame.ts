@@ -9,9 +9,9 @@ import type { FrameError } from './frame-error.ts'
 
 export interface WireFrame {
   readonly tag: number
-  /** One to four; the last of several is not empty. */
+  /** One to four segments; the last of several is not empty. */
   readonly segments: readonly Buffer[]
-  /** Of a message of which only the header was read: the size of all segments, and the bytes of the stream to discard. */
+  /** Set for an oversized message, of which only the header was read: the size of all segments, and the bytes of the stream to discard. */
   readonly skipped?: { readonly frameBytes: number; readonly restBytes: number }
 }
 
@@ -23,7 +23,7 @@ export type Framer = (frame: WireFrame, out: Outgoing[]) => E.Either<FrameError,
 
 /**
  * The next frame of `bytes`; undefined while it is incomplete. A frame that its sender aborted is skipped. Remembers what it
- * has read of an incomplete frame. A message between the two limits is `skipped`.
+ * has read of an incomplete frame. A message larger than `frameBytesMax` but within `skippedBytesMax` is `skipped`.
  */
 export type Deframer = (
   bytes: ByteQueue,
@@ -36,13 +36,13 @@ const LATE_STATUS_ABORTED = 0x01
 /** First epilogue byte of a complete frame, revision 1. */
 export const LATE_STATUS_COMPLETE = 0x0e
 
-/** What an epilogue of revision 1 says. Source: ceph src/msg/async/frames_v2.h FRAME_LATE_STATUS_*. */
+/** Interprets the late status in an epilogue of revision 1. Source: ceph src/msg/async/frames_v2.h FRAME_LATE_STATUS_*. */
 export const validateLateStatus = (status: number): 'complete' | 'aborted' | 'bad' => {
   const low = status & LATE_STATUS_MASK
   return low === LATE_STATUS_COMPLETE ? 'complete' : low === LATE_STATUS_ABORTED ? 'aborted' : 'bad'
 }
 
-/** What an epilogue of revision 0 says: bit 0 is "aborted". Source: frames_v2.h FRAME_LATE_FLAG_ABORTED. */
+/** Interprets the flags in an epilogue of revision 0: bit 0 is "aborted". Source: frames_v2.h FRAME_LATE_FLAG_ABORTED. */
 export const isAbortedRevision0 = (flags: number): boolean => (flags & 1) !== 0
 
 /** A segment of this size or more is handed to the socket as it is; below, copying is cheaper. */

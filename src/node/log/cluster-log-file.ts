@@ -34,7 +34,7 @@ export class ClusterLogFile {
     this.complain = complain
   }
 
-  /** Queues one line, cut and escaped as in a monitor's own log, for the file of its channel, unless the options say otherwise. */
+  /** Queues one line, truncated and escaped as in a monitor's own log, for the file of its channel, unless the options exclude it. */
   write({ channel, level, line }: ClusterLogLine): void {
     const options = this.options()
     const paths = options.string('mon_cluster_log_file')
@@ -42,14 +42,14 @@ export class ClusterLogFile {
     const least = channelSetting(options.string('mon_cluster_log_file_level'), channel)
     if (path === '' || !options.bool('mon_cluster_log_to_file') || !isLevelWritten(level, least)) return
     if (this.current?.paths !== paths) {
-      // Other paths get their own writer, as the last one may be blocked.
+      // New paths get a new writer, as the previous writer may be blocked.
       void this.close()
       this.current = { paths, writer: new LineWriter(FILES, this.complain) }
     }
     this.current.writer.write(path, `${oneLine(line, LINE_CHARS_MAX)}\n`)
   }
 
-  /** Done when everything queued so far is in its file, or reported as lost. */
+  /** Resolves when everything queued so far is in its file, or reported as lost. */
   async close(): Promise<void> {
     await this.current?.writer.end()
   }

@@ -1,5 +1,5 @@
 /**
- * Writes the cluster log's lines where the options say: files, stderr (where each line begins with its channel), syslog,
+ * Writes the cluster log's lines to the configured outputs: files, stderr (where each line begins with its channel), syslog,
  * journald and Graylog. Most options may differ by channel.
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_from_paxos, src/common/LogClient.cc LogChannel::do_log,
@@ -58,7 +58,7 @@ export class ClusterLog {
     this.receivers = new Receivers(error, places)
   }
 
-  /** `version` is the last one of the log that the monitor has read. */
+  /** Runs a cluster log effect. `version` is the last version of the log that the monitor has read. */
   run(
     { _tag, entry }: Extract<MonitorEffect, { _tag: 'WriteClusterLog' | 'ClusterLogSent' }>,
     version: bigint,
@@ -67,7 +67,7 @@ export class ClusterLog {
     else if (this.position?.admit(entry, version) !== false) this.write(entry)
   }
 
-  /** A line that the quorum has committed. */
+  /** Writes a line that the quorum has committed. */
   write(entry: LogEntry): void {
     const line = lineOf(entry)
     const { channel, level } = line
@@ -80,7 +80,7 @@ export class ClusterLog {
     this.toGraylog('mon_cluster_log', line, 'mon')
   }
 
-  /** A line of this monitor that is on its way to the quorum. */
+  /** Copies a line that this monitor sends to the quorum to the `clog_to_*` outputs. */
   sent(entry: LogEntry): void {
     const line = lineOf(entry)
     this.toSyslog('clog', line)
@@ -151,7 +151,7 @@ const PRIORITY_NAMES: { readonly [L in LogLevel]: string } = {
   error: 'err',
 }
 
-// A line without a channel is one of the cluster's, and one with an unknown level an error.
+// The default channel is `cluster`, and an unknown level counts as an error.
 const lineOf = (entry: LogEntry): Line => ({
   entry,
   channel: entry.channel === '' ? 'cluster' : entry.channel,

@@ -4,9 +4,9 @@
  *
  * A writer has at most one operation in libuv's pool: see os/thread-pool.ts.
  *
- * Differs (timing): A blocked log does not stop the monitor; its oldest lines are dropped and counted.
- * Limits: WAITING_CHARS_MAX wait, and as many are being written. Beyond that the oldest that wait are dropped, as the last lines
- *         say why a monitor ends.
+ * Differs (timing): A log file or other log output that blocks does not stop the monitor; the oldest waiting lines are dropped and counted.
+ * Limits: Up to WAITING_CHARS_MAX characters wait, and as many are being written. Beyond that the oldest waiting lines are dropped, as
+ *         the last lines show why a monitor exits.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -16,11 +16,11 @@ export const WAITING_CHARS_MAX = 8 << 20
 /** How long `flush` and `end` wait. */
 const FLUSH_MS = 3000
 const RETRY_MS_MAX = 100
-/** Targets with unreported losses. Clients choose the channels of the cluster log, and so the number of its files. */
+/** The most targets with unreported losses. Clients choose the channels of the cluster log, and so the number of its files. */
 const LOSSES_MAX = 64
 const NEWLINE = 0x0a
 
-/** The number of bytes that were taken, 0 while the output is full; or why they cannot be written. */
+/** The number of bytes that were accepted, 0 while the output is full; or why they cannot be written. */
 export type Written = E.Either<string, number>
 
 export interface Output {
@@ -47,7 +47,7 @@ export class LineWriter {
   private readonly report: (text: string) => void
   private waiting: Chunk[] = []
   private waitingChars = 0
-  /** What follows `current`, the next one last. */
+  /** The chunks to write after `current`, in reverse order. */
   private batch: Chunk[] = []
   private current: { readonly target: string; rest: Buffer } | undefined
   private readonly losses = new Map<string, { readonly why: string; readonly count: number }>()
@@ -104,7 +104,7 @@ export class LineWriter {
     this.drained = this.drain()
   }
 
-  /** Runs without a pause for as long as the output takes lines at once. */
+  /** Runs without a pause for as long as the output accepts lines synchronously. */
   private async drain(): Promise<void> {
     let retryMs = 1
     for (let next = this.next(); next !== undefined; next = this.next()) {

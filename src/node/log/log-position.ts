@@ -1,8 +1,10 @@
 /**
  * `external_log_to` in the data directory: the last version of the cluster log whose lines this monitor has written to its files and
- * receivers. A start reads versions from the store again, and must not repeat their lines. A crash repeats those of two seconds.
+ * receivers. A start reads versions from the store again, and must not repeat their lines. After a crash, the lines of the last two seconds
+ * are repeated.
  *
- * Differs (output): a start does not repeat lines of the cluster log in any release; Ceph 16 repeats those since its last summary.
+ * Differs (output): A restarted monitor does not write lines of the cluster log to its files again, whichever release it acts as; Ceph 16
+ * repeats the lines since its last log summary.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::log_external_backlog.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -16,7 +18,7 @@ import type { StoreView } from '../../store/view.ts'
 import { systemError } from '../os/system-error.ts'
 
 const FILE_MODE = 0o600
-/** A version is saved so long after its lines were queued, so that they are in their files first. */
+/** A version is saved this long after its lines were queued, so that they are in their files first. */
 const SAVE_MS = 1000
 
 export class LogPosition {
@@ -37,7 +39,7 @@ export class LogPosition {
     this.unwritten = /^\d+\n?$/.test(text) ? keysAfter(store, BigInt(text), this.startVersion) : undefined
   }
 
-  /** Whether `entry` must be written. `version` is the last one that the monitor has read. */
+  /** Whether `entry` must be written. `version` is the last version that the monitor has read. */
   admit(entry: LogEntry, version: bigint): boolean {
     this.version = version
     if (this.timer === undefined) this.saveLater(version)

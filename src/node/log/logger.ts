@@ -35,7 +35,7 @@ export interface Logger {
   readonly dump: () => void
   /** The gathered lines. */
   readonly recent: () => string
-  /** Writes a text as it is, in order with the log's own lines there. */
+  /** Writes a text to stderr unchanged, in order with the log's own lines there. */
   readonly toStderr: (text: string) => void
   /** Waits until the lines so far are in the file and on stderr, or for a few seconds. */
   readonly flush: () => Promise<void>
@@ -58,10 +58,10 @@ const MODE = 0o644
 // A thread id as in Ceph's lines; this monitor has one thread, with the process id as its name.
 const THREAD = process.pid.toString(16).padStart(12, '0')
 
-/** `2026-11-23T00:00:00.000+0000` of milliseconds since 1970. */
+/** Formats milliseconds since 1970 as `2026-11-23T00:00:00.000+0000`. */
 export const logTime = (ms: number): string => new Date(ms).toISOString().replace('Z', '+0000')
 
-/** `peer=mon.1 seq=5n`: facts that belong to a line. */
+/** Formats the structured fields of a line, as in `peer=mon.1 seq=5n`. */
 export const printFields = (fields: Readonly<Record<string, unknown>>): string =>
   Object.entries(fields)
     .map(
@@ -73,9 +73,9 @@ export const printFields = (fields: Readonly<Record<string, unknown>>): string =
 const print = ({ time, level, text }: Entry): string =>
   `${logTime(time)} ${THREAD} ${String(level).padStart(2)} ${text}`
 
-/** A logger that follows `options`. If the file cannot be opened, stderr says so and the monitor continues. */
+/** A logger that follows `options`. If the file cannot be opened, that is reported on stderr and the monitor continues. */
 export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
-  // The problem of one output goes to all others, and to stderr in any case.
+  // An error of one output is logged to all others, and to stderr in any case.
   const report = (text: string): void => {
     log('none', -1, text)
     if (!options.bool('log_to_stderr') && !options.bool('err_to_stderr')) sink.toStderr(`${text}\n`)
@@ -151,7 +151,9 @@ const SYSLOG_USER_INFO = (1 << 3) | 6
 const severityOf = (level: number): number =>
   level < 0 ? 3 : level === 0 ? 4 : level < 5 ? 5 : level < 10 ? 6 : 7
 
-/** To the programs that the options name. Source: ceph src/log/Log.cc Log::_flush, src/common/Journald.cc, Graylog.cc. */
+/**
+ * Sends a line to syslog, journald and Graylog, as configured. Source: ceph src/log/Log.cc Log::_flush, src/common/Journald.cc, Graylog.cc.
+ */
 const sendElsewhere = (receivers: Receivers, options: Options, entry: Entry, line: string): void => {
   const { time, subsystem, level, text } = entry
   const goesTo = (output: string): boolean =>
@@ -202,7 +204,7 @@ const sinkOf = (initial: Options, report: (text: string) => void): Sink => {
     output.close().catch((error: unknown) => report(`problem closing ${path}: ${describeSystemError(error)}`))
   }
 
-  // Another path gets its own writer, as the last one may be blocked.
+  // A new path gets a new writer, as the previous writer may be blocked.
   const configure = (next: Options): void => {
     options = next
     const path = options.bool('log_to_file') ? options.string('log_file') : ''

@@ -14,7 +14,7 @@ const failure = (error: unknown): Written =>
     ? E.right(0)
     : E.left(describeSystemError(error))
 
-/** Whether it blocks or fails with EAGAIN is up to all processes that share it. */
+/** A write to stderr may block or fail with EAGAIN: any process that shares the descriptor can change its mode. */
 export const STDERR_OUTPUT: Output = {
   write: (bytes) =>
     new Promise((resolve) => {
@@ -35,7 +35,7 @@ const openLog = async (path: string, mode: number): Promise<FileHandle> => {
   return file
 }
 
-/** One file, which stays open. One that cannot be opened is tried again at each write. */
+/** One file, which stays open. A file that cannot be opened is tried again at each write. */
 export class FileOutput implements Output {
   private readonly mode: number
   private file: FileHandle | undefined
@@ -68,7 +68,7 @@ export class FileOutput implements Output {
   }
 }
 
-/** Opens the file for each write, so that there may be any number of them. */
+/** Opens the file for each write, so that there may be any number of files. */
 export const appendTo = async (path: string, mode: number, bytes: Buffer): Promise<Written> => {
   try {
     const file = await open(path, APPEND, mode)

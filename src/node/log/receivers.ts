@@ -35,7 +35,7 @@ export class Receivers {
     this.places = places
   }
 
-  /** `priority` is the facility's number and the severity's. */
+  /** `priority` combines the facility and the severity, as in syslog(3). */
   syslog(priority: number, text: string): void {
     const [, month, day = '', , clock] = new Date().toString().split(' ')
     const time = `${month} ${day.replace(/^0/, ' ')} ${clock}`

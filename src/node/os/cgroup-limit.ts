@@ -6,8 +6,8 @@ const readText = (path: string): string | undefined =>
   O.toUndefined(O.tryCatch(() => readFileSync(path, 'latin1')))
 
 /**
- * In bytes; 0 or a number beyond any memory without a limit. With cgroup v1, `process.constrainedMemory()` also takes the soft
- * limit, which a process may exceed. A container sees its own cgroup at the root.
+ * The limit in bytes; without a limit, 0 or a number larger than any memory. With cgroup v1, `process.constrainedMemory()` also takes the
+ * soft limit, which a process may exceed. A container sees its own cgroup at the root.
  *
  * Source: Linux Documentation/admin-guide/cgroup-v1/memory.rst, "Soft limits".
  */

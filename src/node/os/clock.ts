@@ -13,7 +13,7 @@ export const startOfClocks = (): { readonly startedMs: number; readonly awakeOri
   return { startedMs, awakeOriginMs: startedMs - awakeMs() }
 }
 
-/** Linux's numbers. Source: clock_gettime(2). */
+/** Linux's clock ids. Source: clock_gettime(2). */
 const CLOCK_THREAD_CPUTIME_ID = 3
 const CLOCK_BOOTTIME = 7
 const TIMESPEC_BYTES = 16
@@ -37,9 +37,9 @@ const linuxClock = (clock: number): (() => number) => {
 }
 
 /**
- * Milliseconds on a monotonic clock that keeps running while the machine sleeps. On systems other than Linux, that of Node.js does.
+ * Milliseconds on a monotonic clock that keeps running while the machine sleeps. On systems other than Linux, the clock of Node.js does so.
  */
 export const bootMs = linuxClock(CLOCK_BOOTTIME)
 
-/** Milliseconds of processor time that this thread has used. On systems other than Linux, the time on a clock stands for it. */
+/** Milliseconds of processor time that this thread has used. On systems other than Linux, elapsed time is used instead. */
 export const threadMs = linuxClock(CLOCK_THREAD_CPUTIME_ID)

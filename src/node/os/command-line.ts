@@ -1,6 +1,6 @@
 /**
- * The command line that tools see: `ceph-mon -i a`, without Node.js, its options and the script. `pidof` compares the first word,
- * not the name of the process. `process.title` would join all words into one.
+ * Rewrites the command line that tools see to `ceph-mon -i a`, without Node.js, its options and the script. `pidof` compares the first
+ * argument, not the name of the process. `process.title` would join all arguments into one.
  *
  * Source: proc_pid_cmdline(5); proc_pid_stat(5), field `arg_start`.
  */
@@ -11,7 +11,7 @@ import { systemError } from './system-error.ts'
 const ARG_START = 45
 
 /**
- * Shows `program` and the last `argumentCount` words. Node.js has its own copy of them. A process that has changed its user may not
+ * Shows `program` and the last `argumentCount` arguments. Node.js has its own copy of them. A process that has changed its user may not
  * do this. Where it is not possible, the command line stays as it is.
  */
 export const showCommandLine = (program: string, argumentCount: number): void =>

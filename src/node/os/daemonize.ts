@@ -1,9 +1,9 @@
 /**
  * Runs the daemon in the background. A Node.js process cannot fork, so the shell script `bin/ceph-mon` starts the daemon in
- * the background and waits for one word:
+ * the background and waits for one status message:
  *
- *   ready        the monitor runs, and the script ends
- *   no daemon    the command line or `ceph.conf` asks for none: the script starts it again in the foreground
+ *   ready        the monitor runs, and the script exits
+ *   no daemon    the command line or `ceph.conf` turns daemonizing off: the script starts the monitor again in the foreground
  *   a number     the daemon's exit code, which the script returns too
  *
  * Until then the daemon uses the terminal and stderr of the script. Source: ceph src/common/Preforker.h.
@@ -15,11 +15,11 @@ import { openShared } from './file-mode.ts'
 import { redirectStderr } from './redirect-stderr.ts'
 import { systemError } from './system-error.ts'
 
-/** True in the background process until it has sent its word; its environment has the file descriptor for the word. */
+/** True in the background process until it has sent its status; the environment variable holds the file descriptor for that. */
 export const isBackground = (env: Readonly<Record<string, string | undefined>>): boolean =>
   env['MONCLAVE_BACKGROUND'] !== undefined
 
-/** Detaches the daemon from the terminal and tells the waiting script that it runs. */
+/** Detaches the daemon from the terminal and reports to the waiting script that the daemon is running. */
 export const reportReady = (): void => {
   const setsid = koffi.load(null).func('setsid', 'int', []) as () => number
   setsid()
@@ -27,13 +27,13 @@ export const reportReady = (): void => {
   tell('ready')
 }
 
-/** Tells the waiting script to do the work in the foreground. */
+/** Makes the waiting script run the command again in the foreground. */
 export const giveBack = (): void => tell('no daemon')
 
-/** Tells the script, if it still waits, that this process ends. */
+/** Reports the exit code to the script, if it is still waiting. */
 export const reportEnd = (code: number): void => tell(`${code}`)
 
-// The environment records whether the word was sent, as the start script and the monitor's script each have a copy of this
+// The environment records whether the status was sent, as the start script and the monitor's script each have a copy of this
 // module. Afterwards the descriptor may belong to another file.
 const tell = (word: string): void => {
   if (!isBackground(process.env)) return
@@ -45,7 +45,7 @@ const tell = (word: string): void => {
 }
 
 /**
- * Writes the process id to `path`; the result removes the file, unless the next process has written its own there by
+ * Writes the process id to `path`; the returned function removes the file, unless the next process has written its own there by
  * then. An empty path means no file.
  */
 export const writePidFile = (path: string): (() => void) => {

@@ -1,6 +1,6 @@
 /**
- * Sends datagrams at once, to another program's UNIX socket or by UDP. Node.js does not support such sockets, and sends by UDP
- * only later, so libc is called.
+ * Sends datagrams synchronously, to another program's UNIX socket or by UDP. Node.js does not support such sockets, and sends by UDP
+ * only asynchronously, so libc is called.
  *
  * Source: unix(7), ip(7), sendto(2) of Linux.
  */
@@ -40,7 +40,7 @@ const load = (): Sockets => {
   }
 }
 
-/** The address of the socket at `path`, as Linux takes it. A path that begins with `@` is an abstract name, not a file. */
+/** The address of the socket at `path`, as a Linux `sockaddr_un`. A path that begins with `@` is an abstract name, not a file. */
 export const unixAddress = (path: string): E.Either<string, Buffer> => {
   const name = Buffer.from(path.replace(/^@/, '\0'))
   if (!/^[/@]./.test(path) || name.length > PATH_BYTES_MAX)
@@ -50,7 +50,7 @@ export const unixAddress = (path: string): E.Either<string, Buffer> => {
   return E.right(Buffer.concat([family, name]))
 }
 
-/** Sends one datagram to an address as Linux takes it. Errors: the errno with which it was not delivered. */
+/** Sends one datagram to `address`, a Linux `sockaddr`. Errors: the errno of the failure. */
 export const sendTo = (address: Buffer, bytes: Buffer): E.Either<number, void> => {
   sockets ??= load()
   const fd = sockets.socket(address.readUInt16LE(), SOCK_DGRAM_CLOEXEC, 0)

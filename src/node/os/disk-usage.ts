@@ -8,7 +8,7 @@ import type { DiskUsage } from '../../service/health/disk.ts'
 // `node:fs/promises` takes 4 ms of every start to load.
 const [readdir, stat, statfs] = [promisify(fs.readdir), promisify(fs.stat), promisify(fs.statfs)]
 
-/** Measures the store's files only after the store has changed, as an idle monitor also asks every few seconds. */
+/** Measures the store's files only after the store has changed, as an idle monitor also requests the usage every few seconds. */
 export class DiskMeter {
   private readonly monData: string
   private changes = 0

@@ -1,10 +1,10 @@
-/** Ends this process without waiting for anything. */
+/** Exits this process without waiting for anything. */
 import koffi from 'koffi'
 import { isMainThread } from 'node:worker_threads'
 
 /**
- * `process.exit` waits for the calls in libuv's pool, and so for a whole compaction. A thread ends with `process.exit`: the
- * process is its user's.
+ * Calls `_exit`, because `process.exit` waits for the calls in libuv's pool, and so for a whole compaction. In a worker thread,
+ * `process.exit` stops only that thread, as the process belongs to the program that uses the library.
  */
 export const endAtOnce = (code: number): void => {
   if (!isMainThread) process.exit(code)

@@ -13,7 +13,7 @@ let inherited: number | undefined
 
 /**
  * From now on only the process's own user may read what it writes. A monitor in a thread of another program cannot change that
- * program's umask; its data directory is closed to others as a whole.
+ * program's umask; its data directory as a whole is inaccessible to others.
  */
 export const keepFilesPrivate = (): void => {
   const before = systemError(() => process.umask(PRIVATE_UMASK))

@@ -1,7 +1,7 @@
 /**
- * AES-128-GCM from the OpenSSL inside Node.js, called directly. `node:crypto` makes a cipher object for every seal and a new
+ * AES-128-GCM from the OpenSSL inside Node.js, called directly. `node:crypto` creates a cipher object for every encryption and a new
  * buffer for every result, which takes five times as long as the work itself, for a small frame and for a large map. Here
- * contexts are used again, and results go where the caller wants them.
+ * contexts are reused, and results are written to the caller's buffer.
  *
  * Source: OpenSSL EVP_EncryptInit(3), "GCM and OCB Modes". Node.js exports OpenSSL's functions for addons: its
  *         doc/api/addons.md, "Linking to libraries included with Node.js".
@@ -52,7 +52,7 @@ const loadEvp = (): Evp => {
 /** For a length that OpenSSL reports and nobody needs. Not from the pool, so that it is aligned. */
 const WRITTEN = Buffer.allocUnsafeSlow(4)
 
-/** A context of OpenSSL, which returns to `idle` after each run. There are as many as runs were ever under way together. */
+/** A context of OpenSSL, which returns to `idle` after each run. The number of contexts is the peak number of concurrent runs. */
 class Context implements GcmRun {
   private readonly evp: Evp
   private readonly idle: Context[]
@@ -92,7 +92,7 @@ class Context implements GcmRun {
     }
     if (evp.control(pointer, SET_TAG, TAG_BYTES, tag) === 1 && evp.final(pointer, tag, WRITTEN) === 1)
       return true
-    // Otherwise node:crypto would report them as its own.
+    // Otherwise node:crypto would report the queued OpenSSL errors as its own.
     evp.clearErrors()
     return false
   }
@@ -110,7 +110,10 @@ const gcmOf = (evp: Evp): Gcm => {
 
 let fastest: Gcm | undefined
 
-/** OpenSSL's own functions; those of `node:crypto` in a Node.js that hides them. Not before the store has configured koffi. */
+/**
+ * Uses OpenSSL directly, or `node:crypto` if this Node.js does not export OpenSSL's functions. Must not be called before the store has
+ * configured koffi.
+ */
 export const fastestGcm = (): Gcm => {
   try {
     fastest ??= gcmOf(loadEvp())

@@ -1,6 +1,6 @@
 /**
- * Closes a directory and everything in it to all users except the owner. Symbolic links in it are not followed, and only files
- * and directories are changed. Entries that are already closed are only checked.
+ * Removes all permissions of group and others from a directory and everything in it. Symbolic links in it are not followed, and only files
+ * and directories are changed. Entries that are already private are only checked.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import {
@@ -17,7 +17,7 @@ import { join } from 'node:path'
 import { systemError } from './system-error.ts'
 
 interface ClosedDirectory {
-  /** Its permissions before. */
+  /** The directory's permissions before the change. */
   readonly mode: number
   /** How many files and directories in it were open to others. */
   readonly openCount: number
@@ -34,14 +34,14 @@ const NOTHING: ClosedDirectory = { mode: 0, openCount: 0, problem: undefined }
 
 export const isOpenToOthers = (mode: number): boolean => (mode & OTHERS) !== 0
 
-/** Closes an open file or directory, by its descriptor, to all users except the owner. Anything else keeps its mode. */
+/** Removes all permissions of group and others from a file or directory, by its descriptor. Anything else keeps its mode. */
 export const closeToOthers = (file: number): void => {
   const stats = fstatSync(file)
   if (isOpenToOthers(stats.mode) && (stats.isFile() || stats.isDirectory()))
     fchmodSync(file, stats.mode & PERMISSIONS & ~OTHERS)
 }
 
-/** Closes `directory`, which may be a link to one, and gives its former state. */
+/** Makes `directory` private, following it if it is a link, and returns its former state. */
 export const closeDirectory = (directory: string): ClosedDirectory =>
   E.match(
     (why: string): ClosedDirectory => ({ ...NOTHING, problem: `${directory}: ${why}` }),
@@ -56,7 +56,7 @@ const closeEntry = (path: string): ClosedDirectory => {
   if (!isDirectory && !stats.right.isFile()) return NOTHING
   const mode = stats.right.mode & PERMISSIONS
   const closed = isOpenToOthers(mode) ? systemError(() => closePath(path)) : E.right(undefined)
-  // A directory that this user cannot list belongs to another user and is already closed, such as lost+found.
+  // A directory that this user cannot list belongs to another user and is already private, such as lost+found.
   const names = isDirectory ? systemError(() => readdirSync(path)) : E.right([])
   const inside = E.isLeft(names) ? [] : names.right.map((name) => closeEntry(join(path, name)))
   return {

@@ -18,7 +18,7 @@ interface Account {
   readonly home?: string
 }
 
-/** Switches from root to the user and group in the options. Errors: a sentence. The result: warnings for the user. */
+/** Switches from root to the user and group in the options. Returns warnings for the user. Errors: a message for the user. */
 export const dropPrivileges = (options: Options): E.Either<string, readonly string[]> => {
   const [user, group] = [options.string('setuser'), options.string('setgroup')]
   if (process.getuid?.() !== 0) {
@@ -59,7 +59,7 @@ const withGroup = (account: Account, group: string): E.Either<string, Account> =
     : E.right({ ...account, gid: Number(gid) })
 }
 
-// Node.js has no getpwnam; the program asks the same sources.
+// Node.js has no getpwnam; `getent` queries the same sources.
 const entryOf = (database: 'passwd' | 'group', key: string): readonly string[] | undefined => {
   try {
     return execFileSync('getent', [database, key], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })

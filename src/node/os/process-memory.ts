@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import * as O from 'fp-ts/lib/Option.js'
 import koffi from 'koffi'
 
-/** Without the program's own file and libraries, which processes share. Source: proc_pid_status(5). */
+/** The resident anonymous memory: it excludes the program's own file and libraries, which processes share. Source: proc_pid_status(5). */
 export const privateBytes = (): number => {
   // Other systems lack the file, and it cannot be opened while all file descriptors are in use.
   const status = O.toUndefined(O.tryCatch(() => readFileSync('/proc/self/status', 'latin1')))
@@ -43,7 +43,7 @@ export const startCollection = async (): Promise<void> => {
   if (isolate !== undefined && pressure !== undefined) await inPool(pressure, isolate(), MODERATE_PRESSURE)
 }
 
-/** Returns the free pages of the C library. Source: malloc_trim(3). */
+/** Returns the free pages of the C library's allocator to the system. Source: malloc_trim(3). */
 export const trimAllocator = async (): Promise<void> => {
   const { trim } = (native ??= loadNative())
   if (trim !== undefined) await inPool(trim, 0)

@@ -1,6 +1,6 @@
 /**
  * The name by which tools find this process: `ceph-mon` instead of `node`. Ceph's logrotate configuration sends SIGHUP to all
- * processes of that name, so a process takes it when it handles this signal.
+ * processes of that name, so a process takes the name only once it has a handler for this signal.
  *
  * The process is named after its first thread, which must be the caller. Its arguments are left to
  * command-line.ts. A process that has changed its user may not write /proc/self/comm, but may still call this function.

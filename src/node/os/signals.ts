@@ -8,7 +8,7 @@ interface SignalHandlers {
   readonly onReopen: () => void
 }
 
-/** Installs the handlers; the result removes them. A second request to stop ends the process at once. */
+/** Installs the handlers; the returned function removes them. At a second request to stop, the process exits at once. */
 export const handleSignals = (handlers: SignalHandlers): (() => void) => {
   let isStopping = false
   const stop = (signal: NodeJS.Signals): void => {

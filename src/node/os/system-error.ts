@@ -8,13 +8,13 @@ export const systemError = <A>(run: () => A): E.Either<string, A> => E.tryCatch(
 /** Linux and macOS number their errors alike up to ERANGE, except for Linux's EAGAIN. Source: sys/errno.h of both. */
 const isCommon = (errno: number): boolean => errno <= ERRNO.ERANGE && errno !== ERRNO.EAGAIN
 
-/** In Ceph's words, which go by Linux's numbers; else in those of Node.js. */
+/** The error in Ceph's wording if its errno is the same as on Linux; else the message of Node.js. */
 export const errnoText = (
   { errno, message }: { readonly errno: number; readonly message: string },
   platform: NodeJS.Platform,
 ): string => (platform === 'linux' || isCommon(Math.abs(errno)) ? printErrno(errno) : message)
 
-/** A thrown value as text; errors of the system by their number. */
+/** A thrown value as text; a system error is described by its errno. */
 export const describeSystemError = (error: unknown): string => {
   if (!(error instanceof Error)) return String(error)
   return 'errno' in error && typeof error.errno === 'number'

@@ -1,11 +1,11 @@
-/** Makes a process end with its parent process, even when it is stopped (SIGSTOP) at that time. */
+/** Lets a process exit with its parent process, even when it is stopped (SIGSTOP) at that time. */
 import koffi from 'koffi'
 
 const PR_SET_PDEATHSIG = 1
 const SIGCONT = 18
 
 /**
- * From now on Linux resumes this process when its parent ends, so that it can notice that. No effect on other systems.
+ * From now on Linux resumes this process when its parent exits, so that it can notice that. No effect on other systems.
  * Source: prctl(2).
  */
 export const wakeWhenLeft = (): void => {

@@ -58,7 +58,7 @@ export class Chart {
     new ResizeObserver(() => this.measure()).observe(this.list)
   }
 
-  /** Shows other rows, around the chosen event. */
+  /** Replaces the rows, and scrolls to the selected event. */
   setRows(rows: Rows): void {
     this.rows = rows
     for (const row of this.shown.values()) row.remove()
@@ -153,7 +153,7 @@ export class Chart {
     this.element.dispatchEvent(new Event('drawn'))
   }
 
-  /** The monitors' modes at the chosen event, or at the first visible event when that one is not visible. */
+  /** The monitors' modes at the selected event, or at the first visible event when that one is not visible. */
   private showModes(): void {
     const { rows, trace, chosen, seen } = this
     const [first, last] = [Math.ceil(seen.top / ROW), Math.floor((seen.top + seen.height) / ROW)]

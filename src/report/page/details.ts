@@ -1,4 +1,4 @@
-/** Everything about the chosen event. */
+/** The panel with the details of the selected event. */
 import type { TraceLine } from '../../trace/line.ts'
 import type { RejectedEvent } from '../page-data.ts'
 import { count, el, eventLink } from './dom.ts'
@@ -40,7 +40,7 @@ export class Details {
     )
   }
 
-  /** Shows an event as soon as its line is unpacked, unless another one was chosen meanwhile. */
+  /** Shows an event as soon as its line is unpacked, unless another event was selected meanwhile. */
   async show(event: number): Promise<void> {
     this.chosen = event
     const { linesPerBlock } = this.trace.data

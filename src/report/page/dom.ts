@@ -1,4 +1,4 @@
-/** Makes elements: text goes in as text, never as markup. */
+/** Creates elements: text goes in as text, never as markup. */
 
 export type Child = Node | string
 

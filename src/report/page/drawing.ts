@@ -1,7 +1,7 @@
 /**
  * The lines of the chart as SVG: a band of modes for each monitor, a dot for each event, an arrow for each message.
  *
- * The text holds numbers and the class names below, nothing from a trace.
+ * The SVG markup contains only numbers and the class names below, nothing from a trace.
  */
 import { ROW, type Geometry } from './geometry.ts'
 import { box, Paths } from './paths.ts'

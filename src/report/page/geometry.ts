@@ -1,7 +1,7 @@
 /** Positions in the chart. Units: pixels. */
 
 export const ROW = 26
-/** Left of the first monitor: the events' numbers. */
+/** Width of the margin left of the first monitor, which shows the events' numbers. */
 const GUTTER = 58
 /** From the left edge of a monitor's column to its line. */
 const LINE = 14
@@ -14,7 +14,7 @@ const LABEL = 14
 export interface Geometry {
   readonly columnWidth: number
   readonly width: number
-  /** The line of a monitor. */
+  /** The x coordinate of a monitor's line. */
   readonly line: (monitor: number) => number
   /** Where a monitor's labels begin: from the left edge, or from the right one when `isTurned`. */
   readonly label: (monitor: number) => { readonly isTurned: boolean; readonly from: number }

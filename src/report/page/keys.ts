@@ -1,4 +1,4 @@
-/** What the keys do in the chart. */
+/** Keyboard navigation in the chart. */
 import type { Rows } from './rows.ts'
 import type { Trace } from './trace.ts'
 
@@ -10,11 +10,11 @@ interface Place {
   readonly pageRows: number
 }
 
-/** The event so many rows away, or the last one in that direction. */
+/** The event `steps` rows away, or the last one in that direction. */
 const away = ({ rows, chosen }: Place, steps: number): number =>
   rows.event(Math.min(Math.max(0, rows.nearest(chosen) + steps), Math.max(0, rows.count - 1)))
 
-/** The event to which a key leads from the chosen one; undefined or -1 when there is none. */
+/** The event to which a key leads from the selected one; undefined or -1 when there is none. */
 const KEYS: Readonly<Record<string, (place: Place) => number | undefined>> = {
   ArrowDown: (place) => away(place, 1),
   ArrowUp: (place) => away(place, -1),
@@ -28,7 +28,7 @@ const KEYS: Readonly<Record<string, (place: Place) => number | undefined>> = {
   ArrowRight: ({ trace, chosen }) => trace.receiversOf(chosen).find(({ event }) => event >= 0)?.event,
 }
 
-/** Chooses the event that a key leads to; keys that mean nothing here are left to the browser. */
+/** Selects the event that a key leads to; keys that mean nothing here are left to the browser. */
 export const followKeys = (list: HTMLElement, place: () => Place, choose: (event: number) => void): void => {
   list.addEventListener('keydown', (pressed) => {
     if (pressed.ctrlKey || pressed.altKey || pressed.metaKey) return

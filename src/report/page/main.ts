@@ -19,7 +19,7 @@ const addressed = (): number | undefined => {
 
 /**
  * Follows links to events through the page's address, so that the browser's Back button returns to the previous event.
- * `chosen` gives the event that is left, `go` shows another.
+ * `chosen` returns the currently selected event, `go` shows another.
  */
 const followLinks = (chosen: () => number, go: (event: number) => void): void => {
   document.addEventListener('click', ({ target }) => {

@@ -1,7 +1,7 @@
 /**
  * Shapes as SVG, with all shapes of a class in one path: an element costs a browser more than the shapes in it.
  *
- * Class names and paths are the page's own words and numbers; nothing from a trace may be among them.
+ * Class names and paths must be the page's own constants and numbers; nothing from a trace may be among them.
  */
 export class Paths {
   private readonly parts = new Map<string, string[]>()

@@ -2,7 +2,7 @@
 import type { Definition } from '../page-data.ts'
 import { button, el, type Child } from './dom.ts'
 
-/** Comments, strings and words of TLA+, in this order. */
+/** Comments, strings and identifiers of TLA+, in this order. */
 const TOKEN = /\\\*.*|"[^"\n]*"|\b[A-Za-z]\w*\b/g
 
 export class SpecView {
@@ -15,7 +15,7 @@ export class SpecView {
     this.definitions = definitions
   }
 
-  /** Shows an operator, by its place; -1 for none. */
+  /** Shows an operator, by its index in `definitions`; -1 for none. */
   show(place: number): void {
     this.path = place < 0 ? [] : [place]
     this.draw()

@@ -20,7 +20,7 @@ const TITLES = {
   unchecked: 'This trace has not been checked against the specification',
 }
 
-const HOW_TO_CHECK = 'npx tsx conformance/run.ts FOLDER --report FILE'
+const HOW_TO_CHECK = 'npx tsx conformance/run.ts DIRECTORY --report FILE'
 
 /** The event that the verdict is about: the first that was not allowed. */
 export const firstRejected = (checks: readonly CheckResult[]): number | undefined =>

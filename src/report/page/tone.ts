@@ -2,7 +2,7 @@
 interface Tone {
   readonly name: string
   readonly label: string
-  /** Of the band, in pixels. */
+  /** Width of the band, in pixels. */
   readonly width: number
 }
 

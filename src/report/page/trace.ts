@@ -10,7 +10,7 @@ export interface Peer {
   readonly event: number
 }
 
-/** The place of the last item that is not greater than `value`, or -1. `items` ascend. */
+/** The index of the last item that is not greater than `value`, or -1. `items` must be sorted in ascending order. */
 export const lastUpTo = (items: ArrayLike<number>, value: number): number => {
   let [low, high] = [0, items.length]
   while (low < high) {

@@ -1,14 +1,14 @@
 /**
  * `make conformance`: checks that the traces of monitors follow the specification.
  *
- *   npx tsx conformance/run.ts [--seeds N] [--moves N] [--copies N] [--simulated] [--no-graph] [--keep FOLDER]
- *                              [--report FILE] [FOLDER …]
+ *   npx tsx conformance/run.ts [--seeds N] [--moves N] [--copies N] [--simulated] [--no-graph] [--keep DIR]
+ *                              [--report FILE] [DIR …]
  *
- * Checks simulated clusters, the runs in traces/, and a real quorum of three processes on ports from MONCLAVE_PORT. With FOLDERs,
+ * Checks simulated clusters, the runs in traces/, and a real quorum of three processes on ports from MONCLAVE_PORT. With DIRs,
  * it checks only the traces in them (one `NAME.trace.ndjson` per monitor). `--keep` copies the traces of the real quorum to a
- * folder; `--no-graph` leaves out the model checker. A page is written about the first trace that does not conform; if all
- * conform, `--report` writes one about the last trace. The exit code is 1 when a trace violates the specification or leaves the
- * model, when too much damage in the damaged copies goes unnoticed, or when a check could not run.
+ * directory; `--no-graph` skips the model checker. An HTML report is written for the first trace that does not conform; if all
+ * conform, `--report` writes one for the last trace. The exit code is 1 when a trace violates the specification or has a step that the
+ * model does not cover, when too many deliberately corrupted copies of the traces are accepted, or when a check could not run.
  */
 import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
@@ -37,10 +37,10 @@ interface Options {
 }
 
 const KEPT = join(import.meta.dirname, '..', 'traces')
-/** Transitions that the new run and those in KEPT must show together. */
+/** The number of statechart transitions that the new run and the traces in traces/ must cover together. */
 const ARROWS_MIN = { election: 15, paxos: 34 }
 
-/** The page of a trace that does not conform, unless `--report` names a file. */
+/** Where the report of a trace that does not conform is written, unless `--report` names a file. */
 const FAILURE_PAGE = '.cache/conformance/report.html'
 
 const say = (text: string): void => {
@@ -69,7 +69,7 @@ const optionsOf = (args: string[]): Options => {
     return Number(values[name])
   }
   if (values.simulated && positionals.length > 0)
-    throw new Error('--simulated checks no folder: leave out one of them')
+    throw new Error('--simulated takes no directory: leave out the flag or the directories')
   return {
     seeds: count('seeds'),
     moves: count('moves'),
@@ -85,7 +85,7 @@ const optionsOf = (args: string[]): Options => {
 /** Left: why the graph is not available. */
 const graphOf = async (): Promise<E.Either<string, TextGraph>> => {
   const startedMs = performance.now()
-  // The graph may be cached, but Paxos needs the model checker itself.
+  // The election's graph may be cached, but the Paxos check always runs TLC.
   const jar = await tla2toolsJar()
   if (E.isLeft(jar)) return jar
   const graph = await electionGraph(GRAPH_BOUNDS)
@@ -102,7 +102,7 @@ interface Trace {
   readonly perNode: readonly (readonly TraceLine[])[]
 }
 
-/** The traces of one run, files in the order of ranks. Errors: the first file that is not a trace. */
+/** Reads the traces of one run; `files` are in rank order. Errors: a message about the first file that is not a trace. */
 const load = async (title: string, files: ReadonlyMap<string, string>): Promise<E.Either<string, Trace>> => {
   const perNode: (readonly TraceLine[])[] = []
   for (const path of files.values()) {
@@ -139,7 +139,7 @@ const realTraces = async ({ folders, keep }: Options): Promise<E.Either<string, 
   return E.map((one: Trace) => [...traces, one])(trace)
 }
 
-/** The results, and the traces about which a page can be written. */
+/** The results, and the traces for which a report can be written. */
 interface Found {
   readonly outcomes: readonly Outcome[]
   readonly checked: readonly CheckedTrace[]
@@ -160,7 +160,7 @@ const real = async (options: Options, graph: TextGraph | null, traces: readonly 
   const checked: CheckedTrace[] = []
   for (const trace of traces) {
     const { title, names, perNode } = trace
-    // Damaged copies take most of the time, and one trace shows that damage is noticed.
+    // Only the last trace gets corrupted copies: they take most of the time, and one trace shows that corruption is detected.
     const copies = trace === traces.at(-1) ? options.copies * 10 : 0
     const first = election.trace(title, perNode, names, copies, 1)
     const second = await paxos.trace(title, perNode, names, copies, 1)
@@ -175,24 +175,26 @@ const real = async (options: Options, graph: TextGraph | null, traces: readonly 
   return { outcomes, checked }
 }
 
-/** Writes the page of the first trace that does not conform, or of the last trace when `--report` is given. */
+/** Writes the HTML report of the first trace that does not conform, or of the last trace when `--report` is given. */
 const leaveReport = async ({ report }: Options, checked: readonly CheckedTrace[]): Promise<void> => {
   const failed = checked.find(({ checks }) => checks.some(({ verdict }) => verdict !== 'conforms'))
   const trace = failed ?? (report === undefined ? undefined : checked.at(-1))
   if (trace === undefined) return
   const page = report ?? FAILURE_PAGE
   await leavePage(trace, page)
-  say(`a page to look at ${trace.title}: ${page}`)
+  say(`the report of ${trace.title}: ${page}`)
 }
 
-/** For `make ci`: each outcome is a test, and so is the comparison with the model checker's graph. */
+/**
+ * Writes the counts to RESULTS_FILE for `make ci`. Each outcome is a test; without the model checker, its cross-check counts as skipped.
+ */
 const leaveResults = async (outcomes: readonly Outcome[], hasGraph: boolean): Promise<void> => {
   const file = process.env['RESULTS_FILE']
   if (file === undefined) return
   const failures = outcomes
     .filter(({ isGood }) => !isGood)
     .map(({ text }) => text.replaceAll(/\s*\n\s*/g, '; '))
-  const skips = hasGraph ? [] : ['second opinion by TLC']
+  const skips = hasGraph ? [] : ['cross-check by TLC']
   const passed = outcomes.length - failures.length
   await writeFile(
     file,

@@ -1,13 +1,13 @@
 /**
- * Turns the entries of one monitor's log into steps.
+ * Converts the entries of one Ceph monitor's log to steps of the two state machines, the election and Paxos.
  *
- * Ceph's handlers run under one lock, so their lines are not mixed, with two exceptions. A message is logged as received
- * before its handler waits for the lock. And a handler of the election lets a commit finish that is under way. So each of the
- * two machines has one step that is open, until its next one begins. If that commit changes the monmap, the monitor bootstraps,
- * but the handler then continues its election: that bootstrap is no step.
+ * Ceph's handlers run under one lock, so their log lines are not interleaved, with two exceptions: a message is logged as received
+ * before its handler waits for the lock, and an election handler waits for a commit in progress to finish. So each state machine
+ * has one open step, which collects log lines until its next step begins. If the awaited commit changes the monmap, the monitor
+ * bootstraps, but the handler then continues its election, so that bootstrap does not count as a step.
  *
- * A log is written by a thread of its own, so a process that is killed loses its last lines. The steps that are open then
- * are left out, and `LogEnd` says that anything may have followed.
+ * Ceph writes its log in a separate thread, so a killed process loses its last lines. The steps that are open at that point are
+ * dropped, and a `LogEnd` step marks that any steps may have followed.
  *
  * Source: ceph src/mon/Monitor.cc ms_dispatch, wait_for_paxos_write, win_election, lose_election; Elector.cc; ElectionLogic.cc.
  */
@@ -28,24 +28,24 @@ const RESULT =
   /^(?:win_election epoch (\d+) quorum|lose_election, epoch (\d+) leader is mon(\d+) quorum is) ([\d,]+)/
 
 export class Converter {
-  /** What was left out, by kind. */
+  /** The numbers of steps and messages that were not converted, by reason. */
   readonly leftOut = { outside: 0, cutOff: 0, unhandled: 0 }
   private readonly survey: Survey
   private readonly quorum: LoggedQuorum
   private count = 0
   private last: Entry | undefined
-  /** Whether a line has come from which on the monitor's state can be followed. */
+  /** Whether the first line has been read from which the monitor's state can be tracked. */
   private isFollowed = false
-  /** In the order of their first lines. */
+  /** The steps that `drain` has not returned yet, in the order of their first lines. */
   private steps: LoggedStep[] = []
   private readonly open = new Map<Machine, LoggedStep>()
   private received: EntryOf<'Received'> | undefined
   /** The last change of the epoch in the election's open step. */
   private bump: { readonly epoch: number; readonly entry: Entry } | undefined
-  /** The first version that is kept after the next proposal. */
+  /** The version up to which the next proposal trims; it becomes the first committed version. */
   private trim: string | undefined
   private isWriting = false
-  /** Whether the election's open step is letting a commit finish. */
+  /** Whether the election's open step is waiting for a commit to finish. */
   private isWaiting = false
 
   constructor(survey: Survey, quorum: LoggedQuorum) {
@@ -71,12 +71,12 @@ export class Converter {
     else if (entry._tag === 'Monitor') this.monitor(entry)
   }
 
-  /** There are no more entries. */
+  /** Must be called after the last entry of the log. */
   end(): void {
     if (this.last !== undefined) this.endProcess(this.last).args['isLast'] = true
   }
 
-  /** The steps that are complete and have not been handed out yet. */
+  /** Removes and returns the steps that are complete. */
   drain(): readonly LoggedStep[] {
     const open = this.steps.findIndex((step) => this.open.get(step.machine) === step)
     return this.steps.splice(0, open < 0 ? this.steps.length : open)
@@ -172,7 +172,7 @@ export class Converter {
   private paxosAction(entry: EntryOf<'Paxos'>): string | undefined {
     const { text, state } = entry
     if (text.startsWith('init last_pn')) return isProcessStart(entry) ? 'ProcessStart' : 'StoreReplaced'
-    // The commit has no first line at level 10.
+    // At debug level 10, no log line marks the start of the CommitWritten step, so it is inferred from the lines that follow.
     if (this.isWriting && text.startsWith('sending commit')) return 'CommitWritten'
     if (this.isWriting && state === 'refresh' && !text.startsWith('commit_proposal')) return 'CommitWritten'
     if (this.isWriting && text.startsWith('commit_proposal')) {
@@ -186,7 +186,7 @@ export class Converter {
       : 'LeaseRenewTimeout'
   }
 
-  /** The election's open step, if this thread is in it and it has not decided anything yet. */
+  /** The election's open step, if it runs in the entry's thread and has not set the monitor's mode yet. */
   private undecided({ thread }: Entry): LoggedStep | undefined {
     const step = this.open.get('election')
     return step?.entry.thread === thread && step.after['mode'] === undefined ? step : undefined

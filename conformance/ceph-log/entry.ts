@@ -1,5 +1,5 @@
 /**
- * The lines in the log of Ceph's monitor that tell of elections and Paxos, split into their parts.
+ * Parses the lines about elections and Paxos in the log of a Ceph monitor.
  *
  * Source: ceph src/log/Log.cc Log::_flush; `_prefix` in src/mon/Monitor.cc, Elector.cc, ElectionLogic.cc and Paxos.cc;
  *         src/msg/DispatchQueue.cc pre_dispatch; src/msg/async/AsyncConnection.cc send_message; `print` of MMonPaxos and
@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 
-/** A line of a file, counted from 1. */
+/** The position of a line in a file. Line numbers start at 1. */
 export interface Place {
   readonly file: string
   readonly line: number
@@ -15,12 +15,13 @@ export interface Place {
 
 export const placeText = ({ file, line }: Place): string => `${file}:${line}`
 
-/** A message, with the names that a trace has for its fields. */
+/** A message between monitors, with the field names that traces use. */
 interface LoggedMessage {
   readonly machine: 'election' | 'paxos'
   readonly fields: Readonly<Record<string, string | number>>
 }
 
+/** The monitor that has written a line, as the line's prefix identifies it. */
 interface Speaker {
   readonly name: string
   /** -1 until the monitor has found itself in the monmap. */
@@ -30,7 +31,7 @@ interface Speaker {
 }
 
 type Body =
-  /** `isAnnounced`: the line that some messages have before the one that every message has. */
+  /** `isAnnounced`: true for the `send_to-->` line, which precedes the `-->` line of some messages. */
   | {
       readonly _tag: 'Sent'
       readonly to: string
@@ -64,7 +65,7 @@ export type Entry = Body & {
 
 export type EntryOf<Tag extends Entry['_tag']> = Extract<Entry, { readonly _tag: Tag }>
 
-// Containers put a word in front of each line. After a crash, recent lines are repeated behind a number and `>`.
+// In containers, each line has a prefix. After a crash, Ceph repeats recent lines, prefixed with a number and `>`; those do not match.
 const HEAD = /^[^>]{0,200}?(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) +([\da-f]+) +(-?\d+) /
 const SPEAKER = /^mon\.([^@ ]+)@(-?\d+)\(([a-z?]+)\)/
 const PAXOS = /^\.paxos\(paxos ([a-z-]+) c (\d+)\.\.(\d+)\) +/
@@ -76,7 +77,7 @@ const RECEIVED = /^-- \S+ <== mon\.(\d+) (\S+) \d+ ==== /
 const PAXOS_MESSAGE = /^paxos\(([a-z_]+) lc (\d+) fc (\d+) pn (\d+) opn (\d+)/
 const ELECTION_MESSAGE = /^election\(\S+ (propose|ack|victory) rel \d+ e(\d+)\)/
 
-/** The message with which `text` begins; undefined when it is not one of elections or Paxos. */
+/** Parses the message at the start of `text`; undefined unless it is an election or Paxos message. */
 export const messageIn = (text: string): LoggedMessage | undefined => {
   const paxos = PAXOS_MESSAGE.exec(text)
   if (paxos !== null) {
@@ -124,7 +125,7 @@ const bodyOf = (text: string): Body | undefined => {
     : { _tag: 'Election', epoch: Number(epoch), text: text.slice(logic.length) }
 }
 
-/** Undefined for a line of another part of the monitor. */
+/** Parses one log line; undefined for a line from any other component of the monitor. */
 const parseEntry = (text: string, place: Place): Entry | undefined => {
   const [head, time = '', thread = '', level] = HEAD.exec(text) ?? []
   const body = head === undefined ? undefined : bodyOf(text.slice(head.length))
@@ -140,9 +141,9 @@ const unwrapped = (line: string): string | undefined => {
   return E.isRight(text) ? String(text.right).trimEnd() : undefined
 }
 
-/** Reads the lines of one file. Release 20 prints a monmap on many lines; it gets the one line that it has in others. */
+/** Parses the lines of one file. Release 20 prints a monmap on many lines; they are converted to the one-line summary of other releases. */
 export class EntryReader {
-  /** The first line of a JSON log that has no log text. */
+  /** The number of the first line in a JSON log that contains no log text. */
   unreadable: number | undefined
   private isJson: boolean | undefined
   private readonly file: string
@@ -153,7 +154,7 @@ export class EntryReader {
     this.file = file
   }
 
-  /** The entries in the next lines. */
+  /** Parses the next chunk of lines. */
   read(lines: readonly string[]): readonly Entry[] {
     const entries: Entry[] = []
     for (const line of lines) {
@@ -183,13 +184,13 @@ export const microsecondsOf = (text: string): number =>
 
 const LEASE = /^(?:extend_lease now\+\S+ \(|handle_lease on \d+ now )([^\s)]+)/
 
-/** When the lease ends that a line gives or takes. It is the same number in the logs of all monitors. */
+/** The expiry time of the lease that the line grants or receives. All monitors log the same value for one lease. */
 export const leaseEndIn = ({ text }: EntryOf<'Paxos'>): number | undefined => {
   const end = LEASE.exec(text)?.[1]
   return end === undefined ? undefined : microsecondsOf(end)
 }
 
-/** Whether this is a process's first line of Paxos. */
+/** Whether this is the first Paxos line after the start of a process. */
 export const isProcessStart = ({ phase, text }: EntryOf<'Paxos'>): boolean =>
   phase === '???' && text.startsWith('init last_pn')
 

@@ -1,15 +1,15 @@
 /**
- * What the lines of Ceph's Paxos say, in the terms of a trace.
+ * Extracts the fields of a trace from the Paxos lines in the log of a Ceph monitor.
  *
- * Beside the fields of a trace there are `state`, Ceph's name of a mode; `next`, the version after the last committed one;
- * `answered`, how many monitors have promised; `unacknowledged`, how many have not acknowledged the lease.
+ * Four fields exist here that traces do not have: `state` is Ceph's name of the mode; `next` is the version after the last committed
+ * version; `answered` counts the monitors that have promised; `unacknowledged` counts those that have not acknowledged the lease.
  *
  * Source: ceph src/mon/Paxos.cc, the lines of levels up to 10.
  */
 import { leaseEndIn, messageIn, type EntryOf } from './entry.ts'
 import { ranksIn, type LoggedStep } from './step.ts'
 
-/** The first lines of steps. */
+/** For each action, the prefix of the log line with which its step begins. */
 const OPENERS: readonly (readonly [start: string, action: string])[] = [
   ['handle_collect paxos(', 'HandleCollect'],
   ['handle_last paxos(', 'HandleLast'],
@@ -28,7 +28,7 @@ const OPENERS: readonly (readonly [start: string, action: string])[] = [
   ['lease_timeout ', 'LeaseTimeout'],
 ]
 
-/** The action that always begins with this text. */
+/** The action whose step begins with this log line, if the text alone determines it. */
 export const actionOpenedBy = (text: string): string | undefined =>
   OPENERS.find(([start]) => text.startsWith(start))?.[1]
 
@@ -76,7 +76,7 @@ const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => Said])
   [/^commit_start (\d+)/, (next) => ({ after: { next, isWriting: true } })],
 ]
 
-/** Records what a line says about the step to which it belongs. */
+/** Records the field values in a log line as facts of the step to which the line belongs. */
 export const notePaxos = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
   const { text, place, first, last } = entry
   step.say('during', { firstCommitted: first, lastCommitted: last }, place)
@@ -84,7 +84,7 @@ export const notePaxos = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
   if (leaseEnd !== undefined) step.args['leaseEnd'] = leaseEnd
   const message = text.startsWith('handle_') ? messageIn(text.slice(text.indexOf(' ') + 1)) : undefined
   if (message !== undefined) step.say('args', message.fields, place)
-  // A leader that has an accepted value names it before this line.
+  // A leader that has an accepted, uncommitted value logs it before this line. Without such a line it has none.
   if (text.startsWith('collect with pn') && step.after['valuePn'] === undefined)
     step.facts.push({ path: 'after.valuePn', value: undefined, place })
   for (const [pattern, meaning] of RULES) {
@@ -97,7 +97,7 @@ export const notePaxos = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
   }
 }
 
-/** Actions whose first line is written when Ceph's state has another name than the mode before the step. */
+/** Actions whose first line shows a Ceph state that does not correspond to the mode before the step. */
 const LATE_STATE: ReadonlySet<string> = new Set(['HandleLease', 'RefreshDone', 'LeaseRenewTimeout'])
 
 /** Records the state before a step, which its first line shows. */

@@ -1,15 +1,15 @@
 /**
- * One step of Ceph's monitor as a line of a trace. A log shows only some fields of such a line, and some of them several
- * times. So the step keeps each statement with its place in the log.
+ * One step of a Ceph monitor, in the form of a trace line. A log shows only some fields of a trace line, and some fields several
+ * times, so the step keeps each logged value (a `Fact`) with its position in the log.
  */
 import type { TraceLine } from '../../src/trace/line.ts'
 import type { Entry, Place } from './entry.ts'
 
 /**
- * What a line of the log says about its step.
+ * The value of one field of a step, according to one log line.
  *
- * Shape:  `path` is `args.…`, `before.…`, `after.…` or `out.INDEX.…`, as in a trace; `during.…` for a field that has its
- *         value of before or of after; `size.VERSION` for the length of a value that the step passes on.
+ * Shape:  `path` is `args.…`, `before.…`, `after.…` or `out.INDEX.…`, as in a trace; `during.…` for a field that may show its
+ *         value before or after the step; `size.VERSION` for the length of a Paxos value that the step sends or stores.
  */
 interface Fact {
   readonly path: string
@@ -19,7 +19,7 @@ interface Fact {
 
 type Fields = Record<string, unknown>
 
-/** `args`, `before`, `after` and `out` have the first statement about each field. */
+/** `args`, `before`, `after` and `out` hold the first logged value of each field; `facts` holds all logged values. */
 export class LoggedStep implements TraceLine {
   readonly node: string
   readonly n: number
@@ -41,7 +41,7 @@ export class LoggedStep implements TraceLine {
     this.entry = entry
   }
 
-  /** Records statements of one line. What the step has said already is not kept again. */
+  /** Records the field values of one log line. A value that only repeats the field's last one is skipped. */
   say(part: 'args' | 'before' | 'after' | 'during' | 'size', fields: Readonly<Fields>, place: Place): void {
     for (const [name, value] of Object.entries(fields)) {
       const path = `${part}.${name}`
@@ -50,7 +50,7 @@ export class LoggedStep implements TraceLine {
     }
   }
 
-  /** Records statements about the next message that the step sends. */
+  /** Records field values of the next message that the step sends. */
   announce(fields: Readonly<Fields>, place: Place): void {
     for (const [name, value] of Object.entries(fields))
       this.facts.push({ path: `out.${this.out.length}.${name}`, value, place })
@@ -61,11 +61,11 @@ export class LoggedStep implements TraceLine {
     this.out.push(fields)
   }
 
-  /** The last statement about a field. */
+  /** The last logged value of a field. */
   said(path: string): unknown {
     return this.facts.findLast((fact) => fact.path === path)?.value
   }
 }
 
-/** The ranks in Ceph's text of a set. */
+/** Parses a set of ranks as Ceph prints it: `0,1,2`. */
 export const ranksIn = (text: string): readonly number[] => text.split(',').map(Number)

@@ -1,9 +1,10 @@
 /**
- * The first reading of a monitor's log: whose it is, which ranks the addresses have, and which part has enough detail.
+ * The first pass over a monitor's log. It finds the monitor's name, the rank at each address, and the detailed part of the log: the part
+ * that was written with sufficient debug levels.
  */
 import { endpointsIn, isProcessStart, leaseEndIn, microsecondsOf, type Entry, type EntryOf } from './entry.ts'
 
-/** The options that a log needs, and their levels. */
+/** The minimum debug levels with which a log must have been written. */
 export const LEVELS = { debug_mon: 10, debug_paxos: 10, debug_ms: 1 } as const
 
 type Option = keyof typeof LEVELS
@@ -33,24 +34,24 @@ export const monmapSizeIn = ({ text }: EntryOf<'Monitor'>): number | undefined =
 export class Survey {
   name: string | undefined
   rank: number | undefined
-  /** The number of monitors where the detail begins, as far as the lines up to the first monmap show it. */
+  /** The number of monitors at the start of the detailed part, as far as the lines up to the first monmap show it. */
   size = 0
-  /** When the detail begins. Units: microseconds since 1970. */
+  /** When the detailed part begins. Units: microseconds since 1970. */
   beginTime = Infinity
   /** The rank at each `IP:PORT` from which a message has come. */
   readonly ranks = new Map<string, number>()
   isClassic = true
-  /** The first lease, if the detail begins in the middle of a process's life. */
+  /** The first lease, if the process was already running when the detailed part began. */
   firstLease: LoggedLease | undefined
-  /** The number of the first entry with enough detail. */
+  /** The index of the first entry of the detailed part. */
   begin: number | undefined
   private count = 0
   /** The addresses to which proposals were sent. */
   private readonly voters = new Set<string>()
   private hasMonmap = false
-  /** The number of the last entry that each option has caused. */
+  /** For each debug option, the index of the last entry that has the required level. */
   private readonly lastOf = new Map<string, number>()
-  /** The start of a process, while it has done nothing that could be missing. */
+  /** The index of the entry with which the process started, until the monitor first becomes leader or peon. */
   private start: number | undefined
   private hasStarted = false
 
@@ -68,12 +69,12 @@ export class Survey {
     if (this.begin !== undefined) this.detail(entry)
   }
 
-  /** The options that were never high enough. */
+  /** The debug options that never had the required level. */
   lacking(): readonly string[] {
     return Object.keys(LEVELS).filter((option) => !this.lastOf.has(option))
   }
 
-  /** The number of the last entry with enough detail. */
+  /** The index of the last entry of the detailed part. */
   end(): number {
     return Math.min(...this.lastOf.values())
   }
@@ -107,17 +108,17 @@ export class Survey {
   }
 }
 
-/** What the logs of all monitors show together. */
+/** The facts about the cluster that are derived from the logs of all monitors. */
 export interface LoggedQuorum {
   readonly size: number
   readonly ranks: ReadonlyMap<string, number>
   readonly isClassic: boolean
-  /** The first lease from which on all logs have enough detail; undefined when each begins with its process. */
+  /** The first lease that lies in the detailed part of every log; undefined when every log begins with the start of its process. */
   readonly commonLease: LoggedLease | undefined
 }
 
 export const quorumOf = (surveys: readonly Survey[]): LoggedQuorum => {
-  // If the monmap changes, that of the oldest lines counts.
+  // If the monmap changes during the logs, the oldest monmap is used.
   const newestFirst = surveys.toSorted((a, b) => b.beginTime - a.beginTime)
   const sizes = surveys.filter(({ firstLease }) => firstLease !== undefined).map(({ size }) => size)
   return {

@@ -5,7 +5,7 @@ import { MODEL_CHECKS } from './models.ts'
 import { TRACE_CHECKS } from './trace.ts'
 import { UNIT_CHECK } from './unit-tests.ts'
 
-/** In the order of the table. */
+/** All checks, in the order of the result table. */
 export const CHECKS: readonly Check[] = [
   ...MODEL_CHECKS,
   ...GRAPH_CHECKS,
@@ -15,8 +15,8 @@ export const CHECKS: readonly Check[] = [
 ]
 
 /**
- * In the order in which they are started; one process runs the checks of a job one after the other. The longest come first, so
- * that all processes finish at about the same time, and so that the statecharts find their graphs in the cache.
+ * The checks, grouped into jobs, in starting order. One process runs the checks of a job in sequence. The longest jobs come first, so
+ * that all processes finish at about the same time, and so that the check of the statecharts finds TLC's graphs in the cache.
  */
 export const JOBS: readonly (readonly Check[])[] = [
   TRACE_CHECKS,

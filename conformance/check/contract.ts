@@ -1,9 +1,9 @@
 /** A check of `make check`, and its result. */
 
 export interface CheckResult {
-  /** The distinct states that were explored. */
+  /** The number of distinct states that were explored. */
   readonly states?: number
-  /** A few words for the table. */
+  /** A short text for the result table. */
   readonly summary: string
   /** Why the check has failed, with the counterexample if there is one. */
   readonly failure?: string
@@ -13,7 +13,7 @@ export interface Check {
   /** The heading in the table. */
   readonly group: string
   readonly title: string
-  /** A command that repeats the check alone, or mends what it has found. */
+  /** A shell command that runs only this check, or that fixes the problem which the check reports. */
   readonly command?: string
   /** Errors: rejects when the check cannot run, which counts as a failure. */
   readonly run: () => Promise<CheckResult>

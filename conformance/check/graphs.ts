@@ -16,7 +16,7 @@ import type { Check, CheckResult } from './contract.ts'
 
 const group = 'The code has exactly the states and steps of the specification'
 
-/** Compares the graphs of the models, until one differs. */
+/** Compares the code with TLC's graph of each model, and stops at the first difference. */
 const compare = async <Model, World>(
   models: readonly Model[],
   graphOf: (model: Model) => Promise<E.Either<string, TextGraph>>,
@@ -75,7 +75,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
   paxos('leases, timeouts, a lost message, a crash', one, single, overtaken),
 ]
 
-/** It reads the graphs that GRAPH_CHECKS have left in the cache. */
+/** This check reads the graphs that GRAPH_CHECKS have cached. */
 export const CHART_CHECK: Check = {
   group,
   title: 'The xstate statecharts are generated from these',

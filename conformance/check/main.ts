@@ -13,9 +13,9 @@ import { CHECKS, JOBS } from './checks.ts'
 import type { Check, CheckResult, Row } from './contract.ts'
 import { durationText, hasFailed, reportText, resultText } from './table.ts'
 
-/** Each runs a TLC with its own heap. */
+/** Limits the worker processes, each of which runs TLC with its own Java heap. */
 const WORKERS_MAX = 4
-/** How long the output may be silent. */
+/** A progress line is printed after this long without output. */
 const PROGRESS_MS = 15_000
 
 const secondsSince = (startedMs: number): number => (performance.now() - startedMs) / 1000
@@ -69,7 +69,7 @@ const runChecks = async (): Promise<readonly Row[]> => {
   return CHECKS.map((check) => known(rows.get(check), `the result of ${check.title}`))
 }
 
-/** For `make ci`, which counts each check as a test. */
+/** Writes the counts to RESULTS_FILE for `make ci`, which counts each check as a test. */
 const writeResults = async (rows: readonly Row[]): Promise<void> => {
   const file = process.env['RESULTS_FILE']
   if (file === undefined) return

@@ -1,4 +1,4 @@
-/** The checks of `make check` with real processes: they lose their leader, and TLC reads their trace and a corrupted copy. */
+/** The checks of `make check` with real monitors: their leader is killed, and TLC checks their trace and a corrupted copy of it. */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
 import { readTrace } from '../../src/cli/read-trace.ts'
@@ -15,7 +15,7 @@ const group = 'Three real monitors take writes, and their leader is killed'
 
 const STEPS_SHOWN_MAX = 8
 
-/** The lines of all monitors, in an order in which they can have happened. */
+/** The trace lines of all monitors, in an order in which they may have happened. */
 interface Trace {
   readonly lines: readonly TraceLine[]
   readonly rankOf: ReadonlyMap<string, number>
@@ -26,7 +26,7 @@ const orThrow = <A>(result: E.Either<string, A>): A => {
   return result.right
 }
 
-/** Left: why the production handlers cannot have written the trace. Errors: rejects when the monitors do not serve. */
+/** Runs the monitors and reads their traces. Left: why the traces do not conform. Errors: rejects when the cluster fails to run. */
 const record = async (): Promise<E.Either<string, Trace>> => {
   const { files, remove } = orThrow(await runRealQuorum('lostLeader'))
   const perNode = await Promise.all([...files.values()].map(async (path) => orThrow(await readTrace(path))))
@@ -70,7 +70,7 @@ const checkTrace = async (trace: Trace): Promise<CheckResult> => {
   }
 }
 
-/** Without the last acceptance by a peon, the leader has committed a value that is not on every disk. */
+/** Removes the last ACCEPT before the last commit, so that the leader appears to commit a value that is not on every disk. */
 const checkCorruptedCopy = async ({ lines, rankOf }: Trace): Promise<CheckResult> => {
   const commit = lines.findLastIndex(({ action }) => action === 'CommitWritten')
   const removed = known(
@@ -86,7 +86,7 @@ const checkCorruptedCopy = async ({ lines, rankOf }: Trace): Promise<CheckResult
     : { states: stateCount, summary: 'accepted', failure: `TLC does not miss ${lineText(removed)}` }
 }
 
-/** They share one run of the monitors, if one process runs both. */
+/** The two checks share one run of the monitors if the same process runs both. */
 export const TRACE_CHECKS: readonly Check[] = [
   { group, title: 'TLC accepts their trace as a behaviour of Paxos', run: withTrace(checkTrace) },
   { group, title: 'TLC refuses a copy with a commit that lacks a vote', run: withTrace(checkCorruptedCopy) },

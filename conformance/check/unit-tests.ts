@@ -1,4 +1,4 @@
-/** The check of `make check` for what the models leave out of the handlers, such as messages that arrive twice. */
+/** The check of `make check` for the cases in the handlers that the models do not cover, such as duplicate messages. */
 import { spawnSync } from 'node:child_process'
 import { ROOT } from '../generate/chart.ts'
 import type { Check, CheckResult } from './contract.ts'

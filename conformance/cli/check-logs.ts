@@ -96,7 +96,7 @@ const conclusion = (
   ]
 }
 
-/** Prints the result and gives the exit code. Errors: input that cannot be checked. */
+/** Prints the result and returns the exit code. Errors: a message when the input cannot be checked. */
 export const checkLogs = async (
   paths: readonly string[],
   options: CheckOptions,

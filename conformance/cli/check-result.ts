@@ -1,11 +1,11 @@
-/** What the commands that check logs and traces tell while they work, and when they end. */
+/** The exit codes and the progress output of `check-logs` and `check-traces`. */
 
 export const EXIT = { conforms: 0, violates: 1, notChecked: 2 } as const
 
-/** Steps between two lines of progress. */
+/** The number of steps between two progress lines. */
 const PROGRESS_STEPS = 100_000
 
-/** A function that is told the number of steps so far, and sometimes prints it. */
+/** Returns a callback that takes the number of steps checked so far, and prints a line every PROGRESS_STEPS steps. */
 export const progress = (say: (text: string) => void): ((count: number) => void) => {
   let told = 0
   return (count) => {

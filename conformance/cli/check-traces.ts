@@ -1,6 +1,6 @@
 /**
- * `monclave check-traces`: whether the traces of a quorum follow the specification. They may have any length: the files are
- * read three times, for the election, for the values that trim, and for Paxos, and are never in memory as a whole.
+ * `monclave check-traces`: whether the traces of a quorum follow the specification. Traces may have any length: the files are
+ * streamed three times (for the election, to find the proposals that trim, and for Paxos), and are never in memory as a whole.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { electionAdapter, electionLines } from '../election/adapter.ts'
@@ -29,7 +29,7 @@ class TraceFile {
     this.problems = problems
   }
 
-  /** All lines, or those that have one of `words`; the others are not parsed. */
+  /** Yields all lines or, with a list of substrings, only the lines that contain one of them; the other lines are not parsed. */
   async *lines(words?: readonly string[]): AsyncGenerator<readonly TraceLine[]> {
     let [count, next] = [0, 0]
     for await (const texts of linesOf(this.path)) {
@@ -126,7 +126,10 @@ const check = async (
   return E.right(VERDICT.conforms[0])
 }
 
-/** Prints the result and gives the exit code. The monitors' ranks must be in the order of their names. Errors: a file that is not a trace. */
+/**
+ * Prints the result and returns the exit code. The monitors' ranks must be in the order of their names. Errors: a message when a file is
+ * not a trace.
+ */
 export const checkTraces = async (
   directory: string,
   say: (text: string) => void,

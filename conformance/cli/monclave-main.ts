@@ -1,4 +1,4 @@
-/** Entry of `bin/monclave`. */
+/** The entry point of `bin/monclave`. */
 import { wholeProgram } from './program.ts'
 
 await wholeProgram((code) => {

@@ -5,14 +5,14 @@ import { monclave, sayError, write } from '../../src/cli/monclave.ts'
 import type { CheckOptions } from './check-logs.ts'
 import { EXIT } from './check-result.ts'
 
-/** The exit code of a check; prints why there was none. */
+/** Returns the exit code of a check. If the check could not run, prints the error message. */
 const checked = (result: E.Either<string, number>): number => {
   if (E.isRight(result)) return result.right
   sayError(result.left)
   return EXIT.notChecked
 }
 
-/** Each command gives its exit code to `finish`. */
+/** Builds the program. Each command passes its exit code to `finish`. */
 export const wholeProgram = (finish: (code: number) => void): Command => {
   const program = monclave(finish)
   program

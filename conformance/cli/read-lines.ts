@@ -7,10 +7,10 @@ import { createGunzip } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeSystemError } from '../../src/node/os/system-error.ts'
 
-/** The rest of a longer line is dropped, so that a file without lines is not held in memory. */
+/** The rest of a longer line is dropped, so that a file without newlines is not held in memory. */
 const LINE_CHARS_MAX = 16 * 1024 * 1024
 
-/** The first bytes of packed files, in hexadecimal. */
+/** The magic numbers of compressed files, in hexadecimal. */
 const GZIP = '1f8b'
 const UNPACKERS = { fd377a585a00: 'unxz', '28b52ffd': 'unzstd', '425a68': 'bunzip2', '504b0304': 'unzip' }
 const MAGIC_BYTES = 6
@@ -21,17 +21,17 @@ const magicOf = async (path: string): Promise<string> => {
   return buffer.toString('hex')
 }
 
-/** The bytes of the file, unpacked. */
+/** The contents of the file in chunks, decompressed if it is a gzip file. */
 const chunksOf = async (path: string): Promise<AsyncIterable<Buffer>> => {
   const magic = await magicOf(path)
   const [, unpacker] = Object.entries(UNPACKERS).find(([first]) => magic.startsWith(first)) ?? []
   if (unpacker !== undefined) return Promise.reject(new Error(`only gzip is unpacked; use ${unpacker} first`))
   const file = createReadStream(path)
-  // The last stream of a pipeline gets the errors of all.
+  // The last stream of a pipeline receives the errors of all streams, so the callback has nothing to do.
   return magic.startsWith(GZIP) ? pipeline(file, createGunzip(), () => undefined) : file
 }
 
-/** The shells of Windows write UTF-16. Without a byte order mark it shows in the first character, which is ASCII. */
+/** Windows shells write UTF-16. Without a byte order mark, it is recognized by the zero byte in the first character, which is ASCII. */
 const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
@@ -44,10 +44,10 @@ const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
 }
 
 /**
- * The lines, in chunks, without trailing white space and without a byte order mark. The file may be UTF-8 or UTF-16, and packed with gzip.
+ * Yields the lines in chunks, without trailing white space or a byte order mark. The file may be UTF-8 or UTF-16, and gzipped.
  * A last line without a newline is left out: a crash or a copy has cut it short.
  *
- * Errors: rejects with those of the system, and when the file cannot be unpacked.
+ * Errors: rejects on a system error, and when the file cannot be decompressed.
  */
 export async function* linesOf(path: string): AsyncGenerator<readonly string[]> {
   let rest = ''
@@ -62,13 +62,13 @@ export async function* linesOf(path: string): AsyncGenerator<readonly string[]> 
   }
 }
 
-/** The numbers of zlib's errors are not those of the system. */
+/** The `errno` of a zlib error is not a system errno, so these errors need their own message. */
 const describeFailure = (error: unknown): string =>
   error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
     ? `packed with gzip, but damaged or cut short (${error.message}); zcat gives what is left`
     : describeSystemError(error)
 
-/** Gives a failure to read `what` as a Left. */
+/** Converts a rejection of `result` to a Left with a message that begins with `what`, the name of the input. */
 export const reading = <A>(
   what: string,
   result: Promise<E.Either<string, A>>,

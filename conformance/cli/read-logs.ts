@@ -1,4 +1,4 @@
-/** Finds out whose logs some files are, and reads the steps in them. */
+/** Assigns log files to the monitors that have written them, and reads the steps in them. */
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -31,7 +31,7 @@ async function* entriesOf(
   { since, until }: Period,
 ): AsyncGenerator<readonly Entry[]> {
   const isWhole = since === -Infinity && until === Infinity
-  // Threads read the clock before they log, so times are not quite in order; the period must have no holes.
+  // Threads read the clock before they log, so timestamps are not strictly ordered. Filtering each line by time would leave gaps.
   let hasBegun = false
   for (const file of files) {
     const reader = new EntryReader(file)
@@ -60,7 +60,7 @@ interface Owned {
   readonly time: number
 }
 
-/** Undefined for a file without a line of a monitor. */
+/** Identifies the monitor that has written a file; undefined if the file has no line of a monitor. */
 const ownerOf = async (file: string): Promise<Owned | undefined> => {
   for await (const entries of entriesOf([file], { since: -Infinity, until: Infinity }))
     for (const entry of entries)
@@ -68,7 +68,7 @@ const ownerOf = async (file: string): Promise<Owned | undefined> => {
   return undefined
 }
 
-/** Ceph names a log `ceph-mon.NAME.log`. Beside it are those of other daemons, which may be large. */
+/** Ceph names a monitor's log `ceph-mon.NAME.log`. The same directory has the logs of other daemons, which may be large. */
 const MONITOR_FILE = /\bmon\./
 
 const ownedInDirectory = async (
@@ -95,7 +95,7 @@ const ownedInDirectory = async (
       )
 }
 
-/** The logs that an argument stands for. */
+/** The log files that a command-line argument refers to: one file, or those in a directory. */
 const ownedAt = async (
   path: string,
   say: (text: string) => void,
@@ -108,7 +108,7 @@ const ownedAt = async (
   if (owner !== undefined) return E.right([owner])
   if (stats.size > 0)
     return E.left(`${path}: not the log of a ceph-mon; it must log to a file, with ${SETTINGS}`)
-  // As the newest file is after a rotation.
+  // The newest file is empty right after a log rotation.
   say(`${path}: empty, left out`)
   return E.right([])
 }
@@ -136,7 +136,10 @@ const surveyed = async (
   return E.right({ name, rank: survey.rank, files, survey })
 }
 
-/** The logs in these files and directories, by rank. Errors: the first file that cannot be read, is not a monitor's log, or has too little detail. */
+/**
+ * The monitors' logs in these files and directories, sorted by rank. Errors: a message about the first file that cannot be read, is not a
+ * monitor's log, or was written with too low debug levels.
+ */
 export const surveyLogs = async (
   paths: readonly string[],
   period: Period,
@@ -173,7 +176,7 @@ export const surveyLogs = async (
   return E.right(logs.sort((a, b) => a.rank - b.rank))
 }
 
-/** Reads a log for the second time. */
+/** The second pass over a log, which yields its steps. */
 export async function* stepsOf(
   { files }: MonitorLog,
   period: Period,

@@ -1,4 +1,7 @@
-/** The production code for each specification. Its bounds are wider than any model's, since the counterexample is the schedule. */
+/**
+ * For each specification, the adapter that replays its counterexamples on the production code. The bounds are wider than those of any
+ * model, because the counterexample determines the steps.
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Model } from '../../spec/manifest.ts'
@@ -63,7 +66,7 @@ const anyElections = (size: number): readonly (readonly Election[])[] => {
   return Array.from({ length: ELECTIONS_MAX }, () => results)
 }
 
-/** Models of liveness do not count the messages that a cut loses. */
+/** Removes the fault counter from a state's text: liveness models do not count the messages that a network partition loses. */
 const withoutTroubles = (text: string): string => text.replace(/troubles \d+$/, '')
 
 const ELECTION: Adapter = {
@@ -116,7 +119,7 @@ const PAXOS: Adapter = {
       keepsLate: asBool(constant(model, 'KeepLate')),
       leasesOutlast: asBool(constant(model, 'LeasesOutlast')),
     }
-    // A bug that changes no state is in the rule for reads.
+    // If the correct specification can take every step of the counterexample, the injected bug is in the condition for reads.
     const isOfReads = counterexample.shared === counterexample.steps.length && !initial.leasesOutlast
     const holds = (world: PaxosWorld): boolean =>
       world.mon.every((state) => !isReadable(state, 0) || state.stored.lastCommitted >= world.exposed)
@@ -187,7 +190,10 @@ const findReadable = (): readonly PaxosState[] => {
   return found
 }
 
-/** The part of CanRead that Paxos decides. The world of leases has no Paxos, so any state of that kind counts. */
+/**
+ * The part of the specification's CanRead that Paxos decides. The lease model has no Paxos state, so the monitor counts as able to read if
+ * any Paxos state of the matching mode allows it.
+ */
 const paxosReads = (world: LeaseWorld, rank: number): boolean => {
   const { again, accepted, version, code } = at(world, rank)
   readable ??= findReadable()
@@ -239,7 +245,7 @@ const READ: Adapter = {
   },
 }
 
-/** By the root module of a model. */
+/** The adapters, by the file name of a model's root module. */
 export const ADAPTERS: Readonly<Record<string, Adapter>> = {
   'MCMonElection.tla': ELECTION,
   'MCMonPaxos.tla': PAXOS,

@@ -1,4 +1,4 @@
-/** The counterexamples of the must-fail models, as `make generate` keeps them in spec/counterexample/. */
+/** The counterexamples of the models that have an injected bug. `make generate` stores them in spec/counterexample/. */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,13 +12,16 @@ const Counterexample = t.intersection([
   t.type({
     /** A hash of the model. */
     source: t.string,
-    /** Each is an action, then its parameters or the digest of the state after it. */
+    /** Each step is the name of an action, followed by its parameters or by the digest of the state after it. */
     steps: t.array(t.string),
   }),
   t.partial({
-    /** How many of the steps the specification takes without the bug. */
+    /** How many of the first steps the specification also takes without the bug. */
     shared: t.number,
-    /** What it can do then with the action of the next step, or with any action after the last one. */
+    /**
+     * The steps that the correct specification can take after the shared steps: those with the action of the next step, or with any action
+     * if no step follows.
+     */
     instead: t.array(t.string),
   }),
 ])
@@ -47,7 +50,7 @@ export const sourceOf = async ({
 export const fileOf = (module: string): string =>
   join(SPEC, 'counterexample', module.replace(/^MC(.*)\.tla$/, '$1.json'))
 
-/** By the names of the module's models. */
+/** Reads the counterexamples of a module, by model name. */
 export const readCounterexamples = (module: string): Readonly<Record<string, Counterexample>> => {
   const found: unknown = existsSync(fileOf(module)) ? JSON.parse(readFileSync(fileOf(module), 'utf8')) : {}
   if (!t.record(t.string, Counterexample).is(found))

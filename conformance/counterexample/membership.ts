@@ -1,6 +1,6 @@
 /**
- * The actions of spec/MonMembership.tla with whole simulated monitors, which check OneValue after each step. Only the monitors
- * that an action names can reach each other.
+ * Replays the actions of spec/MonMembership.tla on complete simulated monitors, which check the invariant OneValue after each step.
+ * Only the monitors that an action names can reach each other.
  */
 import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../../spec/tla-value.ts'
@@ -14,7 +14,7 @@ const SIZE = 5
 const FOUNDERS = [0, 1, 2]
 const SETTLE_MS = 30_000
 
-/** New monitors are added by the operator's commands, or ask for it themselves. */
+/** `how`: whether new monitors are added by `mon add`, or by their own MMonJoin. */
 const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => {
   // A monitor that is only a few versions behind copies no store before it votes.
   const options = { paxos_max_join_drift: '1000' }
@@ -40,7 +40,7 @@ const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => 
     },
     Propose: (leader, ...members) => {
       const { monmap, config } = quorum.mon(leader).state
-      // While this is written, the changes gather for the next proposal.
+      // While this slow write is in progress, the monmap changes accumulate in the next proposal.
       quorum.mon(leader).writeMsMax = 200
       quorum.client(leader).setKey('key', `${quorum.now}`)
       quorum.waitFor(() => quorum.mon(leader).state.paxos.mode === 'leader.updating', SETTLE_MS)
@@ -63,7 +63,7 @@ const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => 
           })
       }
     },
-    // Both are part of the round that Commit waits for.
+    // Accept and Learn are part of the Paxos round that Commit waits for.
     Accept: () => undefined,
     Learn: () => undefined,
     Commit: () => quorum.wait(SETTLE_MS),

@@ -1,4 +1,7 @@
-/** The actions of spec/MonRecover.tla with whole simulated monitors: each step of Paxos runs them until its monitor is as far. */
+/**
+ * Replays the actions of spec/MonRecover.tla on complete simulated monitors. For each Paxos step, the simulation runs until the monitor of
+ * that step has made the same progress.
+ */
 import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../../spec/tla-value.ts'
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
@@ -69,7 +72,7 @@ export const RECOVER: Adapter = {
           elected.every((one) => quorum.mon(one).state.quorum.ranks.join() === elected.join()),
         )
       },
-      // Monitors ping each other all the time.
+      // This action needs no replay: monitors ping each other continuously.
       Answer: () => undefined,
       Recover: (rank) => {
         const mon = (survivor = quorum.mon(rank))

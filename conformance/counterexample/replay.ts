@@ -8,9 +8,9 @@ export type Adapter = {
   /** Errors: throws when the code has the bug. */
   readonly replay: (counterexample: Counterexample, model: Model) => void
 } & (
-  | { /** For code that has the specification's states. */ readonly specText: (state: TlaState) => string }
+  | { /** For code whose states are compared as text. */ readonly specText: (state: TlaState) => string }
   | {
-      /** For code that only takes its actions. */ readonly parameters: (
+      /** For code that only replays the actions. */ readonly parameters: (
         action: string,
         before: TlaState,
         after: TlaState,
@@ -22,13 +22,16 @@ export interface Code<World> {
   readonly initial: World
   readonly moves: (world: World) => Iterable<readonly [{ readonly action: string }, World]>
   readonly text: (world: World) => string
-  /** The violated property, where a bug need not show in the text of a state. */
+  /** Evaluates the property that the counterexample violates. It is needed where the bug may not show in the text of a state. */
   readonly holds?: (world: World) => boolean
 }
 
 export const actionOf = (step: string): string => step.split(' ')[0] ?? ''
 
-/** Takes the actions with all parameters; each may also be left out, since the code may refuse it. */
+/**
+ * Checks the property in every state that the remaining actions reach with any parameters. Each action may also be skipped, since the code
+ * may refuse it.
+ */
 const checkRest = <World>(
   { moves, text, holds }: Code<World>,
   from: World,
@@ -42,7 +45,10 @@ const checkRest = <World>(
   for (const [state, world] of reached) assert.ok(holds(world), `the property is violated in\n${state}`)
 }
 
-/** The code must pass through the same states up to the bug, and there do what the correct specification does instead. */
+/**
+ * Asserts that the code passes through the counterexample's states up to the bug, and then takes the steps of the correct specification
+ * instead of the faulty step.
+ */
 export const replayStates = <World>(
   code: Code<World>,
   { steps, shared = steps.length, instead = [] }: Counterexample,
@@ -62,7 +68,7 @@ export const replayStates = <World>(
   checkRest(code, world, steps.slice(shared))
 }
 
-/** Runs each step by the function that has the name of its action. */
+/** For each step, calls the function in `actions` that has the name of the step's action. */
 export const replayActions = (
   steps: readonly string[],
   actions: Readonly<Record<string, (...parameters: number[]) => void>>,

@@ -1,6 +1,7 @@
 /**
- * The actions of spec/MonRequest.tla with whole simulated monitors. A request is three commands: one that shows how often it has
- * run, one that conflicts with the other request, and one that changes nothing. The lowest rank of a quorum leads.
+ * Replays the actions of spec/MonRequest.tla on complete simulated monitors. Each request of the model is three commands: one whose
+ * effect shows how often it has run, one that conflicts with the other request, and one that changes nothing. The lowest rank of a
+ * quorum leads.
  */
 import assert from 'node:assert/strict'
 import {
@@ -24,7 +25,7 @@ const COMMANDS = [
   { prefix: 'auth rm', entity: 'client.x' },
   { prefix: 'config rm', who: 'osd', name: 'x' },
 ]
-/** The leader gathers requests for longer than it takes to send them. */
+/** With these options, the leader batches requests for longer than it takes to send them. */
 const OPTIONS = { monclave_propose_when_idle: 'false', paxos_min_wait: '0.5' }
 const SETTLE_MS = 8000
 
@@ -39,7 +40,7 @@ export const REQUEST: Adapter = {
       return RANKS.filter((rank) => asInt(mons[rank]?.get('epoch')) === asInt(after.get('epoch')))
     if (action === 'Restart')
       return RANKS.filter((rank) => asInt(mons[rank]?.get('epoch')) < asInt(old[rank]?.get('epoch')))
-    // The request, and a monitor that has it.
+    // The parameters of the other actions are the index of the request and the rank of a monitor that holds it.
     return RANKS.flatMap((rank) => {
       const [pending, held] = [listOf(mons, rank, 'pending'), listOf(mons, rank, 'held')]
       const prepared = asBool(mons[rank]?.get('leads'))
@@ -63,7 +64,7 @@ export const REQUEST: Adapter = {
       quorum.wait(20)
     }
     const settle = (): void => quorum.wait(SETTLE_MS)
-    // A request is in the network until the leader takes it, and a round of Paxos ends with Commit.
+    // Some actions do nothing here: a request is sent only when the leader prepares it, and Commit runs a whole Paxos round.
     const later = (): void => undefined
     replayActions(steps, {
       ...{ Send: later, Propose: later, Accept: later, Learn: later },

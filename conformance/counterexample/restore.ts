@@ -1,4 +1,4 @@
-/** The actions of spec/MonRestore.tla with the production restore and a whole monitor. */
+/** Replays the actions of spec/MonRestore.tla on the production code of `restore` and a complete simulated monitor. */
 import assert from 'node:assert/strict'
 import { asInt, asItems, byRank, type TlaState } from '../../spec/tla-value.ts'
 import { epochOps, mapsIn } from '../../src/backup/history.ts'
@@ -16,7 +16,7 @@ const OSDS = [0, 1, 2]
 const [DOWN, ANSWERS, LISTENS] = [0, 1, 2]
 const TICKS_MS = 16_000
 
-/** The backup, and the osdmaps from..to of the lost store. `osds` says how each one responds. */
+/** The store that is restored from the backup and the osdmaps from..to of the lost store. `osds` gives how each OSD responds. */
 const restored = (
   backup: StoreView,
   lost: StoreView,
@@ -82,7 +82,7 @@ const replay: Adapter['replay'] = ({ steps }) => {
         assert.ok(old.osd !== osd || old.map.equals(mapAt(old.epoch) ?? old.map), 'OneHistory')
     },
     Override: () => void quorum.ask(0, { prefix: 'config-key rm', key: UNCONFIRMED }),
-    // TLC has no name of its own for Restore.
+    // TLC reports the action Restore under the name Next.
     Next: (from, to, ...osds) => {
       const next = restored(backup, store(), [offset + from, offset + to, ...osds], quorum.now)
       quorum.crash(0)

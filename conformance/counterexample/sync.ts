@@ -1,4 +1,4 @@
-/** The actions of spec/MonSync.tla with the production provider and requester. Its invariants are checked after each write. */
+/** Replays the actions of spec/MonSync.tla on the production provider and requester, and checks the invariants after each write. */
 import assert from 'node:assert/strict'
 import { asBool, asInt, asRecord, asString } from '../../spec/tla-value.ts'
 import { known } from '../../src/base/assert.ts'
@@ -60,7 +60,7 @@ class Copy {
     this.request = sentIn(turn)
   }
 
-  /** Requests and replies: one, and more until `isDone` or the end of the copy. */
+  /** Exchanges a request and its reply, and repeats that until `isDone` returns true or the copy is complete. */
   exchange(isDone = (_reply: MMonSync): boolean => true): void {
     for (let count = 0; this.request !== undefined; count++) {
       assert.ok(count < CHUNKS_MAX, 'CopyEnds')

@@ -1,8 +1,8 @@
 /**
- * The election's side of the walk: finds the worlds to which a line of an election's trace leads.
+ * The election's adapter for the trace checker (trace/walk.ts): finds the cluster states (worlds) to which a trace line can lead.
  *
- * Steps that no log shows are tried where the next line needs them: the death of a process before its restart, with or
- * without the writes that were under way, and the loss of messages on a connection if one of its ends has died since a
+ * Two kinds of steps appear in no trace, and are tried when the next line needs them: the crash of a process before its restart,
+ * with or without its pending writes on disk; and the loss of messages on a connection, if one of its ends has crashed since a
  * message last arrived on it.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -26,12 +26,12 @@ import {
 import type { TraceLine } from '../../src/trace/line.ts'
 import type { Adapter, Answer } from '../trace/walk.ts'
 
-/** A world, and the connections on which messages may prove to be lost. */
+/** A cluster state, and the connections on which messages may have been lost. */
 export interface TracedWorld {
   readonly world: ElectionWorld
   /**
    * Connections `from>to` of which one end has restarted, while no message sent since then has arrived. The value is the
-   * number of messages that are still under way from before the restart.
+   * number of messages that are still in flight from before the restart.
    */
   readonly unsettled: ReadonlyMap<string, number>
   /** Monitors that have run. Messages to other monitors wait for their first start. */
@@ -55,7 +55,7 @@ export const ELECTION_ACTIONS: readonly string[] = [
 
 const text = (value: unknown): string => JSON.stringify(value)
 
-/** The fields in which two objects differ, and how many were compared. */
+/** A description of each field in which two objects differ, and the number of compared fields. */
 const differences = (
   what: string,
   expected: Readonly<Record<string, unknown>>,
@@ -73,7 +73,7 @@ const differences = (
 const numbered = (items: readonly unknown[]): Readonly<Record<string, unknown>> =>
   Object.fromEntries(items.map((item, index) => [String(index), item]))
 
-/** Worlds that are possible after `node` dies: none, some or all of its writes under way are on disk. */
+/** The possible worlds after `node` crashes: none, some or all of its pending writes are on disk. */
 const deaths = (world: ElectionWorld, node: number): readonly ElectionWorld[] => {
   const writes = known(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length
   return Array.from({ length: writes + 1 }, (_, done) => applyMove(world, { action: 'Shutdown', node, done }))
@@ -87,7 +87,7 @@ const lose = (world: ElectionWorld, from: number, to: number, count: number): El
   ),
 })
 
-/** The receive action whose message a line takes off a queue, handled or refused. */
+/** The receive action of the message that the line removes from a queue, whether the monitor handled or refused it; otherwise null. */
 const receiveOf = (line: TraceLine): keyof typeof messageKind | null => {
   const action = line.action === 'LoseMessage' ? String(line.args['of']) : line.action
   return isReceive(action) ? action : null
@@ -96,16 +96,16 @@ const receiveOf = (line: TraceLine): keyof typeof messageKind | null => {
 const messageKind = { ReceivePropose: 'propose', ReceiveAck: 'ack', ReceiveVictory: 'victory' } as const
 const isReceive = (action: string): action is keyof typeof messageKind => action in messageKind
 
-/** A possible start for a line: the current world, or the world after steps that no log shows. */
+/** A world in which a line may begin: the current world, or the world after steps that no trace shows. */
 interface Start {
   readonly world: ElectionWorld
-  /** Messages taken off the queue by this line: the received one, and those lost before it. */
+  /** The number of messages that the line removes from the queue: the received message, and those lost before it. */
   readonly consumed: number
 }
 
 /**
- * Starts with the received message at the head of its queue. Earlier messages may be lost only when `hidden`, or when the
- * queue holds the same message twice: a reminder equals its proposal, and either may be the one that arrived.
+ * The starting worlds in which the received message is at the head of its queue. Earlier messages may be lost only when `hidden` is
+ * set, or when the queue holds the same message twice: a repeated proposal equals the original, and either may have arrived.
  */
 const withHead = (
   { world, unsettled }: TracedWorld,
@@ -130,7 +130,7 @@ const withHead = (
   })
 }
 
-/** The scores that the monitor read; a trace names them only when they are not all equal. */
+/** The connectivity scores that the monitor read. A trace includes them only when they are not all equal. */
 const scoresIn = ({ scores }: TraceLine['args'], size: number): Scores =>
   Array.isArray(scores) ? scores.map(Number) : equalScores(size)
 
@@ -145,6 +145,7 @@ const moveOf = (line: TraceLine, node: number, size: number): ElectionMove => {
   return { action: action as 'Restart' | 'EpochPersisted' | 'Bootstrap', node }
 }
 
+/** Why the line's action is impossible in this world; null when it is possible. */
 const isPossible = (world: ElectionWorld, line: TraceLine, node: number): string | null => {
   const mode = known(world.mon[node], 'a monitor').mode
   const head = world.outbox[node]?.[0]
@@ -180,7 +181,7 @@ const refuse = (
       }
 }
 
-/** Whether the handlers, in this world, do what the line says. */
+/** Runs the handlers on the line's event in this world, and compares the result with the line. */
 const follow = (
   world: ElectionWorld,
   line: TraceLine,
@@ -240,10 +241,10 @@ const settle = (
 }
 
 /**
- * A monitor's election lines in the terms of the model.
+ * Selects a monitor's election lines and adapts them to the model.
  *
- * A process learns its place in the monmap when it begins to probe, not when it starts; the model always knows it. So the
- * place is filled in for a probing monitor, and a Bootstrap that changes nothing else is left out.
+ * A process sets its rank and the size of the monmap when it begins to probe, not when it starts; in the model they are always set.
+ * So both are filled in for a probing monitor, and a Bootstrap that changes nothing else is left out.
  */
 export const electionLines = (
   lines: readonly TraceLine[],
@@ -273,7 +274,7 @@ const beyond = (line: TraceLine, size: number): string | null => {
   return null
 }
 
-/** What a monitor may do in this world: every move of its own, and the next message of each of its peers. */
+/** The steps that a monitor can take in this world: its local actions, and receiving the next message from each peer. */
 const successors = (
   world: ElectionWorld,
   line: TraceLine,
@@ -293,14 +294,14 @@ const successors = (
         out: effects.flatMap(outOf),
       }
     })
-  // Deaths that differ only in what is on disk afterwards look the same here.
+  // Remove duplicates: crashes that differ only in the writes on disk have the same description.
   return [...new Map(made.map((one) => [text(one), one])).values()]
 }
 
 /**
  * The adapter for the election; `rankOf` gives the rank of each monitor's name.
  *
- * The state space is that of the production handlers, without bounds. Within bounds it equals the model checker's graph,
+ * The state space is that of the production handlers, without bounds. Within bounds it equals TLC's state graph,
  * node for node and edge for edge (test/long/election/projection.test.ts).
  */
 export const electionAdapter = (

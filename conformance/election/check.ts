@@ -1,6 +1,6 @@
 /**
- * Checks the election lines of simulated and real traces, with the model checker's graph as a second opinion on every
- * step within its bounds.
+ * Checks the election lines of simulated and real traces against the production handlers, and cross-checks every step within the
+ * model's bounds against TLC's state graph.
  */
 import { electionMachine } from '../../src/election/machine.ts'
 import { electionArrows } from '../../src/report/chart.ts'
@@ -25,11 +25,11 @@ import { checkOf, type CheckedTrace } from '../trace/verdict.ts'
 import { walk, type Adapter } from '../trace/walk.ts'
 import * as E from 'fp-ts/lib/Either.js'
 
-/** Bounds of the graph that gives the second opinion. */
+/** The bounds of the TLC graph that is used for the cross-check. */
 export const GRAPH_BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxTroubles: 1 }
 
 const SIZE = 3
-/** Whether the edge includes steps that the log does not show: the graph has no such edges. */
+/** Whether the transition includes steps that the trace does not show. TLC's graph has no edge for such a transition. */
 const isHidden = (before: ElectionWorld, line: TraceLine, after: ElectionWorld, node: number): boolean => {
   if (line.action === 'Restart') return before.mon[node]?.mode !== 'down'
   const from = Number(line.args['from'])
@@ -55,12 +55,12 @@ export class ElectionCheck {
   /** The first simulated run that does not conform. */
   failure: CheckedTrace | undefined
 
-  /** `graph` is the model checker's, or null when it is not available. */
+  /** `graph` is TLC's state graph, or null when it is not available. */
   constructor(graph: TextGraph | null) {
     this.opinion = graph === null ? null : secondOpinion(graph, GRAPH_BOUNDS)
   }
 
-  /** Checks the lines of one run; `names` in the order of ranks. */
+  /** Checks the lines of one run, and `copies` corrupted copies of each kind. `names` are the monitors in rank order. */
   trace(
     title: string,
     perNode: readonly (readonly TraceLine[])[],
@@ -108,7 +108,7 @@ export class ElectionCheck {
     else this.opinion?.step(before, line.action, after)
   }
 
-  /** At least `arrowsMin` transitions of the statechart must have been seen. */
+  /** Summarizes all checked runs. They pass only if they have taken at least `arrowsMin` transitions of the statechart. */
   outcome(title: string, arrowsMin = 1): Outcome {
     const opinion = this.opinion?.opinion()
     const chart = [...electionArrows(electionMachine)]
@@ -121,9 +121,9 @@ export class ElectionCheck {
       `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
       ...unseen.map((arrow) => `    not seen: ${arrow}`),
       ...(opinion === undefined
-        ? ['  no second opinion: the model checker was not asked']
+        ? ['  no cross-check: the model checker was not run']
         : [
-            `  second opinion: ${opinion.agreedCount} steps are edges of the model checker's graph (${opinion.edgeCount} different), ` +
+            `  cross-check: ${opinion.agreedCount} steps are edges of the model checker's graph (${opinion.edgeCount} different), ` +
               `${opinion.denied.length} are not, ${opinion.beyondCount} lie beyond its bounds, ${this.hiddenCount} have unseen parts`,
             ...opinion.denied.slice(0, 1),
           ]),

@@ -1,5 +1,5 @@
 /**
- * Compares the election's two graphs, the code's and the model checker's, under the given bounds:
+ * Compares the election's state graph in the production code with TLC's, under the given bounds:
  *
  *   npx tsx conformance/election/equal.ts [--epoch 6] [--troubles 2] [--queue 2] [--writes 1]
  *

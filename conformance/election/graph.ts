@@ -11,11 +11,11 @@ import { specGraph } from '../graph/spec-graph.ts'
 const LONG: WorldBounds = { size: 3, maxEpoch: 6, maxQueue: 1, maxWrites: 1, maxTroubles: 1 }
 const ALONE: WorldBounds = { size: 1, maxEpoch: 6, maxQueue: 1, maxWrites: 1, maxTroubles: 2 }
 const TINY: WorldBounds = { ...LONG, maxEpoch: 4, maxQueue: 2, maxTroubles: 0 }
-/** Two of three may not lead. */
+/** Two of the three monitors are disallowed as leaders. */
 const DISALLOWED: WorldBounds = { ...TINY, strategy: 'disallow', disallowed: [0, 1] }
-/** Each time a monitor looks at its scores, 0 or 1 is the best. */
+/** Each time a monitor reads its connectivity scores, either rank 0 or rank 1 may have the best score. */
 const DISPUTED: WorldBounds = { ...TINY, maxQueue: 1, strategy: 'connectivity', opinions: [[0], [1]] }
-/** The same for two monitors, one of which may score itself higher than the monitor that it voted for. */
+/** Like DISPUTED, but with two monitors, one of which may score itself higher than the monitor that it voted for. */
 const PAIR: WorldBounds = { ...DISPUTED, size: 2, maxEpoch: 6, maxQueue: 2, maxTroubles: 1 }
 
 /** The models from which the statechart is generated. */
@@ -35,13 +35,13 @@ export const constantsOf = (bounds: WorldBounds): Readonly<Record<string, string
   Opinions: setText((bounds.opinions ?? []).map((connected) => setText(connected.map(String)))),
 })
 
-/** Three monitors and one trouble have tens of thousands of states. */
+/** Whether the graph is small. Three monitors with one fault already have tens of thousands of states. */
 const isSmall = ({ size, maxTroubles }: WorldBounds): boolean => size < 3 || maxTroubles === 0
 
 /**
- * The graph under these bounds. `folder` has the modules, by default those of spec/.
+ * TLC's state graph under these bounds. `folder` is the directory of the TLA+ modules, by default spec/.
  *
- * Errors: a text when the model checker cannot be run or finds an error.
+ * Errors: a message when the model checker cannot be run or finds an error.
  */
 export const electionGraph = async (
   bounds: WorldBounds,

@@ -1,5 +1,5 @@
 /**
- * The same world with smaller epochs.
+ * Lowers the epochs of a cluster state (a world), so that it can be looked up in TLC's bounded state graph.
  *
  * Handlers only compare epochs, add one or two, and test for odd or even. So a world behaves the same when all its epochs
  * are lowered by the same even number. The first epoch is the exception, because a store without an epoch counts as 0: a
@@ -16,7 +16,7 @@ const epochsOf = (world: ElectionWorld): readonly number[] => [
   ...world.net.flatMap((queues) => queues.flatMap((queue) => queue.map(({ epoch: sent }) => sent))),
 ]
 
-/** How far the epochs of a world can be lowered: even, so that the least becomes 1 or 2; 0 when a store is empty. */
+/** The even number by which a world's epochs can be lowered so that the smallest becomes 1 or 2; 0 when a store is empty. */
 export const baseOf = (world: ElectionWorld): number => {
   const least = Math.min(...epochsOf(world))
   return least === 0 ? 0 : least % 2 === 1 ? least - 1 : least - 2

@@ -1,8 +1,8 @@
 /**
- * Looks every step of a walk up in the graph that the model checker found.
+ * Cross-checks the steps of an election trace against TLC's state graph.
  *
- * The walk uses the production handlers; this check uses only the model checker's graph. A step from a world in the
- * graph, with rebased epochs, must be an edge of the graph. Steps beyond the graph's bounds are counted but not checked.
+ * The trace checker uses the production handlers; this check uses only TLC's graph. If a step begins in a state of the graph (after
+ * its epochs are lowered, see rebase.ts), it must be an edge of the graph. Steps beyond the graph's bounds are counted but not checked.
  */
 import { baseOf, shift } from './rebase.ts'
 import type { ElectionWorld, WorldBounds } from './world.ts'
@@ -10,24 +10,24 @@ import { worldText } from './text.ts'
 import type { TextGraph } from '../graph/graph.ts'
 
 export interface Opinion {
-  /** Steps that are edges of the graph. */
+  /** The number of steps that are edges of the graph. */
   readonly agreedCount: number
-  /** Different edges among them. */
+  /** The number of distinct edges among those steps. */
   readonly edgeCount: number
-  /** Steps from worlds, or to worlds, that the bounds leave out. */
+  /** The number of steps that begin or end in a state outside the bounds. */
   readonly beyondCount: number
-  /** Steps from a world in the graph that are not edges of the graph. */
+  /** Descriptions of the steps that begin in a state of the graph but are not edges of it. */
   readonly denied: readonly string[]
 }
 
-/** Collects opinions on steps, one after the other. */
+/** Returns a checker that takes one step at a time and accumulates the result. */
 export const secondOpinion = (graph: TextGraph, bounds: WorldBounds) => {
   let agreedCount = 0
   let beyondCount = 0
   const edges = new Set<string>()
   const denied: string[] = []
 
-  /** The world's node with the fewest troubles, or null when the bounds leave it out. */
+  /** The graph's node for this world with the lowest fault count, or null when the world is outside the bounds. */
   const locate = (world: ElectionWorld): ElectionWorld | null => {
     const rebased = shift(world, baseOf(world))
     for (let troubles = 0; troubles <= bounds.maxTroubles; troubles++) {

@@ -39,7 +39,7 @@ const WEIGHT: Readonly<Record<ElectionAction, number>> = {
 }
 
 export interface Simulation {
-  /** Trace files, one a monitor. */
+  /** The contents of each monitor's trace file, by monitor name. */
   readonly files: ReadonlyMap<string, string>
   readonly world: ElectionWorld
   readonly moveCount: number
@@ -51,8 +51,8 @@ const isAllowed = (world: ElectionWorld, move: ElectionMove, started: ReadonlySe
   [move.node, move.from].some((end) => started.has(end) && world.mon[end]?.mode === 'down')
 
 /**
- * Runs `size` monitors for `moveCount` moves; `step` may be a mutant, to check that its traces are refused. A monitor
- * gets one of `views` whenever it reads its scores.
+ * Runs `size` monitors for `moveCount` moves; `step` may be a mutant, to check that its traces are refused. Whenever
+ * a monitor reads its connectivity scores, it gets one of `views`.
  */
 export const simulate = (
   seed: number,

@@ -1,9 +1,9 @@
 /**
- * Writes a state of the world and the corresponding state of the spec as the same short text.
+ * Formats a cluster state of the production code (a world) and the corresponding state of the spec as the same canonical text.
  *
  * Shape:  one line per monitor `mode epoch/stored/disk acked voters leader quorum scores | outbox`, then the queues that
- *         are not empty, then the troubles. Scores are listed when they are not 0. Equal states and only those have equal
- *         texts.
+ *         are not empty, then the fault count. Scores are listed when they are not 0. Two states have equal texts exactly when
+ *         they are equal.
  */
 import { invariant } from '../../src/base/assert.ts'
 import { byNumber } from '../../src/base/ordered.ts'
@@ -88,16 +88,16 @@ const ourMonitor = (state: ElectionState): MonitorText => ({
   ackedMe: [...state.ackedMe.keys()],
 })
 
-/** One monitor with the epoch on its disk, for states that have more than the election. */
+/** The text of one monitor's election state and the epoch on its disk, for models that include more than the election. */
 export const ourElectionText = (state: ElectionState, disk: number): string =>
   monitorText(ourMonitor(state), disk, [])
 
-/** The text of a world. Errors: asserts that every running monitor knows which epoch its store holds. */
+/** The text of a world. Errors: asserts that the `persistedEpoch` of every running monitor equals the epoch on its disk. */
 export const worldText = (world: ElectionWorld): string => {
   for (const [at, { mode, persistedEpoch }] of world.mon.entries())
     invariant(
       mode === 'down' || persistedEpoch === world.disk[at],
-      `mon ${at} believes epoch ${persistedEpoch} to be stored, ${world.disk[at] ?? 0} is`,
+      `mon ${at} has persistedEpoch ${persistedEpoch}, but its disk has epoch ${world.disk[at] ?? 0}`,
     )
   return text(world.mon.map(ourMonitor), world.disk, world.outbox, world.net, world.troubles)
 }
@@ -129,7 +129,7 @@ const monitorOf = (value: TlaValue | undefined): MonitorText => {
   }
 }
 
-/** The same as `ourElectionText`. */
+/** The same text as `ourElectionText`, from a TLA+ value. */
 export const specElectionText = (value: TlaValue | undefined, disk: number): string =>
   monitorText(monitorOf(value), disk, [])
 

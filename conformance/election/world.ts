@@ -1,9 +1,10 @@
 /**
  * A cluster that runs the production handlers: its monitors, their stores and the messages between them, as one value.
  *
- * The world is spec/MonElection.tla with `electionStep` in place of its handlers. Its moves have the names of the spec's
- * actions, its bounds are the spec's constants, and its canonical text is that of the spec's state. So its graph can be
- * compared with the one that the model checker finds, and a trace can be walked through either.
+ * This value is called a world, and a step from one world to the next is called a move. Together they implement spec/MonElection.tla
+ * with `electionStep` in place of its handlers: moves have the names of the spec's actions, the bounds are the spec's constants, and
+ * a world has the same canonical text as the spec's state. So the graph of worlds can be compared with TLC's state graph, and a trace
+ * can be checked against either.
  */
 import { epoch, rank, type Epoch, type Rank } from '../../src/base/brand.ts'
 import type { ElectionEffect } from '../../src/election/effect.ts'
@@ -44,11 +45,11 @@ export interface WorldBounds {
   readonly maxQueue: number
   readonly maxWrites: number
   readonly maxTroubles: number
-  /** Classic by default. */
+  /** The election strategy; classic by default. */
   readonly strategy?: 'disallow' | 'connectivity'
   /** Monitors that may not lead. */
   readonly disallowed?: readonly number[]
-  /** Sets of monitors that a monitor may consider better connected than the rest. */
+  /** The spec's Opinions: the sets of monitors that may have better connectivity scores than the rest. */
   readonly opinions?: readonly (readonly number[])[]
 }
 
@@ -178,7 +179,7 @@ export const eventOf = (world: ElectionWorld, move: ElectionMove): ElectionEvent
   }
 }
 
-/** The event for receiving `message` with these scores; the features in it do not matter here. */
+/** The event for receiving `message` with these scores. The event's feature bits do not matter here. */
 export const messageEvent = (from: number, message: ElectionMessage, scores: Scores): ElectionEvent => {
   const head: { readonly from: Rank; readonly epoch: Epoch } = {
     from: rank(from),
@@ -208,7 +209,7 @@ const TROUBLES: ReadonlySet<string> = new Set(['Shutdown', 'Bootstrap', 'Electio
 
 const isDown = (world: ElectionWorld, node: number): boolean => world.mon[node]?.mode === 'down'
 
-/** Whether the move counts towards MaxTroubles. */
+/** Whether the move is a fault, which counts towards the spec's MaxTroubles. */
 const isTrouble = (world: ElectionWorld, move: ElectionMove): boolean =>
   move.action === 'LoseConnection'
     ? !isDown(world, move.node) && !isDown(world, move.from)
@@ -299,7 +300,7 @@ const queueMoves = (
   ]
 }
 
-/** Every possible move, without bounds, of monitors that may read these scores. */
+/** Every possible move, without bounds. `views` are the connectivity scores that a monitor may read. */
 export const movesOf = (world: ElectionWorld, views: readonly Scores[]): readonly ElectionMove[] => {
   const size = world.mon.length
   const ranks = Array.from({ length: size }, (_, at) => at)

@@ -21,13 +21,13 @@ interface Chart {
   readonly initial: string
   readonly events: readonly string[]
   readonly arrows: readonly Arrow[]
-  /** Events that nearly every mode has; their arrows would hide the others. */
+  /** Events that nearly every mode handles. The diagram omits them, because their arrows would hide the others. */
   readonly undrawn: readonly string[]
 }
 
 const unique = (items: readonly string[]): readonly string[] => [...new Set(items)].sort()
 
-/** The actions in a module's Next, also those that no model enables. */
+/** The actions in a module's Next, including those that no model enables. */
 export const actionsOf = (module: string): readonly string[] => {
   const next =
     readFileSync(join(ROOT, 'spec', module), 'utf8')
@@ -59,7 +59,7 @@ const chartOf = (
   undrawn: readonly string[],
   arrows: readonly Arrow[],
 ): Chart => {
-  // Elect is several events, which its arrows name.
+  // The action Elect corresponds to several events, whose names are taken from its transitions.
   const actions = actionsOf(`Mon${name}.tla`).filter((action) => !NO_EVENTS.has(action) && action !== 'Elect')
   return { name, initial, undrawn, arrows, events: unique([...actions, ...arrows.map(({ event }) => event)]) }
 }

@@ -1,4 +1,4 @@
-/** Has TLC find the counterexample of a must-fail model, and the step at which the correct specification leaves it. */
+/** Runs TLC to find the counterexample of a model with an injected bug, and the step at which the correct specification diverges. */
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
@@ -13,7 +13,7 @@ import { known } from '../../src/base/assert.ts'
 import { type Counterexample, digest, sourceOf, SPEC } from '../counterexample/file.ts'
 import type { Adapter } from '../counterexample/replay.ts'
 
-/** One worker finds the same shortest trace each time. */
+/** Runs TLC with one worker, so that it finds the same shortest trace each time. */
 export const findTrace = async (model: Model): Promise<readonly TraceState[]> => {
   const run = await runTlc({ ...tlcOptionsOf(model), workerCount: 1, countsActions: false })
   if (E.isLeft(run)) throw new Error(run.left)
@@ -21,7 +21,7 @@ export const findTrace = async (model: Model): Promise<readonly TraceState[]> =>
   const problems = judge(model, run.right)
   if (verdict._tag !== 'Violated' || problems.length > 0)
     throw new Error(`${model.name}: ${problems.join('; ')}`)
-  // A trace of liveness ends with a line that only names its loop.
+  // The counterexample of a liveness property ends with an entry that has no state and only marks the loop.
   return verdict.trace.filter(({ state }) => state !== '')
 }
 

@@ -1,4 +1,4 @@
-/** Names the parts of a state's short text (election/text.ts, paxos/text.ts), so that a person can read a difference. */
+/** Splits a state's canonical text (election/text.ts, paxos/text.ts) into named fields, to make differences readable. */
 
 /** The values of a state, by name. */
 export type Fields = ReadonlyMap<string, string>
@@ -13,7 +13,7 @@ const QUEUE = /^(\d+)>(\d+): (.*)$/
 
 type Entry = readonly [name: string, value: string]
 
-/** A group that has not matched is undefined, which the type of `groups` does not say. */
+/** A capture group that has not matched is undefined, although the declared type of `groups` excludes that. */
 const groupsOf = (path: string, groups: Readonly<Record<string, string | undefined>>): readonly Entry[] =>
   Object.entries(groups).flatMap(([name, value = '']): readonly Entry[] => {
     const store = STORE.exec(value)?.groups

@@ -42,7 +42,7 @@ const onlyIn = (
   })
 }
 
-/** Undefined when the code has exactly the states and edges of `spec`. */
+/** Describes the first difference; undefined when the code has exactly the states and edges of `spec`. */
 export const firstDifference = <World>(code: Code<World>, spec: TextGraph): string | undefined => {
   const initial = code.textOf(code.initial)
   if (!spec.has(initial)) return `The specification lacks the code's initial state:\n${initial}`

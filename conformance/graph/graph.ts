@@ -6,11 +6,11 @@
 import { known } from '../../src/base/assert.ts'
 import type { StateGraph } from '../../spec/dot.ts'
 
-/** A node's outgoing edges, each `action` + tab + text of the node it leads to. */
+/** The text of each node → its outgoing edges. An edge is the action, a tab, and the text of the target node. */
 export type TextGraph = ReadonlyMap<string, ReadonlySet<string>>
 
 /**
- * The graph of all worlds that can be reached from `initial`.
+ * The graph of all cluster states (worlds) that are reachable from `initial`.
  *
  * Errors: returns an incomplete graph when there are more than `nodesMax` nodes.
  */
@@ -40,7 +40,7 @@ export const enumerate = <World>(
   return graph
 }
 
-/** A dumped graph whose nodes are texts, in the same shape. */
+/** Converts a graph that TLC has dumped, with texts as nodes, to a TextGraph. */
 export const textGraph = ({ nodes, edges }: StateGraph<string>): TextGraph =>
   new Map(
     nodes.map((text, at) => [

@@ -1,5 +1,5 @@
 /**
- * Finds the mode changes of single monitors in a graph of the whole cluster: the arrows `mode -action-> mode`.
+ * Projects a state graph of the whole cluster on single monitors. The result is a set of arrows: transitions `mode -action-> mode`.
  *
  * The statecharts are generated from them (generate/chart.ts).
  */
@@ -7,11 +7,11 @@ import type { TextGraph } from './graph.ts'
 
 const modeOf = (line: string): string => line.slice(0, line.indexOf(' '))
 
-/** The monitor's own part of a state's text: mode, epochs except the disk's, votes, quorum. */
+/** The in-memory part of a monitor's line in a state's text: mode, epochs except the one on disk, votes, quorum. */
 const ownPart = (line: string): string =>
   line.replace(/ \|.*$/, '').replace(/^(\w+ \d+\/\d+)\/\d+/, (_, own: string) => own)
 
-/** Calls `visit` for every edge of a graph: the lines of the two states, and the action. */
+/** Calls `visit` for every edge of a graph, with the action and the text lines of the two states. */
 const eachEdge = (
   graph: TextGraph,
   visit: (before: readonly string[], action: string, after: readonly string[]) => void,
@@ -26,7 +26,7 @@ const eachEdge = (
 }
 
 /**
- * The arrows of an election's graph of `size` monitors whose texts are those of election-text.ts.
+ * The arrows in the election's state graph for `size` monitors, whose nodes have the texts of election/text.ts.
  *
  * An edge gives an arrow when it changes a monitor's own record. Changes of only the store or the network give no arrow.
  */
@@ -59,7 +59,7 @@ const receiverOf = (before: readonly string[], after: readonly string[]): number
   return -1
 }
 
-/** Steps that are not one event of one monitor, or do not change it. */
+/** Actions of the specifications that are not a single event of one monitor, or that leave the monitor's state unchanged. */
 export const NO_EVENTS: ReadonlySet<string> = new Set([
   'Crash',
   'Lose',
@@ -70,7 +70,7 @@ export const NO_EVENTS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The arrows of Paxos's graph of `size` monitors whose texts are those of paxos-text.ts.
+ * The arrows in the state graph of Paxos for `size` monitors, whose nodes have the texts of paxos/text.ts.
  *
  * An election counts as a `Restart` and the start of a term on each member. A step that leads to mode `electing` counts
  * as an event that changes nothing, and the `Restart` that it requests.
@@ -104,7 +104,7 @@ export interface ArrowDifference {
   readonly onlyInGraph: readonly string[]
 }
 
-/** Arrows that only one of the two has, in alphabetical order. */
+/** The arrows that only the statechart or only the graph has, in alphabetical order. */
 export const arrowDifference = (chart: ReadonlySet<string>, graph: ReadonlySet<string>): ArrowDifference => ({
   onlyInChart: [...chart].filter((arrow) => !graph.has(arrow)).sort(),
   onlyInGraph: [...graph].filter((arrow) => !chart.has(arrow)).sort(),

@@ -1,5 +1,5 @@
 /**
- * The state graph of a module of the specification, found by the model checker and kept for the next who needs it.
+ * Computes the state graph of a TLA+ module with TLC, and caches it on disk.
  */
 import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
@@ -14,15 +14,15 @@ import type { TlaState } from '../../spec/tla-value.ts'
 import { runTlc } from '../../spec/tlc.ts'
 import { textGraph, type TextGraph } from './graph.ts'
 
-/** Graphs by the hash of what they depend on. */
+/** The cache directory. Each file is named after the hash of its graph's inputs. */
 const KEPT = join(import.meta.dirname, '../../.cache/graph')
 const SPEC = join(import.meta.dirname, '../../spec')
 
 interface Wanted {
-  /** `MCMonPaxos`, whose configuration has the same name. */
+  /** The name of the module and of its .cfg file, such as `MCMonPaxos`. */
   readonly module: string
   readonly constants: Readonly<Record<string, string>>
-  /** A state as text, and the files of conformance/ that decide what it says. */
+  /** `textOf` formats a state. `textFiles` are the files in conformance/ that implement it; they are part of the cache key. */
   readonly textOf: (state: TlaState) => string
   readonly textFiles: readonly string[]
   readonly isSmall: boolean
@@ -43,17 +43,17 @@ const keptGraph = async (file: string): Promise<StateGraph<string> | undefined> 
 
 const keep = async (file: string, graph: StateGraph<string>): Promise<void> => {
   await mkdir(KEPT, { recursive: true })
-  // Another process may do the same, so the file appears whole.
+  // Another process may write the same file, so it is written under a temporary name and renamed.
   const own = `${file}.${process.pid}`
   await writeFile(own, gzipSync(JSON.stringify(graph)))
   await rename(own, file)
 }
 
 /**
- * Runs the model checker and returns its graph. `folder` has the modules. A graph that was found before is read from
- * .cache/graph: several tests and `make conformance` need the same ones, which take up to minutes.
+ * Runs the model checker and returns its graph. `folder` is the directory of the modules. Graphs are cached in
+ * .cache/graph, because several tests and `make conformance` need the same graphs, which can take minutes to compute.
  *
- * Errors: a text when the model checker cannot be run or finds an error.
+ * Errors: a message when the model checker cannot be run or finds an error.
  */
 export const specGraph = async (wanted: Wanted, folder = SPEC): Promise<E.Either<string, TextGraph>> => {
   const file = join(KEPT, `${await fingerprintOf(wanted, folder)}.json.gz`)

@@ -1,8 +1,8 @@
 /**
- * The production code of leases for one monitor, in the units of spec/MonLease.tla.
+ * Drives the production lease code of one monitor with the actions and time units of spec/MonLease.tla.
  *
- * Units:  a lease of length 1 lasts UNIT_MS. A Tick is a little longer, because the code rounds its waits up. Where
- *         Ceph's rule occurs, a Tick is half of the time for which its timers stay in force, and outlasts every strict lease.
+ * Units:  a lease of length 1 lasts UNIT_MS. A Tick is a little longer, because the code rounds its waits up. In models
+ *         with Ceph's lease rule, a Tick is half of the time for which Ceph's timers stay in force, and outlasts every strict lease.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
@@ -41,24 +41,24 @@ import { putU64, transactionBytes, transactionOf } from '../../src/store/transac
 import { StoreView } from '../../src/store/view.ts'
 import type { MonitorSeen } from './text.ts'
 
-/** So a restart, which waits for the longest possible lease, waits for one of length 2. */
+/** With this unit, the longest possible lease, for which a restarted monitor waits, has length 2. */
 const UNIT_MS = LEASE_MS_MAX / 2
 const TICK_MS = { strict: UNIT_MS + 3, mixed: 7503 }
-/** The three clocks of a monitor are far apart, so that none can stand in for another. */
+/** The three clocks of a monitor are far apart, so that the check fails if the code reads the wrong clock. */
 const [NOW_MS, BOOT_MS, AWAKE_MS] = [1e12, 1e9, 1e6]
 const OUTSIDE = { cephLease: 0, epoch: toEpoch(0), leader: -1, quorum: [] }
 const FSID = '00000000-0000-0000-0000-000000000001'
 
 export interface LeaseMonitor {
-  /** Everything that leases do not change. */
+  /** The parts of the monitor's state that the lease code does not change. */
   readonly rest: MonitorState
   readonly lease: LeaseState
   readonly worldKind: keyof typeof TICK_MS
   readonly ticks: number
-  /** Ticks that are left of a lease under Ceph's rule, which is not in this code but in Paxos. */
+  /** The remaining Ticks of a lease under Ceph's rule. Paxos implements that rule, not the lease code. */
   readonly cephLease: number
   readonly epoch: Epoch
-  /** -1 outside a quorum. */
+  /** The leader's rank; -1 outside a quorum. */
   readonly leader: number
   readonly quorum: readonly number[]
 }
@@ -68,11 +68,11 @@ interface Sent {
   readonly message: MMonPaxos
   readonly number: number
   readonly length: number
-  /** Its sender's caution. */
+  /** The sender's `caution` in the specification: the Ticks for which Ceph's timers stay in force. */
   readonly time: number
 }
 
-/** Options with another value for one, which may be beyond its limits: no real clock runs twice as fast as another. */
+/** Overrides one option and bypasses its range check: the models let one clock run twice as fast as another, unlike any real clock. */
 const withFloat = (options: Options, name: string, value: number): Options => {
   const float: Options['float'] = (asked) => (asked === name ? value : options.float(asked))
   const ms: Options['ms'] = (asked) => (asked === name ? value * 1000 : options.ms(asked))
@@ -86,7 +86,7 @@ const optionsOf = (name: string, drift: number, isOld: boolean): Options => {
   return withFloat(options, 'monclave_clock_drift', (drift - 1) / (drift + 1))
 }
 
-/** The specification counts quorums. The code's epochs are even, and the cluster has had a strict quorum before. */
+/** The election epoch of the specification's quorum number `count`. Epochs are even, and one strict quorum precedes the model's first. */
 export const epochOf = (count: number): Epoch => toEpoch(2 * count + 2)
 
 const withEpoch = (store: StoreView, key: string, count: number): StoreView =>
@@ -194,7 +194,7 @@ export const takes = (
   message: MMonPaxos,
 ): readonly [LeaseMonitor, readonly Sent[]] => after(monitor, (turn) => takeLeaseNote(turn, from, message))
 
-/** A LEASE of Paxos arrives, in which its leader says which rule the quorum follows. */
+/** Delivers a Paxos LEASE, in which the leader announces the quorum's lease rule. */
 export const learnsRule = (monitor: LeaseMonitor, leader: LeaseMonitor): LeaseMonitor => {
   const latestValue = paxosLeaseNote(leader.lease.rule)
   const lease = paxosMessage(epochOf(leader.epoch), PAXOS_OP.LEASE, NOW_MS, { latestValue })
@@ -206,7 +206,7 @@ export const leaves = (monitor: LeaseMonitor): LeaseMonitor => ({
   ...OUTSIDE,
 })
 
-/** A candidate with these votes, and whether it would shorten the election. */
+/** The candidate after it has received these votes, and whether it would shorten the election's timeout. */
 export const counts = (
   candidate: LeaseMonitor,
   voters: readonly LeaseMonitor[],
@@ -226,7 +226,7 @@ export const counts = (
   return [next, turn.effects.some(({ _tag }) => _tag === 'StartTimer')]
 }
 
-/** It is in the next quorum. Without old monitors the specification has no caution, so the epoch stays off the disk. */
+/** The monitor after it has joined a new quorum. Without old monitors the specification has no `caution`, so the epoch is not stored. */
 export const joins = (
   monitor: LeaseMonitor,
   count: number,
@@ -302,7 +302,7 @@ export const takesBegin = (
   return next.stored.accepted !== undefined
 }
 
-/** For how long this grant would let the monitor read. */
+/** The number of Ticks for which this grant would let the monitor read. */
 export const unitsOf = (monitor: LeaseMonitor, grant: MMonPaxos): number =>
   unitsUntil(
     monitor,
@@ -314,7 +314,7 @@ type Seen = Omit<MonitorSeen, 'version' | 'accepted' | 'again' | 'acceptedBy' | 
 
 const seen = new WeakMap<LeaseMonitor, Seen>()
 
-/** The monitor's variables in the specification. */
+/** The values of the specification's variables for this monitor. */
 export const seenOf = (monitor: LeaseMonitor): Seen => {
   const found = seen.get(monitor) ?? look(monitor)
   seen.set(monitor, found)

@@ -1,4 +1,4 @@
-/** spec/MonRead.tla with the production code of confirmations in the place of its rules; the rest is that of lease-world.ts. */
+/** Implements spec/MonRead.tla with the production code for confirmed reads in place of its rules. The other actions come from world.ts. */
 import {
   asInt,
   asItems,
@@ -40,7 +40,7 @@ type Note = Extract<PeerNote, { number: number }> & { readonly from: number; rea
 
 interface ReadWorld {
   readonly rest: LeaseWorld
-  /** By their texts. */
+  /** The confirmation messages that have been sent, keyed by their text. */
   readonly notes: ReadonlyMap<string, Note>
   readonly read: readonly { readonly at: number; readonly knows: number; readonly needs: number }[]
 }

@@ -1,8 +1,8 @@
 /**
  * A state of spec/MonLease.tla as a canonical text, from TLC and from the production code.
  *
- * Two things are left out, because the code does not keep them and no step of these models depends on them: acknowledgements
- * beyond a majority, and `length`, for which the code takes the longest possible lease.
+ * The text omits two things that the code does not keep and that no step of these models depends on: acknowledgements beyond a
+ * majority, and the variable `length`, in place of which the code assumes the longest possible lease.
  */
 import {
   asBool,
@@ -16,7 +16,7 @@ import {
   type TlaValue,
 } from '../../spec/tla-value.ts'
 
-/** Monitors are numbers; the fields are those of the specification. */
+/** One monitor's variables, with the field names of the specification. Monitors are identified by rank. */
 export interface MonitorSeen {
   readonly version: number
   readonly accepted: number
@@ -26,7 +26,7 @@ export interface MonitorSeen {
   readonly again: boolean
   readonly acceptedBy: readonly number[]
   readonly lease: number
-  /** Whether its lease lets it read, and its promises let it accept. */
+  /** `reads`: the monitor's lease lets it read. `mayAccept`: no monitor outside its quorum may still read, so it may accept a value. */
   readonly reads: boolean
   readonly mayAccept: boolean
   readonly hold: readonly number[]

@@ -1,8 +1,9 @@
 /**
- * spec/MonLease.tla with the production code of src/monitor/lease/ in the place of its rules. The code decides when a LEASE is
+ * Implements spec/MonLease.tla with the production code of src/monitor/lease/ in place of its rules. That code decides when a LEASE is
  * sent, what is acknowledged and granted, for how long a monitor reads and waits, whether it may accept, which rule a quorum
- * follows, and whether an election may be faster than Ceph's. This file supplies what surrounds that in the specification: time,
- * the network, elections and values as single steps, and the length of Ceph's leases.
+ * follows, and whether an election may be faster than Ceph's. This file supplies the rest of the specification: time, the network,
+ * elections and commits as single steps, and the length of Ceph's leases. A world is one state of the whole cluster, and a move is a
+ * step between worlds. As in the specification, `l` is the rank of a leader, `p` of a peon, and `m` of any monitor.
  */
 import { known } from '../../src/base/assert.ts'
 import {
@@ -25,7 +26,7 @@ import {
 import type { LeaseSeen, MessageSeen, MonitorSeen } from './text.ts'
 import type { MMonPaxos } from '../../src/message/mon-paxos.ts'
 
-/** The specification's CephLength; see the units of lease-code.ts. */
+/** The specification's CephLength; see the units of code.ts. */
 const CEPH_LENGTH = 2
 
 export interface LeaseBounds {
@@ -46,7 +47,7 @@ type Rest = Pick<MonitorSeen, 'version' | 'accepted' | 'again' | 'acceptedBy' | 
 
 interface Monitor extends Rest {
   readonly code: LeaseMonitor
-  /** For a leader: the number in the last acknowledgement of each peon. */
+  /** For a leader: the lease number in the last acknowledgement from each peon. */
   readonly heardNumbers: readonly number[]
 }
 
@@ -86,7 +87,7 @@ export const changed = (world: LeaseWorld, rank: number, fields: Partial<Monitor
   mon: world.mon.with(rank, { ...at(world, rank), ...fields }),
 })
 
-/** A grant is worth what the receiver's code would make of it. */
+/** The `time` of a message in the specification. For a GRANT, it is the lease time that the receiver's code would derive from it. */
 const timeOf = (world: LeaseWorld, msg: Message): number =>
   msg.op === 'GRANT' ? unitsOf(at(world, msg.to).code, msg.message) : msg.time
 
@@ -96,7 +97,7 @@ export const seenWorld = (world: LeaseWorld): LeaseSeen => ({
   net: world.net.map((msg) => ({ ...msg, time: timeOf(world, msg) })),
 })
 
-/** Source: spec Useful. */
+/** Drops the messages that can no longer have an effect. Source: spec/MonLease.tla Useful. */
 const useful = (world: LeaseWorld, net = world.net): LeaseWorld => ({
   ...world,
   net: net.filter((msg) => {
@@ -202,7 +203,9 @@ function* elect(
   yield useful({ ...world, mon, epoch })
 }
 
-/** The leases of Paxos: under Ceph's rule they let a quorum read, and under the strict rule they only name the rule. */
+/**
+ * The moves for the LEASE messages of Paxos. Under Ceph's rule they let a quorum read; under the strict rule they only announce the rule.
+ */
 function* leasesOfPaxos(world: LeaseWorld, l: number): Generator<Move> {
   const { code: leader, again } = at(world, l)
   const peons = leader.quorum.filter((m) => m !== l && at(world, m).code.epoch === leader.epoch)
@@ -266,7 +269,7 @@ export function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move
   for (const rates of bounds.rates) yield [{ action: 'Tick' }, tick(world, rates, bounds)]
 }
 
-/** Source: spec/MCMonLease.tla Open. */
+/** Whether the model explores this state. Source: spec/MCMonLease.tla Open. */
 const isOpen = ({ newest, epoch, mon }: LeaseWorld, { maxVersion, elections }: LeaseBounds): boolean =>
   newest < maxVersion ||
   epoch < elections.length ||

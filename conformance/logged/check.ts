@@ -1,8 +1,8 @@
 /**
- * Checks the steps in the logs of Ceph's monitors, with the walk and the handlers that check our own traces.
+ * Checks the steps in the logs of Ceph's monitors, with the same checker (trace/walk.ts) and handlers as Monclave's own traces.
  *
- * What a log does not show is taken from the line that shows it later, so there is one candidate at any time. The two
- * machines keep it, and change it only when they take a step.
+ * An unknown part of the state is filled in from the first log line that shows it, so there is only one candidate state at any time.
+ * `LoggedElection` and `LoggedPaxos` hold that state, and change it only when they accept a step.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
@@ -27,12 +27,12 @@ export interface Refused extends Refusal {
 
 export interface LogVerdict {
   readonly verdict: LongReport['verdict']
-  /** The steps that were taken, by machine and action. */
+  /** The number of accepted steps, by state machine and action. */
   readonly actions: Readonly<Record<LoggedStep['machine'], ReadonlyMap<string, number>>>
-  /** The statements of the logs in those steps. */
+  /** The number of logged field values that were compared in those steps. */
   readonly factCount: number
   readonly assumed: Assumed
-  /** The next step of each monitor that cannot go on, the most likely cause first. */
+  /** The next step of each monitor that is blocked, the most likely cause first. */
   readonly refused: readonly Refused[]
 }
 
@@ -41,8 +41,8 @@ const byCause = (a: Refused, b: Refused): number =>
   microsecondsOf(a.step.entry.time) - microsecondsOf(b.step.entry.time)
 
 /**
- * The monitor that may go on by an assumption when none can without. A message of a log that has no more steps is
- * certainly not shown; any other may yet be, so the one that was received first is assumed.
+ * When every monitor is blocked, chooses the monitor that may continue by assuming a message that no log shows as sent. A message
+ * whose sender's log has ended is preferred, because it cannot appear later. Among equals, the message that was received first is chosen.
  */
 const mayAssume = (refused: Iterable<Refused>, unfinished: ReadonlySet<unknown>): string | undefined => {
   const doubt = ({ step: { args } }: Refused): number =>

@@ -1,8 +1,8 @@
 /**
- * The production handlers of the election repeat the steps in the logs of Ceph's monitors.
+ * Replays the election steps in the logs of Ceph's monitors with the production handlers.
  *
- * Where Ceph differs on purpose (docs/divergence.md), the model follows Ceph: it writes an epoch before it goes on, does not
- * store epoch 1, sends no reminders, and keeps the timer of an election that a bootstrap has ended.
+ * Where Monclave differs from Ceph on purpose (docs/divergence.md), this model follows Ceph: it writes an epoch synchronously, does not
+ * store epoch 1, does not repeat proposals, and keeps the timer of an election that a bootstrap has ended.
  *
  * Source: ceph src/mon/ElectionLogic.cc; Monitor.cc bootstrap, start_election.
  */
@@ -26,16 +26,16 @@ import {
 } from './finding.ts'
 
 interface Node {
-  /** Undefined while the log has not shown it. */
+  /** Undefined until the log shows the monitor's state. */
   state: ElectionState | undefined
-  /** The state before a bootstrap, while its timer may still fire. */
+  /** The state before a bootstrap, as long as the timer of the interrupted election may still fire. */
   interrupted: ElectionState | undefined
-  /** By the sender's rank. */
+  /** The messages in flight to this monitor, by the sender's rank. */
   readonly inbox: ElectionMessage[][]
   readonly gaps: Gaps
 }
 
-/** Messages to a monitor that are kept; it may be down for ever. */
+/** The limit of queued messages from one monitor to another; the receiver may never come back. */
 const INBOX_MAX = 100_000
 
 const kindOf = (kind: unknown): ElectionMessage['kind'] =>
@@ -63,7 +63,7 @@ export class LoggedElection {
     this.assumed = assumed
   }
 
-  /** The log of a process ends. */
+  /** Records that the log of the monitor's current process has ended. */
   endProcess(node: number): void {
     at(this.nodes, node).gaps.open()
   }
@@ -74,7 +74,7 @@ export class LoggedElection {
     own.interrupted = undefined
   }
 
-  /** Takes a step, or changes nothing. Throws when the step violates an assertion of the handlers. */
+  /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
   take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
     const own = at(this.nodes, node)
     if (!this.isClassic || own.state === undefined) return void this.adopt(step, node)
@@ -123,7 +123,7 @@ export class LoggedElection {
         ...place,
         self: state.self,
       })
-      // Ceph reads the epoch only now, and the handlers of a candidacy round it up again.
+      // Ceph reads the stored epoch only at this point, and the handlers round it up again when they start an election.
       return { ...started, storedEpoch: persistedEpoch }
     }
     if (step.action === 'ElectionTimeout') return at(this.nodes, node).interrupted ?? state
@@ -150,7 +150,7 @@ export class LoggedElection {
     return messageEvent(Number(args['from']), sent ?? logged, scores)
   }
 
-  /** Takes the state from a step that shows all of it. */
+  /** Initializes the monitor's state from a step that shows all of it, without a check. */
   private adopt(step: LoggedStep, node: number): void {
     this.assumed.electionSteps++
     const { mode, epoch: shown, leader, leaderAcked, quorum } = step.after

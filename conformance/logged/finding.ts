@@ -1,5 +1,5 @@
 /**
- * Compares what a log says about a step with what the model does, and counts what logs do not show.
+ * Compares the logged values of a step with the model's, and counts what was assumed because the logs do not show it.
  */
 import type { Place } from '../ceph-log/entry.ts'
 import type { LoggedStep } from '../ceph-log/step.ts'
@@ -10,7 +10,7 @@ export interface Refusal {
   readonly reason: string
   /** The step needs a step of another monitor, so the fault may be in that monitor's log. */
   readonly isWaiting: boolean
-  /** It waits for something that the logs may lack. */
+  /** The step waits for a message or a commit that may be missing from the logs. */
   readonly isAssumable?: boolean
 }
 
@@ -20,7 +20,7 @@ export const refusal = (step: LoggedStep, reason: string): Refusal => ({
   isWaiting: false,
 })
 
-/** The first statement of a step that receives is the line of its message. */
+/** Refuses a step that waits for another monitor. It points at the step's first fact: the line of the received message, if there is one. */
 export const waiting = (step: LoggedStep, reason: string, isAssumable: boolean): Refusal => ({
   place: step.facts[0]?.place ?? step.entry.place,
   reason,
@@ -28,13 +28,13 @@ export const waiting = (step: LoggedStep, reason: string, isAssumable: boolean):
   isAssumable,
 })
 
-/** What was taken from the logs without a check. */
+/** Counts of what was accepted from the logs without a check. */
 export interface Assumed {
   /** Messages that were received, from a monitor whose log does not cover the time. */
   messages: number
   /** States of Paxos at the start of a log or a process, or after a store copy. */
   states: number
-  /** Steps of elections whose state before was not known, or whose strategy is not the classic one. */
+  /** Election steps whose previous state was unknown, or whose election strategy is not classic. */
   electionSteps: number
   /** Values that were proposed; a log shows only their length. */
   values: number
@@ -67,7 +67,7 @@ const WHEN = {
   during: 'in the step',
 }
 
-/** What is wrong with one statement; undefined when it is right, or not one for this function. */
+/** How the model contradicts one logged value; undefined when they agree, and for `size.…`, which the caller compares. */
 const wrong = (path: string, value: unknown, model: Modelled): string | undefined => {
   const [part, name = '', field = ''] = path.split('.')
   const differs = (what: string, allowed: readonly unknown[]): string | undefined =>
@@ -103,20 +103,20 @@ export const contradiction = (step: LoggedStep, model: Modelled): Refusal | unde
   return missing && refusal(step, `the model also sends ${messageText(missing)}`)
 }
 
-/** The epochs for which a monitor's log may lack what the monitor has sent. */
+/** The election epochs in which a monitor may have sent messages that its log does not show. */
 export class Gaps {
   private readonly closed: (readonly [from: number, to: number])[] = []
   private openFrom: number | undefined = 0
   private last = 0
 
-  /** The log shows the monitor in this epoch. */
+  /** Records that the log shows the monitor in this epoch, which closes an open gap. */
   see(epoch: number): void {
     if (this.openFrom !== undefined) this.closed.push([this.openFrom, epoch])
     this.openFrom = undefined
     this.last = epoch
   }
 
-  /** The log of a process ends. */
+  /** Opens a gap, because the log of a process has ended. */
   open(): void {
     this.openFrom ??= this.last
   }

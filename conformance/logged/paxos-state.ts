@@ -1,6 +1,6 @@
 /**
- * The state of Paxos in a log of Ceph's monitor: what a log shows of it, and how a part that is not known yet is taken
- * from the first step that shows it.
+ * Reconstructs the Paxos state of a Ceph monitor from its log. A part of the state that is still unknown is filled in from the first
+ * step that shows it.
  */
 import { epoch, proposalNumber, rank, version, type Version } from '../../src/base/brand.ts'
 import type { LoggedStep } from '../ceph-log/step.ts'
@@ -10,7 +10,7 @@ import { StoreView } from '../../src/store/view.ts'
 /** The parts of a state that may be unknown. */
 export type Unknown = ReadonlySet<'firstCommitted' | 'lastPn' | 'acceptedPn' | 'accepted'>
 
-/** The epoch of the term in which logs begin. Messages of Paxos are logged without theirs, and real ones are higher. */
+/** A placeholder for the election epoch in which the logs begin. Paxos messages are logged without an epoch; real epochs are higher. */
 export const FIRST_EPOCH = 1
 
 const FRESH = loadPaxos(StoreView.empty)
@@ -30,12 +30,12 @@ const storedIn = (fields: LoggedStep['after']): Stored => ({
 /** The state of a monitor that has read its store. */
 export const loadedIn = ({ after }: LoggedStep): PaxosState => ({ ...FRESH, stored: storedIn(after) })
 
-/** The state before the first step of a log that begins in the life of a process: at a lease or in an election. */
+/** The state before the first step, for a log that begins while the process is running: at a lease or in an election. */
 export const firstState = (step: LoggedStep, node: number, size: number, of: number): PaxosState => {
   const electing = { ...FRESH, stored: storedIn(step.before) }
   if (step.args['leaseEnd'] === undefined) return electing
   const leads = step.action !== 'HandleLease'
-  // A peon does not use the quorum.
+  // A peon's handlers do not read the quorum, so all ranks are assumed.
   const members = leads
     ? [node, ...step.out.map(({ to }) => Number(to))]
     : Array.from({ length: size }).keys()
@@ -51,7 +51,7 @@ const promiseIn = ({ action, args, before, out }: LoggedStep): bigint | undefine
   return action === 'HandleCollect' || action === 'LeaderInit' ? numberIn(before['acceptedPn']) : undefined
 }
 
-/** The number of the accepted value that the step passes on, 0 for none; undefined when it would not pass it on. */
+/** The proposal number of the uncommitted value that the step reports, 0 for none; undefined when the step would not report it. */
 const acceptedIn = ({ action, args, after, out }: LoggedStep, last: Version): bigint | undefined => {
   if (action === 'LeaderInit') return numberIn(after['valuePn'])
   return action === 'HandleCollect' && numberIn(args['lastCommitted']) <= last
@@ -59,7 +59,7 @@ const acceptedIn = ({ action, args, after, out }: LoggedStep, last: Version): bi
     : undefined
 }
 
-/** The state with the unknown parts that the step shows, and the parts that are still unknown. */
+/** Fills in the unknown parts of the state that the step shows. Returns the new state and the parts that are still unknown. */
 export const learned = (
   state: PaxosState,
   unknown: Unknown,
@@ -80,13 +80,13 @@ export const learned = (
   if (created >= ROUND && left.delete('lastPn'))
     stored = { ...stored, lastPn: proposalNumber(created - ROUND) }
   const pn = acceptedIn(step, stored.lastCommitted)
-  // A value that is known to be accepted stays, so that the model objects if the monitor has lost it.
+  // A value that is known to be accepted is kept, so that the check fails if the monitor has lost it.
   if (pn !== undefined && left.delete('accepted') && pn !== 0n && pn !== stored.accepted?.pn)
     stored = { ...stored, accepted: { pn: proposalNumber(pn), value: foreign() } }
   return [{ ...state, stored }, left]
 }
 
-/** A state in the terms of conformance/ceph-log/paxos-line.ts. */
+/** A state with the field names of conformance/ceph-log/paxos-line.ts. */
 export const shownOf = (state: PaxosState): Readonly<Record<string, unknown>> => {
   const { mode, stored, term, collecting } = state
   return {

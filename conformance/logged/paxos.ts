@@ -1,8 +1,8 @@
 /**
- * The production handlers of Paxos repeat the steps in the logs of Ceph's monitors.
+ * Replays the Paxos steps in the logs of Ceph's monitors with the production handlers.
  *
- * Where Ceph differs on purpose (docs/divergence.md), the model follows Ceph: a leader writes a value before it sends it,
- * and does not store its own promise; one that is alone drops an accepted value; a full copy of a store brings the
+ * Where Monclave differs from Ceph on purpose (docs/divergence.md), this model follows Ceph: a leader writes a value before it sends
+ * it, and does not store its own promise; a leader without peons drops an accepted value; a full copy of a store includes the
  * provider's promises.
  *
  * Source: ceph src/mon/Paxos.cc begin, collect, leader_init; Monitor.cc sync_start.
@@ -32,32 +32,35 @@ interface Sent {
 }
 
 interface Node {
-  /** Undefined while the log has not shown it. */
+  /** Undefined until the log shows the monitor's state. */
   state: PaxosState | undefined
   unknown: Unknown
-  /** The promise in its store. */
+  /** The proposal number that the monitor has promised in its store. */
   promised: bigint
-  /** Why the model has called for a bootstrap, until that has happened. */
+  /** The reason why the handlers have requested a bootstrap, until the bootstrap has happened. */
   leaving: string | undefined
-  /** By the sender's rank. */
+  /** The messages in flight to this monitor, by the sender's rank. */
   readonly inbox: Sent[][]
-  /** Whether its log has more steps. */
+  /** Whether the monitor's log has more steps. */
   isListening: boolean
   readonly gaps: Gaps
 }
 
-/** A step's message, and how many leave the inbox with it; 0 for one that is assumed. */
+/** The message that a step receives, and how many messages it removes from the inbox; 0 if the message is assumed. */
 interface Arrival {
   readonly sent: Sent
   readonly count: number
 }
 
-/** The most versions that one message may bring; a monitor that lacks more than a few copies a store. */
+/** The limit of versions in one assumed message. A monitor that lacks more than a few versions copies a store instead. */
 const SHARED_MAX = 100_000n
 
 const distance = (a: bigint, b: bigint): bigint => (a > b ? a - b : b - a)
 
-/** Ceph's monitor may have promised less than the number of a value that it has proposed before a restart. */
+/**
+ * Checks the invariants, except those of the accepted value: after a restart, a Ceph monitor's promise may be lower than the proposal
+ * number of a value that it has proposed.
+ */
 const checkAsCeph = (state: PaxosState): void =>
   checkPaxosState({ ...state, stored: { ...state.stored, accepted: undefined } })
 
@@ -69,7 +72,7 @@ export class LoggedPaxos {
   private readonly values = new LoggedValues()
   private readonly assumed: Assumed
 
-  /** `logged`: the ranks whose logs there are. */
+  /** `logged`: the ranks of the monitors whose logs are available. */
   constructor(size: number, logged: ReadonlySet<number>, assumed: Assumed) {
     this.nodes = Array.from({ length: size }, (_, node) => ({
       state: undefined,
@@ -83,14 +86,14 @@ export class LoggedPaxos {
     this.assumed = assumed
   }
 
-  /** The log of a process ends. */
+  /** Records that the log of the monitor's current process has ended. `isLast`: the log has no later process. */
   endProcess(node: number, isLast: boolean): void {
     const own = at(this.nodes, node)
     own.gaps.open()
     own.isListening = !isLast
   }
 
-  /** Takes a step, or changes nothing. Throws when the step violates an assertion of the handlers. */
+  /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
   take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
     if (step.action === 'ProcessStart' || step.action === 'StoreReplaced')
       return this.load(step, node, hidden)
@@ -127,7 +130,10 @@ export class LoggedPaxos {
     return undefined
   }
 
-  /** A store is read. It has not lost anything, unless it is new or emptied, and a copy has only committed versions. */
+  /**
+   * Applies a step that loads a store. Unless the store is new or emptied, it must not have lost anything, and a copied store may contain
+   * only versions that some monitor has committed.
+   */
   private load(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
     const own = at(this.nodes, node)
     const state = loadedIn(step)
@@ -160,7 +166,9 @@ export class LoggedPaxos {
     return undefined
   }
 
-  /** The oldest message of the monitor's term; for a log's first step, the lease with which it begins. */
+  /**
+   * Finds the received message: the oldest of the monitor's current epoch or, for a log's first step, the lease with which the log begins.
+   */
   private arrival(step: LoggedStep, { state, inbox }: Node, hidden: boolean): Arrival | Refusal {
     const { from, leaseEnd, kind } = step.args
     const [queue, sender] = [inbox[Number(from)], this.nodes[Number(from)]]
@@ -182,7 +190,7 @@ export class LoggedPaxos {
       : { sent: { message, place: step.entry.place, leaseEnd }, count: 0 }
   }
 
-  /** The message as its receiver has logged it; `last` is the receiver's last committed version. */
+  /** Reconstructs a message from the log of its receiver; `last` is the receiver's last committed version. */
   private assumedMessage({ args }: LoggedStep, of: number, last: bigint): PaxosMessage | undefined {
     const op = Object.entries(PAXOS_OP).find(([name]) => name === args['kind'])?.[1]
     const lastCommitted = version(numberIn(args['lastCommitted']))
@@ -213,7 +221,7 @@ export class LoggedPaxos {
     if (arrival !== undefined)
       return messageEvent(rank(Number(args['from'])), arrival.sent.message, Buffer.alloc(0), NOW_MS)
     if (action === 'Propose') {
-      // A leader's first proposal in a log may trim by a decision from before the log.
+      // A leader's first proposal in a log may contain a trim that was decided before the log began.
       const isFirst = at(this.nodes, node).unknown.has('acceptedPn')
       return {
         _tag: action,
@@ -229,7 +237,10 @@ export class LoggedPaxos {
     return ownEvent(action, { ...written, ...args }, state, node, this.nodes.length)
   }
 
-  /** A step that commits a foreign value. What it sends depends on what that has trimmed, which its last line shows. */
+  /**
+   * Runs a step that commits a foreign value (see values.ts). Its messages depend on what the value has trimmed, which the step's last log
+   * line shows.
+   */
   private runTrimmed(step: LoggedStep, state: PaxosState, event: PaxosEvent): PaxosStep {
     const first = step.said('during.firstCommitted')
     if (event._tag !== 'HandleLast')
@@ -241,7 +252,7 @@ export class LoggedPaxos {
     return this.run(state, { ...event, message: { ...event.message, values } })
   }
 
-  /** The step, and the end of the write with which a leader begins. */
+  /** Runs the handler, and at once completes the leader's write of a proposed value, if the handler has started one. */
   private run(state: PaxosState, event: PaxosEvent): PaxosStep {
     const { firstCommitted } = state.stored
     const read = (of: Version): Buffer | undefined => (of < firstCommitted ? undefined : this.values.read(of))
@@ -281,7 +292,7 @@ export class LoggedPaxos {
       : { ...problem, reason: `${problem.reason}; the message is that of ${placeText(arrival.sent.place)}` }
   }
 
-  /** Values have the lengths that other lines have shown, and a version has one value. */
+  /** Checks that each value has the same length in all log lines, and that no version is committed with two different values. */
   private compareValues(
     step: LoggedStep,
     { stored }: PaxosState,
@@ -298,7 +309,7 @@ export class LoggedPaxos {
         effect._tag === 'Send' ? (effect.message.values.get(of) ?? []) : [],
       )
       const value = sent[0] ?? (of === stored.lastCommitted + 1n ? stored.accepted?.value : undefined)
-      // The first value grows each time that it is proposed.
+      // Version 1 is exempt: its value grows each time that it is proposed.
       const known = value && (of === 1n ? size : this.values.sizeOf(value, Number(size)))
       const has = typeof known === 'number' ? `has one of ${known}` : 'passes on none'
       if (known !== size)

@@ -1,6 +1,6 @@
 /**
- * Stand-ins for the values of Paxos, of which a log shows only the length. A value is foreign when no log shows how it
- * was proposed: then it is not known which versions it trims.
+ * Placeholders for Paxos values, of which a log shows only the length. A value is called foreign when no log shows its proposal, so
+ * that it is unknown which versions the value trims.
  */
 import { version, type Version } from '../../src/base/brand.ts'
 import { proposedValue } from '../paxos/value.ts'
@@ -15,7 +15,7 @@ export class LoggedValues {
   private readonly sizes = new WeakMap<Buffer, number>()
   private readonly foreigners = new WeakSet<Buffer>()
 
-  /** `trim`: the first version that is kept when the value is committed. */
+  /** Creates the placeholder for a proposed value. `trim`: the first version that is kept when the value is committed. */
   proposed(trim: unknown): Buffer {
     const end = typeof trim === 'string' ? version(BigInt(trim)) : undefined
     return proposedValue(1, end === undefined ? undefined : { firstCommitted: end, end })
@@ -51,7 +51,7 @@ export class LoggedValues {
     if (of > this.highest) this.highest = of
   }
 
-  /** The length that a log has shown for the value; the first one that is asked about. */
+  /** The length of the value: the first length that was passed to this method for it. */
   sizeOf(value: Buffer, shown: number): number {
     if (!this.sizes.has(value)) this.sizes.set(value, shown)
     return this.sizes.get(value) ?? shown

@@ -1,11 +1,11 @@
 /**
- * Paxos's side of the walk: the production handlers replay a trace, with stand-ins for the real values.
+ * The Paxos adapter for the trace checker (trace/walk.ts): the production handlers replay a trace, with placeholders for the values.
  *
  * The election's lines are used as well. A `Restart` means a new process, whose store is what the old one left on disk. A
  * won or lost election gives the quorum with which Paxos may start. Messages are in order on each connection; those of an
  * epoch other than the receiver's are dropped before Paxos sees them.
  *
- * The values that trim are known before the walk, from the versions that were deleted when they were committed.
+ * Which values trim is determined before the check, from the versions that were deleted when each value was committed (trims.ts).
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
@@ -68,7 +68,7 @@ export const PAXOS_ACTIONS: readonly string[] = [
 const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 const ELECTION_RESULT: readonly unknown[] = ['leader', 'peon']
 
-/** Takes an election's line: a new process, or the quorum with which Paxos may start. */
+/** Applies an election line, which marks a new process or gives the quorum with which Paxos may start. */
 const election = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
   if (line.action === 'Restart') return { _tag: 'Fits', worlds: restarts(world, node), fieldCount: 0 }
   const { mode, epoch: of, leader, quorum } = line.after
@@ -99,7 +99,7 @@ const receives = (world: TracedPaxos, line: TraceLine, node: number): readonly S
 
 const same = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right)
 
-/** Whether a term begins that is the one in the election's last line. */
+/** Whether the term that the line begins equals the result of the monitor's last election. */
 const isElected = ({ elected }: Node, { action, args }: TraceLine): boolean => {
   const { epoch, leader, quorum } = args
   return same(elected, { mode: action === 'LeaderInit' ? 'leader' : 'peon', epoch, leader, quorum })
@@ -128,7 +128,7 @@ const starts = (world: TracedPaxos, line: TraceLine, node: number, trims: Trims)
   return [{ world: { ...world, nodes: set(world.nodes, node, withDurable(own, awaitedCount(own))) }, event }]
 }
 
-/** The world after a step: its writes ordered, its messages under way. */
+/** The cluster state after a step: the step's writes are queued, and its messages are in flight. */
 const after = (world: TracedPaxos, node: number, [state, effects]: PaxosStep): TracedPaxos => {
   const hasTimedOut = effects.some((effect) => effect._tag === 'CallBootstrap' && effect.reason in TIMER_OF)
   let own: Node = { ...at(world.nodes, node), state, hasTimedOut }
@@ -163,7 +163,7 @@ const replay = ({ world, event }: Start, line: TraceLine, node: number): Answer<
     : { _tag: 'Fits', worlds: [{ ...after(world, node, done), names }], fieldCount }
 }
 
-// Candidates have taken the same proposals, so they have matched the same names.
+// The text omits the matched value names: all candidate states have taken the same proposals, so they have the same names.
 const textOf = ({ nodes, net }: TracedPaxos): string =>
   [
     ...nodes.map(
@@ -180,7 +180,7 @@ const textOf = ({ nodes, net }: TracedPaxos): string =>
     ),
   ].join('\n')
 
-/** Why a line has no possible start in the model. */
+/** Why the line's event cannot occur in this cluster state. */
 const missing = (world: TracedPaxos, line: TraceLine, node: number): string => {
   const { state, elected } = at(world.nodes, node)
   if (line.action in TIMER_OF) return `no such timer runs in ${state.mode}`
@@ -193,7 +193,7 @@ const missing = (world: TracedPaxos, line: TraceLine, node: number): string => {
     : `the oldest message under way from rank ${from} is ${messageEvent(rank(from), next.message, Buffer.alloc(0), NOW_MS)._tag}`
 }
 
-/** The adapter for Paxos; `rankOf` gives the rank of each monitor's name, `trims` the trims in the lines to walk. */
+/** The adapter for Paxos. `rankOf` maps each monitor's name to its rank; `trims` are the trims in the lines that will be checked. */
 export const paxosAdapter = (
   rankOf: ReadonlyMap<string, number>,
   trims: Trims = NO_TRIMS,

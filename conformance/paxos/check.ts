@@ -1,5 +1,5 @@
 /**
- * Checks the Paxos lines of real traces, with the model checker's own opinion of them.
+ * Checks the Paxos lines of real traces against the production handlers, and cross-checks them with TLC.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { paxosMachine } from '../../src/paxos/machine.ts'
@@ -23,8 +23,8 @@ import { checkOf } from '../trace/verdict.ts'
 import { walk } from '../trace/walk.ts'
 
 const opinionText = (title: string, opinion: PaxosOpinion): readonly string[] => [
-  `  second opinion: the model checker takes ${opinion.takenCount} of ${opinion.lineCount} steps of ${title} (${opinion.stateCount} states, ${(opinion.elapsedMs / 1000).toFixed(1)} s)`,
-  ...opinion.beyond.map((what) => `    not asked: ${what}`),
+  `  cross-check: the model checker accepts ${opinion.takenCount} of ${opinion.lineCount} steps of ${title} (${opinion.stateCount} states, ${(opinion.elapsedMs / 1000).toFixed(1)} s)`,
+  ...opinion.beyond.map((what) => `    not checked: ${what}`),
   ...opinion.refused.map((line) => `    refused: ${line}`),
 ]
 
@@ -39,7 +39,7 @@ export class PaxosCheck {
     this.asksTlc = asksTlc
   }
 
-  /** Checks the lines of one run; `names` in the order of ranks. */
+  /** Checks the lines of one run, and `copies` corrupted copies of each kind. `names` are the monitors in rank order. */
   async trace(
     title: string,
     perNode: readonly (readonly TraceLine[])[],
@@ -69,16 +69,16 @@ export class PaxosCheck {
     rankOf: ReadonlyMap<string, number>,
   ): Promise<void> {
     const opinion = await paxosOpinion(taken, rankOf)
-    if (E.isLeft(opinion)) this.problems.push(`${title}: no second opinion: ${opinion.left}`)
+    if (E.isLeft(opinion)) this.problems.push(`${title}: no cross-check: ${opinion.left}`)
     else {
       const { takenCount, lineCount, beyond } = opinion.right
       this.opinions.push(...opinionText(title, opinion.right))
       if (takenCount < lineCount) this.problems.push(`${title}: the model checker refuses a step`)
-      if (beyond.length > 0) this.problems.push(`${title}: the model checker was not asked about every step`)
+      if (beyond.length > 0) this.problems.push(`${title}: the model checker has not checked every step`)
     }
   }
 
-  /** At least `arrowsMin` transitions of the statechart must have been seen. */
+  /** Summarizes all checked runs. They pass only if they have taken at least `arrowsMin` transitions of the statechart. */
   outcome(title: string, arrowsMin = 1): Outcome {
     const chart = [...paxosArrows(paxosMachine)]
     const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
@@ -90,7 +90,7 @@ export class PaxosCheck {
         totalsText(this.totals, PAXOS_ACTIONS),
         `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
         ...unseen.map((arrow) => `    not seen: ${arrow}`),
-        ...(this.asksTlc ? this.opinions : ['  no second opinion: the model checker was not asked']),
+        ...(this.asksTlc ? this.opinions : ['  no cross-check: the model checker was not run']),
         ...problems,
       ].join('\n'),
     }

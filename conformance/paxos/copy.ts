@@ -1,7 +1,7 @@
 /**
- * Stores that Paxos did not write: a store copied from another monitor, or one emptied for such a copy.
+ * Checks the trace lines in which a store changes outside Paxos: it is copied from another monitor, or emptied for such a copy.
  *
- * The line of a copy gives its last version; the line of an emptied store says that everything but the promises is
+ * A StoreReplaced line gives the last version of the copy; a StoreDropped line means that everything except the promises was
  * deleted. Both changes are on disk before the monitor sends anything after them.
  *
  * Source: ceph src/mon/Monitor.cc sync_start, handle_sync_chunk, sync_finish; src/monitor/sync.
@@ -41,7 +41,7 @@ const answer = (
     ? { _tag: 'Rejects', reason: problems.join('; ') }
     : { _tag: 'Fits', worlds: [{ ...world, nodes: set(world.nodes, node, copy), names }], fieldCount }
 
-/** Takes a line of a copied store: another monitor must have committed all of its versions. */
+/** Applies a StoreReplaced line. Another monitor must have committed all versions of the copied store. */
 export const replaced = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
   const own = at(world.nodes, node)
   const last = Number(line.after['lastCommitted'])
@@ -63,8 +63,8 @@ export const replaced = (world: TracedPaxos, line: TraceLine, node: number): Ans
 }
 
 /**
- * Takes a line of an emptied store. The model's store is already empty when an earlier copy was interrupted; the line's
- * `before` then shows the incomplete copy, which the model does not know, and is not compared.
+ * Applies a StoreDropped line. The model's store is already empty when an earlier copy was interrupted; the line's
+ * `before` then shows the incomplete copy, which the model does not track, and is not compared.
  */
 export const dropped = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
   const own = at(world.nodes, node)

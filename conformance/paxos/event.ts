@@ -1,11 +1,11 @@
-/** The events of Paxos that a monitor causes itself, made from the lines that name them. */
+/** Builds the local Paxos events of a monitor (timers, completed writes, the start and end of a term) from trace lines. */
 import { epoch, rank, version } from '../../src/base/brand.ts'
 import { timerEvent, type PaxosEvent, type PaxosTimer } from '../../src/paxos/event.ts'
 import type { PaxosState } from '../../src/paxos/state.ts'
 import { armedTimers } from '../../src/paxos/timer.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
-/** The time of every event: a monitor has a lease or not, and leases end by timer events only. */
+/** All events have this time, so a lease never expires by the clock, only through a timer event. */
 export const NOW_MS = 1
 
 export const TIMER_OF: Readonly<Record<string, PaxosTimer>> = {
@@ -17,7 +17,7 @@ export const TIMER_OF: Readonly<Record<string, PaxosTimer>> = {
 }
 
 /**
- * The event of `node`, one of `size` monitors. Undefined for a timer that does not run, a proposal and a message.
+ * The event of monitor `node` in a cluster of `size`. Undefined for a timer that is not running, for a proposal and for a message.
  * Throws when `args` are not those of the action.
  */
 export const ownEvent = (

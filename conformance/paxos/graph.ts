@@ -77,9 +77,9 @@ export const paxosConstants = (model: PaxosModel): Readonly<Record<string, strin
 })
 
 /**
- * The graph of this model. `folder` has the modules, by default those of spec/.
+ * TLC's state graph of this model. `folder` is the directory of the TLA+ modules, by default spec/.
  *
- * Errors: a text when the model checker cannot be run or finds an error.
+ * Errors: a message when the model checker cannot be run or finds an error.
  */
 export const paxosGraph = async (model: PaxosModel, folder?: string): Promise<E.Either<string, TextGraph>> =>
   specGraph(

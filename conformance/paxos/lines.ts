@@ -1,10 +1,10 @@
 /**
  * Converts a real trace of Paxos to what spec/TraceMonPaxos.tla reads: lines in one order, with small numbers.
  *
- * Two things differ between the monitors' traces and the specification. Each member of a quorum begins its term when it
- * learns of it; in the specification all members begin at once. So lines of a term are held back until the last member
- * that ever does has begun it. This is possible because no monitor's old term depends on a message of the new one. And numbers in traces
- * are unbounded: epochs become 2, 4, 6, … in the order of the elections, and values are numbered as they are proposed.
+ * Traces differ from the specification in two ways. First, each member of a quorum begins its term when it learns the election's
+ * result, but in the specification all members begin at once. So the lines of a term are held back until the last LeaderInit or
+ * PeonInit of that term. This is valid because no monitor's old term depends on a message of the new term. Second, numbers in traces
+ * are unbounded, so epochs are renumbered 2, 4, 6, … in the order of the elections, and values in the order of their proposals.
  */
 import { invariant, known } from '../../src/base/assert.ts'
 import { TIMER_OF } from './event.ts'
@@ -25,7 +25,7 @@ export interface PaxosLines {
   readonly lines: readonly PaxosLine[]
   /** The result of each election: `<<leader, quorum>>`. */
   readonly elections: readonly Tla[]
-  /** Lines that the specification does not cover, and why. */
+  /** The trace lines that the specification does not cover, each as monitor, line number and action. */
   readonly beyond: readonly string[]
 }
 
@@ -66,7 +66,7 @@ const BY_NAME: ReadonlySet<string> = new Set([
 ])
 const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 
-/** Converts the lines of a walk, in its order, to lines of the specification. */
+/** Converts trace lines, in the order in which the trace checker accepted them, to lines of the specification. */
 class Converter {
   readonly lines: PaxosLine[] = []
   readonly elections: Tla[] = []
@@ -79,7 +79,7 @@ class Converter {
   private readonly started = new Set<number>()
   /** The term that each monitor has begun, according to the trace. */
   private readonly terms = new Map<number, unknown>()
-  /** The lines so far of each term that not all members have begun. */
+  /** By epoch, the held-back lines of each term that some members have yet to begin. */
   private readonly pending = new Map<unknown, TraceLine[]>()
 
   constructor(rankOf: ReadonlyMap<string, number>, taken: readonly TraceLine[]) {
@@ -217,7 +217,7 @@ class Converter {
 }
 
 /**
- * The lines of a run, in the order in which a walk took them, as TraceMonPaxos reads them.
+ * Converts the lines of a run, in the order in which the trace checker accepted them, to the input of TraceMonPaxos.
  *
  * Shape:  `taken` begins with the start of all monitors on empty stores.
  */

@@ -1,5 +1,5 @@
 /**
- * Finds what a monitor may do next in a world of the Paxos walk, to explain why a line was refused.
+ * Lists the Paxos steps that a monitor can take next, to explain why the trace checker has refused a line.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { rank, version } from '../../src/base/brand.ts'
@@ -23,7 +23,7 @@ const deliveries = (world: TracedPaxos, node: number): readonly PaxosEvent[] => 
   })
 }
 
-/** What the monitor may do by itself: finish a write, fire a timer, propose, or leave the quorum. */
+/** The monitor's possible local events: a write completes, a timer fires, it proposes, or it leaves the quorum. */
 const ownEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
   const { state } = at(world.nodes, node)
   const { mode, stored, term } = state
@@ -41,7 +41,7 @@ const ownEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
   ]
 }
 
-/** Replaces the names of stand-in values by the names that the trace has for the real values. */
+/** Replaces the names of placeholder values by the names of the real values in the trace. */
 const renamed = <Fields>(fields: Fields, { names }: TracedPaxos): Fields =>
   // The type stays the same: only strings change.
   JSON.parse(

@@ -1,5 +1,5 @@
 /**
- * The model checker's own opinion of a real trace of Paxos: does some behaviour of spec/MonPaxos.tla take its lines?
+ * Checks a real Paxos trace with TLC: does some behaviour of spec/MonPaxos.tla match its lines?
  */
 import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -13,12 +13,12 @@ import { lineText } from '../trace/walk.ts'
 const SPEC = join(import.meta.dirname, '../../spec')
 
 export interface PaxosOpinion {
-  /** How many of the `lineCount` lines some behaviour takes. */
+  /** The length of the longest prefix of the `lineCount` lines that some behaviour matches. */
   readonly takenCount: number
   readonly lineCount: number
   /** Lines that the specification does not cover. */
   readonly beyond: readonly string[]
-  /** The first line that no behaviour takes; empty when there is none. */
+  /** The first step that no behaviour matches, as trace lines and then in TLA+; empty when all steps match. */
   readonly refused: readonly string[]
   readonly stateCount: number
   readonly elapsedMs: number
@@ -50,16 +50,16 @@ const moduleOf = (lines: readonly PaxosLine[], elections: readonly string[]): st
     'EXTENDS TraceMonPaxos',
     `RealElections == <<${elections.map((decided) => `{${decided}}`).join(', ')}>>`,
     `Recorded == <<\n${lines.map(({ text }) => text).join(',\n')}\n>>`,
-    // TLC evaluates what replaces a constant at every use, and other definitions only once.
+    // TLC evaluates a definition that overrides a constant at every use, but other definitions only once.
     'RealLines == Recorded',
     '====',
     '',
   ].join('\n')
 
 /**
- * Asks the model checker about the lines that a walk took, in the order of the walk.
+ * Runs TLC on the lines that the trace checker has accepted, in that order.
  *
- * Errors: a text when the model checker cannot be run, or reports an error.
+ * Errors: a message when the model checker cannot be run, or reports an error.
  */
 export const paxosOpinion = async (
   taken: readonly TraceLine[],

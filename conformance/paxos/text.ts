@@ -1,9 +1,9 @@
 /**
- * Writes a world of Paxos and the corresponding state of the spec as the same short text.
+ * Formats a Paxos cluster state of the production code (a world) and the corresponding state of the spec as the same canonical text.
  *
  * Shape:  one line per monitor `mode epoch leader quorum store lasts peers uncommitted acceptedBy leaseAckedBy lease /
- *         disk | outbox`, then the queues that are not empty, then the counters and what was observed. Equal states and
- *         only those have equal texts.
+ *         disk | outbox`, then the queues that are not empty, then the counters and the history variables. Two states
+ *         have equal texts exactly when they are equal.
  */
 import { known } from '../../src/base/assert.ts'
 import { byNumber } from '../../src/base/ordered.ts'
@@ -34,7 +34,7 @@ interface StoreText {
   readonly last: number
   readonly lastPn: number
   readonly acceptedPn: number
-  /** The values that the view still has. */
+  /** The committed values that have not been trimmed. */
   readonly values: readonly number[]
   readonly accepted: { readonly pn: number; readonly value: number }
 }
@@ -154,7 +154,7 @@ const ourMessage = (m: PaxosMessage): MessageText => {
   }
 }
 
-/** `epoch` is that of the write's completion event, or 0. */
+/** The text of a pending write. `epoch` is the epoch of the write's completion event, or 0. */
 const ourWrite = (ops: readonly Op[], epoch: number): string => {
   const keys = new Map(
     ops.flatMap((op) => (op.type === 'put' && op.prefix === 'paxos' ? [[op.key, op.value]] : [])),
@@ -173,7 +173,7 @@ const ourItem = (item: Outgoing): string =>
     ? `>${item.to} ${messageText(ourMessage(item.message))}`
     : ourWrite(item.ops, item.then?.epoch ?? 0)
 
-/** The parts of a text, for states that have more than Paxos. */
+/** The formatters of single parts, for models that include more than Paxos. */
 export const ourTexts = {
   monitor: (...of: Parameters<typeof ourMonitor>): string => monitorText(ourMonitor(...of)),
   store: (stored: Stored, view: StoreView): string => storeText(ourStore(stored, view)),
@@ -273,7 +273,7 @@ const specItem = (value: TlaValue): string => {
   }
 }
 
-/** The same parts as `ourTexts`. */
+/** The same formatters as `ourTexts`, for TLA+ values. */
 export const specTexts = {
   monitor: (value: TlaValue | undefined): string => monitorText(specMonitor(value)),
   store: (value: TlaValue | undefined): string => storeText(specStore(value, 'disk')),

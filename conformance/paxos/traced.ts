@@ -1,9 +1,9 @@
 /**
- * The monitors' state in a walk of a Paxos trace: what each has in memory, what it has written and how much of it is
- * known to be on disk, and the messages under way.
+ * The cluster state (the world) while a Paxos trace is checked: what each monitor has in memory, what it has written and how much of
+ * that is known to be on disk, and the messages in flight.
  *
  * After a crash, the store has every write that is known to be durable, and any number of the writes after those. A write
- * is known to be durable when a message that waited for it has arrived, or when its own line says so.
+ * is known to be durable when a message that waited for it has arrived, or when the trace shows its completion.
  */
 import { known } from '../../src/base/assert.ts'
 import { version, type Version } from '../../src/base/brand.ts'
@@ -22,8 +22,8 @@ interface Write {
 }
 
 /**
- * How many proposals and trimmed versions are remembered. An older value that appears again, as the accepted one of a
- * monitor that was down, is matched anew.
+ * How many proposals and trimmed versions are remembered. An older value that appears again, as the accepted value of a
+ * monitor that was down, is matched to a new placeholder.
  */
 const REMEMBERED_MAX = 20_000
 
@@ -41,20 +41,20 @@ export interface Node {
   /** The store that is known to be on disk, and the writes after it. */
   readonly base: StoreView
   readonly writes: readonly Write[]
-  /** How many writes of all its processes are before `writes`. */
+  /** The number of the monitor's writes, across restarts, that precede `writes`. */
   readonly durableCount: number
   readonly elected: Elected | null
-  /** Its last step was a timeout that ends its term. */
+  /** Whether the monitor's last step was a timeout that ends its term. */
   readonly hasTimedOut?: boolean
 }
 
-/** A message under way, and how many of its sender's writes are before it. */
+/** A message in flight, and the number of its sender's writes that precede it, up to the last durable write. */
 export interface Sent {
   readonly message: PaxosMessage
   readonly writeCount: number
 }
 
-/** A committed value, and the first version that monitors keep once they have it. */
+/** A committed value, and the first committed version of a store after this value is applied. */
 export interface Chosen {
   readonly value: Buffer
   readonly first: Version
@@ -64,18 +64,18 @@ export interface TracedPaxos {
   readonly nodes: readonly Node[]
   readonly net: readonly (readonly (readonly Sent[])[])[]
   readonly names: Names
-  /** The stand-in values by their own names. */
+  /** The placeholder values, by their names in the model. */
   readonly values: SharedMap<string, Buffer>
-  /** Those names by the values' numbers, which count from 1. */
+  /** The names of the placeholder values, by proposal order, starting at 1. */
   readonly proposals: SharedMap<number, string>
   /** The values that any monitor has committed, by version. */
   readonly log: SharedMap<number, Chosen>
 }
 
-/** An item that must exist. */
+/** The item at `index`, which must exist. */
 export const at = <A>(items: readonly A[], index: number): A => known(items[index], `item ${index}`)
 
-/** A copy with one item changed. */
+/** A copy of the array with one item replaced. */
 export const set = <A>(items: readonly A[], index: number, item: A): readonly A[] =>
   items.map((old, i) => (i === index ? item : old))
 
@@ -104,7 +104,7 @@ export const withWrite = (own: Node, ops: readonly Op[], isDurable: boolean): No
   return { ...own, view, writes: [...own.writes, { view, isDurable }] }
 }
 
-/** How many writes a message waits for that is sent now. */
+/** The number of writes that must be on disk before a message that is sent now may leave. */
 export const awaitedCount = ({ durableCount, writes }: Node): number =>
   durableCount + writes.findLastIndex(({ isDurable }) => isDurable) + 1
 
@@ -127,10 +127,10 @@ export const restarts = (world: TracedPaxos, node: number): readonly TracedPaxos
   }))
 }
 
-/** The number that the next stand-in value gets. */
+/** The number of the next placeholder value. */
 export const nextValueNumber = ({ proposals }: TracedPaxos): number => (proposals.maxKey() ?? 0) + 1
 
-/** The world with one more stand-in value. */
+/** The world with one more placeholder value. */
 export const withValue = (world: TracedPaxos, name: string, value: Buffer): TracedPaxos => {
   const number = nextValueNumber(world)
   const old = world.proposals.get(number - REMEMBERED_MAX)

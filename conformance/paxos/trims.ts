@@ -11,7 +11,7 @@ export type Trims = ReadonlyMap<string, Trim>
 
 export const NO_TRIMS: Trims = new Map()
 
-/** Whether the first version that a monitor keeps has changed. The commit of the very first version is not a trim. */
+/** Whether the line changes the monitor's first committed version. The commit of the very first version is not a trim. */
 export const isTrim = ({ before, after }: TraceLine): boolean =>
   before['firstCommitted'] !== '0' && before['firstCommitted'] !== after['firstCommitted']
 

@@ -1,13 +1,13 @@
 /**
- * Equality of JSON up to the names of values.
+ * Compares JSON from a trace with JSON from the model, allowing for different names of Paxos values.
  *
- * A trace names a value by its length and checksum. The walk does not have the bytes of the real values and uses
- * stand-ins. So names on the two sides are matched one to one, and stay matched.
+ * A trace names a value by its length and checksum. The checker does not have the bytes of the real values and uses
+ * placeholders. So a name in the trace is matched to one name in the model when it first appears, and stays matched.
  */
 
 import { BTree } from '../../src/base/btree.ts'
 
-/** A map of which a changed copy shares almost all memory, so that a step costs the same in a trace of any length. */
+/** A persistent map: a modified copy shares almost all memory, so that a step costs the same in a trace of any length. */
 export type SharedMap<Key, Value> = InstanceType<typeof BTree<Key, Value>>
 
 /** Matched names, in both directions. */
@@ -22,7 +22,7 @@ const NAME = /^\d+:\d+$/
 
 const isName = (value: unknown): value is string => typeof value === 'string' && NAME.test(value)
 
-/** Names with `trace` matched to `model`; null when either is matched to another. */
+/** Matches the name `trace` to the name `model`; null when either is already matched to another name. */
 export const matchNames = (names: Names, model: string, trace: string): Names | null => {
   const known = names.modelOf.get(trace)
   if (known === model) return names
@@ -30,7 +30,7 @@ export const matchNames = (names: Names, model: string, trace: string): Names | 
   return { modelOf: names.modelOf.with(trace, model), traceOf: names.traceOf.with(model, trace) }
 }
 
-/** Names in which the model's name is not matched any more. */
+/** Removes the match of a name of the model. */
 export const withoutName = (names: Names, model: string): Names => ({
   modelOf: names.modelOf.without(names.traceOf.get(model) ?? ''),
   traceOf: names.traceOf.without(model),

@@ -1,4 +1,6 @@
-/** Paxos values that carry a number, as in the spec, and the part of a store that the spec models. */
+/**
+ * Paxos values for the models, and the part of a store that the spec models. As in the spec, a value is identified by a number: its name.
+ */
 import { known } from '../../src/base/assert.ts'
 import { version, type Version } from '../../src/base/brand.ts'
 import { PAXOS_PREFIX, type Stored } from '../../src/paxos/state.ts'
@@ -26,7 +28,7 @@ const TRIM_UNIT = 10_000
 /** The spec's name of value `id`, as in TrimValue. It includes the first version that the value keeps, 0 for all. */
 export const valueNumber = (id: number, kept: number): number => kept * TRIM_UNIT + id
 
-/** The operation by which a value carries its name. */
+/** The store operation that embeds a value's name in its transaction. */
 export const nameOp = (name: number): Op => put(PREFIX, 'name', storedU64(BigInt(name)))
 
 /** The bytes of the value that is proposed as number `id`. */
@@ -38,7 +40,7 @@ export const proposedValue = (id: number, trim: Trim | undefined): Buffer =>
     ]),
   )
 
-/** Names of the values whose operations these are. */
+/** The names that are embedded in these store operations. */
 export const namesIn = (ops: readonly Op[]): readonly number[] =>
   ops.flatMap((op) => (op.type === 'put' && op.prefix === PREFIX ? [Number(u64Of(op.value))] : []))
 
@@ -57,7 +59,7 @@ export interface Log {
   readonly values: readonly number[]
 }
 
-/** Reads the log of a store. When a leader commits a trim, the view loses the versions before `stored` changes. */
+/** Reads the committed values of a store. While a leader commits a trim, the versions vanish from `view` before `stored` changes. */
 export const logOf = (stored: Stored, view: StoreView): Log => {
   const values: number[] = []
   const kept = version(view.u64(PAXOS_PREFIX, 'first_committed'))

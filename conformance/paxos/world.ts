@@ -1,9 +1,9 @@
 /**
- * A cluster that runs the production Paxos handlers, as one value: monitors, stores, writes and messages under way.
+ * A cluster that runs the production Paxos handlers, as one value: monitors, stores, pending writes and messages in flight.
  *
- * The world is spec/MonPaxos.tla with `stepPaxos` in place of its handlers. Its moves have the names of the spec's
- * actions, its bounds are the spec's constants, and its canonical text (paxos-text.ts) is that of the spec's state. So
- * its graph can be compared with the one that the model checker finds.
+ * This value is called a world, and a step from one world to the next is called a move. Together they implement spec/MonPaxos.tla
+ * with `stepPaxos` in place of its handlers: moves have the names of the spec's actions, the bounds are the spec's constants, and a
+ * world has the same canonical text (text.ts) as the spec's state. So the graph of worlds can be compared with TLC's state graph.
  */
 import { invariant, known } from '../../src/base/assert.ts'
 import { epoch, rank, version } from '../../src/base/brand.ts'
@@ -33,7 +33,7 @@ export interface PaxosWorld {
   readonly mon: readonly PaxosState[]
   /** Each monitor's store, including writes that are not on disk yet. */
   readonly view: readonly StoreView[]
-  /** Each monitor's store on disk, without the writes under way. */
+  /** Each monitor's store on disk, without the pending writes. */
   readonly disk: readonly StoreView[]
   readonly outbox: readonly (readonly Outgoing[])[]
   /** net[from][to], oldest first. */
@@ -76,7 +76,7 @@ export type PaxosMove = readonly [{ readonly action: string; readonly node: numb
 /** The handlers under test, or a mutant that the checks must detect. */
 export type StepPaxos = typeof stepPaxos
 
-/** The time of every event: a monitor has a lease or not, but no lease expires. */
+/** All events have this time, so a lease never expires by the clock. */
 const NOW_MS = 1
 
 export const initialPaxosWorld = (size: number): PaxosWorld => ({

@@ -1,5 +1,5 @@
 /**
- * One whole monitor for the walk of spec/MonQuorum.tla: the production `step` with all services, and the shell around it.
+ * One complete monitor for the comparison with spec/MonQuorum.tla: the production `step` with all services, and a model of its I/O.
  *
  * The clocks stand still, except while a monitor waits for readers. Pings, clock checks and the timers outside TIMERS are dropped.
  * Each value gets one more operation, which carries its number in the specification.
@@ -55,15 +55,15 @@ export interface Monitor {
   readonly size: number
   readonly isStrict: boolean
   readonly awakeMs: number
-  /** Undefined while it is down. */
+  /** Undefined while the monitor is down. */
   readonly state: MonitorState | undefined
   readonly disk: StoreView
-  /** Unfinished writes, and messages that wait for a durable one. */
+  /** Pending writes, and messages that wait for a durable write. */
   readonly outbox: readonly (Sent | Write)[]
   readonly timers: ReadonlySet<TimerName>
 }
 
-/** A monitor after an event, and the messages that have left it. */
+/** A monitor after an event, and the messages that it has sent. */
 export type Outcome = readonly [Monitor, readonly Sent[]]
 
 /** The store of a cluster that has its first maps, with the history of the specification: one value, no election. */
@@ -112,7 +112,7 @@ const sentOf = (to: number, message: Message): readonly Sent[] => {
 }
 
 const itemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outbox'] => {
-  invariant(effect._tag !== 'Exit', 'a monitor has ended')
+  invariant(effect._tag !== 'Exit', 'a monitor has exited')
   if (effect._tag === 'Send') return sentOf(effect.connection - connectionTo(0), effect.message)
   if (effect._tag === 'SendToMon') {
     invariant(
@@ -124,7 +124,7 @@ const itemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outb
   return effect._tag === 'Write' ? [effect] : []
 }
 
-/** Gives its number to the value that a new leader is going to propose. */
+/** Adds the specification's value number to the value that a new leader is about to propose. */
 const named = (state: MonitorState): MonitorState =>
   state.extraOps.length === 0 || namesIn(state.extraOps).length > 0
     ? state
@@ -148,7 +148,7 @@ const after = (monitor: Monitor, unstamped: UnstampedEvent): Monitor => {
 export const isWrite = (item: Sent | Write): item is Write => item._tag === 'Write'
 const isDurable = (item: Sent | Write): boolean => isWrite(item) && item.durable
 
-/** Messages before the first durable write leave. */
+/** Sends the messages that precede the first durable write in the outbox. */
 const released = (monitor: Monitor): Outcome => {
   const { outbox } = monitor
   const gate = outbox.some(isDurable) ? outbox.findIndex(isDurable) : outbox.length
@@ -159,7 +159,7 @@ const released = (monitor: Monitor): Outcome => {
 
 const outcomes = new WeakMap<Monitor, Map<unknown, Outcome>>()
 
-/** Most states of the cluster share their monitors with others, and `step` is a pure function. */
+/** Caches the outcome of an event: most cluster states share their monitors with other states, and `step` is a pure function. */
 const once = (monitor: Monitor, event: unknown, act: () => Monitor): Outcome => {
   const own = outcomes.get(monitor) ?? new Map<unknown, Outcome>()
   const outcome = own.get(event) ?? released(act())
@@ -198,7 +198,7 @@ export const fires = (monitor: Monitor, timer: TimerName): Outcome =>
     return after({ ...monitor, awakeMs }, { _tag: 'TimerFired', timer })
   })
 
-/** A service has something to propose. */
+/** Makes the leader propose a value with this number, as if a service had a pending change. */
 export const proposes = (monitor: Monitor, name: number): Outcome =>
   once(monitor, name, () => {
     const state = { ...known(monitor.state, 'a leader'), extraOps: [nameOp(name)], mustPropose: true }
@@ -215,13 +215,13 @@ const written = (monitor: Monitor, count: number): Monitor =>
       { ...monitor, outbox: monitor.outbox.slice(count) },
     )
 
-/** The oldest durable write is done, and all before it; undefined when there is none. */
+/** Completes the oldest durable write and all writes before it; undefined when no durable write is pending. */
 export const syncs = (monitor: Monitor): Outcome | undefined =>
   monitor.outbox.some(isDurable)
     ? once(monitor, 'sync', () => written(monitor, monitor.outbox.findIndex(isDurable) + 1))
     : undefined
 
-/** All writes are done. */
+/** Completes all pending writes. */
 export const flushes = (monitor: Monitor): Monitor => written(monitor, monitor.outbox.length)
 
 /** The monitor after a power failure, for each number of its unfinished writes that have reached the disk. */

@@ -1,9 +1,9 @@
 /**
- * Compares the graph of whole monitors with the model checker's, for models of spec/MonQuorum.tla:
+ * Compares the state graph of complete production monitors with TLC's, for models of spec/MonQuorum.tla:
  *
  *   npx tsx conformance/quorum/graph.ts [MODEL …]
  *
- * The tests do this for the small ones. Without a name it takes `MonQuorum`, which needs some minutes, and 1 GB in the temporary folder.
+ * The tests do this for the small models. The default is `MonQuorum`, which needs some minutes and 1 GB in the temporary directory.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
@@ -16,9 +16,9 @@ import { specGraph } from '../graph/spec-graph.ts'
 
 const SMALL_STATES_MAX = 20_000
 
-/** The specification is on the left. */
+/** The left graph is the specification's, the right graph the code's. */
 interface Comparison extends GraphDifference {
-  /** Of the code's graph. */
+  /** The size of the code's graph. */
   readonly counts: readonly [states: number, edges: number]
 }
 
@@ -34,7 +34,7 @@ export const quorumBounds = (constants: Readonly<Record<string, string>>): Quoru
   }
 }
 
-/** Errors: a text when the manifest has no such model, or when the model checker fails. */
+/** Errors: a message when the manifest has no such model, or when the model checker fails. */
 export const compareQuorum = async (
   name: string,
   say: (text: string) => void = () => undefined,
@@ -48,7 +48,7 @@ export const compareQuorum = async (
   if (model === undefined)
     return E.left(`${name} cannot be compared; choose from ${models.map((one) => one.name).join(', ')}`)
   const { constants = {}, distinct = 0 } = model
-  say(`${name}: the model checker searches`)
+  say(`${name}: running the model checker`)
   const ofSpec = await specGraph({
     module: 'MCMonQuorum',
     constants,

@@ -1,8 +1,8 @@
 /**
  * A state of spec/MonQuorum.tla as a canonical text, from TLC and from the production code.
  *
- * Shape:  one line per monitor `phase outside timers / election / Paxos / lease / disk | outbox`, with the texts of election-text.ts and
- *         paxos-text.ts; then the queues that are not empty, the troubles and the committed values.
+ * Shape:  one line per monitor `phase outside timers / election / Paxos / lease / disk | outbox`, with the texts of
+ *         election/text.ts and paxos/text.ts; then the queues that are not empty, the fault count and the committed values.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../src/base/assert.ts'
@@ -115,7 +115,7 @@ const ourSent = remembered(({ to, message: m }: Sent): string => {
   return `>${to} ${m._tag === 'MMonPaxos' && isPaxosMessage(m) ? ourPaxos(m) : m._tag}`
 })
 
-/** A write of a service that only this monitor needs, and that nothing waits for, is not in the specification. */
+/** The text of a pending write. The specification omits a service's local writes, for which nothing waits. */
 const ourWrite = ({ state }: Monitor, { write, transaction: { ops }, durable }: Write): readonly string[] => {
   const epoch = ops.find(({ prefix, key }) => prefix === 'monitor' && key === 'election_epoch')
   const then = state?.writes.find((pending) => pending.write === write)?.then
@@ -154,7 +154,7 @@ const ourMonitor = remembered((monitor: Monitor): string => {
       known(state, 'a state').monmap.ranks.indexOf(name),
     ),
     owes: state !== undefined && state.extraOps.length > 0,
-    // That timer shows as the action ReadersExpire.
+    // The specification has no `readers` timer; it corresponds to the action ReadersExpire.
     timers: [...timers].filter((timer) => timer !== 'readers'),
     lease: ourLease(monitor),
     election: ourElectionText(

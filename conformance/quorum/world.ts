@@ -1,6 +1,7 @@
 /**
- * spec/MonQuorum.tla with the production `step` in the place of its handlers. This file supplies what surrounds the monitors: the
- * network and the troubles. A timer can fire only if the code has started it.
+ * Implements spec/MonQuorum.tla with the production `step` in place of its handlers. This file supplies the monitors' environment: the
+ * network and the faults. A timer can fire only if the code has started it. A world is one state of the whole cluster, and a move is a
+ * step between worlds.
  */
 import { known } from '../../src/base/assert.ts'
 import { PROBE_OP } from '../../src/message/mon-probe.ts'
@@ -32,7 +33,7 @@ export interface QuorumBounds {
 
 export interface QuorumWorld {
   readonly mon: readonly Monitor[]
-  /** By sender and receiver. */
+  /** The messages in flight: net[from][to], oldest first. */
   readonly net: readonly (readonly (readonly Sent[])[])[]
   readonly troubles: number
   readonly chosen: readonly number[]
@@ -40,7 +41,7 @@ export interface QuorumWorld {
 
 type Move = readonly [{ readonly action: string }, QuorumWorld]
 
-/** Source: spec Take. */
+/** Updates a monitor, and queues the messages that it has sent to running monitors. Source: spec/MonQuorum.tla Take. */
 const take = (world: QuorumWorld, [monitor, sent]: Outcome): QuorumWorld => {
   const { rank, state } = monitor
   const mon = world.mon.with(rank, monitor)
@@ -64,7 +65,7 @@ const actionOf = ({ message }: Sent): string => {
   return message._tag === 'MMonElection' ? 'HandleElection' : 'HandlePaxos'
 }
 
-/** Messages before writes: in that order the first election needs one epoch. */
+/** The moves that are not faults. Deliveries come before writes, because in that order the first election needs only one epoch. */
 function* ordinaryMoves(world: QuorumWorld, isolated: readonly number[] = []): Generator<Move> {
   for (const monitor of world.mon)
     for (const [from, queues] of world.net.entries()) {
@@ -118,7 +119,7 @@ export const quorumSuccessors = (world: QuorumWorld, bounds: QuorumBounds): read
   )
 }
 
-/** The monitors start, and run until nothing is under way. */
+/** The state after all monitors have started and no message or write is pending any more. */
 export const initialQuorumWorld = ({ size, isStrict }: QuorumBounds): QuorumWorld => {
   const disk = createdStore(size)
   const started = Array.from({ length: size }, (_, rank) =>

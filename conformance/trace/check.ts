@@ -1,5 +1,5 @@
 /**
- * Checks one trace and damaged copies of it, and reports what was checked.
+ * Checks that corrupted copies of a trace are rejected, and sums up the results of many traces.
  */
 import { corrupt, CORRUPTION_KINDS, type CorruptionKind } from './corrupt.ts'
 import { known } from '../../src/base/assert.ts'
@@ -8,16 +8,16 @@ import { Random } from '../../tools/harness/random.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { walk, type Adapter, type WalkReport } from './walk.ts'
 
-/** Results of checking damaged copies. */
+/** The result of checking corrupted copies. */
 export interface CorruptionReport {
   readonly madeCount: ReadonlyMap<CorruptionKind, number>
-  /** Descriptions of the copies that the walk accepted because they are still valid traces, with the reason. */
+  /** Descriptions of the copies that the checker accepted because they are still valid traces, with the reason. */
   readonly legal: readonly string[]
-  /** Descriptions of the copies whose damage the walk did not notice. */
+  /** Descriptions of the copies whose corruption the checker did not detect. */
   readonly survivors: readonly string[]
 }
 
-/** Walks `copies` damaged copies of each kind; a walk that accepts one has not noticed the damage. */
+/** Checks `copies` corrupted copies of each kind, and lists those that the checker accepts. */
 export const checkCorruptions = <World>(
   adapter: Adapter<World>,
   perNode: readonly (readonly TraceLine[])[],
@@ -52,7 +52,7 @@ export interface Totals {
   readonly corruptionCount: ReadonlyMap<CorruptionKind, number>
   readonly legal: readonly string[]
   readonly survivors: readonly string[]
-  /** Duration of the walks, without those of damaged copies. */
+  /** The time spent checking the traces, without the corrupted copies. */
   readonly walkMs: number
 }
 
@@ -92,7 +92,7 @@ export const withTrace = (totals: Totals, report: WalkReport, corruptions: Corru
   walkMs: totals.walkMs + report.elapsedMs,
 })
 
-/** How many of 10,000 damaged copies may be accepted without a reason known to legal-damage.ts. */
+/** How many of 10,000 corrupted copies may be accepted without one of the reasons in legal-damage.ts. */
 const SURVIVORS_PER_10000_MAX = 100
 
 /** The result of checking many traces. */
@@ -104,11 +104,11 @@ export interface Outcome {
 const corruptionsMade = (totals: Totals): number =>
   [...totals.corruptionCount.values()].reduce((sum, count) => sum + count, 0)
 
-/** Whether enough damaged copies were rejected. */
+/** Whether enough corrupted copies were rejected. */
 export const isNoticed = (totals: Totals): boolean =>
   totals.survivors.length * 10_000 <= corruptionsMade(totals) * SURVIVORS_PER_10000_MAX
 
-/** Traces in which little happens prove little. */
+/** Reports a problem when the traces cover too few statechart transitions, because such traces prove little. */
 export const tooFewArrows = (count: number, min: number): readonly string[] =>
   count < min ? [`only ${count} arrows of the statechart were seen, and ${min} are required`] : []
 

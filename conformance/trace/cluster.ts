@@ -1,7 +1,7 @@
 /**
  * A real quorum that writes traces: three processes that use sockets and keep their stores on disk.
  *
- * The story: the monitors start and form a quorum; a client writes, also through a peon; the leader is killed; the others
+ * The scenario: the monitors start and form a quorum; a client writes, also through a peon; the leader is killed; the others
  * elect a new leader, and the client writes again; the killed monitor restarts and joins; the client writes once more.
  * Then a peon is killed and misses so many versions that it must copy them when it restarts. Finally it misses more
  * versions than the others keep, is killed while it copies a whole store, and copies it again. At the end a peon is
@@ -42,22 +42,22 @@ const KEYS = 3
 /** How many versions a monitor may lack and still join without a copy. Ceph's default, 10, takes longer. */
 const JOIN_DRIFT_MAX = 4
 const KEYS_MISSED = 6
-/** Versions that are kept; a monitor that misses more copies a whole store. Ceph's defaults take longer. */
+/** How many Paxos versions are kept; a monitor that misses more copies a whole store. Ceph's defaults take longer. */
 const VERSIONS_MIN = 12
 const TRIM_MIN = 3
 const KEYS_TRIMMED = 20
 /** Copying a few hundred keys usually takes long enough for a kill to interrupt it; if not, the step is repeated. */
 const COPY_TRIES = 3
-/** A write usually begins before a stopped peon is missed; if not, the step is repeated. */
+/** A write usually begins before the leader detects that a peon is stopped; if not, the step is repeated. */
 const RECOVERY_TRIES = 10
 const COPY_POLL_MS = 2
 
 export interface RealRun {
   /** The trace file of each monitor, by name. */
   readonly files: ReadonlyMap<string, string>
-  /** What was done, one sentence each. */
+  /** The steps of the scenario that have run, one sentence each. */
   readonly story: readonly string[]
-  /** Removes the cluster's folder. */
+  /** Removes the cluster's directory. */
   readonly remove: () => Promise<void>
 }
 
@@ -134,7 +134,7 @@ class Quorum {
     this.story.push(`started mon.${name} again`)
   }
 
-  /** Waits until all `monitors` report a quorum of their number. Errors: the states that they report instead. */
+  /** Waits until all `monitors` report a quorum of that size, and returns the leader's name. Errors: a message with their states. */
   async awaitQuorum(monitors: readonly LocalMonitor[]): Promise<E.Either<string, string>> {
     let said = ''
     for (let waitedMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += POLL_MS) {
@@ -173,7 +173,7 @@ class Quorum {
     }
   }
 
-  /** Used where Ceph is not installed. It connects to any monitor. */
+  /** Monclave's own client, for machines without Ceph. It connects to any monitor. */
   private readonly ownClient: Client = async (words) => {
     const { directory: folder } = this.cluster
     const { code, err } = await cephCommand({ folder, help: false, words }, {}, Buffer.alloc(0))
@@ -204,7 +204,7 @@ class Quorum {
     return E.left(`mon.${monitor.name} copies no store within ${QUORUM_MS_MAX / 1000} s`)
   }
 
-  /** Stops a peon while clients write, until the others have a quorum. Returns whether that has recovered a value. */
+  /** Suspends a peon while clients write, until the others form a quorum. Returns whether a quorum has recovered an uncommitted value. */
   async stall(peon: string, rest: readonly LocalMonitor[]): Promise<E.Either<string, boolean>> {
     const child = known(this.children.get(peon), `the process of mon.${peon}`)
     child.kill('SIGSTOP')
@@ -277,7 +277,7 @@ const losePeon = async (
   return E.isLeft(all) ? all : quorum.write('level', 1, peon)
 }
 
-/** Kills a peon until it has missed more versions than the others keep, and again while it copies a store. */
+/** Keeps a peon down until it has missed more versions than the others keep, then kills it again while it copies a store. */
 const losePeonCopying = async (
   quorum: Quorum,
   monitors: readonly LocalMonitor[],
@@ -312,10 +312,10 @@ const recoverValue = async (
   return E.left(`no quorum has recovered an uncommitted value in ${RECOVERY_TRIES} tries`)
 }
 
-/** The whole story, or only until the killed leader has joined again. */
+/** The whole scenario, or only the part until the killed leader has rejoined. */
 export type Story = 'whole' | 'lostLeader'
 
-/** The story, step by step; the first step that fails ends it. */
+/** Runs the steps of the scenario, and stops at the first that fails. */
 const play = async (
   quorum: Quorum,
   monitors: readonly LocalMonitor[],
@@ -339,7 +339,7 @@ const play = async (
   return recoverValue(quorum, monitors, again.right)
 }
 
-/** Runs the story. Errors: why it could not be completed, and the cluster's folder, which is then kept. */
+/** Creates a cluster and runs the scenario. Errors: a message with the reason and the cluster's directory, which is then kept. */
 export const runRealQuorum = async (story: Story = 'whole'): Promise<E.Either<string, RealRun>> => {
   const port = await freePort()
   if (port === null) return E.left(`no ${SIZE} free ports above ${PORT_FIRST}`)

@@ -1,7 +1,7 @@
 /**
- * Damaged copies of a trace. A check that accepts them proves nothing.
+ * Creates corrupted copies of a trace, to test the checker: a checker that accepts them proves nothing.
  *
- * Lines are renumbered after the damage, so that only the model can notice it.
+ * Lines are renumbered after the corruption, so that only the model can detect it.
  */
 import { known } from '../../src/base/assert.ts'
 import type { Random } from '../../tools/harness/random.ts'
@@ -12,7 +12,7 @@ export type CorruptionKind = 'drop' | 'duplicate' | 'swap' | 'alter' | 'forge'
 export interface Corruption {
   readonly kind: CorruptionKind
   readonly what: string
-  /** The monitor whose lines were damaged, and the index of the damaged line. */
+  /** The monitor whose lines were corrupted, and the index of the corrupted line. */
   readonly node: number
   readonly at: number
   readonly perNode: readonly (readonly TraceLine[])[]
@@ -32,7 +32,7 @@ const renumber = (lines: Lines): Lines => {
   })
 }
 
-/** Another value of the same kind. */
+/** A different value, of the same type where possible. */
 const altered = (value: unknown, random: Random): unknown => {
   if (typeof value === 'number')
     return random.below(2) === 0 ? value + 1 : Math.max(0, value - 1) || value + 2
@@ -74,7 +74,7 @@ const describe = (line: TraceLine): string => `${line.node}#${line.n} ${line.act
 const isIdle = ({ before, after, out }: TraceLine): boolean =>
   out.length === 0 && text(before) === text(after)
 
-/** Whether two lines differ only in their numbers, such as a proposal and its reminder, ignored by the same candidate. */
+/** Whether two lines differ only in their line numbers, as when one candidate ignores both a proposal and its repetition. */
 const isAlike = (line: TraceLine, other: TraceLine): boolean =>
   text({ ...line, n: 0 }) === text({ ...other, n: 0 })
 
@@ -85,7 +85,7 @@ export const corrupt = (
   machine: TraceLine['machine'],
   random: Random,
 ): Corruption | null => {
-  // The last lines of a file are not damaged: a trace without them is still valid.
+  // The last lines of a file are not corrupted: a trace without them is still valid.
   const places = perNode.flatMap((lines, node) =>
     lines.slice(0, -LAST_LINES).flatMap((line, at) => (line.machine === machine ? [{ node, at }] : [])),
   )

@@ -1,5 +1,5 @@
 /**
- * Recognises damaged copies that are still valid traces. A walk is right to accept them; the report says why.
+ * Recognizes corrupted copies that are still valid traces. The checker is right to accept them, and the summary gives the reason.
  */
 import type { Corruption } from './corrupt.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
@@ -9,14 +9,14 @@ const text = (value: unknown): string => JSON.stringify(value)
 const isStart = (line: TraceLine | undefined): boolean =>
   line === undefined || (line.machine === 'election' && line.action === 'Restart')
 
-/** Whether the line leaves the monitor's state unchanged; it may still have sent an answer. */
+/** Whether the line leaves the monitor's state unchanged; it may still have sent a reply. */
 const isNeutral = (line: TraceLine | undefined): boolean =>
   line !== undefined && text(line.before) === text(line.after)
 
 /**
- * Why monitors can have written the damaged trace; null when no reason is known.
+ * Why correct monitors may have written the corrupted trace; null when no reason is known.
  *
- * Shape:  `lines` are those of the damaged monitor, before the damage.
+ * Shape:  `lines` are the original lines of the monitor whose trace was corrupted.
  */
 export const legality = ({ kind, at, what }: Corruption, lines: readonly TraceLine[]): string | null => {
   const [previous, line, next] = [lines[at - 1], lines[at], lines[at + 1]]
@@ -33,7 +33,7 @@ export const legality = ({ kind, at, what }: Corruption, lines: readonly TraceLi
   if (kind === 'swap' && isStart(next) && text(line.before) === text(line.after))
     return 'the process after it ignores the message as well'
   if (kind === 'swap' && isNeutral(line) && isNeutral(next) && line.args['from'] !== next?.args['from'])
-    return 'neither changes the monitor, and they answer different ones'
+    return 'neither line changes the state, and they reply to different monitors'
   if (kind === 'alter' && what.includes('args.hasEverJoined') && line.after['mode'] === 'leader')
     return 'a candidate with a majority leads whether it has ever joined a quorum or not'
   return null

@@ -1,8 +1,8 @@
 /**
- * Walks traces of any length with a fixed amount of memory: the walk gets a window of each monitor's lines at a time.
+ * Checks traces of any length in a fixed amount of memory: `walk` gets one window of each monitor's lines at a time.
  *
- * A window ends in a line that stops the walk. Otherwise the walk would take the end of a window for the end of a trace,
- * and assume losses to get on with the other monitors.
+ * Each window ends with a sentinel line that stops `walk`. Otherwise `walk` would treat the end of a window as the end of the trace,
+ * and would assume lost messages in order to continue with the other monitors.
  */
 import type { TraceLine } from '../../src/trace/line.ts'
 import { walk, type Adapter, type Answer, type WalkReport } from './walk.ts'
@@ -13,7 +13,7 @@ export type Chunks = AsyncIterable<readonly TraceLine[]>
 /** The counts are those of the whole walk; `explanation` and `rejected` are those of the last window. */
 export type LongReport = Pick<WalkReport, 'verdict' | 'explanation' | 'rejected' | 'lineCount' | 'fieldCount'>
 
-/** Lines of one monitor that a window has at least, unless its trace ends. */
+/** The minimum number of lines in a monitor's window, unless its trace ends. */
 const WINDOW_LINES = 500
 
 const PAUSE: TraceLine = {
@@ -27,7 +27,7 @@ const PAUSE: TraceLine = {
   out: [],
 }
 
-/** An adapter whose one world is all candidates of another, so that a walk can begin with several. */
+/** Wraps an adapter so that its world is a list of candidate worlds. The walk of a window can then begin with several candidates. */
 const resumed = <World>(
   adapter: Adapter<World>,
   initial: readonly World[],
@@ -63,7 +63,7 @@ const resumed = <World>(
   },
 })
 
-/** As `walk`. `onProgress` gets the number of lines that were taken so far. Rejects when reading a chunk does. */
+/** Like `walk`, for streamed lines. `onProgress` gets the number of lines accepted so far. Errors: rejects when reading a chunk fails. */
 export const longWalk = async <World>(
   adapter: Adapter<World>,
   perNode: readonly Chunks[],
@@ -99,7 +99,7 @@ export const longWalk = async <World>(
       if (!seen.isPaused) return { ...report, lineCount, fieldCount }
       const taken = new Set(report.taken)
       for (const window of windows) window.lines = window.lines.filter((line) => !taken.has(line))
-      // The walk prefers the first monitor. None may fall behind, because a model forgets old values.
+      // `walk` prefers the first monitor, so the order is rotated. No monitor may fall behind, because the model drops old values.
       windows.push(...windows.splice(0, 1))
       takenCount += taken.size
       onProgress(takenCount)

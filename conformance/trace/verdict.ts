@@ -1,5 +1,5 @@
 /**
- * Writes verdicts as `monclave report` reads them, and runs it to make a page of a trace with its verdict.
+ * Writes verdicts in the format that `monclave report` reads, and runs that command to create the HTML report of a trace.
  */
 import { execFile } from 'node:child_process'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -11,7 +11,7 @@ import { VERDICT_FILE, type Check, type Verdict } from '../../src/report/verdict
 import type { TraceLine } from '../../src/trace/line.ts'
 import type { WalkReport } from './walk.ts'
 
-/** The traces of one run, and what was found about them. */
+/** The traces of one run, and the results of their checks. */
 export interface CheckedTrace {
   readonly title: string
   readonly names: readonly string[]
@@ -21,7 +21,7 @@ export interface CheckedTrace {
 
 const MONCLAVE = join(import.meta.dirname, '../../bin/monclave')
 
-/** The result of walking a machine's lines; `perNode` are all lines, as in the files. */
+/** Converts the checker's report for one state machine to a `Check`. `perNode` holds all lines, as in the files. */
 export const checkOf = (
   machine: Check['machine'],
   report: WalkReport,
@@ -38,7 +38,7 @@ export const checkOf = (
   }),
 })
 
-/** Creates a folder with the traces and their verdict. */
+/** Creates a directory with the traces and their verdict. */
 const writeTraces = async (folder: string, { names, perNode, checks }: CheckedTrace): Promise<void> => {
   await mkdir(folder, { recursive: true })
   for (const [at, name] of names.entries()) {
@@ -50,11 +50,11 @@ const writeTraces = async (folder: string, { names, perNode, checks }: CheckedTr
   await writeFile(join(folder, VERDICT_FILE), JSON.stringify(verdict))
 }
 
-/** Makes the page of a trace with its verdict. Throws when `monclave report` fails. */
+/** Writes the HTML report of a trace with its verdict to the file `page`. Throws when `monclave report` fails. */
 export const leavePage = async (trace: CheckedTrace, page: string): Promise<void> => {
   const folder = await mkdtemp(join(tmpdir(), 'monclave-report-'))
   try {
-    // The page's title is the folder's name.
+    // The report's title is the directory's name.
     const named = join(folder, trace.title.replaceAll(/[^\w.-]+/g, ' ').trim())
     await writeTraces(named, trace)
     await mkdir(dirname(resolve(page)), { recursive: true })

@@ -1,5 +1,6 @@
 /**
- * Walks a trace through a state space, and tracks the set of all states in which the cluster can be.
+ * The trace checker. It walks a trace through a model's state space, and tracks the candidates: all states in which the cluster can be. A
+ * state of the whole cluster is called a world. A line is one event of one monitor, and is taken when the model accepts it.
  *
  * The lines of each process are in order. Between processes, any order is valid in which every message is received after
  * it was sent, so no clock is needed. Handlers of different monitors affect each other only through messages. So taking a
@@ -13,22 +14,22 @@ import { known } from '../../src/base/assert.ts'
 import type { Successor } from '../../src/report/page-data.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
-/** A world's answer to a line: the worlds to which the line leads, or why the line is impossible. */
+/** The result of applying a line to a world: the worlds to which the line leads, or why the line is impossible. */
 export type Answer<World> =
   | { readonly _tag: 'Fits'; readonly worlds: readonly World[]; readonly fieldCount: number }
   | { readonly _tag: 'Rejects'; readonly reason: string }
   | { readonly _tag: 'OutOfModel'; readonly reason: string }
 
-/** What a machine tells the walk about its state space. */
+/** The interface through which the checker uses the model of one state machine, the election or Paxos. */
 export interface Adapter<World> {
   /** The machine whose actions are counted; the walk may also include lines of the other machine. */
   readonly machine: TraceLine['machine']
   readonly initial: World
-  /** Equal worlds and only those have equal texts. */
+  /** A canonical text: two worlds have equal texts exactly when they are equal. */
   readonly textOf: (world: World) => string
-  /** `hidden`: whether messages may have been lost before the line, which no log can show. */
+  /** Applies a line to a world. `hidden`: whether the model may assume that messages were lost before the line, which no trace shows. */
   readonly accept: (world: World, line: TraceLine, hidden: boolean) => Answer<World>
-  /** What the monitor of a line may do in this world instead. */
+  /** The steps that the line's monitor can take in this world instead. */
   readonly successors: (world: World, line: TraceLine) => readonly Successor[]
   /** Called for every edge taken, in order. */
   readonly onEdge?: (before: World, line: TraceLine, after: World) => void
@@ -43,13 +44,13 @@ export interface RejectedLine {
 
 export interface WalkReport {
   readonly verdict: 'conforms' | 'violates' | 'outOfModel'
-  /** For a violation: the last lines taken, then each monitor's next line with the reason against it. */
+  /** For a violation: the last lines taken, then each monitor's next line with the reason why it was rejected. */
   readonly explanation: readonly string[]
-  /** Empty when all lines were taken. Call it only to show the result: it takes as long as many steps. */
+  /** The rejected lines; empty when all lines were taken. Call it only to show the result: it is as slow as many steps. */
   readonly rejected: () => readonly RejectedLine[]
-  /** Lines of the adapter's machine. */
+  /** The number of taken lines of the adapter's state machine. */
   readonly lineCount: number
-  /** Fields compared between the trace and the model. */
+  /** The number of fields that were compared between the trace and the model. */
   readonly fieldCount: number
   readonly actionCount: ReadonlyMap<string, number>
   readonly candidatesMax: number
@@ -63,7 +64,7 @@ const SHOWN_LINES = 8
 const SHOWN_STATE_LINES = 20
 const SHOWN_CHARS = 400
 
-/** A line in few words: what happened, which fields of the state it changed, what went out. */
+/** A short description of a line: its event, the fields of the state that it changed, and its output. */
 export const lineText = ({ node, n, action, args, before, after, out }: TraceLine): string => {
   const [was, is] = [before, after].map((fields) => (name: string) => JSON.stringify(fields[name]))
   const changed = Object.keys(after)

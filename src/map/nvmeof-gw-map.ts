@@ -1,7 +1,7 @@
 /**
  * The map of NVMe-oF gateways, which exists since release 20. The gateways in it are kept as bytes and not decoded.
  *
- * Grammar: versioned 3/1 { u32 epoch, gateways and their timers, u64 enabled features, u64 the same once more }
+ * Grammar: versioned 3/1 { u32 epoch, gateways and their timers, u64 enabled features, u64 the same features again }
  * Source:  ceph src/mon/NVMeofGwMap.h; recorded from 20.2.4.
  */
 import type { Reader } from '../codec/reader.ts'
@@ -9,9 +9,9 @@ import { encoded } from '../codec/writer.ts'
 
 export interface NvmeofGwMap {
   readonly epoch: number
-  /** As encoded in the map. */
+  /** The gateways and their timers, as they are encoded in the map. */
   readonly gateways: Buffer
-  /** 1: gateways may report only changes (`beacon-diff`). */
+  /** Feature bits. With BEACON_DIFF, gateways may report only changes (`beacon-diff`). */
   readonly features: bigint
 }
 
@@ -30,7 +30,7 @@ const NO_GATEWAYS = encoded((w) => {
 
 export const EMPTY_NVMEOF_GW_MAP: NvmeofGwMap = { epoch: 0, gateways: NO_GATEWAYS, features: 0n }
 
-/** The bytes begin with the number of groups. Other entries of a group remain when its last gateway is deleted. */
+/** Tests the count of gateway groups with which the bytes begin. The rest is ignored: a group's other entries outlive its last gateway. */
 export const hasGateways = ({ gateways }: NvmeofGwMap): boolean =>
   gateways.subarray(0, 4).some((byte) => byte !== 0)
 

@@ -1,15 +1,15 @@
 /**
- * The rules of maps and services that depend on the cluster's release, each with the first release that has it. The commands
+ * The behaviours of maps and services that depend on the cluster's release, each with the first release that has it. The commands
  * and arguments of a release are marked in their definitions instead; see service/offered.ts.
  *
- * `make differential` checks releases 16, 18 and 20 against Ceph. A rule is listed under 17 or 19 only if Ceph's source or
+ * `make differential` checks releases 16, 18 and 20 against Ceph. An entry is listed under 17 or 19 only if Ceph's source or
  * change log of that release is known to have it.
  */
 import { RELEASE } from '../codec/type/release.ts'
 
 export const SINCE = {
   // Quincy
-  /** `osd pool rmsnap` tells OSDs to trim the snapshot. */
+  /** `osd pool rmsnap` makes OSDs trim the snapshot. */
   rmsnapTrims: RELEASE.quincy,
   /** Pools have the flag `eio`. */
   poolEioFlag: RELEASE.quincy,
@@ -21,7 +21,7 @@ export const SINCE = {
   noAutoscaleFlag: RELEASE.quincy,
   /** CRUSH rules have no ruleset and no range of pool sizes. */
   rulesForAnySize: RELEASE.quincy,
-  /** The cluster log is stored by channel, and its first line has one. */
+  /** The cluster log is stored by channel, and the first line, from mkfs, is in the channel `cluster`. */
   logByChannel: RELEASE.quincy,
   /** The health check OSD_UNREACHABLE. */
   unreachableOsdCheck: RELEASE.quincy,
@@ -35,11 +35,11 @@ export const SINCE = {
   namespaceSnaps: RELEASE.reef,
   /** MDS capabilities may combine all restrictions, and `fs authorize` takes the flag `*`. */
   freerMdsCaps: RELEASE.reef,
-  /** `fs set down false` leaves a file system that is up as it is. */
+  /** `fs set down false` does not change a file system that is already up. */
   upKeepsMaxMds: RELEASE.reef,
   /** `osd dump` shows read balance scores, upmap primaries and `allow_crimson`. */
   readBalance: RELEASE.reef,
-  /** The error for a rule in use says `rule`, not `ruleset`. */
+  /** The error message for a CRUSH rule that is in use has the word `rule`, not `ruleset`. */
   ruleInUseText: RELEASE.reef,
   /** An autoscaled pool begins with one PG. */
   autoscaledFromOnePg: RELEASE.reef,
@@ -53,7 +53,7 @@ export const SINCE = {
   confirmedProfileOverride: RELEASE.reef,
   /** MON_DOWN has a grace period after a start. */
   monDownGrace: RELEASE.reef,
-  /** A pool with the tag of another file system is refused with EINVAL. */
+  /** A pool with the application tag of another file system is refused with EINVAL. */
   exclusiveFsPools: RELEASE.reef,
   /** File systems have `bal_rank_mask`, `max_xattr_size` and further flags. */
   mdsMapExtras: RELEASE.reef,
@@ -63,13 +63,13 @@ export const SINCE = {
   mgrFlags: RELEASE.reef,
   /** `mgr module ls` prints a table. */
   moduleTable: RELEASE.reef,
-  /** `auth` commands print no remark on success. */
+  /** `auth` commands print no status message on success. */
   quietAuthCommands: RELEASE.reef,
   /** `config dump` does not indent sections. */
   flatConfigDump: RELEASE.reef,
   /** The tiebreaker ignores election proposals from a site that is down. */
   tiebreakerIgnoresLostSite: RELEASE.reef,
-  /** The refusal of a CRUSH rule for another type of pool names the rule. */
+  /** The error message for a CRUSH rule that does not match the pool's type names the rule. */
   ruleTypeText: RELEASE.reef,
   /** The structured output of `health` ends with one line break. */
   healthEndsLine: RELEASE.reef,
@@ -85,7 +85,7 @@ export const SINCE = {
   newerMdsFormats: RELEASE.squid,
   /** Read balance scores have a type. */
   readBalanceTypes: RELEASE.squid,
-  /** CRUSH has multi-step retry rules, and profiles can ask for them. */
+  /** CRUSH has multi-step retry rules, and erasure code profiles can select them. */
   msrRules: RELEASE.squid,
   /** Changing max_mds during a health warning needs confirmation. */
   confirmedMaxMds: RELEASE.squid,
@@ -97,7 +97,7 @@ export const SINCE = {
   mergedFsCaps: RELEASE.squid,
   /** `fs authorize` with the flag `*` lets the client write objects. */
   starWritesObjects: RELEASE.squid,
-  /** In stretch mode, a health check for monitors at an unknown location. */
+  /** In stretch mode, a health check reports monitors with an unknown location. */
   monLocationCheck: RELEASE.squid,
   /** The health check MON_NETSPLIT. */
   netsplitCheck: RELEASE.squid,
@@ -109,11 +109,11 @@ export const SINCE = {
   // Tentacle
   /** An epoch removes the upmap primaries that no longer apply. */
   cleanUpmapPrimaries: RELEASE.tentacle,
-  /** Removing a snapshot uses up no snapshot id. */
+  /** Removing a snapshot does not increment the pool's snap_seq. */
   snapRemovalKeepsSeq: RELEASE.tentacle,
-  /** A profile has at most 127 chunks, and with the plugin isa at most 32 coding chunks. */
+  /** An erasure code profile has at most 127 chunks, and with the plugin isa at most 32 coding chunks. */
   shardLimits: RELEASE.tentacle,
-  /** A clay profile repairs from more than `k` chunks, so it needs two coding chunks. */
+  /** In a clay profile, `d` must be greater than `k`, so the profile needs at least two coding chunks. */
   clayRepairsFromMore: RELEASE.tentacle,
   /** `allow_ec_overwrites false` succeeds while the flag is off. */
   overwritesStayOff: RELEASE.tentacle,
@@ -129,9 +129,9 @@ export const SINCE = {
   mgrControlStored: RELEASE.tentacle,
   /** The availability of pools is tracked. */
   poolAvailability: RELEASE.tentacle,
-  /** The last erasure-coded pool of a rule takes the rule with it. */
+  /** Deleting an erasure-coded pool also removes its CRUSH rule, if no other pool uses the rule. */
   ruleRemovedWithPool: RELEASE.tentacle,
-  /** Profiles store their numbers of failure domains, and jerasure has a default technique. */
+  /** Erasure code profiles store their numbers of failure domains, and jerasure has a default technique. */
   newerProfileDefaults: RELEASE.tentacle,
   /** `fs rm` warns of snapshot schedules. */
   snapScheduleRemark: RELEASE.tentacle,
@@ -139,7 +139,7 @@ export const SINCE = {
   nvmeofMap: RELEASE.tentacle,
   /** `auth caps` and `fs authorize` print the capabilities. */
   printedCaps: RELEASE.tentacle,
-  /** Health checks for key types, also without a cipher policy. */
+  /** The health checks for key types run even without a cipher policy. */
   cipherChecks: RELEASE.tentacle,
   /** A rank whose MDS fails while starting is stopped again, not replayed. */
   failedStartStops: RELEASE.tentacle,

@@ -3,7 +3,7 @@
  * this program supports all of them. The rules that differ are in release-rule.ts.
  *
  * Source: ceph src/mon/mon_types.h, src/mon/Monitor.cc apply_quorum_to_compatset_features; recorded from 16.2.15, 18.2.7
- * and 20.2.4. The rows of 17, 19 and 21 are from their source: no programs of these releases were tried.
+ * and 20.2.4. The entries for 17, 19 and 21 come from Ceph's source, and were not tested with programs of these releases.
  */
 import { known } from '../base/assert.ts'
 import {
@@ -20,13 +20,13 @@ import type { MonMap } from './mon-map/mon-map.ts'
 
 export interface ReleaseFacts {
   readonly release: number
-  /** Tools and managers parse it, in the output of `ceph version` and in the metadata of monitors. */
+  /** Tools and managers parse the version, in the output of `ceph version` and in the metadata of monitors. */
   readonly version: string
   readonly commit: string
   readonly build: string
-  /** Features that its monitors support, and make persistent in the monmap once all of them do; see mon-feature.ts. */
+  /** The features that monitors of this release support. They become persistent once all monitors support them; see mon-feature.ts. */
   readonly monFeatures: bigint
-  /** Features that it advertises on every connection; see feature.ts. */
+  /** The features that a monitor of this release advertises on every connection; see feature.ts. */
   readonly connectionFeatures: bigint
 }
 
@@ -82,14 +82,14 @@ const RELEASES: readonly ReleaseFacts[] = [
   },
 ]
 
-/** The newest release that this program can act as, as a member of a quorum that others have raised to it. */
+/** The newest release that Monclave can act as, in a cluster that other monitors have upgraded to it. */
 export const NEWEST = known(RELEASES.at(-1), 'a release')
 
-/** The newest release that a cluster can be created with or raised to: the newest that was tried with real programs. */
+/** The newest release that a cluster can be created with or upgraded to: the newest that was tested with Ceph's own programs. */
 export const NEWEST_TRIED: number = RELEASE.tentacle
 
 /**
- * The release that a monitor acts as in a cluster of `release`: the same one, or the oldest that this program knows if the
+ * The release that a monitor acts as in a cluster of `release`: the same one, or the oldest that Monclave supports if the
  * cluster's is older still. If `release` is newer than all of them, the monitor acts as the newest, and the quorum refuses it.
  */
 export const factsOfRelease = (release: number): ReleaseFacts =>
@@ -115,7 +115,7 @@ const namedRelease = (options: ReleaseOptions): number | undefined =>
 
 /**
  * The release of a cluster: the one in its monmap or, before the first monmap is committed, the one that the options name if
- * that is newer. A monitor never acts as an older release than the monmap's, and as a newer one only when it is told to.
+ * that is newer. A monitor never acts as an older release than the monmap's, and as a newer one only when monclave_release names it.
  */
 export const releaseOfCluster = (monmap: MonMap, options: ReleaseOptions): number =>
   // Called for every request, so the option is read only when it matters.
@@ -143,8 +143,9 @@ export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release:
   (ciphers === undefined ? 0n : MON_FEATURE.cephxAes256k)
 
 /**
- * The monitor features that a monitor offers to support. The monmap takes up all that every member offers, and shuts out
- * monitors that lack one. So a monitor offers only what the cluster has, until the options name its release or a newer one.
+ * The monitor features that a monitor offers to support. The monmap makes every feature persistent that all members offer, and
+ * then excludes monitors that lack it. So a monitor offers only the features that the cluster already has, unless monclave_release
+ * names the cluster's release or a newer one.
  */
 export const offeredMonFeatures = (monmap: MonMap, options: ReleaseOptions): bigint => {
   const release = offeredRelease(monmap, options)

@@ -1,5 +1,5 @@
 /**
- * Daemons that the manager knows, besides the cluster's own ones: rgw, rbd-mirror, nfs, …
+ * The service map: the daemons that register with the manager, other than the core daemons: rgw, rbd-mirror, nfs, …
  *
  * Grammar: ServiceMap = versioned 1/1 { u32 epoch, utime modified, map string → Service }
  *          Service = versioned 1/1 { map string → Daemon, string summary }

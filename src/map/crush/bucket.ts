@@ -1,8 +1,9 @@
 /**
- * Builds buckets of every kind from items and weights, and computes the data that a kind derives from them: sums, nodes,
- * straws.
+ * Builds a bucket of any algorithm from its items and weights, and computes the data that the algorithm derives from them: the sums of
+ * a list bucket, the node weights of a tree bucket, and the straw lengths of a straw bucket.
  *
- * Differs (output): removing an item from a tree bucket leaves no empty slot.
+ * Differs (output): when an item is removed from a CRUSH bucket of algorithm `tree`, Monclave leaves no empty slot in the bucket; Ceph
+ * does.
  * Source: ceph src/crush/builder.c crush_make_*_bucket, crush_calc_straw.
  */
 import { sameNumbers } from '../../base/ordered.ts'
@@ -32,7 +33,7 @@ export const contentOf = (bucket: CrushBucket): Content => ({
 type Head = Pick<CrushBucket, 'id' | 'type' | 'hash' | 'weight'>
 
 /**
- * A bucket of kind `alg`. The caller passes its weight, because Ceph adds to it and subtracts from it.
+ * A bucket with the algorithm `alg`. The caller passes the bucket's weight, because Ceph adjusts it and does not recompute it.
  * Shape: a uniform bucket uses the weight of its first item for all items.
  */
 export const bucketWith = (
@@ -41,7 +42,7 @@ export const bucketWith = (
   { items, weights: itemWeights }: Content,
   strawCalcVersion: number,
 ): CrushBucket => {
-  // The usual kind. A spread takes several times as long.
+  // straw2 is the usual algorithm, and is built without an object spread, which takes several times as long.
   if (alg === 'straw2') return { id, type, hash, weight: weight >>> 0, items, alg, itemWeights }
   const base = { id, type, hash, weight: weight >>> 0, items }
   switch (alg) {
@@ -56,7 +57,7 @@ export const bucketWith = (
   }
 }
 
-/** False for buckets of the other kinds, which are rare. */
+/** Whether both buckets are straw2 and equal. Buckets of the other algorithms are rare, and are not compared. */
 export const isSameStraw2 = (a: CrushBucket, b: CrushBucket): boolean =>
   a.alg === 'straw2' &&
   b.alg === 'straw2' &&
@@ -69,13 +70,13 @@ export const isSameStraw2 = (a: CrushBucket, b: CrushBucket): boolean =>
 
 /**
  * Whether items can be added. All items of a uniform bucket have the same weight, and Ceph crashes when a new item has
- * another one. A tree bucket holds at most 64 items and has never been recommended.
+ * a different weight. A tree bucket holds at most 64 items and has never been recommended.
  */
 export const canGrow = ({ alg }: CrushBucket): boolean => alg !== 'uniform' && alg !== 'tree'
 
 const PREFERRED: readonly BucketAlg[] = ['straw2', 'straw', 'list']
 
-/** The kind of new buckets. Source: ceph src/crush/CrushWrapper.h get_default_bucket_alg. */
+/** The algorithm of new buckets. Source: ceph src/crush/CrushWrapper.h get_default_bucket_alg. */
 export const defaultAlg = ({ allowedBucketAlgs }: CrushTunables): BucketAlg =>
   PREFERRED.find((alg) => (allowedBucketAlgs & (1 << BUCKET_ALG[alg])) !== 0) ?? 'straw2'
 
@@ -105,9 +106,9 @@ const nodeWeightsOf = (weights: readonly number[]): readonly number[] => {
 }
 
 /**
- * Lengths of straws: 1.0 for the lightest item; for a heavier one, the length depends on how much of the weight lies below
- * it. Version 0 of the calculation handles equal weights separately.
- * Units: 16.16.
+ * Lengths of straws: 1.0 for the lightest item; for a heavier item, the length depends on the weight of the lighter
+ * items. Version 0 of the calculation handles equal weights separately.
+ * Units: 16.16 fixed point.
  */
 const strawsOf = (weights: readonly number[], version: number): readonly number[] => {
   const straws = weights.map(() => 0)
@@ -139,7 +140,7 @@ const strawsOf = (weights: readonly number[], version: number): readonly number[
 
 const STRAW_ONE = 0x10000
 
-/** How many items from `rank` on weigh the same. */
+/** The number of consecutive items in `order`, starting at `rank`, that have the same weight. */
 const countFrom = (order: readonly number[], weightAt: (rank: number) => number, rank: number): number => {
   let end = rank
   while (end < order.length && weightAt(end) === weightAt(rank)) end++

@@ -1,5 +1,5 @@
 /**
- * How each kind of bucket picks one of its items for an input and a position.
+ * How each bucket algorithm picks one of the bucket's items for an input `x` and a replica number `r`.
  * Source: ceph src/crush/mapper.c crush_bucket_choose and what it calls.
  */
 import { known } from '../../base/assert.ts'
@@ -13,7 +13,7 @@ const itemAt = (bucket: CrushBucket, index: number): number =>
   bucket.items[index] ?? known<number>(undefined, `item ${index} of bucket ${bucket.id}`)
 
 /**
- * The item that `bucket`, which must not be empty, picks for input `x` and position `r`. `arg` replaces the weights and ids
+ * The item that `bucket`, which must not be empty, picks for input `x` and replica number `r`. `arg` replaces the weights and ids
  * of a straw2 bucket; `position` selects the row of its weight set.
  */
 export const chooseFromBucket = (
@@ -37,7 +37,7 @@ export const chooseFromBucket = (
   }
 }
 
-/** The item at place `r` of the bucket's pseudo-random permutation for `x`: each item appears once per round. */
+/** The item at index `r` of the bucket's pseudo-random permutation for `x`: each item appears once per round. */
 export const chooseByPermutation = (bucket: CrushBucket, x: number, r: number): number => {
   const size = bucket.items.length
   const wanted = r % size
@@ -49,7 +49,7 @@ export const chooseByPermutation = (bucket: CrushBucket, x: number, r: number): 
   return itemAt(bucket, order[wanted] ?? 0)
 }
 
-// Tries the items from newest to oldest: the chance of each is its share of the summed weight up to it.
+// Tries the items from last to first. Each is chosen with a probability of its weight divided by the sum of the weights up to it.
 const chooseFromList = (bucket: BucketOf<'list'>, x: number, r: number): number => {
   for (let i = bucket.items.length - 1; i >= 0; i--) {
     const draw = hash4(x, itemAt(bucket, i), r, bucket.id) & 0xffff
@@ -92,7 +92,7 @@ const chooseByStraw = (bucket: BucketOf<'straw'>, x: number, r: number): number 
 }
 
 /**
- * The straw of an item in a straw2 bucket. A quotient of doubles is exact enough to truncate: its error is smaller than its
+ * The straw length (draw) of an item in a straw2 bucket. A quotient of doubles is exact enough to truncate: its error is smaller than its
  * distance from an integer.
  */
 export const straw2Draw = (x: number, id: number, r: number, weight: number): number =>

@@ -1,6 +1,6 @@
 /**
- * Chooses several distinct items below a bucket: depth first (firstn, for copies) or with fixed positions (indep, for
- * shards).
+ * Chooses several distinct items below a bucket: depth first (firstn, for replicas) or with fixed positions (indep, for
+ * erasure-coded shards).
  * Source: ceph src/crush/mapper.c crush_choose_firstn, crush_choose_indep, is_out.
  */
 import { chooseByPermutation, chooseFromBucket } from './choose-bucket.ts'
@@ -15,13 +15,13 @@ import {
 } from './crush-map.ts'
 import { hash2 } from './hash.ts'
 
-/** What stays the same during one mapping. */
+/** The inputs that are constant during one mapping. */
 export interface ChooseContext {
   readonly map: CrushMap
-  /** By device; 16.16. Devices beyond the end are out. */
+  /** The in/out weights by device id, in 16.16 fixed point. Devices beyond the end of the array are out. */
   readonly weights: readonly number[]
   readonly x: number
-  /** By bucket index. */
+  /** The weight set to use, by bucket index. */
   readonly chooseArgs: ReadonlyMap<number, ChooseArg> | undefined
   readonly localRetries: number
   readonly localFallbackRetries: number
@@ -32,13 +32,13 @@ export interface ChooseContext {
   readonly witness?: Witness | undefined
 }
 
-/** Is told each decision of a mapping that depends on a weight; see same-choice.ts. */
+/** Callbacks for each decision of a mapping that depends on a weight; see same-choice.ts. */
 export interface Witness {
   readonly chose: (bucket: CrushBucket, x: number, r: number, item: number) => void
   readonly tested: (device: number) => void
 }
 
-/** How many more items may be examined; negative once the mapping is given up. */
+/** How many more items may be examined; negative once the mapping has been aborted. */
 interface Effort {
   left: number
 }
@@ -66,7 +66,7 @@ interface Firstn {
   readonly numrep: number
   readonly type: number
   readonly out: number[]
-  /** Devices below the chosen items; undefined when the items themselves are wanted. */
+  /** Receives a device below each chosen item (chooseleaf); undefined when only the items themselves are chosen. */
   readonly leaves: number[] | undefined
   readonly tries: number
   readonly recurseTries: number
@@ -88,8 +88,8 @@ export const chooseFirstn = (context: ChooseContext, call: Firstn, outpos: numbe
   return filled
 }
 
-// The item for one copy; undefined when the search is given up. `ftotal` counts all failures, `flocal` those since the last
-// descent.
+// Chooses the item for one replica; undefined when the search fails. `ftotal` counts all failures, `flocal` the failures since the
+// last descent.
 const placeCopy = (
   context: ChooseContext,
   call: Firstn,
@@ -133,7 +133,7 @@ const placeCopy = (
   }
 }
 
-// An item is usable when it is not an out device and, if leaves are wanted, a device below it can be chosen.
+// An item is usable when it is not an out device and, for chooseleaf, a device below it can be chosen.
 const isUsable = (
   context: ChooseContext,
   call: Firstn,

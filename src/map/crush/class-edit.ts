@@ -1,4 +1,4 @@
-/** Device classes. Source: ceph src/crush/CrushWrapper.cc update_device_class, remove_device_class, rename_class. */
+/** Edits device classes. Source: ceph src/crush/CrushWrapper.cc update_device_class, remove_device_class, rename_class. */
 import type { CrushDraft } from './draft.ts'
 import { rebuildShadows } from './shadow.ts'
 

@@ -1,9 +1,9 @@
 /**
- * Bytes of a CRUSH map. It has no version header: fields missing at the end of a short map have their legacy values.
+ * The encoding of a CRUSH map. It has no version header: fields missing at the end of a short map have their legacy values.
  *
  * Grammar: u32 magic, i32 slots for buckets, u32 slots for rules, i32 max_devices, bucket slots, rule slots,
  *          map i32 → string of types, of items, of rules, tunables, classes, choose_args, u32 msr_descents,
- *          u32 msr_collision_tries; the last two only to who knows them, and never in a full OSDMap
+ *          u32 msr_collision_tries; the last two only for readers that support them, and never in a full OSDMap
  *          bucket = u32 0 | u32 alg, i32 id, u16 type, u8 alg, u8 hash, u32 weight, u32 size, i32 items, then by alg
  *          rule   = u32 0 | u32 1, u32 steps, u8 ruleset, u8 type, u8 min_size, u8 max_size, steps { u32 op, i32, i32 }
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::encode, decode, decode_crush_bucket.
@@ -27,7 +27,7 @@ import {
 const CRUSH_MAGIC = 0x00010000
 const BYTES_PER_SLOT_MIN = 4
 const BYTES_PER_WEIGHT = 4
-/** Fewer remaining bytes than this are ignored. */
+/** The size of the two MSR tunables. If fewer bytes remain, they are ignored. */
 const MSR_BYTES = 8
 
 export const decodeCrushMap = (r: Reader): CrushMap => {
@@ -54,7 +54,7 @@ export const decodeCrushMap = (r: Reader): CrushMap => {
       : new Map<bigint, Map<number, ChooseArg>>()
   const msr = r.remaining >= MSR_BYTES ? { msrDescents: r.u32(), msrCollisionTries: r.u32() } : {}
   return {
-    // The stored value is ignored: like Ceph, this computes it again from buckets and names.
+    // The encoded max_devices is ignored: as in Ceph, it is recomputed from the buckets and names.
     maxDevices: [...itemNames.keys()].reduce((max, id) => Math.max(max, id + 1), maxDevicesOf(buckets)),
     buckets,
     rules,
@@ -123,7 +123,7 @@ const decodeBucket = (r: Reader): CrushBucket | undefined => {
       return { ...base, alg, itemWeights, straws }
     }
     case 'straw2':
-      // The usual kind. A spread takes several times as long.
+      // straw2 is the usual algorithm, and is built without an object spread, which takes several times as long.
       return { id, type, hash, weight, items, alg, itemWeights: numbers(r, size, r.u32) }
   }
 }
@@ -191,7 +191,7 @@ const decodeChooseArgs = (
   return kept
 }
 
-// A row must have one weight for each item: like Ceph, this repairs other rows when it decodes them.
+// Pads or truncates each row of a weight set to one weight per item, as Ceph does when it decodes a map.
 const fitted = (arg: ChooseArg, bucket: CrushBucket): readonly (readonly number[])[] =>
   arg.weightSet.map((row) => bucket.items.map((_, i) => row[i] ?? 0))
 
@@ -219,7 +219,7 @@ const u32 = (w: Writer, n: number): void => w.u32(n)
 const encodeNames = (w: Writer, names: ReadonlyMap<number, string>): void =>
   encodeById(w, names, (out, name) => out.string(name))
 
-/** As `w.map`, without making a pair of each entry. */
+/** Like `w.map`, but without allocating a pair for each entry. */
 const encodeById = <V>(
   w: Writer,
   map: ReadonlyMap<number, V>,

@@ -67,7 +67,7 @@ export interface CrushRuleStep {
 }
 
 export interface CrushRule {
-  /** Legacy: the rule's own id since Luminous. */
+  /** A legacy field, which equals the rule's id since Luminous. */
   readonly ruleset: number
   /** Pool type: 1 replicated, 3 erasure; or one of MSR_RULE_TYPE. */
   readonly type: number
@@ -116,11 +116,11 @@ export interface CrushMap {
   /** By rule id. */
   readonly rules: readonly (CrushRule | undefined)[]
   readonly typeNames: ReadonlyMap<number, string>
-  /** Of buckets and devices. */
+  /** The names of buckets and devices, by id. */
   readonly itemNames: ReadonlyMap<number, string>
   readonly ruleNames: ReadonlyMap<number, string>
   readonly tunables: CrushTunables
-  /** Device → class. */
+  /** Item id → class id, for devices and shadow buckets. */
   readonly deviceClasses: ReadonlyMap<number, number>
   readonly classNames: ReadonlyMap<number, string>
   /** Bucket → class → the shadow bucket that holds only devices of that class. */

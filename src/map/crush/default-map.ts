@@ -5,7 +5,7 @@
 import { CRUSH_HASH_RJENKINS1, type CrushMap, RULE_OP, TUNABLES_JEWEL } from './crush-map.ts'
 import type { RuleSizes } from './rule-edit.ts'
 
-/** Bucket types, by number. */
+/** The names of the bucket types, by type id. */
 const DEFAULT_TYPES = [
   'osd',
   'host',
@@ -23,11 +23,11 @@ const DEFAULT_TYPES = [
 
 const ROOT_TYPE = DEFAULT_TYPES.length - 1
 const ROOT_ID = -1
-// The number of slots starts at eight and then doubles. Source: ceph src/crush/builder.c crush_add_bucket.
+// The bucket array starts with eight slots and then doubles. Source: ceph src/crush/builder.c crush_add_bucket.
 const BUCKET_SLOTS_INITIAL = 8
 
 /**
- * `failureDomain` is the bucket type over which the replicated rule spreads copies: `osd_crush_chooseleaf_type`,
+ * `failureDomain` is the bucket type over which the replicated rule spreads replicas: `osd_crush_chooseleaf_type`,
  * by default 1, host; with 0 the rule chooses devices directly.
  */
 export const defaultCrushMap = (failureDomain = 1, [minSize, maxSize]: RuleSizes = [1, 10]): CrushMap => ({

@@ -1,4 +1,4 @@
-/** A rule applied to an input: the devices that a placement group is mapped to. Source: ceph src/crush/mapper.c crush_do_rule. */
+/** Applies a CRUSH rule to an input, which gives the devices that a PG is mapped to. Source: ceph src/crush/mapper.c crush_do_rule. */
 import { append } from '../../base/append.ts'
 import { type ChooseContext, chooseFirstn, chooseIndep } from './choose.ts'
 import {
@@ -17,7 +17,7 @@ import { runMsrRule } from './msr-rule.ts'
 export const chooseArgsOf = (map: CrushMap, pool: bigint): ReadonlyMap<number, ChooseArg> | undefined =>
   map.chooseArgs.get(pool) ?? map.chooseArgs.get(DEFAULT_CHOOSE_ARGS)
 
-/** Id of the rule for pools of this rule number, type and size; undefined when none fits. Source: crush_find_rule. */
+/** Id of the rule for pools with this ruleset, type and size; undefined when none matches. Source: crush_find_rule. */
 export const findRule = (map: CrushMap, ruleset: number, type: number, size: number): number | undefined => {
   const id = map.rules.findIndex(
     (rule) =>
@@ -29,7 +29,7 @@ export const findRule = (map: CrushMap, ruleset: number, type: number, size: num
   return id < 0 ? undefined : id
 }
 
-// What the set_* steps of a rule change.
+// The parameters that the set_* steps of a rule can change.
 interface Settings {
   readonly chooseTries: number
   /** 0 to use the tunables. */
@@ -50,7 +50,7 @@ const CHOOSE_OPS: ReadonlySet<number> = new Set([
 /**
  * Up to `resultMax` devices that rule `ruleId` chooses for input `x`.
  *
- * Shape: copies without holes for firstn rules; for indep rules a hole is CRUSH_ITEM_NONE. `weights` are the devices'
+ * Shape: the result of a firstn rule has no holes; for indep rules a hole is CRUSH_ITEM_NONE. `weights` are the devices'
  *        16.16 in/out weights, by id.
  */
 export const doRule = (
@@ -64,7 +64,7 @@ export const doRule = (
 
 type Input = Pick<ChooseContext, 'map' | 'x' | 'weights' | 'chooseArgs' | 'effort' | 'witness'>
 
-/** Like `doRule`, but it gives up when `effort` is used up. */
+/** Like `doRule`, but aborts the mapping when the work limit `input.effort` is used up. */
 export const runRule = (input: Input, ruleId: number, resultMax: number): readonly number[] => {
   const { map } = input
   const { tunables } = map

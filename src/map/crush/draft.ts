@@ -1,6 +1,6 @@
 /**
- * A CRUSH map while it is being edited. Only this directory and the callers that edit maps use drafts, and only within one
- * function: its input and output are immutable maps.
+ * A mutable copy of a CRUSH map, for editing. A draft never outlives the function that creates it: that function takes an immutable
+ * map and returns an immutable map.
  *
  * Source: ceph src/crush/builder.c, CrushWrapper.cc.
  */
@@ -26,7 +26,7 @@ export type CrushEditError =
 export type CrushEdit = E.Either<CrushEditError, void>
 export const EDITED: CrushEdit = E.right(undefined)
 
-// The number of slots starts at eight and then doubles.
+// The bucket array starts with eight slots and then doubles.
 const SLOTS_INITIAL = 8
 
 const sum = (a: number, b: number): number => a + b
@@ -67,7 +67,7 @@ export class CrushDraft {
     this.hasStaleSets = false
   }
 
-  /** The map as it is now. */
+  /** Finishes the edit and returns the resulting map. */
   done(): CrushMap {
     this.settleWeightSets()
     const { maxDevices, buckets, rules, typeNames, itemNames, ruleNames, tunables } = this
@@ -92,7 +92,7 @@ export class CrushDraft {
     this.ruleNames.delete(id)
   }
 
-  /** An empty name cannot be stored: a decoder takes it for the upper half of a 64-bit key. */
+  /** An empty name cannot be encoded: a decoder would read it as the upper half of a 64-bit key. */
   hasEmptyName(): boolean {
     return [this.itemNames, this.ruleNames, this.classNames].some((names) => [...names.values()].includes(''))
   }
@@ -113,7 +113,10 @@ export class CrushDraft {
     return this.buckets.filter((bucket): bucket is CrushBucket => bucket?.items.includes(item) === true)
   }
 
-  /** For an `edit` of many weights, which adds and removes no item: `holdersOf` then need not search all buckets. */
+  /**
+   * Runs `edit` with an index of each item's parents, so that `holdersOf` need not search all buckets. `edit` may change weights, but must
+   * not add or remove items.
+   */
   withFixedShape(edit: () => void): void {
     const holders = new Map<number, number[]>()
     for (const bucket of this.buckets)
@@ -133,7 +136,7 @@ export class CrushDraft {
     return this.holdersOf(item).find(({ id }) => !this.itemNames.get(id)?.includes('~'))
   }
 
-  /** Adds a bucket in the first free slot, by default of the kind that the tunables prefer. The items get weight 0. */
+  /** Adds a bucket in the first free slot, by default with the algorithm that the tunables prefer. The items get weight 0. */
   addBucket(type: number, items: readonly number[], alg = defaultAlg(this.tunables)): number {
     const free = this.buckets.findIndex((bucket) => bucket === undefined)
     const slot = free < 0 ? this.buckets.length : free
@@ -146,7 +149,7 @@ export class CrushDraft {
     return -1 - slot
   }
 
-  /** Makes a bucket with this id, and without weight sets. If `like` is equal to it, that object is kept. */
+  /** Creates a bucket with this id, without weight sets. If `like` equals the new bucket, that object is reused. */
   putBucket(id: number, type: number, alg: BucketAlg, content: Content, like?: CrushBucket): void {
     while (-1 - id >= this.buckets.length) this.grow()
     const head = { id, type, hash: CRUSH_HASH_RJENKINS1, weight: content.weights.reduce(sum, 0) }
@@ -167,7 +170,7 @@ export class CrushDraft {
     this.deviceClasses.delete(id)
   }
 
-  /** Deletes only a bucket and its weight sets. */
+  /** Deletes a bucket and its weight sets, but keeps its name and classes. */
   emptySlot(id: number): void {
     this.buckets[-1 - id] = undefined
     for (const args of this.chooseArgs.values()) args.delete(-1 - id)
@@ -227,7 +230,7 @@ export class CrushDraft {
     return true
   }
 
-  /** The same without the buckets above: the caller updates their sums, for example with `raiseWeight`. */
+  /** Like `setWeight`, but leaves the sums in the ancestors to the caller, who can update them with `raiseWeight`. */
   setWeightInside(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
     const bucket = this.bucket(bucketId)
     const position = bucket?.items.indexOf(item) ?? -1
@@ -251,7 +254,7 @@ export class CrushDraft {
     return true
   }
 
-  /** Updates the sums in the buckets above this one. */
+  /** Propagates a bucket's weight to its ancestors. */
   raiseWeight(bucketId: number): void {
     const own = this.bucket(bucketId)?.weight ?? 0
     for (const holder of this.holdersOf(bucketId)) this.setWeight(holder.id, bucketId, own, false)

@@ -15,7 +15,7 @@ import {
 import { crushRequirement, minRequiredVersion, tunablesProfile } from './requirement.ts'
 import { classOfItem } from './tree.ts'
 
-/** The map as a cluster of `release` shows it; the same applies to the functions below. */
+/** The JSON of the map. Here and in the functions below, `release` is the cluster's release, which determines the fields. */
 export function* crushMapJson(map: CrushMap, release: number): Work<JsonRecord> {
   return {
     devices: Array.from({ length: map.maxDevices }, (_, id) => ({

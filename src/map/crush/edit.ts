@@ -103,7 +103,7 @@ const linkUpwards = (draft: CrushDraft, item: number, location: CrushLocation): 
   return EDITED
 }
 
-/** True when anything changed. An item at another location moves and keeps its weight; a new one gets `weight`. */
+/** Adds an item at `location` with `weight`, or moves an existing item there and keeps its weight. Returns whether anything changed. */
 export const createOrMoveItem = (
   draft: CrushDraft,
   item: number,

@@ -159,7 +159,7 @@ export const hashBytes = (bytes: Buffer): number => {
   return outC >>> 0
 }
 
-/** ceph_str_hash_linux: the hash of pools made before rjenkins was the default. */
+/** ceph_str_hash_linux: the object hash of pools that were created before rjenkins became the default. */
 export const hashBytesLinux = (bytes: Buffer): number => {
   let hash = 0
   for (const byte of bytes) hash = Math.imul(hash + (byte << 4) + (byte >> 4), 11)

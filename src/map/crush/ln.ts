@@ -1,6 +1,6 @@
 /**
- * The logarithm that straw2 buckets draw with: 2⁴⁴ × log2(u + 1) for 16-bit u, from two tables. The tables are part of the
- * format: the second one deviates from its formula, and every program must use the same wrong values.
+ * The logarithm that straw2 buckets use for their draws: 2⁴⁴ × log2(u + 1) for 16-bit u, computed from lookup tables. The tables are
+ * part of the format: `FINE` deviates from its formula, and every implementation must use the same inexact values.
  * Source: ceph src/crush/crush_ln_table.h, mapper.c crush_ln.
  */
 import { known } from '../../base/assert.ts'

@@ -1,5 +1,5 @@
 /**
- * Where an item is in the CRUSH forest.
+ * Queries on the position of an item in the CRUSH hierarchy.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::get_immediate_parent, get_full_location_ordered.
  */
 import { memoize } from '../../base/memo.ts'
@@ -13,13 +13,13 @@ export const isShadowItem = (map: CrushMap, id: number): boolean =>
 interface Index {
   readonly parents: ReadonlyMap<number, CrushBucket>
   readonly ids: ReadonlyMap<string, number>
-  /** Bucket → its printed location with itself at the end; filled when needed. */
+  /** Bucket id → its printed location, including the bucket itself; filled on demand. */
   readonly paths: Map<number, string>
-  /** The items that a rule takes → the devices below them; filled when needed. */
+  /** The roots in a rule's `take` steps → the devices below them; filled on demand. */
   readonly reached: Map<string, ReadonlySet<number>>
 }
 
-// Made once for each map, because a change of the whole cluster asks for the place of every OSD.
+// Cached for each map, because a change of the whole cluster looks up the location of every OSD.
 const indexOf = memoize((map: CrushMap): Index => {
   const parents = new Map<number, CrushBucket>()
   for (const bucket of map.buckets)
@@ -41,7 +41,7 @@ const locationOf = (map: CrushMap, id: number): readonly (readonly [type: string
   return path
 }
 
-/** `root=default,host=a`. */
+/** The location of an item as text, such as `root=default,host=a`. */
 export const printLocation = (map: CrushMap, id: number): string => {
   const parent = parentOf(map, id)
   return parent === undefined ? '' : printPath(map, parent)
@@ -58,7 +58,7 @@ const printPath = (map: CrushMap, bucket: CrushBucket): string => {
   return path
 }
 
-/** Type → name of the buckets above `id`, by type name. */
+/** Type name → bucket name for the ancestors of `id`, sorted by type name. */
 export const locationMap = (map: CrushMap, id: number): ReadonlyMap<string, string> =>
   new Map([...locationOf(map, id)].reverse().sort(([a], [b]) => byBytes(a, b)))
 
@@ -93,5 +93,5 @@ const collectDevices = (map: CrushMap, id: number): readonly number[] =>
 export const typeOfItem = (map: CrushMap, id: number): number =>
   id >= 0 ? 0 : (bucketOf(map, id)?.type ?? 0)
 
-/** The greatest type number that has a name. */
+/** The greatest type id that has a name. */
 export const maxTypeOf = (map: CrushMap): number => Math.max(0, ...map.typeNames.keys())

@@ -3,9 +3,9 @@
  * domains, and replace devices that are out, if necessary from another domain.
  *
  * Such a rule consists of a few settings, then blocks of take, choosemsr steps and emit. The first step of a block divides
- * the places that the block fills into one stretch per domain; each following step divides these stretches further, down to
- * single devices. Each pass visits all places that are still empty; when the chosen device is out, the place stays empty
- * until the next pass. An item chosen for a stretch belongs to it: the other stretches of that step must choose other items.
+ * the block's result positions into one range per domain; each following step divides these ranges further, down to single
+ * devices. Each pass visits all positions that are still empty; when the chosen device is out, the position stays empty until the
+ * next pass. An item that is chosen for a range is reserved for it: the other ranges of that step must choose other items.
  *
  * Source: ceph src/crush/mapper.c crush_msr_do_rule, crush_msr_choose.
  */
@@ -29,7 +29,7 @@ interface Block {
 
 const SETTINGS: readonly number[] = [RULE_OP.set_msr_descents, RULE_OP.set_msr_collision_tries]
 
-/** Undefined when the rule has another form. */
+/** Splits the steps into blocks; undefined unless they are a sequence of take, choosemsr steps and emit. */
 const blocksOf = (steps: readonly CrushRuleStep[]): readonly Block[] | undefined => {
   const blocks: Block[] = []
   for (let at = 0; at < steps.length;) {
@@ -48,19 +48,19 @@ interface Work {
   readonly steps: readonly CrushRuleStep[]
   readonly resultMax: number
   readonly collisionTries: number
-  /** For each step, the item chosen for each place. */
+  /** For each step, the item chosen for each result position. */
   readonly taken: readonly number[][]
   readonly emit: (place: number, device: number) => void
 }
 
-/** Places from `start` to before `end`. Their number is `width`, or less at the end of the result. */
+/** The result positions [start, end). There are `width` of them, or fewer at the end of the result. */
 interface Stretch {
   readonly start: number
   readonly end: number
   readonly width: number
 }
 
-/** One of the stretches into which a step divides another one (`whole`). */
+/** One of the subranges into which a step divides the range `whole`. */
 interface Part extends Stretch {
   readonly index: number
   readonly whole: Stretch
@@ -102,8 +102,8 @@ export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: n
 }
 
 /**
- * Fills as much of a stretch as it can from below `bucket`, with the steps from `depth` on; returns the number of places
- * filled.
+ * Fills as many positions of a range as possible with devices below `bucket`, using the steps from `depth` on. Returns the number of
+ * filled positions.
  */
 const fill = (work: Work, bucket: CrushBucket, depth: number, stretch: Stretch, pass: number): number => {
   const step = work.steps[depth]
@@ -135,13 +135,13 @@ const fill = (work: Work, bucket: CrushBucket, depth: number, stretch: Stretch, 
     taken[place] = item
     if (here === 0) unused.push(place)
   }
-  // They were reserved until here so that no other part chose them: an OSD that is out then moves as little data as
-  // possible.
+  // Release the items that yielded no device. They were reserved until now so that no other subrange chose them: an OSD that is out
+  // then moves as little data as possible.
   for (const place of unused) taken[place] = CRUSH_ITEM_UNDEF
   return filled
 }
 
-/** An item of `type` that no other part of the whole has chosen. */
+/** Picks an item of `type` that no other subrange of the same range has chosen. */
 const pick = (
   work: Work,
   bucket: CrushBucket,

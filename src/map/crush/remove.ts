@@ -9,7 +9,7 @@ import { RULE_OP } from './crush-map.ts'
 import { type CrushDraft, type CrushEdit, type CrushEditError, EDITED } from './draft.ts'
 import { rebuildShadows } from './shadow.ts'
 
-// Whether a rule takes the bucket or one of its shadows.
+// Whether a rule has a `take` step for the bucket or for one of its shadow buckets.
 const isTakenByRule = (draft: CrushDraft, id: number): boolean => {
   const shadows = new Set([id, ...(draft.classBuckets.get(id)?.values() ?? [])])
   return draft.rules.some(
@@ -20,7 +20,8 @@ const isTakenByRule = (draft: CrushDraft, id: number): boolean => {
 /**
  * Removes an item from every bucket; with `unlinkOnly`, a bucket itself and a device's class are kept.
  *
- * Differs (safe): `osd purge` also removes the device class of an OSD that was unlinked before. Ceph keeps it for that id.
+ * Differs (safe): `osd purge` also removes the device class of an OSD that was unlinked from the CRUSH hierarchy before. Ceph keeps the
+ * class for that OSD id.
  */
 export const removeItem = (draft: CrushDraft, item: number, unlinkOnly: boolean): CrushEdit => {
   if (item < 0 && !unlinkOnly) {
@@ -56,8 +57,8 @@ const dropLastInstance = (draft: CrushDraft, item: number, unlinkOnly: boolean):
 /**
  * Like removeItem, but only below `ancestor`.
  *
- * Differs (output): `osd crush rm BUCKET ANCESTOR` works for an ancestor at any level. Unless it is the parent, Ceph replies with
- *          success and removes nothing.
+ * Differs (output): `osd crush rm BUCKET ANCESTOR` works for an ancestor at any level. Unless ANCESTOR is the bucket's direct
+ *          parent, Ceph reports success and removes nothing.
  */
 export const removeItemUnder = (
   draft: CrushDraft,

@@ -8,13 +8,13 @@ import { WEIGHT_ONE } from './crush-map.ts'
 import { type CrushDraft, type CrushEdit, EDITED } from './draft.ts'
 import { rebuildShadows } from './shadow.ts'
 
-/** A weight in stored form. Units: 1.0 is WEIGHT_ONE; computed in single precision and truncated. */
+/** Converts a weight to its stored form, 16.16 fixed point. The product is computed in single precision and truncated. */
 export const storedWeight = (weight: number): number =>
   Math.trunc(Math.fround(Math.fround(weight) * WEIGHT_ONE))
 
 const WEIGHT_MAX = 0x7fff_ffff
 
-/** Source: CrushWrapper::validate_weightf. */
+/** Whether a weight in stored form is in the valid range. Source: CrushWrapper::validate_weightf. */
 export const isWeight = (stored: number): boolean => stored >= 0 && stored <= WEIGHT_MAX
 
 /** Sets a device's weight in every bucket that holds it. */

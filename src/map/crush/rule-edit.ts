@@ -6,18 +6,18 @@ interface SimpleRule {
   readonly name: string
   /** Id of the bucket to begin at. */
   readonly root: number
-  /** CRUSH type over which copies are spread; 0 for devices. */
+  /** The CRUSH type over which replicas are spread; 0 for devices. */
   readonly failureDomain: number
   readonly mode: 'firstn' | 'indep'
   /** POOL_TYPE. */
   readonly poolType: number
-  /** Number of failure domains; 0 or undefined for as many as there are copies. */
+  /** Number of failure domains; 0 or undefined for as many as the pool's size. */
   readonly count?: number
-  /** Depends on `mode` by default. */
+  /** The pool sizes that the rule is for; the default depends on `mode`. */
   readonly sizes?: RuleSizes | undefined
 }
 
-/** The minimum and maximum number of copies or chunks that a rule is for. */
+/** The minimum and maximum number of replicas or chunks that a rule is for. */
 export type RuleSizes = readonly [min: number, max: number]
 
 /** The sizes in the mask of a rule since release 17: rules are for pools of any size. */
@@ -31,7 +31,7 @@ const INDEP_TRIES = [
   { op: RULE_OP.set_choose_tries, arg1: 100, arg2: 0 },
 ] as const
 
-/** Adds a rule that takes a bucket and chooses as many leaves as there are copies; returns the rule's id. */
+/** Adds a rule that takes a bucket and chooses as many leaves as there are replicas; returns the rule's id. */
 export const addSimpleRule = (draft: CrushDraft, rule: SimpleRule): number =>
   addRule(draft, rule.name, (id) => ruleOf(rule, id))
 

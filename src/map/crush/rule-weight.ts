@@ -23,7 +23,7 @@ const partsBelow = (map: CrushMap, root: number): ReadonlyMap<number, number> =>
   if (root >= 0) return new Map([[root, 1]])
   const weights = new Map<number, number>()
   let sum = 0
-  // Level by level: the order affects how a sum of floats is rounded.
+  // Breadth first: the order affects how a sum of floats is rounded.
   const waiting = [root]
   for (const id of waiting) {
     const bucket = bucketOf(map, id)

@@ -1,7 +1,7 @@
 /**
- * Finds out, while an input is mapped, whether a changed map gives the same result, at a fraction of the cost of mapping it again.
- * A mapping is a sequence of choices from buckets and tests of devices; if each has the same outcome, so has the whole. When in
- * doubt, the verdict is that they differ.
+ * While an input is mapped with one CRUSH map, determines whether a changed map gives the same result, at a fraction of the cost of a
+ * second mapping. A mapping is a sequence of choices from buckets and of tests whether a device is out. If each of them has the same
+ * outcome in both maps, the results are equal. When in doubt, the results are reported as different.
  */
 import { sameNumbers } from '../../base/ordered.ts'
 import { straw2Draw } from './choose-bucket.ts'
@@ -18,14 +18,14 @@ const NEVER: Agrees = () => false
 
 const isEqual = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)
 
-/** Undefined unless the bucket is straw2, and draws with its items' ids and one row of weights. */
+/** The weights that a bucket draws with; undefined unless it is straw2, uses its items' own ids, and has one row of weights. */
 const plainWeights = (bucket: CrushBucket, arg: ChooseArg | undefined): readonly number[] | undefined =>
   bucket.alg !== 'straw2' || (arg !== undefined && (arg.ids.length > 0 || arg.weightSet.length > 1))
     ? undefined
     : (arg?.weightSet[0] ?? bucket.itemWeights)
 
-// A straw depends only on its own item's weight, and is no shorter for a greater one. So the chosen item stays the longest if
-// its weight has not fallen, and no item whose weight has risen reaches it.
+// An item's straw depends only on that item's weight, and never gets shorter when the weight rises. So the chosen item still wins if
+// its weight has not fallen, and if every item whose weight has risen still has a shorter straw.
 const agreement = (old: Side, next: Side, bucket: CrushBucket): Agrees => {
   const changed = bucketOf(next.map, bucket.id)
   const [oldArg, arg] = [old, next].map(({ chooseArgs }) => chooseArgs?.get(-1 - bucket.id))
@@ -47,7 +47,7 @@ const agreement = (old: Side, next: Side, bucket: CrushBucket): Agrees => {
   }
 }
 
-/** Whether all that a mapping reads besides its choices and tests is the same. */
+/** Whether the maps agree in everything else that a mapping reads: the rule, the tunables, and the types and existence of items. */
 const hasSameShape = (old: CrushMap, next: CrushMap, ruleId: number): boolean => {
   const rule = old.rules[ruleId]
   if (rule === undefined || isMsrRule(rule)) return false
@@ -69,8 +69,8 @@ const hasSameShape = (old: CrushMap, next: CrushMap, ruleId: number): boolean =>
 }
 
 /**
- * A witness for mappings by `old`; undefined if the maps differ too much. Its `verdict` says whether `next` gives the same result
- * for the input that was mapped since the last verdict.
+ * Creates a `Witness` for mappings with `old`; undefined if the maps differ too much. Its `verdict` returns whether `next` gives the
+ * same result for the input that was mapped since the previous call.
  */
 export const sameChoice = (
   old: Side,

@@ -2,7 +2,8 @@
  * Shadow trees: for every device class a copy of the hierarchy with only the devices of that class, so that a rule can take
  * `default~ssd`. They are rebuilt after every change; a copy that existed before keeps its id.
  *
- * Differs (output): shadow buckets get weights for all positions of a weight set; in Ceph, only the last.
+ * Differs (output): the shadow buckets of device classes get weights for all positions of a weight set; in Ceph, only for the last
+ * position.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::rebuild_roots_with_classes, device_class_clone, cleanup_dead_classes.
  */
 import { known } from '../../base/assert.ts'
@@ -11,7 +12,7 @@ import type { Content } from './bucket.ts'
 import { type CrushBucket, itemWeight, RULE_OP } from './crush-map.ts'
 import type { CrushDraft } from './draft.ts'
 
-/** Rebuilds all shadow trees of `draft`. Each OSD that is added causes this twice, so what stays the same is not made again. */
+/** Rebuilds all shadow trees of `draft`. This runs twice for each added OSD, so unchanged buckets are reused. */
 export const rebuildShadows = (draft: CrushDraft): void => {
   draft.settleWeightSets()
   const before = draft.classBuckets
@@ -32,7 +33,7 @@ export const rebuildShadows = (draft: CrushDraft): void => {
   for (const id of old.keys()) if (draft.bucket(id) === undefined) draft.dropBucket(id)
 }
 
-/** By device. Reading an array takes a fraction of the time of a large map. */
+/** The class id of each device, by device id. An array lookup takes a fraction of the time of a lookup in a large Map. */
 const classesOfDevices = (draft: CrushDraft): Rebuild['classOf'] => {
   const classOf: (number | undefined)[] = []
   draft.deviceClasses.forEach((deviceClass, id) => {
@@ -54,7 +55,7 @@ const rootsOf = (draft: CrushDraft, shadow: boolean): readonly number[] => {
   return roots.sort(byNumber)
 }
 
-/** Moves the buckets of a tree to `old`. Their names and classes stay, because most of them come back. */
+/** Moves the buckets of a shadow tree to `old`. Their names and classes are kept, because most of them will be recreated. */
 const takeTree = (draft: CrushDraft, id: number, old: Map<number, CrushBucket>): void => {
   const bucket = draft.bucket(id)
   if (bucket === undefined) return
@@ -80,15 +81,15 @@ const dropDeadClasses = (draft: CrushDraft): void => {
 
 interface Rebuild {
   readonly draft: CrushDraft
-  /** Bucket → class → the id that its copy had. */
+  /** Bucket → class → the id that its shadow bucket had before the rebuild. */
   readonly before: ReadonlyMap<number, ReadonlyMap<number, number>>
   readonly classOf: readonly (number | undefined)[]
-  /** The former copies, by id. */
+  /** The shadow buckets from before the rebuild, by id. */
   readonly old: ReadonlyMap<number, CrushBucket>
   readonly unused: Iterator<number, never>
-  /** Name → id of the copies so far. */
+  /** Name → id of the shadow buckets that exist so far. */
   readonly copies: Map<string, number>
-  /** Weight set → copy → sums of its rows. */
+  /** Weight set → shadow bucket id → the sum of each row of weights. */
   readonly sums: Map<bigint, Map<number, readonly number[]>>
 }
 
@@ -117,7 +118,7 @@ const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number
 }
 
 interface Copied extends Content {
-  /** Of the items in the original. */
+  /** The position of each item in the original bucket. */
   readonly positions: readonly number[]
 }
 
@@ -136,7 +137,7 @@ const contentOfCopy = (rebuild: Rebuild, original: CrushBucket, deviceClass: num
   return { items, weights, positions }
 }
 
-// Ids that are free and that no earlier copy had, because that copy may need it again.
+// Yields the free bucket ids, except those of former shadow buckets, which may need their ids again.
 function* unusedIds(draft: CrushDraft, before: Rebuild['before']): Generator<number, never> {
   const used = new Set<number>()
   for (const classes of before.values()) for (const id of classes.values()) used.add(id)

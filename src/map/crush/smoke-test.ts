@@ -1,9 +1,10 @@
 /**
- * Checks whether a CRUSH map made by an operator is usable.
+ * Checks whether a CRUSH map that an operator supplies is usable.
  *
  * Ceph maps a few inputs in a separate process, and refuses the map when that process crashes or takes too long. This
- * monitor checks the map's structure, and gives up mapping after a number of steps.
- * Differs (safe): Ceph misses CRUSH map faults that its test inputs do not reach, and crashes later.
+ * monitor checks the map's structure, and aborts a test mapping after a fixed number of steps.
+ * Differs (safe): Monclave checks the whole structure of a CRUSH map that an operator supplies. Ceph only maps a few test inputs, so it
+ * accepts a map with faults that these inputs do not reach, and crashes later.
  * Source: ceph src/crush/CrushTester.cc CrushTester::test_with_fork.
  */
 import { bucketWith, contentOf } from './bucket.ts'
@@ -19,7 +20,7 @@ import { runRule } from './do-rule.ts'
 import { isShadowItem } from './location.ts'
 import { ANY_SIZE } from './rule-edit.ts'
 
-/** What is wrong with buckets and tables, in a sentence; undefined when they are sound. */
+/** An error message about the first invalid bucket, name, class or weight set; undefined when all are valid. */
 export const crushFault = (map: CrushMap): string | undefined => {
   for (const [index, bucket] of map.buckets.entries()) {
     const fault = bucket === undefined ? undefined : bucketFault(map, index, bucket)
@@ -55,15 +56,16 @@ const tableFault = (map: CrushMap): string | undefined => {
   if (map.maxDevices > DEVICES_MAX) return `there cannot be a device ${map.maxDevices - 1}`
   if ([itemNames, ruleNames, classNames].some((names) => [...names.values()].includes('')))
     return 'a name is empty'
-  if ([...typeNames.keys()].some((id) => id < 0 || id > TYPE_MAX)) return 'the number of a type is impossible'
+  if ([...typeNames.keys()].some((id) => id < 0 || id > TYPE_MAX))
+    return 'the id of a bucket type is out of range'
   if ([...classNames.keys()].some((id) => id < 0 || id > CLASS_ID_MAX))
-    return 'the id of a device class is impossible'
+    return 'the id of a device class is out of range'
   const shadows = [...classBuckets.values()].flatMap((classes) => [...classes.values()])
   if (
     new Set(shadows).size < shadows.length ||
     !shadows.every((id) => map.buckets[-1 - id] !== undefined && itemNames.get(id)?.includes('~') === true)
   )
-    return 'a shadow bucket is none'
+    return 'the table of shadow buckets has an invalid entry'
   for (const args of chooseArgs.values())
     for (const [index, { weightSet }] of args)
       if (weightSet.some((row) => row.length !== map.buckets[index]?.items.length))
@@ -71,7 +73,7 @@ const tableFault = (map: CrushMap): string | undefined => {
   return undefined
 }
 
-/** Commands walk the forest, and visit a bucket once for each place that it has. */
+/** Limits the paths below a bucket: commands traverse the hierarchy, and visit an item once for each path that leads to it. */
 const PLACES_MAX = 10_000_000
 const LEVELS_MAX = 100
 
@@ -83,7 +85,7 @@ interface Below {
 const DEVICE: Below = { places: 1, levels: 0 }
 const ENDLESS: Below = { places: Infinity, levels: Infinity }
 
-/** What is wrong with the hierarchy, such as a bucket below itself. The map must have passed `crushFault`. */
+/** An error message when the hierarchy has a cycle, or is too deep or too large. The map must have passed `crushFault`. */
 export const hierarchyFault = ({ buckets }: CrushMap): string | undefined => {
   const known = new Map<number, Below>()
   const open = new Set<number>()
@@ -116,7 +118,7 @@ const INPUTS = 50
 /** Maximum number of items that one mapping may examine, and all mappings together. */
 const MAPPING_EFFORT_MAX = 500_000
 const TEST_EFFORT_MAX = 500_000
-/** Maximum for the numbers of tries in a map. Many tries are needed only when devices are out, which the inputs do not cover. */
+/** The limit for each retry setting in a map. Many tries are needed only when devices are out, which the test inputs do not cover. */
 const TRIES_MAX = 1000
 
 const SETTINGS: readonly number[] = [
@@ -135,7 +137,7 @@ const triesOf = ({ tunables, rules }: CrushMap): readonly number[] => [
     .flatMap(({ op, arg1 }) => (SETTINGS.includes(op) ? [arg1] : [])),
 ]
 
-/** Number of copies with which a rule for any size is tested. */
+/** The number of replicas with which a rule for any pool size is tested. */
 const USUAL_SIZE_MAX = 10
 
 const sizesOf = ({ minSize, maxSize }: CrushRule): ReadonlySet<number> =>

@@ -1,4 +1,4 @@
-/** The numbers that an edit may have made too large for their fields; see codec.ts. */
+/** Checks that the numbers in an edited CRUSH map fit their encoded fields; see codec.ts. */
 import type { CrushMap } from './crush-map.ts'
 
 const [U8_MAX, U16_MAX, I32_MAX] = [0xff, 0xffff, 0x7fff_ffff]
@@ -8,7 +8,10 @@ const outside = (what: string, number: number, min: number, max: number): string
     ? `a crush map cannot have ${what} ${number}; the range is ${min} to ${max}`
     : undefined
 
-/** Why the map cannot be encoded. That is done only for a proposal, whose other changes must not fail with it. */
+/**
+ * Why the map cannot be encoded; undefined if it can. The map is encoded only when it is proposed, and a failure at that point would also
+ * hit the proposal's other changes.
+ */
 export const whyNotStorable = ({
   buckets,
   rules,

@@ -1,8 +1,9 @@
 /**
  * Swaps two buckets with everything in them.
  *
- * Differs (timing): swapping buckets updates the sums in weight sets; Ceph waits for the next weight change.
- * Differs (safe): a bucket cannot be swapped with itself (Ceph aborts unless it is empty) or with a descendant (Ceph hangs).
+ * Differs (timing): `osd crush swap-bucket` updates the sums in weight sets at once; Ceph updates them at the next weight change.
+ * Differs (safe): `osd crush swap-bucket` refuses to swap a bucket with itself (Ceph aborts unless the bucket is empty) or with one of its
+ * descendants (Ceph hangs).
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::swap_bucket.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -12,7 +13,7 @@ import type { CrushDraft, CrushEditError } from './draft.ts'
 import { rebuildShadows } from './shadow.ts'
 
 /**
- * Swaps items and names; the ids, and their places in the hierarchy, do not change.
+ * Swaps items and names; the ids, and their positions in the hierarchy, do not change.
  *
  * Errors: EINVAL for devices, and when one bucket is in the other; ENOTSUP for buckets to which no item can be added.
  */
@@ -26,7 +27,7 @@ export const swapBuckets = (draft: CrushDraft, a: number, b: number): E.Either<C
   const fromFirst = emptied(draft, a)
   const fromSecond = emptied(draft, b)
   for (const [item, weight] of fromSecond) draft.addItem(a, item, weight)
-  // Ceph keeps these in a map sorted by id.
+  // Ceph adds these items in the order of their ids.
   for (const [item, weight] of [...fromFirst].sort(([x], [y]) => x - y)) draft.addItem(b, item, weight)
   const [firstName, secondName] = [draft.itemNames.get(a) ?? '', draft.itemNames.get(b) ?? '']
   draft.itemNames.set(a, secondName)

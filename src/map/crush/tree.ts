@@ -1,5 +1,5 @@
 /**
- * The CRUSH forest, walked as Ceph prints it: depth first, children sorted by device class and name.
+ * Traverses the CRUSH hierarchy as Ceph prints it: depth first, children sorted by device class and name.
  * Source: ceph src/crush/CrushTreeDumper.h.
  */
 import { type Json, jsonFloat } from '../../base/json.ts'
@@ -12,7 +12,7 @@ export interface TreeItem {
   /** 0 for a root. */
   readonly parent: number
   readonly depth: number
-  /** 1.0 is one unit. */
+  /** The CRUSH weight as a plain number, not in 16.16 fixed point. */
   readonly weight: number
   readonly children: readonly number[]
 }
@@ -31,7 +31,7 @@ export const crushTree = (map: CrushMap, options: TreeOptions = {}): readonly Tr
   const items: TreeItem[] = []
   const walk = (id: number, parent: number, depth: number, weight: number): void => {
     const below = shownBelow(map, options, id)
-    // Ceph collects them in reverse order.
+    // Ceph lists the children in reverse order.
     items.push({ id, parent, depth, weight, children: below.map((item) => item.id).reverse() })
     for (const item of below) walk(item.id, id, depth + 1, item.weight)
   }

@@ -1,5 +1,5 @@
 /**
- * Whether a rule could have chosen certain OSDs.
+ * Checks whether a CRUSH rule could have chosen a given set of OSDs, in order to validate an upmap.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::verify_upmap, get_parent_of_type, get_rule_weight_osd_map.
  */
 import { Memo, memoize } from '../../base/memo.ts'
@@ -10,7 +10,7 @@ import { ruleWeights } from './rule-weight.ts'
 const CHOOSELEAF: readonly number[] = [RULE_OP.chooseleaf_firstn, RULE_OP.chooseleaf_indep]
 const CHOOSE: readonly number[] = [RULE_OP.choose_firstn, RULE_OP.choose_indep]
 
-/** Whether each OSD has a weight below the buckets that the rule takes. The rule must exist. */
+/** Whether each OSD has a non-zero weight under the roots that the rule takes. The rule must exist. */
 export const haveWeights = (map: CrushMap, ruleId: number, osds: readonly number[]): boolean => {
   const weights = weightsOf(map, ruleId)
   return osds.every((osd) => (weights.get(osd) ?? 0) !== 0)
@@ -32,14 +32,14 @@ export const allowsOsds = (
   )
 }
 
-/** What is below a root. */
+/** The devices and failure domains below a root. */
 interface Below {
   readonly devices: ReadonlySet<number>
   /** By type: device → the first bucket of this type, at or below the root, that holds it. */
   readonly domains: Map<number, ReadonlyMap<number, number>>
 }
 
-// Made once for each map and root, because a cluster may have an exception for every placement group.
+// Cached for each map and root, because a cluster may have an upmap for every PG.
 const cachedBelow = new Memo<CrushMap, Map<number, Below>>()
 
 const belowOf = (map: CrushMap, root: number): Below => {
@@ -54,7 +54,7 @@ const belowOf = (map: CrushMap, root: number): Below => {
 
 const cachedWeights = memoize((_: CrushMap) => new Map<number, ReadonlyMap<number, number>>())
 
-/** Of an OSD in several buckets, only the last weight counts. */
+/** The cached `ruleWeights` of a rule. If an OSD is in several buckets, only its last weight counts. */
 const weightsOf = (map: CrushMap, ruleId: number): ReadonlyMap<number, number> => {
   const weights = cachedWeights(map).get(ruleId) ?? ruleWeights(map, ruleId)
   cachedWeights(map).set(ruleId, weights)
@@ -99,7 +99,7 @@ const hasDomainsFor = (
   return isLeaf ? different === domains.length : different <= countOf(step, poolSize)
 }
 
-/** A rule that takes several roots fills the places of one root after those of the previous one. */
+/** Whether each OSD is under the right root: a rule with several `take` steps fills the result positions root by root. */
 const followsTakes = (
   map: CrushMap,
   steps: readonly CrushRuleStep[],

@@ -2,10 +2,10 @@
  * Weight sets: weights that replace the buckets' own when one pool is mapped, or all pools without a set of their own. A
  * bucket's weight in a set is the sum of its items' weights, position by position.
  *
- * Differs (output): after each change of a weight or of the hierarchy, every bucket has weights in each weight set, and their sums
- *          are recomputed. Ceph updates only some, so that a bucket that was unlinked still counts in its ancestors, and
- *          reweighting an item that is in no bucket may succeed. Reweighting an item of a bucket that is not straw2 has no
- *          effect; in Ceph it changes only the bucket's ancestors.
+ * Differs (output): after each change of a CRUSH weight or of the hierarchy, every bucket has weights in each weight set, and their
+ *          sums are recomputed. Ceph updates only some of the sums, so that an unlinked bucket still counts in its former ancestors,
+ *          and reweighting an item that is in no bucket may succeed. Reweighting an item in a weight set has no effect if its bucket
+ *          is not straw2; in Ceph it changes only the bucket's ancestors.
  * Source: ceph src/crush/CrushWrapper.h create_choose_args, CrushWrapper.cc choose_args_adjust_item_weight,
  *         adjust_item_weight_in_bucket.
  */
@@ -18,7 +18,7 @@ interface WeighedForest {
   readonly chooseArgs: Map<bigint, Map<number, ChooseArg>>
 }
 
-/** By bucket index. */
+/** The weights of one weight set, by bucket index. */
 type WeightSet = Map<number, ChooseArg>
 type Rows = ChooseArg['weightSet']
 
@@ -37,7 +37,7 @@ export const createWeightSet = (forest: WeighedForest, set: bigint, positions: n
   forest.chooseArgs.set(set, args)
 }
 
-// Copies the own weights of buckets that have none in the set; returns these buckets. Only straw2 buckets can have weights
+// Adds the buckets that have no weights in the set, with their CRUSH weights, and returns them. Only straw2 buckets can have weights
 // in a set.
 const fill = ({ buckets }: WeighedForest, args: WeightSet, positions: number): readonly CrushBucket[] => {
   const filled = buckets.filter(
@@ -98,7 +98,7 @@ export const settleWeightSets = (forest: WeighedForest): void => {
   }
 }
 
-// Recomputes the sums of a bucket, after those of the buckets in it. `sums` holds the finished ones, by bucket id.
+// Recomputes the sums of a bucket, after those of its child buckets. `sums` caches the results by bucket id.
 const settle = (
   forest: WeighedForest,
   args: WeightSet,

@@ -30,7 +30,7 @@ const CLIENT_FEATURES: readonly string[] = [
   'blockdiff',
 ]
 
-/** Those that monitors of a release know, as `fs feature ls` of 16.2.15, 18.2.7 and 20.2.4 lists them. */
+/** The features that monitors of a release support, as `fs feature ls` of 16.2.15, 18.2.7 and 20.2.4 lists them. */
 export const clientFeaturesIn = (release: number): readonly string[] => {
   const last =
     release < RELEASE.reef
@@ -43,7 +43,7 @@ export const clientFeaturesIn = (release: number): readonly string[] => {
 
 export const clientFeatureName = (bit: number): string => CLIENT_FEATURES[bit] ?? 'unknown'
 
-/** Undefined for an unknown name. */
+/** The bit number of a feature; undefined for an unknown name. */
 export const clientFeatureOfName = (name: string, release: number): number | undefined => {
   const bit = clientFeaturesIn(release).indexOf(name)
   return bit < 0 || name === RESERVED ? undefined : bit
@@ -55,7 +55,7 @@ const known = (features: FeatureBitset): readonly number[] =>
 export const clientFeaturesJson = (features: FeatureBitset): JsonRecord =>
   Object.fromEntries(known(features).map((bit) => [`feature_${bit}`, clientFeatureName(bit)]))
 
-/** `{5=jewel,13=deleg_ino}`. */
+/** The features as text, such as `{5=jewel,13=deleg_ino}`. */
 export const printClientFeatures = (features: FeatureBitset): string =>
   `{${known(features)
     .map((bit) => `${bit}=${clientFeatureName(bit)}`)

@@ -40,7 +40,7 @@ const withIncompat = (ids: Iterable<bigint>): CompatSet => ({
   incompat: new Map([...ids].map((id) => [id, NAMES.get(id) ?? ''])),
 })
 
-/** What a new file system uses: everything but inline data. */
+/** The compat set of a new file system: all features except inline data. */
 export const MDS_COMPAT_DEFAULT = withIncompat(
   [...NAMES.keys()].filter((id) => id !== MDS_FEATURE_INCOMPAT.inline),
 )
@@ -53,7 +53,7 @@ export const withInlineData = (set: CompatSet): CompatSet => {
     : { ...set, incompat: withEntry(set.incompat, inline, NAMES.get(inline) ?? '') }
 }
 
-/** The default in a new cluster of `release`. */
+/** The default compat set in a new cluster of `release`. */
 export const defaultCompatOf = (release: number): CompatSet =>
   release < SINCE.newerMdsFormats
     ? MDS_COMPAT_DEFAULT

@@ -1,9 +1,9 @@
 /**
- * Changes to the pending fsmap. Every part that changes gets the map's own epoch, which tells subscribers and daemons that
- * there is news for them.
+ * Changes to the pending fsmap. Each changed MDSMap or standby entry gets the fsmap's epoch, by which subscribers and daemons
+ * detect the change.
  *
  * Invariants (FSMap::sanity; a Ceph peon crashes when one is violated): a daemon either is a standby and has an epoch, or is
- * in one file system's map with a rank; `up` names the holder of each rank that has one; a rank that is up is neither failed
+ * in one file system's map with a rank; `up` maps each assigned rank to its daemon; a rank that is up is neither failed
  * nor damaged.
  * Source: ceph src/mds/FSMap.cc.
  */
@@ -70,7 +70,7 @@ const merged = (ours: CompatSet, theirs: CompatSet): CompatSet => ({
   incompat: new Map([...theirs.incompat, ...ours.incompat]),
 })
 
-/** Gives a rank to a standby daemon or to the rank's follower. The rank is new, stopped or failed. */
+/** Assigns a rank to a standby daemon or to the rank's standby-replay daemon. The rank is new, stopped or failed. */
 export const promote = (map: FsMap, gid: bigint, fscid: number, rank: number): FsMap => {
   const { mdsMap } = known(map.filesystems.get(fscid), `file system ${fscid}`)
   const info = known(daemonOf(map, gid), `MDS ${gid}`)
@@ -89,7 +89,7 @@ export const promote = (map: FsMap, gid: bigint, fscid: number, rank: number): F
   })
 }
 
-/** Has a standby daemon replay the journal of `rank`. */
+/** Makes a standby daemon the standby-replay daemon of `rank`. */
 export const follow = (map: FsMap, gid: bigint, fscid: number, rank: number): FsMap => {
   const { mdsMap } = known(map.filesystems.get(fscid), `file system ${fscid}`)
   const info = known(daemonOf(map, gid), `MDS ${gid}`)
@@ -99,11 +99,12 @@ export const follow = (map: FsMap, gid: bigint, fscid: number, rank: number): Fs
 }
 
 /**
- * Removes a daemon from the map. Its rank becomes failed, or is removed when the daemon was still creating it. The next
- * holder of the rank waits for osdmap epoch `fencedIn`, in which the old holder is blocklisted; 0 when that is not needed.
+ * Removes a daemon from the map. Its rank becomes failed, or is removed when the daemon was still creating it. The rank's
+ * next daemon waits for osdmap epoch `fencedIn`, in which the old daemon is blocklisted; 0 when that is not needed.
  * With `mayStop`, a rank that was starting is stopped again.
  *
- * Differs (output): removing an MDS without blocklisting keeps last_failure_osd_epoch; Ceph resets it to 0.
+ * Differs (output): when an MDS is removed without being blocklisted, the file system keeps its last_failure_osd_epoch; Ceph resets that
+ * field to 0.
  */
 export const withoutDaemon = (map: FsMap, gid: bigint, fencedIn: number, mayStop = false): FsMap => {
   const fs = filesystemOfDaemon(map, gid)
@@ -139,7 +140,7 @@ export const withDamagedRank = (map: FsMap, gid: bigint, fencedIn: number): FsMa
   return withMdsMap(gone, fscid, { failed: withoutItem(failed, rank), damaged: withItem(damaged, rank) })
 }
 
-/** Removes a daemon that has stopped its rank cleanly, and the rank's followers. */
+/** Removes a daemon that has stopped its rank cleanly, and the rank's standby-replay daemons. */
 export const withStoppedRank = (map: FsMap, gid: bigint): FsMap => {
   const { fscid, mdsMap } = known(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`)
   const { rank } = known(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
@@ -156,7 +157,7 @@ export const withStoppedRank = (map: FsMap, gid: bigint): FsMap => {
   )
 }
 
-/** Removes a file system, which must have no daemons left, and clears the preference of daemons for it. */
+/** Removes a file system, which must have no daemons left, and clears `joinFscid` (mds_join_fs) of the daemons that prefer it. */
 export const withoutFilesystem = (map: FsMap, fscid: number): FsMap => {
   const gone: FsMap = {
     ...map,

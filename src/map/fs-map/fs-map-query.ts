@@ -12,7 +12,7 @@ import { followerOf, hasFlag, isFrozen, isLaggy } from './mds-map-query.ts'
 export const filesystemNamed = ({ filesystems }: FsMap, name: string): Filesystem | undefined =>
   [...filesystems.values()].find((fs) => fs.mdsMap.fsName === name)
 
-/** The file system that a daemon serves or follows; undefined for a standby daemon. */
+/** The file system in which a daemon holds a rank or is in standby-replay; undefined for a standby daemon. */
 export const filesystemOfDaemon = ({ filesystems, mdsRoles }: FsMap, gid: bigint): Filesystem | undefined =>
   filesystems.get(mdsRoles.get(gid) ?? FSCID_NONE)
 
@@ -29,14 +29,17 @@ export const allDaemons = ({ standbyDaemons, filesystems }: FsMap): readonly Mds
 export const daemonNamed = (map: FsMap, name: string): MdsInfo | undefined =>
   allDaemons(map).find((info) => info.name === name)
 
-/** Whether a daemon with more formats may join: no other has to read them. Source: ceph src/mds/FSMap.h is_upgradeable. */
+/**
+ * Whether a daemon with more compat features may join the file system, because no other daemon would have to support them.
+ * Source: ceph src/mds/FSMap.h is_upgradeable.
+ */
 const isUpgradeable = ({ mdsMap }: Filesystem): boolean =>
   // Differs (accepts): in every release, a newer MDS may join a file system whose ranks are all down; Ceph allows that since 17.2.7.
   mdsMap.in.size === 0 ||
   (!hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) && (mdsMap.in.size === 1 || mdsMap.up.size === 0))
 
 /**
- * A standby daemon that can serve `fs`: one that prefers it, else one without a preference, else any other if `fs` allows
+ * A standby daemon that can serve `fs`: one whose mds_join_fs names it, else one without mds_join_fs, else any other if `fs` allows
  * that.
  */
 export const availableStandby = ({ standbyDaemons }: FsMap, fs: Filesystem): MdsInfo | undefined => {
@@ -57,16 +60,17 @@ export const availableStandby = ({ standbyDaemons }: FsMap, fs: Filesystem): Mds
   )
 }
 
-/** The daemon that takes over `rank`: its follower, else a standby daemon. While the follower is frozen, no daemon takes over. */
+/**
+ * The daemon that takes over `rank`: its standby-replay daemon, else a standby daemon. While the standby-replay daemon is frozen, no daemon
+ * takes over.
+ */
 export const replacementFor = (map: FsMap, fs: Filesystem, rank: number): MdsInfo | undefined => {
   const follower = followerOf(fs.mdsMap, rank)
   if (follower === undefined) return availableStandby(map, fs)
   return isFrozen(follower) ? undefined : follower
 }
 
-/** Pools that file systems live in. Source: ceph src/mds/FSMap.cc FSMap::pool_in_use. */
-
-/** Whether a file system keeps its metadata or data in the pool. */
+/** Whether a file system keeps its metadata or data in the pool. Source: ceph src/mds/FSMap.cc FSMap::pool_in_use. */
 export const isPoolInUse = (map: FsMap, pool: bigint): boolean =>
   [...map.filesystems.values()].some(
     ({ mdsMap }) => mdsMap.metadataPool === pool || mdsMap.dataPools.includes(pool),

@@ -1,5 +1,5 @@
 /**
- * The fsmap: all file systems, and the MDS daemons that serve none.
+ * The fsmap: all file systems, and the standby MDS daemons.
  *
  * Grammar: FSMap = versioned 7/6 or 8/6 { u32 epoch, u64 next_filesystem_id, i32 legacy_client_fscid, CompatSet default,
  *            bool enable_multiple, array of Filesystem, map u64 gid → i32 fscid, map u64 → mds_info_t standbys,
@@ -38,7 +38,7 @@ export interface FsMap {
   readonly mdsRoles: ReadonlyMap<bigint, number>
   readonly standbyDaemons: ReadonlyMap<bigint, MdsInfo>
   readonly standbyEpochs: ReadonlyMap<bigint, number>
-  /** When this epoch was made; from release 19 on. */
+  /** When this epoch was created; from release 19 on. */
   readonly btime?: Utime
 }
 

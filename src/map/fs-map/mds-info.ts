@@ -1,5 +1,5 @@
 /**
- * One MDS daemon, as the map knows it.
+ * The entry of one MDS daemon in the fsmap.
  *
  * Grammar: mds_info_t = versioned 10/4 { u64 gid, string name, i32 rank, i32 inc, i32 state, u64 state_seq, addrvec,
  *          utime laggy_since, i32 -1, string "", set of i32 export_targets, u64 features, i32 join_fscid, bool false,
@@ -67,7 +67,7 @@ export interface MdsInfo {
   readonly gid: bigint
   readonly name: string
   readonly rank: number
-  /** Incarnation: the epoch in which it got its rank. */
+  /** Incarnation: the epoch in which the daemon got its rank. */
   readonly inc: number
   /** One of MDS_STATE. */
   readonly state: number
@@ -150,7 +150,7 @@ const encodeShared = (w: Writer, info: MdsInfo, addrs: typeof encodeEntityAddrve
   w.u64(info.stateSeq)
   addrs(w, info.addrs)
   encodeUtime(w, info.laggySince)
-  // The rank and name that it was a standby for, unused since Nautilus.
+  // The rank and the name for which the daemon was a standby; unused since Nautilus.
   w.i32(MDS_RANK_NONE)
   w.string('')
   w.set(info.exportTargets, byNumber, (out, rank) => out.i32(rank))

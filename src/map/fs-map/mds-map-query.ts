@@ -11,7 +11,7 @@ export const isLaggy = ({ laggySince }: MdsInfo): boolean =>
 
 export const isFrozen = ({ flags }: MdsInfo): boolean => (flags & MDS_FROZEN) !== 0n
 
-/** Between taking a rank over and serving clients again. */
+/** Whether the daemon has taken over a rank and is not active yet: replay, resolve, reconnect, rejoin or clientreplay. */
 const isRecovering = ({ state }: MdsInfo): boolean =>
   state >= MDS_STATE.REPLAY && state <= MDS_STATE.CLIENTREPLAY
 
@@ -37,7 +37,7 @@ export const holderOf = ({ up, mdsInfo }: MdsMap, rank: number): MdsInfo | undef
   return gid === undefined ? undefined : mdsInfo.get(gid)
 }
 
-/** The daemon that replays a rank's journal to take over. */
+/** The standby-replay daemon of a rank. */
 export const followerOf = ({ mdsInfo }: MdsMap, rank: number): MdsInfo | undefined =>
   [...mdsInfo.values()].find((info) => info.rank === rank && info.state === MDS_STATE.STANDBY_REPLAY)
 

@@ -1,8 +1,8 @@
 /**
  * One file system's map: its ranks, the daemons that hold them, its pools and settings.
  *
- * Grammar: versioned 5/4, fields in the order of `decodeMdsMap`; in the middle u16 16, a version of its own. What it brings
- *          later is at the end: 17 string bal_rank_mask, 18 u64 max_xattr_size, 19 u64 qdb leader, set of u64 qdb members.
+ * Grammar: versioned 5/4, fields in the order of `decodeMdsMap`; among them a u16 extended version, at least 16. Later extended
+ *          versions append fields: 17 string bal_rank_mask, 18 u64 max_xattr_size, 19 u64 qdb leader, set of u64 qdb members.
  * Source: ceph src/mds/MDSMap.h, MDSMap.cc.
  */
 import { byBigint, byNumber } from '../../base/ordered.ts'
@@ -67,7 +67,7 @@ export interface MdsMap {
   readonly explicitlyAllowedFeatures: number
   readonly inlineDataEnabled: boolean
   readonly compat: CompatSet
-  /** Since release 18. Older maps lack it, which means NO_MDS_EXTRAS. */
+  /** The fields that exist since release 18. When they are absent, NO_MDS_EXTRAS applies. */
   readonly extras?: MdsMapExtras
 }
 
@@ -81,7 +81,7 @@ export interface MdsMapExtras {
 }
 
 export interface QuiesceDb {
-  /** 0 for none. */
+  /** The leader's global id; 0 for none. */
   readonly leader: bigint
   readonly members: ReadonlySet<bigint>
 }

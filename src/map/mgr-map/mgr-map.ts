@@ -5,7 +5,7 @@
  *            map u64 → StandbyInfo, set of string modules, map string → string services, array of ModuleInfo,
  *            utime active_change, map u32 release → set of string, u64 features, u32 last_failure_osd_epoch,
  *            array of addrvec clients, array of string their names,
- *            version 14: u64 flags, set of string modules that are off though always on }
+ *            version 14: u64 flags, set of string force-disabled always-on modules }
  *          StandbyInfo = versioned 4/1 { u64 gid, string name, set of string (names of modules), array of ModuleInfo,
  *            u64 features }
  * Source: ceph src/mon/MgrMap.h. Version 11 lacks the clients' names; older ones are refused.
@@ -27,7 +27,7 @@ export interface MgrStandby {
   readonly mgrFeatures: bigint
 }
 
-/** A messenger inside the active manager, which is blocklisted with it. */
+/** A client inside the active manager, which is blocklisted together with the manager. */
 export interface MgrClientAddrs {
   readonly name: string
   readonly addrs: EntityAddrvec
@@ -36,7 +36,7 @@ export interface MgrClientAddrs {
 export interface MgrMap {
   readonly epoch: number
   readonly activeAddrs: EntityAddrvec
-  /** 0 for none. */
+  /** 0 when no manager is active. */
   readonly activeGid: bigint
   readonly available: boolean
   readonly activeName: string
@@ -52,11 +52,11 @@ export interface MgrMap {
   readonly activeMgrFeatures: bigint
   readonly lastFailureOsdEpoch: number
   readonly clients: readonly MgrClientAddrs[]
-  /** Since release 18; older maps lack it, and so do maps in which nothing was switched off before release 20. */
+  /** Exists since release 18. Before release 20, a map has it only if an operator has switched something off. */
   readonly control?: MgrControl
 }
 
-/** What operators have switched off. */
+/** The settings with which an operator disables all managers, or single always-on modules. */
 export interface MgrControl {
   /** See MGR_FLAG. */
   readonly flags: bigint
@@ -104,7 +104,7 @@ const UNTIL_PACIFIC: MgrMap['alwaysOnModules'] = new Map([
   [RELEASE.pacific, new Set(SINCE_OCTOPUS)],
 ])
 
-/** Modules that are always on, as a monitor of `release` knows them. Source: ceph src/mon/MgrMonitor.cc always_on_modules. */
+/** The always-on modules by release, as a monitor of `release` lists them. Source: ceph src/mon/MgrMonitor.cc always_on_modules. */
 export const alwaysOnModulesOf = (release: number): MgrMap['alwaysOnModules'] =>
   release <= RELEASE.pacific
     ? UNTIL_PACIFIC
@@ -115,7 +115,7 @@ export const alwaysOnModulesOf = (release: number): MgrMap['alwaysOnModules'] =>
         ]),
       )
 
-/** mgr_initial_modules by default, up to release 19. */
+/** The default of mgr_initial_modules, up to release 19. */
 export const INITIAL_MODULES: readonly string[] = ['restful', 'iostat', 'nfs']
 
 /** The initial value, before any map is known. */

@@ -11,11 +11,11 @@ import type { Writer } from '../../codec/writer.ts'
 
 /** Each type is one of CRYPTO_TYPE. */
 export interface CipherPolicy {
-  /** Raised when all service keys are replaced. */
+  /** Increases when all service keys are replaced. */
   readonly authEpoch: number
   /** Type of the rotating service keys. */
   readonly service: number
-  /** Types of the keys with which an entity may log in. */
+  /** Types of the keys with which an entity may authenticate. */
   readonly allowed: ReadonlySet<number>
   /** Type of the keys that monitors create. */
   readonly preferred: number

@@ -21,12 +21,12 @@ export const monInfo = (name: string, publicAddrs: EntityAddrvec): MonInfo => ({
   crushLoc: new Map(),
 })
 
-/** What a member must support: persistent and optional features. */
+/** The features that every monitor in the map must support: the persistent and the optional features. */
 export const requiredMonFeatures = (map: MonMap): bigint => map.persistentFeatures | map.optionalFeatures
 
 const ranksAreExplicit = (map: MonMap): boolean => (requiredMonFeatures(map) & MON_FEATURE.nautilus) !== 0n
 
-/** `map` raised to `release`, with `monFeatures` added to the required features; nothing is removed. */
+/** `map` with min_mon_release raised to `release`, and with `monFeatures` added to the persistent features; nothing is removed. */
 export const raisedTo = (map: MonMap, release: number, monFeatures: bigint): MonMap => {
   const raised = {
     ...map,
@@ -38,13 +38,14 @@ export const raisedTo = (map: MonMap, release: number, monFeatures: bigint): Mon
   return { ...raised, mons, ciphers: UPGRADED_CIPHERS }
 }
 
-/**
- * Whether monitors write into this map when each member joined: since 19.2.4, where the map does not have a cipher policy yet.
- */
+/** Whether the map records when each monitor was added. Ceph does so since 19.2.4, whose maps have no cipher policy yet. */
 const datesMembers = ({ ciphers, mons }: MonMap): boolean =>
   ciphers !== undefined || [...mons.values()].some(({ timeAdded }) => timeAdded !== undefined)
 
-/** Adds `mon`, which joins at `now`. Its name and addresses must be new; asserts otherwise. A tiebreaker that returns does not lead. */
+/**
+ * Adds `mon`, which joins at `now`. Its name and addresses must be new; asserts otherwise. A monitor with the tiebreaker's name is
+ * disallowed as leader.
+ */
 export const addMon = (map: MonMap, mon: MonInfo, now = UTIME_ZERO): MonMap => {
   invariant(!map.mons.has(mon.name), `mon.${mon.name} is already in the monmap`)
   invariant(
@@ -77,13 +78,13 @@ export const removeMon = (map: MonMap, name: string): MonMap => {
 }
 
 /**
- * The map with only the monitors `names`, for when the others are lost. If none of them may lead, all but the tiebreaker may again:
- * there would be no quorum to allow it.
+ * The map with only the monitors `names`, for recovery after the others are lost. If all of them are disallowed as leaders, all but the
+ * tiebreaker are allowed again, because no quorum could form to change that.
  */
 export const withOnlyMons = (map: MonMap, names: readonly string[]): MonMap => {
   const left = {
     ...map.ranks.filter((name) => !names.includes(name)).reduce(removeMon, map),
-    // There are no other monitors that could still know a removed rank.
+    // No monitor is left that could still refer to a removed rank.
     removedRanks: new Set<number>(),
     stretchMarkedDownMons: new Set(names.filter((name) => map.stretchMarkedDownMons.has(name))),
   }
@@ -134,7 +135,7 @@ export const initialMonMap = (fsid: string, mons: readonly MonInfo[], now: Utime
     lastChanged: now,
   })
 
-/** The monitors that `moves` names are at other addresses. */
+/** Changes the addresses of monitors. `moves` maps names to new addresses; unknown names are ignored. */
 export const moveMons = (map: MonMap, moves: ReadonlyMap<string, EntityAddrvec>): MonMap => {
   let moved = map
   for (const [name, publicAddrs] of moves) {

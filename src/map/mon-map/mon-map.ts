@@ -30,12 +30,12 @@ import { releaseOfMonFeatures } from './mon-feature.ts'
 export interface MonInfo {
   readonly name: string
   readonly publicAddrs: EntityAddrvec
-  /** Clients prefer the lowest. */
+  /** Clients prefer the monitors with the lowest value. */
   readonly priority: number
   readonly weight: number
-  /** Its CRUSH location: bucket type → bucket name. */
+  /** The monitor's CRUSH location: bucket type → bucket name. */
   readonly crushLoc: ReadonlyMap<string, string>
-  /** When it joined; since 19.2.4. */
+  /** When the monitor was added; since 19.2.4. */
   readonly timeAdded?: Utime
 }
 
@@ -60,7 +60,7 @@ export interface MonMap {
   readonly stretchModeEnabled: boolean
   readonly tiebreakerMon: string
   readonly stretchMarkedDownMons: ReadonlySet<string>
-  /** Since 19.2.6 and 20.2.4. Older maps lack it, and are encoded again without it. */
+  /** Exists since 19.2.6 and 20.2.4. A map that was decoded without it is also encoded without it. */
   readonly ciphers?: CipherPolicy
 }
 
@@ -174,7 +174,7 @@ const encodeOldMonMap = (w: Writer, map: MonMap): void => {
   encodeUtime(w, map.created)
 }
 
-// Every client gets the map twice when it connects.
+// The encodings are cached, because every client gets the map twice when it connects.
 const oldMonMapBytes = encodedOnce(encodeOldMonMap)
 
 /** The bytes that are sent, stored, and compared in probes. */
@@ -187,7 +187,7 @@ export const monMapBytesFor = (map: MonMap, features: bigint): Buffer =>
 /** Default ports of monitors. Source: ceph src/msg/msg_types.h CEPH_MON_PORT_IANA, CEPH_MON_PORT_LEGACY. */
 export const MON_PORT = { msgr2: 3300, legacy: 6789 } as const
 
-/** In stretch mode neither the tiebreaker nor a monitor of a site that is down may lead. */
+/** Whether a monitor is disallowed as leader. In stretch mode that includes the tiebreaker and the monitors of a site that is down. */
 export const isDisallowed = (map: MonMap, name: string): boolean =>
   map.disallowedLeaders.has(name) ||
   (map.stretchModeEnabled && (name === map.tiebreakerMon || map.stretchMarkedDownMons.has(name)))

@@ -16,7 +16,7 @@ const inRankOrder = (map: MonMap): readonly MonInfo[] =>
 
 const joined = (names: ReadonlySet<string>): string => [...names].sort(byBytes).join(',')
 
-/** `{datacenter=a}`. */
+/** A monitor's CRUSH location as text, such as `{datacenter=a}`. */
 export const printLocation = (loc: ReadonlyMap<string, string>): string =>
   `{${sortedEntries(loc, byBytes)
     .map(([type, bucket]) => `${type}=${bucket}`)
@@ -24,7 +24,7 @@ export const printLocation = (loc: ReadonlyMap<string, string>): string =>
 
 const isTentacle = ({ ciphers }: MonMap): boolean => ciphers !== undefined
 
-/** The suffix that Ceph appends to some names up to release 19. */
+/** The suffix that Ceph appends to two JSON keys up to release 19. */
 const colonOf = (map: MonMap): string => (isTentacle(map) ? '' : ': ')
 
 /** Lines of `ceph mon dump`, each ending in a newline. */

@@ -51,5 +51,5 @@ export const ranksByAddr = (mons: ReadonlyMap<string, MonInfo>): readonly string
     .sort((a, b) => compareAddr(rankAddr(a), rankAddr(b)) || byBytes(a.name, b.name))
     .map((mon) => mon.name)
 
-/** How many of `size` monitors make a quorum. */
+/** The size of the smallest quorum of `size` monitors. */
 export const minQuorum = (size: number): number => Math.floor(size / 2) + 1

@@ -8,7 +8,7 @@ import { addMon, monInfo, removeMon, renameMon } from './edit.ts'
 import type { MonMap } from './mon-map.ts'
 import { monOfAddrs, ranksByAddr } from './rank.ts'
 
-/** Name of a monitor of which only the address is known, followed by a letter. */
+/** The name prefix of a monitor of which only the address is known; a letter follows it. */
 export const UNNAMED = 'noname-'
 
 /** Gives `name` to the unnamed monitor at `addrs`, if there is one. */
@@ -18,8 +18,8 @@ export const nameMon = (map: MonMap, name: string, addrs: EntityAddrvec): MonMap
 }
 
 /**
- * `map` with exactly the monitors `members`: mon.`own` at `addrs`, and those that it lacks at no address yet. Also gives the
- * addresses of the monitors that were removed: any of them may turn out to be a member.
+ * `map` with exactly the monitors `members`. Missing members are added: mon.`own` at `addrs`, the others at a placeholder address. Also
+ * returns the addresses of the removed monitors, because any of them may turn out to belong to a member.
  */
 export const withMembers = (
   map: MonMap,

@@ -1,5 +1,5 @@
 /**
- * The part of an incremental that concerns single OSDs, in Ceph's order: max_osd, weights, affinities, states,
+ * Applies the part of an incremental that concerns single OSDs, in Ceph's order: max_osd, weights, affinities, states,
  * addresses, history.
  * Source: ceph src/osd/OSDMap.cc OSDMap::apply_incremental, set_max_osd, set_weight, set_primary_affinity.
  */
@@ -14,10 +14,10 @@ import { NO_OSD, type Osd, type OsdMap } from './osd-map.ts'
 
 type OsdPart = Pick<OsdMap, 'osds' | 'hasPrimaryAffinity'>
 
-/** An OSD of the map that is being made. */
+/** A mutable copy of an OSD, in the map that is being built. */
 type Copy = { -readonly [Field in keyof Osd]: Osd[Field] }
 
-// With all fields named, a copy takes a fraction of the time that it takes with a spread, and an epoch may change every OSD.
+// Copying field by field is several times faster than an object spread, and an epoch may change every OSD.
 const copyOf = (osd: Osd): Copy => ({
   state: osd.state,
   weight: osd.weight,
@@ -82,8 +82,8 @@ interface Applied {
   readonly result: E.Either<DecodeError, OsdPart>
 }
 
-// The last incremental that was applied to an array of OSDs. A leader applies an incremental several times while it completes
-// its other fields, and then gets the same OSDs, whose encoding is known.
+// The last incremental that was applied to an array of OSDs. A leader applies its pending incremental several times while it
+// fills in the other fields. With this cache it gets the same OSD objects each time, so their cached encoding stays valid.
 const lastApplied = new Memo<OsdMap['osds'], Applied>()
 
 /** The OSDs after `inc`; `map` already has the epoch and time of `inc`. Errors: BadValue for an OSD at or above max_osd. */
@@ -161,7 +161,7 @@ const weigh = (osd: Copy, weight: number): void => {
 
 const wipes = (osd: Osd, bits: number): boolean => (osd.state & bits & OSD_STATE.EXISTS) !== 0
 
-// An OSD that ceases to exist keeps its weight and loses everything else.
+// Toggles state bits. An OSD that ceases to exist keeps its weight and loses everything else.
 const flip = (osd: Copy, bits: number, map: OsdMap): void => {
   if (wipes(osd, bits)) {
     Object.assign(osd, NO_OSD, { weight: osd.weight })

@@ -1,6 +1,6 @@
 /**
  * Computes the next epoch's map from the current map and an incremental. Every monitor and OSD does the same and compares
- * the checksum of the result, so the order of the steps and all exceptions must be the same as in Ceph.
+ * the checksum of the result, so the order of the steps and all special cases must be the same as in Ceph.
  * Source: ceph src/osd/OSDMap.cc OSDMap::apply_incremental.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -199,7 +199,7 @@ const withProfiles = (map: OsdMap, inc: Incremental): OsdMap['erasureCodeProfile
     inc.newErasureCodeProfiles,
   )
 
-// An existing entry keeps its expiry time.
+// An address that is already on the blocklist keeps its expiry time.
 const withBlocklist = <K, V>(
   list: ReadonlyMap<K, V>,
   added: ReadonlyMap<K, V>,
@@ -216,7 +216,10 @@ const withFlags = (
     keysWhere(changes, (bits) => bits === 0),
   )
 
-/** A leader applies an incremental several times while it completes it, and what is known about a map belongs to the object. */
+/**
+ * Caches a decoder's result for each buffer. A leader applies its pending incremental several times, and the caches of a map are keyed by
+ * object identity, so each decoding must return the same object.
+ */
 export const decodedOnce = <A>(decode: (bytes: Buffer) => A): ((bytes: Buffer) => A) => {
   const decoded = new WeakMap<Buffer, A>()
   return (bytes) => {

@@ -1,6 +1,6 @@
 /**
- * Each new epoch removes the exceptions to CRUSH's choice (pg_upmap, pg_upmap_items) that the pool's rule no longer allows,
- * or that change nothing. Otherwise a changed rule or weight could leave several copies in one failure domain.
+ * Each new epoch removes the upmaps (pg_upmap, pg_upmap_items) that the pool's rule no longer allows, or that have no effect.
+ * Otherwise a changed rule or weight could leave several replicas in one failure domain.
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_pg_upmaps, clean_pg_upmaps; src/crush/CrushWrapper.cc verify_upmap.
  */
 import type { Work } from '../../base/work.ts'
@@ -12,7 +12,7 @@ import type { OsdMap, UpmapItems } from './osd-map.ts'
 import { choosesSame, mappedOsds } from './placement.ts'
 import type { Pool } from './pool.ts'
 
-/** `inc`, which turns `old` into `next`, changed so that it adds no needless exceptions and removes existing ones. */
+/** Amends `inc`, which turns `old` into `next`, so that it adds no invalid or redundant upmaps, and removes those that exist. */
 export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   const newPgUpmap = new Map(inc.newPgUpmap)
   const oldPgUpmap = new Set(inc.oldPgUpmap)
@@ -33,8 +33,8 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
 }
 
 /**
- * The groups with an exception for which `inc` changes anything that the verdict depends on. A balanced cluster has an exception
- * for a large part of its groups, and an OSD that goes down or up concerns none of them.
+ * The PGs whose upmaps must be validated again, because `inc` changes something that their validity depends on. A balanced cluster
+ * has upmaps for a large share of its PGs, and an OSD that goes down or up affects none of them.
  */
 const doubtfulGroups = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<PgKey> => {
   const kinds = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
@@ -55,8 +55,8 @@ const doubtfulGroups = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<P
 }
 
 /**
- * `inc` without the upmap primaries that CRUSH does not choose or chooses first, or whose PG loses its other exceptions. A merge
- * that concerns a PG with an exception removes all of its pool.
+ * Amends `inc` so that it removes each pg_upmap_primary whose OSD CRUSH does not choose or already chooses first, or whose PG loses
+ * its other upmaps. If a PG with an upmap takes part in a merge, all upmap primaries of its pool are removed.
  */
 export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   if (next.pgUpmapPrimaries.size === 0) return inc
@@ -89,7 +89,7 @@ const isMerging = (map: OsdMap, pg: PgKey): boolean => {
   return pool === undefined || seed >= pool.pgNumPending || isMergeTarget(pool, seed)
 }
 
-/** The group's pairs that still have an effect; `none` when the group must have no exception at all. */
+/** The PG's pg_upmap_items pairs that still have an effect; `none` when all upmaps of the PG must be removed. */
 const validate = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
   const pool = map.pools.get(poolOfPgKey(pg))
   if (pool === undefined || isMerging(map, pg)) return 'none'
@@ -104,12 +104,13 @@ const validate = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
   if (items === undefined) return []
   const kept = items.filter(([from, to]) => raw.includes(from) && !isOut(to))
   if (kept.length === 0) return 'none'
-  // Differs (timing): When a PG loses some of its upmap pairs, the others are checked at once; in Ceph, with the next epoch.
+  // Differs (timing): when some pg_upmap_items pairs of a PG are removed as obsolete, the remaining pairs are validated in the same osdmap
+  // epoch; Ceph validates them in the next epoch.
   return kept.length < items.length ? validate({ ...map, pgUpmapItems: new Map([[pg, kept]]) }, pg) : kept
 }
 
 /**
- * Whether a group that is about to be removed will be merged into this one.
+ * Whether the PG with this seed is the target of a pending merge.
  * Source: pg_pool_t::is_pending_merge, pg_t::get_parent.
  */
 const isMergeTarget = (pool: Pool, seed: number): boolean => {

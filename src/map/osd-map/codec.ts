@@ -1,8 +1,8 @@
 /**
- * Bytes of a full OSDMap. All monitors and OSDs must produce the same bytes, because incrementals contain their checksum.
+ * The encoding of a full OSDMap. All monitors and OSDs must produce the same bytes, because incrementals contain their checksum.
  *
  * Grammar: versioned 8/7 { client section versioned 9/1, osd section versioned 9/1, u32 crc };
- *          client section is 10/1 when OSDs must be of release 18 at least;
+ *          client section is 10/1 when require_osd_release is 18 or newer;
  *          osd section is 10/1 in stretch mode and 11/1 with range blocklist entries.
  *          crc is crc32c from seed 0xffffffff over everything from the first byte to the crc.
  * Source: ceph src/osd/OSDMap.cc OSDMap::encode, decode. Sections older than Nautilus are refused.
@@ -60,11 +60,11 @@ export const osdMapChecksum = (map: OsdMap): number =>
 const crcOfPieces = (pieces: readonly Buffer[]): number =>
   pieces.reduce((crc, piece) => crc32c(crc, piece), CRC_SEED)
 
-// Everything except the checksum.
+// The encoded map without its checksum, in chunks.
 const osdMapPieces = (map: OsdMap, features: bigint): readonly Buffer[] => {
   const columns = osdColumns(map.osds)
   const wanted = formOfFeatures(features)
-  // A client must read them or refuse the map; otherwise it would use the wrong primary.
+  // Existing upmap primaries are encoded for every client: one that did not see them would use the wrong primary.
   const form = { ...wanted, hasUpmapPrimaries: wanted.hasUpmapPrimaries || map.pgUpmapPrimaries.size > 0 }
   const clientV = form.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V
   const sections = [
@@ -78,15 +78,15 @@ const osdMapPieces = (map: OsdMap, features: bigint): readonly Buffer[] => {
 export const osdMapCrc = (bytes: Buffer): number => bytes.readUInt32LE(bytes.length - CRC_BYTES)
 
 /**
- * The map of `bytes`.
+ * Decodes a full map and verifies its checksum.
  *
  * Errors: decoding errors, and BadValue when the checksum does not match the bytes.
  */
 export const osdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> => checkedMap(bytes, PLAIN)
 
 /**
- * The same as a monitor keeps it: see exceptions.ts. Most of a large map is the same in all epochs. What has the same bytes as in
- * `like` is taken from there instead of being decoded, and so is all that is remembered about it.
+ * Like `osdMapOf`, but keeps large upmap and temporary-mapping tables packed, as a monitor does; see `PackedGroups`. Most of a large map
+ * is the same in all epochs, so parts that have the same bytes as in `like` are shared with it, together with their cached results.
  */
 export const packedOsdMapOf = (bytes: Buffer, like?: OsdMap): E.Either<DecodeError, OsdMap> =>
   checkedMap(bytes, { exceptions: decodePackedExceptions, like })
@@ -171,7 +171,7 @@ const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
   }),
 ]
 
-// After a power failure it has an entry for each client of a file system or an image.
+// Cached, because after a power failure the blocklist has an entry for each CephFS or RBD client.
 const blocklistBytes = encodedOnce(field.encodeBlocklist)
 
 const encodeRest = (w: Writer, map: OsdMap): void => {
@@ -216,7 +216,7 @@ const decodeWith = (r: Reader, how: Decoding): OsdMap =>
     return map
   })
 
-/** Reads over `pieces` if they come next. */
+/** Skips `pieces` if the reader's next bytes equal them, and returns whether it did. */
 const skipped = (r: Reader, pieces: readonly Buffer[]): boolean => {
   const ahead = r.ahead()
   let at = 0

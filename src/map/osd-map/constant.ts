@@ -1,4 +1,4 @@
-/** Bits and numbers of the OSDMap, under Ceph's spelling. Source: ceph src/include/rados.h, src/osd/osd_types.h. */
+/** The flags and constants of the OSDMap, with Ceph's names. Source: ceph src/include/rados.h, src/osd/osd_types.h. */
 
 /** Bits of an OSD's state. */
 export const OSD_STATE = {
@@ -65,7 +65,7 @@ export const OSDMAP_SEMIHIDDEN_FLAGS =
 export const OSDMAP_LEGACY_REQUIRE_FLAGS =
   OSDMAP_FLAG.REQUIRE_JEWEL | OSDMAP_FLAG.REQUIRE_KRAKEN | OSDMAP_FLAG.REQUIRE_LUMINOUS
 
-// In the order in which Ceph prints them; the first two have no name.
+// In the order in which Ceph prints them. NEARFULL and FULL are not printed.
 const FLAG_NAMES: readonly (readonly [number, string])[] = [
   [OSDMAP_FLAG.PAUSERD, 'pauserd'],
   [OSDMAP_FLAG.PAUSEWR, 'pausewr'],

@@ -29,7 +29,7 @@ export function* printOsdMap(map: OsdMap, release: number = RELEASE.pacific): Wo
 export const printOsds = (map: OsdMap): Work<string> => printEach(osdIds(map), (id) => printOsd(map, id))
 
 function* printEach<A>(items: Iterable<A>, print: (item: A) => string): Work<string> {
-  // Joining makes one flat string of a line's pieces.
+  // `join` flattens each line, which V8 would otherwise keep as a tree of concatenated strings.
   return (yield* mapped(items, (item) => [print(item), '\n'].join(''))).join('')
 }
 

@@ -67,13 +67,13 @@ export const poolJson = (
 
 const SHARDS_MAX = 128
 
-/** `{1,2}`. */
+/** A bit set of shards as text, such as `{1,2}`. */
 const printShards = (shards: bigint): string => {
   const ids = Array.from({ length: SHARDS_MAX }, (_, shard) => shard)
   return `{${ids.filter((shard) => ((shards >> BigInt(shard)) & 1n) !== 0n).join(',')}}`
 }
 
-/** A pool in selfmanaged mode has snapshots that clients number; in pool mode it has named ones. */
+/** Whether the pool has named pool snapshots, as opposed to self-managed snapshots. */
 const isPoolSnapsMode = (pool: Pool): boolean => (pool.flags & POOL_FLAG.POOL_SNAPS) !== 0n
 
 const snapsJson = (pool: Pool): JsonRecord => ({
@@ -116,7 +116,7 @@ const cachingJson = (pool: Pool): JsonRecord => ({
 })
 
 const GRADE_ONE = 1_000_000
-// Keeps a mistyped count from using up the memory.
+// Keeps a mistyped hit_set_count from exhausting memory.
 const GRADES_MAX = 10_000
 
 /** Weight of each hit set, newest first, in millionths. Source: ceph src/osd/osd_types.h pg_pool_t::calc_grade_table. */
@@ -140,7 +140,7 @@ const RJENKINS = 2
 const objectHashName = (hash: number): string =>
   hash === RJENKINS ? 'rjenkins' : hash === 1 ? 'linux' : 'unknown'
 
-// ` name value` when the condition holds.
+// The text with a leading space if the condition holds; otherwise the empty string.
 const when = (condition: boolean, text: string): string => (condition ? ` ${text}` : '')
 
 /** What follows `pool 1 'name' ` in `ceph osd dump`. */

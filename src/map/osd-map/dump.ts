@@ -41,7 +41,7 @@ export function* osdMapDump(map: OsdMap, release: number = RELEASE.pacific): Wor
     require_min_compat_client: releaseName(map.requireMinCompatClient),
     min_compat_client: releaseName(minCompatClient(map)),
     require_osd_release: releaseName(map.requireOsdRelease),
-    // Crimson OSDs are never admitted.
+    // Monclave never lets Crimson OSDs boot.
     ...(release >= SINCE.readBalance ? { allow_crimson: false } : {}),
     pools: sortedEntries(map.pools, byBigint).map(([id, pool]) => ({
       pool: id,

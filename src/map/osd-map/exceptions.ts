@@ -1,6 +1,6 @@
 /**
- * The exceptions to CRUSH's placement: temporary mappings and upmaps. A monitor keeps large maps of them packed; see
- * packed-groups.ts. Other programs get ordinary maps.
+ * The codecs of the per-PG tables that override CRUSH's placement: temporary mappings (pg_temp, primary_temp) and upmaps. A monitor
+ * keeps large tables in encoded form; see `PackedGroups`. Other programs decode them to ordinary Maps.
  */
 import { Memo } from '../../base/memo.ts'
 import type { Reader } from '../../codec/reader.ts'
@@ -44,7 +44,7 @@ export const OSD_PAIRS: ExceptionValue<UpmapItems> = {
   encode: encodeItems,
 }
 
-/** Smaller maps are cheap enough as they are. */
+/** The number of entries from which a table is packed. Smaller tables are cheap enough as ordinary Maps. */
 export const PACKED_SIZE_MIN = 256
 
 export type DecodeExceptions = <V>(r: Reader, value: ExceptionValue<V>) => Exceptions<V>
@@ -73,7 +73,7 @@ const packedIfLarge = <V>(map: Exceptions<V>, value: ExceptionValue<V>): Excepti
   return isLarge ? (PackedGroups.of(value, exceptionBytes(map, value)) ?? map) : new Map(map)
 }
 
-/** The same map, of whose exceptions the large ones are packed, and no others. */
+/** The same osdmap with its large override tables packed, and its small ones as ordinary Maps. */
 export const withPackedExceptions = (map: OsdMap): OsdMap => ({
   ...map,
   pgTemp: packedIfLarge(map.pgTemp, OSD_LIST),

@@ -1,5 +1,5 @@
 /**
- * Bytes of an incremental.
+ * The encoding of an incremental osdmap.
  *
  * Grammar: versioned 8/7 { client section versioned 8/1, osd section versioned 9/1, u32 inc_crc, u32 full_crc };
  *          client section is 9/1 with the features of release 18;
@@ -55,7 +55,7 @@ const crcOf = (bytes: Buffer): number => {
 export const fullCrcOf = (bytes: Buffer): number => bytes.readUInt32LE(bytes.length - CRC_BYTES)
 
 /**
- * The incremental of `bytes`.
+ * Decodes an incremental and verifies its checksum.
  *
  * Errors: decoding errors, and BadValue when inc_crc does not match the bytes.
  */

@@ -14,13 +14,13 @@ import type { OsdXinfo } from './osd-info.ts'
 import { NO_STRETCH_MODE, type StretchMode, type UpmapItems } from './osd-map.ts'
 import type { Pool } from './pool.ts'
 
-/** Maps are keyed by OSD id, pool id or placement group; `old…` fields name what is removed. */
+/** Maps are keyed by OSD id, pool id or PG; `old…` fields name what is removed. */
 export interface Incremental {
   readonly fsid: string
-  /** The epoch that it leads to. */
+  /** The epoch of the resulting map. */
   readonly epoch: number
   readonly modified: Utime
-  /** -1 leaves the map's value, in this and the next two. */
+  /** In this and the next two fields, -1 means unchanged. */
   readonly newPoolMax: bigint
   readonly newFlags: number
   readonly newMaxOsd: number
@@ -35,12 +35,12 @@ export interface Incremental {
   readonly newUpCluster: ReadonlyMap<number, PackedAddrs>
   readonly newHbBackUp: ReadonlyMap<number, PackedAddrs>
   readonly newHbFrontUp: ReadonlyMap<number, PackedAddrs>
-  /** Bits to flip; 0 means UP. */
+  /** The OSD_STATE bits to toggle; 0 means UP. */
   readonly newState: ReadonlyMap<number, number>
   readonly newWeight: ReadonlyMap<number, number>
-  /** Empty removes. */
+  /** An empty list removes the PG's pg_temp. */
   readonly newPgTemp: ReadonlyMap<PgKey, readonly number[]>
-  /** -1 removes. */
+  /** -1 removes the PG's primary_temp. */
   readonly newPrimaryTemp: ReadonlyMap<PgKey, number>
   readonly newPrimaryAffinity: ReadonlyMap<number, number>
   readonly newErasureCodeProfiles: ReadonlyMap<string, StringMap>
@@ -53,7 +53,7 @@ export interface Incremental {
   readonly oldPgUpmapPrimaries: ReadonlySet<PgKey>
   readonly newRemovedSnaps: ReadonlyMap<bigint, SnapIntervals>
   readonly newPurgedSnaps: ReadonlyMap<bigint, SnapIntervals>
-  /** Zero leaves the map's value. */
+  /** In this and the next field, zero means unchanged. */
   readonly newLastUpChange: Utime
   readonly newLastInChange: Utime
   readonly newUpThru: ReadonlyMap<number, number>
@@ -66,16 +66,16 @@ export interface Incremental {
   readonly clusterSnapshot: string
   readonly newUuid: ReadonlyMap<number, string>
   readonly newXinfo: ReadonlyMap<number, OsdXinfo>
-  /** Features with which it is encoded. */
+  /** The features with which the incremental is encoded. */
   readonly encodeFeatures: bigint
-  /** A negative ratio leaves the map's value. */
+  /** A negative ratio means unchanged. */
   readonly newNearfullRatio: number
   readonly newFullRatio: number
   readonly newBackfillfullRatio: number
-  /** RELEASE.unchanged leaves the map's value. */
+  /** In this and the next field, RELEASE.unchanged keeps the map's value. */
   readonly newRequireMinCompatClient: number
   readonly newRequireOsdRelease: number
-  /** 0 removes, in both. */
+  /** In this and the next field, 0 removes the entry. */
   readonly newCrushNodeFlags: ReadonlyMap<number, number>
   readonly newDeviceClassFlags: ReadonlyMap<number, number>
   readonly changeStretchMode: boolean

@@ -1,6 +1,6 @@
 /**
- * Which encoding osdmaps have. It depends on the release that a cluster requires of its OSDs, so that all of them write the
- * same bytes. An incremental names the features that it is encoded with; for a full map, the release in it decides.
+ * Selects the encoding of osdmaps. It depends on require_osd_release, so that all OSDs of a cluster produce the same bytes. An
+ * incremental contains the features that it is encoded with; a full map's features follow from its require_osd_release.
  *
  * Source: ceph src/osd/OSDMap.h OSDMap::SIGNIFICANT_FEATURES; src/osd/OSDMap.cc OSDMap::encode.
  */
@@ -18,7 +18,7 @@ export const mapFeaturesOf = (release: number): bigint =>
 
 /**
  * The features that maps are encoded with for OSDs of `release` and that a peer with `features` lacks. Features older than
- * release 18 are left out: a peer that lacks them gets old maps.
+ * release 18 are left out: a peer that lacks them gets the legacy encoding of old-codec.ts.
  */
 export const lackingMapFeatures = (release: number, features: bigint): bigint =>
   mapFeaturesOf(release) & (SERVER_REEF | SERVER_TENTACLE) & ~features
@@ -31,7 +31,8 @@ export interface MapForm {
 }
 
 export const formOfFeatures = (features: bigint): MapForm => ({
-  // In release 16, this bit means something else; its programs also name features that maps are never encoded with.
+  // In release 16 this bit has another meaning. Peers of that release are recognized by their other bits, which maps are never encoded
+  // with.
   hasUpmapPrimaries: (features & SERVER_REEF) !== 0n && (features & ~mapFeaturesOf(RELEASE.tentacle)) === 0n,
   hasNonprimaryShards: (features & SERVER_TENTACLE) !== 0n,
 })

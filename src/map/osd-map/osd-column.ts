@@ -1,5 +1,5 @@
 /**
- * The vectors in an encoded OSDMap that have one element for each OSD.
+ * Encodes the columns of an OSDMap: the vectors that have one element for each OSD.
  *
  * Few OSDs change from one epoch to the next, and seldom in all their fields. OSDs are encoded in runs of RUN_LENGTH, and the
  * bytes of a run are reused as long as its OSDs are the same objects; the bytes of a column are reused as long as its values
@@ -27,7 +27,7 @@ const elements = (
   return bytes
 }
 
-/** How a column is written, by the vector's name, which is also that of the OSD's field. */
+/** The encoder of each column, by the name of the field in `Osd`. */
 const COLUMNS = {
   state: (run: readonly Osd[]) => elements(run, 4, (bytes, at, { state }) => bytes.writeUInt32LE(state, at)),
   weight: (run: readonly Osd[]) =>
@@ -62,16 +62,16 @@ interface Run {
 // Keyed by the first OSD of a run: the bytes are freed together with the last map that contains this object.
 const runs = new Memo<Osd, Run>()
 
-// Changed OSDs → those that they replace, until the changed ones are encoded.
+// Maps a changed array of OSDs to the array that it was copied from, until the changed array is encoded.
 const replaced = new Memo<readonly Osd[], readonly Osd[]>()
 
-/** Notes that `next` is a changed copy of `osds`: columns without changes need not be encoded again. */
+/** Records that `next` is a changed copy of `osds`: columns without changes need not be encoded again. */
 export const noteReplaced = (osds: readonly Osd[], next: readonly Osd[]): void => {
   // Several changes may follow each other before anything is encoded.
   replaced.set(next, replaced.get(osds) ?? osds)
 }
 
-/** The elements of each vector, without its length, as consecutive pieces. */
+/** The elements of each vector, without its length, as consecutive chunks. */
 export const osdColumns = (osds: readonly Osd[]): readonly ColumnBytes[] => {
   const pieces: ColumnBytes[] = []
   const before = replaced.get(osds)

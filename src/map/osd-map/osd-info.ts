@@ -11,7 +11,7 @@ import type { Reader } from '../../codec/reader.ts'
 import { decodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { Writer } from '../../codec/writer.ts'
 
-/** Epochs. */
+/** osd_info_t. All fields are osdmap epochs. */
 export interface OsdInfo {
   /** The last interval that ended with a clean shutdown: [begin, end). */
   readonly lastCleanBegin: number
@@ -48,7 +48,7 @@ export const decodeOsdInfo = (r: Reader): OsdInfo => {
 
 export const INFO_BYTES = 25
 
-/** Writes INFO_BYTES. */
+/** Writes the encoding, which has INFO_BYTES bytes, at offset `at`. */
 export const writeOsdInfo = (bytes: Buffer, at: number, info: OsdInfo): void => {
   bytes.writeUInt8(INFO_V, at)
   bytes.writeUInt32LE(info.lastCleanBegin, at + 1)
@@ -90,7 +90,7 @@ export const NO_OSD_XINFO: OsdXinfo = {
 // Ceph multiplies by float(0xffffffff), which is 2^32.
 const PROBABILITY_ONE = 2 ** 32
 
-// Single precision, cut to an integer and to 32 bits, as Ceph's code does on x86: 1.0 becomes 0.
+// Single precision, truncated to an integer and to 32 bits, as Ceph's code does on x86: 1.0 becomes 0.
 const probabilityWord = (probability: number): number =>
   Math.trunc(Math.fround(Math.fround(probability) * PROBABILITY_ONE)) % PROBABILITY_ONE
 
@@ -109,7 +109,7 @@ export const XINFO_BYTES = 46
 const XINFO_V = 4
 const ENVELOPE_BYTES = 6
 
-/** Writes XINFO_BYTES. */
+/** Writes the encoding, which has XINFO_BYTES bytes, at offset `at`. */
 export const writeOsdXinfo = (bytes: Buffer, at: number, xinfo: OsdXinfo): void => {
   bytes.writeUInt8(XINFO_V, at)
   bytes.writeUInt8(1, at + 1)

@@ -1,5 +1,5 @@
 /**
- * The OSDMap as a value: the OSDs and their states, the pools, and the exceptions to CRUSH's placement. One record per OSD
+ * The OSDMap as a value: the OSDs and their states, the pools, the upmaps and the temporary mappings. One record per OSD
  * replaces the dozen vectors of the wire format, so a change to one OSD copies one record.
  * Source: ceph src/osd/OSDMap.h.
  */
@@ -64,7 +64,7 @@ export const NO_STRETCH_MODE: StretchMode = {
   bucket: 0,
 }
 
-/** Replacements of OSDs in a placement group. */
+/** The pg_upmap_items of one PG: pairs of an OSD and its replacement. */
 export type UpmapItems = readonly (readonly [from: number, to: number])[]
 
 export interface OsdMap {
@@ -74,7 +74,7 @@ export interface OsdMap {
   readonly modified: Utime
   readonly pools: ReadonlyMap<bigint, Pool>
   readonly poolNames: ReadonlyMap<bigint, string>
-  /** The last pool id given out. */
+  /** The highest pool id that has been allocated. */
   readonly poolMax: number
   /** OSDMAP_FLAG. */
   readonly flags: number
@@ -91,12 +91,12 @@ export interface OsdMap {
   /** Placement group → manually chosen primary; since release 18. */
   readonly pgUpmapPrimaries: ReadonlyMap<PgKey, number>
   readonly crushVersion: number
-  /** What the last incremental removed and purged, by pool. */
+  /** The snapshots that the last incremental removed and purged, by pool. */
   readonly newRemovedSnaps: ReadonlyMap<bigint, SnapIntervals>
   readonly newPurgedSnaps: ReadonlyMap<bigint, SnapIntervals>
   readonly lastUpChange: Utime
   readonly lastInChange: Utime
-  /** Address → when the entry ends. */
+  /** Address → when the entry expires. */
   readonly blocklist: ReadonlyMap<AddrKey, Utime>
   readonly rangeBlocklist: ReadonlyMap<AddrKey, Utime>
   readonly clusterSnapshotEpoch: number
@@ -108,7 +108,7 @@ export interface OsdMap {
   readonly requireMinCompatClient: number
   readonly requireOsdRelease: number
   readonly removedSnapsQueue: ReadonlyMap<bigint, SnapIntervals>
-  /** CRUSH item, and device class → OSD_STATE flags that apply to everything below. */
+  /** The OSD_STATE flags that apply to all OSDs below a CRUSH item, or of a device class, by the id of the item or class. */
   readonly crushNodeFlags: ReadonlyMap<number, number>
   readonly deviceClassFlags: ReadonlyMap<number, number>
   readonly stretchMode: StretchMode
@@ -153,7 +153,7 @@ export const emptyOsdMap = (crush: CrushMap): OsdMap => ({
   stretchMode: NO_STRETCH_MODE,
 })
 
-/** The slot of an OSD; asserts outside max_osd. */
+/** The record of an OSD; asserts that the id is below max_osd. */
 export const osdOf = (map: OsdMap, osd: number): Osd =>
   map.osds[osd] ?? known<Osd>(undefined, `osd.${osd} below max_osd ${map.osds.length}`)
 
@@ -169,7 +169,7 @@ export const osdIsOut = (map: OsdMap, osd: number): boolean => !osdIsIn(map, osd
 export const osdIsDestroyed = (map: OsdMap, osd: number): boolean =>
   osdExists(map, osd) && (stateOf(map, osd) & OSD_STATE.DESTROYED) !== 0
 
-/** As `ceph osd tree` names it. */
+/** The status of an OSD, as `ceph osd tree` prints it. */
 export const osdStatus = (map: OsdMap, osd: number): 'up' | 'down' | 'destroyed' =>
   osdIsUp(map, osd) ? 'up' : osdIsDestroyed(map, osd) ? 'destroyed' : 'down'
 

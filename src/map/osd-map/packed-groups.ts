@@ -1,5 +1,5 @@
 /**
- * A map by placement group that is kept in its encoded form. A large cluster has tens of thousands of temporary mappings and
+ * A Map with PGs as keys that is kept in its encoded form. A large cluster has tens of thousands of temporary mappings and
  * upmaps. As objects, they would be copied for each epoch that changes one, encoded for its checksum, and visited by every
  * garbage collection.
  *
@@ -8,9 +8,9 @@
 import { encodePgKey, type PgKey } from '../../codec/type/pg-key.ts'
 import { encoded, type Writer } from '../../codec/writer.ts'
 
-/** The values of such a map. */
+/** The codec of the map's values. */
 export interface GroupValue<V> {
-  /** The bytes of an element, of a value that is an array; undefined for a single i32. */
+  /** If the value is an array, the size of one element in bytes; undefined if the value is a single i32. */
   readonly elementBytes: number | undefined
   readonly at: (bytes: Buffer, at: number) => V
   readonly encode: (w: Writer, value: V) => void
@@ -18,9 +18,9 @@ export interface GroupValue<V> {
 
 interface Packed {
   readonly bytes: Buffer
-  /** The keys in order, as numbers. */
+  /** The keys in ascending order, as JavaScript numbers: pool × 2³² + seed. */
   readonly numbers: Float64Array
-  /** Where each entry begins, and where the last one ends. */
+  /** The byte offset of each entry, followed by the end of the last entry. */
   readonly starts: Uint32Array
 }
 
@@ -29,7 +29,7 @@ const PG_BYTES = 17
 const [POOL_AT, SEED_AT, PREFERRED_AT] = [1, 9, 13]
 const SEEDS = 2 ** 32
 
-/** It is a Map for code that tests for one, such as the recorder, but it cannot be changed. Its keys come in their order. */
+/** Extends Map so that `instanceof Map` holds, which the recorder tests, but must not be modified. Keys are iterated in ascending order. */
 export class PackedGroups<V> extends Map<PgKey, V> {
   private readonly value: GroupValue<V>
   private readonly packed: Packed
@@ -41,8 +41,8 @@ export class PackedGroups<V> extends Map<PgKey, V> {
   }
 
   /**
-   * The map that `bytes` begin with, in a copy of them. Undefined when they are malformed or not as an encoder writes them, or
-   * when a key is too large for a number.
+   * Copies and indexes the encoded map at the start of `bytes`. Undefined when the encoding is malformed or not canonical, or when a
+   * key is not a safe integer.
    */
   static of<V>(value: GroupValue<V>, bytes: Buffer): PackedGroups<V> | undefined {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -87,7 +87,7 @@ export class PackedGroups<V> extends Map<PgKey, V> {
     return this.packed.numbers[entry] === number ? this.valueAt(entry) : undefined
   }
 
-  /** With `changes` set first and `removed` deleted afterwards. Undefined when a key is too large for a number. */
+  /** A new map with `changes` set first and `removed` deleted afterwards. Undefined when a key is not a safe integer. */
   updated(changes: ReadonlyMap<PgKey, V>, removed: readonly PgKey[]): PackedGroups<V> | undefined {
     const values = new Map<number, V | undefined>()
     changes.forEach((value, key) => values.set(Number(key), value))
@@ -163,7 +163,7 @@ export class PackedGroups<V> extends Map<PgKey, V> {
     return this.value.at(this.packed.bytes, this.startOf(entry) + PG_BYTES)
   }
 
-  /** The first entry whose key is not below `number`. */
+  /** The index of the first entry whose key is not below `number`, by binary search. */
   private placeOf(number: number): number {
     const { numbers } = this.packed
     let low = 0
@@ -176,8 +176,8 @@ export class PackedGroups<V> extends Map<PgKey, V> {
   }
 }
 
-/** A group with three OSDs. */
+/** The size of an entry for a PG with three OSDs. */
 const USUAL_ENTRY_BYTES = PG_BYTES + 4 * WORD_BYTES
 
-// The number was made of a key, and is exact.
+// The cast is safe: the number was converted from a PgKey without loss.
 const keyOf = (number: number): PgKey => BigInt(number) as PgKey

@@ -1,5 +1,5 @@
 /**
- * How the last merge of two placement groups of a pool went.
+ * The metadata of the last PG merge in a pool.
  *
  * Grammar: versioned 1/1 { pg_t source, u32 ready_epoch, u32 last_epoch_started, u32 last_epoch_clean,
  *          eversion source_version, eversion target_version }.

@@ -18,9 +18,9 @@ import { actingOfPgTemp } from './shard-order.ts'
 export interface Placement {
   /** The OSDs from CRUSH and upmaps that are up; a shard without an OSD is CRUSH_ITEM_NONE. */
   readonly up: readonly number[]
-  /** -1 for none, also in `actingPrimary`. */
+  /** -1 when there is no primary; the same holds for `actingPrimary`. */
   readonly upPrimary: number
-  /** The OSDs that serve the group now: `up`, or a temporary set. */
+  /** The OSDs that serve the PG now: `up`, or the PG's pg_temp. */
   readonly acting: readonly number[]
   readonly actingPrimary: number
 }
@@ -28,7 +28,7 @@ export interface Placement {
 const NO_OSD_ID = -1
 export const NOWHERE: Placement = { up: [], upPrimary: NO_OSD_ID, acting: [], actingPrimary: NO_OSD_ID }
 
-/** The placement of `pg`; NOWHERE when its pool does not exist or has fewer groups. */
+/** The placement of `pg`; NOWHERE when its pool does not exist or has fewer PGs. */
 export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
   const { pool: poolId, seed } = pgOfKey(pg)
   const pool = map.pools.get(poolId)
@@ -44,8 +44,8 @@ export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
 }
 
 /**
- * The placements of all groups of a pool, by seed; none when the pool does not exist. If those in `later` will be needed too, the
- * groups for which CRUSH decides the same there are not mapped again.
+ * The placements of all PGs of a pool, by seed; empty when the pool does not exist. Pass `later` if the placements in that map will
+ * be needed too: CRUSH results that are the same in both maps are then cached for `later`, and are not computed again.
  */
 export const placementsOf = (map: OsdMap, poolId: bigint, later?: OsdMap): readonly Placement[] => {
   const pool = map.pools.get(poolId)
@@ -62,7 +62,7 @@ export const placementsOf = (map: OsdMap, poolId: bigint, later?: OsdMap): reado
   })
 }
 
-/** By id: whether the OSD is up and has the default affinity. */
+/** By OSD id: whether the OSD is up and has the default primary affinity. */
 const plainOsds = memoize((osds: OsdMap['osds']): readonly boolean[] =>
   osds.map((osd) => (osd.state & OSD_STATE.UP) !== 0 && osd.primaryAffinity === PRIMARY_AFFINITY_DEFAULT),
 )
@@ -78,7 +78,7 @@ const seedsWithExceptions = memoize((map: OsdMap): ReadonlyMap<bigint, ReadonlyS
 })
 
 /**
- * The OSDs that CRUSH chooses for a group, before and after upmaps, including those that are down.
+ * The OSDs that CRUSH chooses for a PG, before and after upmaps, including those that are down.
  * Source: OSDMap::pg_to_raw_upmap.
  */
 export const mappedOsds = (
@@ -91,7 +91,7 @@ export const mappedOsds = (
   return { raw, mapped: withUpmap(map, pg, raw) }
 }
 
-/** The group of an object; undefined when there is no such pool. A non-empty `key` replaces the name. */
+/** The PG of an object; undefined when there is no such pool. A non-empty `key` replaces the name. */
 export const pgOfObject = (
   map: OsdMap,
   poolId: bigint,
@@ -124,14 +124,14 @@ export const stableMod = (x: number, b: number): number => {
   return low < b ? low : (x & (mask >>> 1)) >>> 0
 }
 
-/** CRUSH's input for a group. Source: pg_pool_t::raw_pg_to_pps. */
+/** CRUSH's input for a PG. Source: pg_pool_t::raw_pg_to_pps. */
 const placementSeedOf = (pool: Pool, poolId: bigint, seed: number): number => {
   const folded = stableMod(seed, pool.pgpNum)
   const id = Number(BigInt.asUintN(32, poolId))
   return (pool.flags & POOL_FLAG.HASHPSPOOL) === 0n ? (folded + id) >>> 0 : hash2(folded, id)
 }
 
-// Copies can move up when one is missing; the shards of an erasure code are bound to their positions.
+// Replicas can shift forward when one is missing; the shards of an erasure code are bound to their positions.
 const canShift = (pool: Pool): boolean => pool.type === POOL_TYPE.replicated
 
 const filtered = (pool: Pool, osds: readonly number[], keep: (osd: number) => boolean): readonly number[] =>
@@ -140,7 +140,7 @@ const filtered = (pool: Pool, osds: readonly number[], keep: (osd: number) => bo
 const onlyUp = (map: OsdMap, pool: Pool, osds: readonly number[]): readonly number[] =>
   filtered(pool, osds, (osd) => osdIsUp(map, osd))
 
-/** What CRUSH needs to know about the OSDs. */
+/** The state of the OSDs on which CRUSH's results depend. */
 interface Devices {
   readonly weights: readonly number[]
   readonly exist: readonly boolean[]
@@ -148,7 +148,10 @@ interface Devices {
 }
 
 const cachedDevices = new Memo<OsdMap['osds'], Devices>()
-/** Most epochs change neither weights nor the existence of an OSD, and then the placements of the last epoch hold. */
+/**
+ * How many recent `Devices` are cached per CRUSH map. Most epochs change neither the weight nor the existence of an OSD, and then the
+ * cached CRUSH results stay valid.
+ */
 const RECENT_MAX = 4
 const recentByCrush = memoize((_: CrushMap): Devices[] => [])
 
@@ -158,7 +161,7 @@ export const isSameList = <A>(a: readonly A[], b: readonly A[]): boolean => {
   return true
 }
 
-/** The same object for maps whose OSDs do not differ in this. */
+/** Returns the same object for maps whose OSDs have equal weights and existence, so that it can serve as a cache key. */
 const devicesOf = (map: OsdMap): Devices => {
   const kept = cachedDevices.get(map.osds)
   if (kept !== undefined) return kept
@@ -178,7 +181,7 @@ const devicesOf = (map: OsdMap): Devices => {
 /** Input of CRUSH → the OSDs that it chooses. */
 type Chosen = Map<number, readonly number[]>
 
-// At most one entry for each placement group that was asked for, by pool and rule.
+// The cached CRUSH results by pool and rule, with at most one entry for each PG that was mapped.
 type ChosenByPool = Map<bigint, Map<string, Chosen>>
 const cachedChosen = new Memo<CrushMap, WeakMap<Devices, ChosenByPool>>()
 
@@ -197,7 +200,7 @@ const chosenIn = ({ crush, pools }: OsdMap, devices: Devices, poolId: bigint, wh
   return chosen
 }
 
-/** What CRUSH is given for a pool, and what it has chosen so far. */
+/** CRUSH's inputs for a pool, and its cached results. */
 interface PoolMapping {
   readonly rule: number
   readonly devices: Devices
@@ -211,7 +214,7 @@ const mappingOf = (map: OsdMap, pool: Pool, poolId: bigint): PoolMapping | undef
   return { rule, devices, chosen: chosenIn(map, devices, poolId, `${rule} ${pool.type} ${pool.size}`) }
 }
 
-/** The pool's mapping in `later`, if it has the same rule and size but is another one. */
+/** The pool's mapping in `later`, if it has the same rule and size but a different result cache. */
 const laterMapping = (
   own: PoolMapping,
   pool: Pool,
@@ -223,7 +226,7 @@ const laterMapping = (
   return other?.rule === own.rule && other.chosen !== own.chosen ? other : undefined
 }
 
-/** Input of CRUSH → the OSDs that it chooses and that exist. */
+/** Returns a caching function from a placement seed to the OSDs that CRUSH chooses and that exist. */
 const chooserOf = (
   map: OsdMap,
   pool: Pool,
@@ -243,7 +246,7 @@ const chooserOf = (
   const existing = (osds: readonly number[], { exist }: Devices): readonly number[] =>
     filtered(pool, osds, (osd) => exist[osd] === true)
   return (seed) => {
-    // While all OSDs are out, every group is on none of them, and CRUSH would try in vain for milliseconds for each.
+    // While all OSDs are out, no PG has an OSD, and CRUSH would spend milliseconds per PG to find that out. So only one seed is mapped.
     const x = devices.isAnyIn ? seed : 0
     const kept = chosen.get(x)
     if (kept !== undefined) return kept
@@ -278,7 +281,7 @@ const withUpmap = (map: OsdMap, pg: PgKey, raw: readonly number[]): readonly num
   return withChosenPrimary(map, pg, osds)
 }
 
-// The manually chosen primary changes places with the first OSD, unless it is out or not in the group.
+// The manually chosen primary changes places with the first OSD, unless it is out or not one of the PG's OSDs.
 const withChosenPrimary = (map: OsdMap, pg: PgKey, osds: readonly number[]): readonly number[] => {
   const primary = map.pgUpmapPrimaries.get(pg)
   if (primary === undefined || (map.osds[primary]?.weight ?? OSD_WEIGHT_OUT) === OSD_WEIGHT_OUT) return osds

@@ -103,7 +103,7 @@ const encodeValue = (w: Writer, option: PoolOptionValue): void => {
   }
 }
 
-/** Set options by name, in the order of the names. Source: ceph src/osd/osd_types.cc pool_opts_t::dump. */
+/** The options that are set, sorted by name. Source: ceph src/osd/osd_types.cc pool_opts_t::dump. */
 export const poolOptionsJson = (options: PoolOptions): ReadonlyMap<string, Json> => {
   const json = new Map<string, Json>()
   for (const [name, key] of SORTED_NAMES) {
@@ -126,10 +126,10 @@ export const printPoolOptions = (options: PoolOptions, printDouble: (value: numb
     return ` ${name} ${option.type === 'double' ? printDouble(option.value) : option.value}`
   }).join('')
 
-/** Checksums that BlueStore can keep, by number. Source: ceph src/common/Checksummer.h Checksummer::CSumType. */
+/** The names of BlueStore's checksum types, by id. Source: ceph src/common/Checksummer.h Checksummer::CSumType. */
 const NAMES = ['', 'none', 'xxhash32', 'xxhash64', 'crc32c', 'crc32c_16', 'crc32c_8'] as const
 
-/** `???` for an unknown number. */
+/** The name of a checksum type; `???` for an unknown id. */
 export const csumTypeName = (type: number): string => (type > 0 ? (NAMES[type] ?? '???') : '???')
 
 /** Inverse of `csumTypeName`; undefined for an unknown name. */

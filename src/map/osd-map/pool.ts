@@ -1,8 +1,8 @@
 /**
- * A pool (pg_pool_t): how many placement groups, how many copies, which rule, and everything set on it.
+ * A pool (pg_pool_t): its PG counts, its size, its CRUSH rule, and all its other settings.
  *
- * Grammar: versioned 29/5, 30/5 for a stretch pool, 32/5 from release 20 on; the fields in the order of `decodePool`, with
- *          constants that only old readers look at between them.
+ * Grammar: versioned 29/5, 30/5 for a stretch pool, 32/5 from release 20 on; the fields in the order of `decodePool`, and
+ *          between them some constants that only old decoders use.
  * Source: ceph src/osd/osd_types.cc pg_pool_t::encode, decode. Versions before 29 (Nautilus) are refused.
  */
 import { byBigint, byBytes } from '../../base/ordered.ts'
@@ -32,7 +32,7 @@ import {
 export interface Pool {
   /** POOL_TYPE. */
   readonly type: number
-  /** Number of copies or shards, and how many of them I/O requires. */
+  /** The number of replicas or shards. `minSize` is how many of them I/O requires. */
   readonly size: number
   readonly minSize: number
   readonly crushRule: number
@@ -46,7 +46,7 @@ export interface Pool {
   /** 0 off, 1 warn, 2 on, 255 unknown. */
   readonly pgAutoscaleMode: number
   readonly lastPgMergeMeta: PgMergeMeta
-  /** Epochs. */
+  /** This and the next three fields are osdmap epochs. */
   readonly lastChange: number
   readonly lastForceOpResend: number
   readonly lastForceOpResendPrenautilus: number
@@ -62,7 +62,7 @@ export interface Pool {
   readonly quotaMaxObjects: bigint
   /** Pools that are tiers of this one. */
   readonly tiers: ReadonlySet<bigint>
-  /** -1 for none, as the next two. */
+  /** This and the next two fields are pool ids; -1 for none. */
   readonly tierOf: bigint
   readonly readTier: bigint
   readonly writeTier: bigint
@@ -81,7 +81,7 @@ export interface Pool {
   readonly stripeWidth: number
   readonly targetMaxBytes: bigint
   readonly targetMaxObjects: bigint
-  /** Millionths. */
+  /** This and the next two ratios are in millionths. */
   readonly cacheTargetDirtyRatioMicro: number
   readonly cacheTargetDirtyHighRatioMicro: number
   readonly cacheTargetFullRatioMicro: number
@@ -316,7 +316,7 @@ const encodeHead = (w: Writer, pool: Pool): void => {
   w.u8(pool.objectHash)
   w.u32(pool.pgNum)
   w.u32(pool.pgpNum)
-  // Numbers of localized placement groups, which no longer exist.
+  // The counts of localized PGs, a feature that no longer exists.
   w.u32(0)
   w.u32(0)
   w.u32(pool.lastChange)

@@ -2,14 +2,15 @@
  * How evenly the reads of a replicated pool are spread over its OSDs; clients read from the primary of a placement group. A
  * score of 1 is perfect; 2 means that the busiest OSD has twice its share.
  *
- * There are two kinds of score. By default, each OSD should be the primary of equally many groups. When the pool sets the
- * share of reads in its load (read_ratio), each OSD should have the same load: a large OSD, which has more groups, should be
+ * There are two kinds of score. By default, each OSD should be the primary of equally many PGs. When the pool sets the
+ * share of reads in its load (read_ratio), each OSD should have the same load: a large OSD, which has more PGs, should be
  * the primary of fewer.
  *
- * Differs (output): with read_ratio, Ceph gives no read balance score unless the pool's OSDs are numbered from 0 without gaps.
- * Above 4,096 PGs Monclave gives no scores: computing them would block. A pool whose OSDs have no weight has none either.
- * Differs (safe): `osd dump` and `osd tree` work while the CRUSH map has an OSD id from max_osd on. Ceph 20 aborts.
- * Limits: GROUPS_MAX.
+ * Differs (output): for a pool with read_ratio, Ceph shows a read balance score only if the pool's OSD ids start at 0 and have no
+ * gaps; Monclave has no such condition. Monclave shows no scores when the replicated pools together have more than 4,096 PGs, because
+ * computing them would block the monitor, and no score for a pool whose OSDs have no CRUSH weight.
+ * Differs (safe): `osd dump` and `osd tree` work when the CRUSH map contains an OSD id at or above max_osd. Ceph 20 aborts.
+ * Limits: `GROUPS_MAX`.
  * Source: ceph src/osd/OSDMap.cc OSDMap::calc_read_balance_score, dump_read_balance_score; recorded from 18.2.7 and 20.2.4.
  */
 import { jsonFloat, type JsonRecord } from '../../base/json.ts'
@@ -23,7 +24,7 @@ import { placementOf } from './placement.ts'
 import type { Pool } from './pool.ts'
 import { poolOptionKey } from './pool-option.ts'
 
-/** Maximum for the placement groups of all replicated pools; so many take a tenth of a second. */
+/** Scores are computed only up to this many PGs in all replicated pools together, which takes a tenth of a second. */
 const GROUPS_MAX = 4096
 
 export type ReadBalance =
@@ -72,12 +73,12 @@ const rounded = (value: number): number => {
 const affinityOf = (map: OsdMap, osd: number): number =>
   f32((map.osds[osd]?.primaryAffinity ?? PRIMARY_AFFINITY_DEFAULT) / OSD_WEIGHT_IN)
 
-/** Numbers of a pool's groups by OSD. */
+/** By OSD id, how many of a pool's PGs the OSD holds, is the up primary of, and is the acting primary of. */
 interface Spread {
   readonly groups: ReadonlyMap<number, number>
   readonly primaries: ReadonlyMap<number, number>
   readonly actingPrimaries: ReadonlyMap<number, number>
-  /** The first group whose OSDs all have affinity 0. */
+  /** The first PG whose OSDs all have primary affinity 0. */
   readonly unwanted: PgKey | undefined
 }
 
@@ -118,7 +119,7 @@ interface Totals {
   readonly willing: number
   readonly mostPrimaries: number
   readonly mostActing: number
-  /** The largest quotient of an OSD's acting groups and its affinity. */
+  /** The maximum, over the OSDs, of the number of PGs with that acting primary divided by its affinity. */
   readonly mostPerAffinity: number
   /** Whether an OSD with affinity 0 is an acting primary. */
   readonly isForced: boolean

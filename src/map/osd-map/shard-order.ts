@@ -1,6 +1,6 @@
 /**
- * The order of OSDs in a pg_temp. Clients take its first OSD for the primary, and in a pool with allow_ec_optimizations some
- * shards cannot be primary. So there the map lists those shards last, and has an entry for every shard: OSDs abort otherwise.
+ * The order of OSDs in a pg_temp. Clients use its first OSD as the primary, but in a pool with allow_ec_optimizations some
+ * shards cannot be primary. In such a pool, a pg_temp lists those shards last, and must have an entry for every shard, or OSDs abort.
  *
  * Source: ceph src/osd/OSDMap.cc OSDMap::pgtemp_primaryfirst, pgtemp_undo_primaryfirst.
  */
@@ -18,7 +18,7 @@ const shardsOf = ({ size }: Pool): number[] => Array.from({ length: size }, (_, 
 const storedOrder = (pool: Pool): readonly number[] =>
   shardsOf(pool).sort((a, b) => Number(mayBePrimary(pool, b)) - Number(mayBePrimary(pool, a)))
 
-/** `osds`, cut or filled with CRUSH_ITEM_NONE to the pool's size. */
+/** `osds`, truncated or padded with CRUSH_ITEM_NONE to the pool's size. */
 export const ofPoolSize = (pool: Pool, osds: readonly number[]): readonly number[] =>
   shardsOf(pool).map((shard) => osds[shard] ?? CRUSH_ITEM_NONE)
 

@@ -1,7 +1,8 @@
 /**
- * The manager's sums as `ceph report` shows them.
+ * The manager's PG statistics (PGMapDigest) as `ceph report` shows them.
  *
- * Differs (output): `report` sorts pools and OSDs by id and prints ping times in UTC; Ceph uses varying order and local time.
+ * Differs (output): `report` sorts the statistics of pools and OSDs by id, and prints the time of the last ping update in UTC; Ceph uses a
+ * varying order and local time.
  * Source: ceph src/mon/PGMap.cc PGMapDigest::dump; src/osd/osd_types.cc pool_stat_t::dump, osd_stat_t::dump.
  */
 import { type Json, jsonFloat, type JsonRecord, JsonSections } from '../../base/json.ts'

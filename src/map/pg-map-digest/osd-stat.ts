@@ -1,11 +1,11 @@
 /**
  * Statistics of one OSD, or the sum over several OSDs.
  *
- * Grammar: osd_stat_t = versioned 14/2, fields in the order of `decodeOsdStat`; some kibibyte counts stand twice, for
- *            old readers.
+ * Grammar: osd_stat_t = versioned 14/2, fields in the order of `decodeOsdStat`; some sizes are repeated in KiB, for
+ *            old decoders.
  *          pow2_hist_t = versioned 1/1 { array of i32 }
  *          objectstore_perf_stat_t = versioned 1/1 { u32 commit, u32 apply }, milliseconds; version 2 is u64
- *            nanoseconds and written only to peers with OS_PERF_STAT_NS, a feature nobody of this release advertises.
+ *            nanoseconds and written only to peers with OS_PERF_STAT_NS, so it is decoded but never encoded here.
  * Source: ceph src/osd/osd_types.h, osd_types.cc.
  */
 import { byNumber } from '../../base/ordered.ts'
@@ -146,7 +146,7 @@ export const encodeOsdStat = (w: Writer, stat: OsdStat): void =>
     w.u32(stat.snapTrimQueueLen)
     w.u32(stat.numSnapTrimming)
     w.array(stat.hbPeers, (out, osd) => out.i32(osd))
-    // Peers that only listen, gone since Jewel.
+    // An empty list of outgoing heartbeat peers, a field that is unused since Jewel.
     w.u32(0)
     encodePow2Hist(w, stat.opQueueAgeHist)
     encodePerfStat(w, stat.perfStat)

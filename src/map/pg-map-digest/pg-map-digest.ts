@@ -1,5 +1,5 @@
 /**
- * What the manager reports to the monitors about all placement groups: only sums.
+ * The PG statistics that the manager reports to the monitors. They contain only sums, no single PGs.
  *
  * Grammar: versioned 4/1 or 5/1, fields in the order of `decodePgMapDigest`; pg_count = i32 acting, up_not_acting, primary.
  * Source: ceph src/mon/PGMap.h, PGMap.cc PGMapDigest. Versions before 4 (Nautilus) are refused.
@@ -17,7 +17,7 @@ import type { Writer } from '../../codec/writer.ts'
 import { decodeOsdStat, encodeOsdStat, NO_OSD_STAT, type OsdStat } from './osd-stat.ts'
 import { decodePoolStat, encodePoolStat, NO_POOL_STAT, type PoolStat } from './pool-stat.ts'
 
-/** Placement groups on one OSD. */
+/** The numbers of PGs on one OSD. */
 export interface PgCount {
   readonly acting: number
   readonly upNotActing: number
@@ -32,12 +32,12 @@ export interface PgMapDigest {
   readonly poolSums: ReadonlyMap<number, PoolStat>
   readonly pgSum: PoolStat
   readonly osdSum: OsdStat
-  /** PG_STATE bits → how many. */
+  /** PG_STATE bits → the number of PGs in that state. */
   readonly numPgByState: ReadonlyMap<bigint, number>
   readonly numPgByOsd: ReadonlyMap<number, PgCount>
   readonly numPgByPool: ReadonlyMap<bigint, bigint>
   readonly osdLastSeq: readonly bigint[]
-  /** Change over the last seconds, and the length of that period. */
+  /** By pool: the recent change of its statistics, and the length of that period. */
   readonly poolSumDeltas: ReadonlyMap<bigint, readonly [delta: PoolStat, over: Utime]>
   readonly poolSumDeltaStamps: ReadonlyMap<bigint, Utime>
   readonly pgSumDelta: PoolStat
@@ -49,7 +49,7 @@ export interface PgMapDigest {
   readonly unavailablePgs?: ReadonlyMap<bigint, readonly PgId[]>
 }
 
-/** Before any manager has reported. */
+/** The digest before any manager has reported. */
 export const EMPTY_PG_MAP_DIGEST: PgMapDigest = {
   numPg: 0n,
   numPgActive: 0n,
@@ -118,7 +118,7 @@ const i32 = (w: Writer, n: number): void => w.i32(n)
 const i64 = (w: Writer, n: bigint): void => w.i64(n)
 const u64 = (w: Writer, n: bigint): void => w.u64(n)
 
-// Ceph keeps these in hash maps and encodes them in hash order; this monitor keeps the order in which they arrived.
+// Encodes a map in insertion order. Ceph keeps these fields in hash maps and encodes them in hash order, which is preserved this way.
 const unordered = <K, V>(
   w: Writer,
   map: ReadonlyMap<K, V>,

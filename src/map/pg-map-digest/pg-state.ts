@@ -1,7 +1,7 @@
 /** States of a placement group as text. Source: ceph src/osd/osd_types.h PG_STATE_*, osd_types.cc pg_state_string. */
 import { known } from '../../base/assert.ts'
 
-// In the order in which they are joined.
+// In the order in which they appear in a state's text.
 const NAMES: readonly (readonly [bit: number, name: string])[] = [
   [17, 'stale'],
   [0, 'creating'],
@@ -44,7 +44,7 @@ export const pgStateName = (state: bigint): string => {
   return names.length === 0 ? 'unknown' : names.join('+')
 }
 
-/** The bit of a state among the first 31. */
+/** The bit mask of the state with this name. Only valid for bits 0 to 30. */
 export const pgStateBit = (name: string): number =>
   1 <<
   known(

@@ -8,15 +8,15 @@ export type SimulationRequest =
   | { readonly prefix: 'rate'; readonly size: string }
 
 export interface SimulationStatus {
-  /** All simulated OSDs, those that were not stopped or removed, and those of them that are up. */
+  /** `osds`: all simulated OSDs. `running`: those that were not stopped or removed. `up`: the running OSDs that are up. */
   readonly osds: number
   readonly running: number
   readonly up: number
   readonly pgs: number
   /** PGs with an OSD that is up. */
   readonly servedPgs: number
-  /** PGs that backfill, or wait for that. */
+  /** PGs that are backfilling or waiting for backfill. */
   readonly movingPgs: number
-  /** What each OSD receives by backfill. */
+  /** The backfill rate of each receiving OSD. */
   readonly bytesPerSecond: number
 }

@@ -19,7 +19,7 @@ const Request: t.Decoder<unknown, SimulationRequest> = t.union([
   t.type({ prefix: t.literal('rate'), size: t.string }),
 ])
 
-/** Less than a client of an admin socket waits. */
+/** Shorter than the timeout of an admin socket client. */
 const WAIT_MS = 25_000
 const POLL_MS = 50
 
@@ -39,7 +39,7 @@ const statusOf = (simulation: Simulation): SimulationStatus => {
   }
 }
 
-/** Returns the status after the command. Errors: a sentence. */
+/** Returns the status after the command. Errors: a message for the user. */
 export const control = async (
   simulation: Simulation,
   json: unknown,
@@ -64,7 +64,7 @@ const run = async (simulation: Simulation, request: SimulationRequest): Promise<
 const bytesOf = (size: string): E.Either<string, number> =>
   E.bimap(() => `'${size}' is not a size, such as 500M or 20T`, Number)(parseSize(size))
 
-/** Waits until the osdmap shows the change. */
+/** Stops or starts the named OSDs, and waits until the osdmap shows the change. */
 const switchOsds = async (
   simulation: Simulation,
   map: OsdMap,
@@ -79,7 +79,7 @@ const switchOsds = async (
     const devices = new Set(item === undefined ? [] : devicesUnder(map.crush, item))
     const osds = simulation.plan.osds.filter(({ id }) => devices.has(id))
     if (osds.length === 0)
-      return E.left(`'${name}' is no simulated OSD, and no bucket with one; see ceph osd tree`)
+      return E.left(`'${name}' is neither a simulated OSD nor a bucket that contains one; see ceph osd tree`)
     for (const { id } of osds) named.add(id)
   }
   const saved = simulation.change({
@@ -101,7 +101,7 @@ const switchOsds = async (
   return saved
 }
 
-/** `size` is what the pool stores, or the percentage of the cluster's capacity that it uses. */
+/** `size` is the amount of data that the pool stores, or the percentage of the cluster's capacity that it uses. */
 const fill = (
   simulation: Simulation,
   map: OsdMap,

@@ -1,4 +1,4 @@
-/** What a new simulated cluster begins with: its first osdmap, its OSDs and their data. */
+/** The initial state of a new simulated cluster: its first osdmap, its OSDs and their data. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../base/assert.ts'
 import { RELEASE } from '../codec/type/release.ts'
@@ -16,18 +16,18 @@ import { evenSizes } from './pg-table.ts'
 import type { Plan } from './plan.ts'
 
 export interface Layout extends Pick<Plan, 'osds' | 'pools'> {
-  /** Its OSDs are down, and have no uuids yet. */
+  /** The map's OSDs are down, and have no uuids yet. */
   readonly map: OsdMap
   /** Options for the cluster's ceph.conf. */
   readonly settings: readonly (readonly [name: string, value: string])[]
 }
 
-/** Three hosts for three copies. */
+/** Three replicas need three hosts. */
 export const OSDS_MIN = 3
 /** Each OSD takes three of the system's ephemeral ports, of which Linux has 28,232. */
 export const OSDS_MAX = 8000
 export const OSD_BYTES = 4e12
-/** The CRUSH weight of a TiB. */
+/** CRUSH weight per byte: a TiB has weight 1.0, which is stored as 0x10000. */
 export const WEIGHT_PER_BYTE = 0x10000 / 2 ** 40
 
 const OSDS_PER_HOST_MAX = 20

@@ -1,4 +1,4 @@
-/** The layout of a simulation that is like a real cluster. No address, uuid or key of that cluster is in it. */
+/** The layout of a simulation modelled on a real cluster. It contains no address, uuid or key of that cluster. */
 import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { UTIME_ZERO } from '../codec/type/utime.ts'
 import { CRUSH_ITEM_NONE } from '../map/crush/crush-map.ts'
@@ -17,11 +17,11 @@ const KEPT_STATE =
 /** Monitors set these flags when OSDs or the manager report. */
 const DERIVED_POOL_FLAGS =
   POOL_FLAG.CREATING | POOL_FLAG.FULL | POOL_FLAG.FULL_QUOTA | POOL_FLAG.NEARFULL | POOL_FLAG.BACKFILLFULL
-/** The rules for OSDs and pools. Other options may describe the machines of that cluster. */
+/** The options that govern OSDs and pools. Other options are dropped, because they may describe the real cluster's machines. */
 const KEPT_OPTIONS =
   /^(?:mon_osd_|osd_pool_|mon_(?:max|target)_pg|mon_max_pool_pg_num$|mon_allow_pool_|mon_warn_on_pool_)/
 
-/** Without its epochs and without stretch mode, which needs the monitors of that cluster. */
+/** The pool for the first map: without its epochs, and without stretch mode, which needs the real cluster's monitors. */
 const firstPool = (pool: Pool): Pool => ({
   ...pool,
   flags: pool.flags & ~DERIVED_POOL_FLAGS,
@@ -45,7 +45,7 @@ const withoutNoUp = (flags: ReadonlyMap<number, number>): ReadonlyMap<number, nu
     [...flags].map(([id, bits]) => [id, bits & ~OSD_STATE.NOUP] as const).filter(([, bits]) => bits !== 0),
   )
 
-/** It names the fields that are kept, so that a future field with addresses is not. */
+/** The first map. The fields to copy are listed explicitly, so that a future field with addresses is not copied by accident. */
 const firstMap = (map: OsdMap, release: number): OsdMap => ({
   ...emptyOsdMap(map.crush),
   pools: new Map([...map.pools].map(([id, pool]) => [id, firstPool(pool)])),

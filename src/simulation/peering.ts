@@ -19,14 +19,14 @@ export interface Peering {
   readonly up: OsdSet
   /** The OSDs with a complete copy, also those that are down. */
   readonly holders: OsdSet
-  /** Those of them that serve it. */
+  /** The holders that serve the PG. */
   readonly acting: OsdSet
   /** The OSDs of `up` that lack their copy. None while the PG is down. */
   readonly targets: readonly number[]
   /** For each object: the copies that are missing, and those on OSDs that should not have them. */
   readonly degraded: number
   readonly misplaced: number
-  /** Bits of the state, without those of backfill. */
+  /** The PG state bits, without the backfill bits. */
   readonly state: number
 }
 
@@ -42,14 +42,14 @@ const STATE = {
 
 export const isOsd = (osd: number): boolean => osd !== CRUSH_ITEM_NONE
 
-/** The copies or shards that are needed to read an object; each has this part of its bytes. */
+/** The number of copies or shards needed to read an object; each holds the object's bytes divided by this number. */
 export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): number => {
   if (pool.type === POOL_TYPE.replicated) return 1
   const k = Number(erasureCodeProfiles.get(pool.erasureCodeProfile)?.get('k'))
   return k >= 1 ? k : Math.max(1, pool.minSize - 1)
 }
 
-/** The holders when all OSDs of `up` have their copy. Others keep theirs only while `up` is too small. */
+/** The holders when all OSDs of `up` have their copy. Other OSDs keep their copies only while `up` is too small. */
 export const backfilled = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): OsdSet => {
   if (isSameList(up, holders)) return up
   if (pool.type !== POOL_TYPE.replicated)
@@ -81,7 +81,7 @@ const erasureSets = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): Sets
   }
 }
 
-/** A PG without objects needs no backfill. */
+/** Computes the state of a PG. A PG without objects needs no backfill. */
 export const peer = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet, isEmpty: boolean): Peering => {
   const sets = pool.type === POOL_TYPE.replicated ? replicatedSets : erasureSets
   const { acting, targets, strays } = sets(map, pool, up, holders)

@@ -1,5 +1,5 @@
 /**
- * MPGStats, with which an OSD tells the manager its usage and the PGs whose primary it is. No monitor reads it.
+ * MPGStats, with which an OSD reports to the manager its usage and the PGs whose primary it is. No monitor reads it.
  *
  * Grammar: paxos prefix, fsid, osd_stat_t, map pg_t → pg_stat_t, u32 epoch, utime, map i64 pool → store_statfs_t.
  *          pg_stat_t = versioned 26/22, fields in the order of `encodePgStat`.
@@ -35,7 +35,7 @@ interface Report {
   /** Grows with each report of the simulation. */
   readonly seq: number
   readonly time: Utime
-  /** When a PG was last clean; undefined for one that is. */
+  /** When a PG was last clean; undefined for a PG that is clean now. */
   readonly lastClean: (pg: Pg) => Utime | undefined
 }
 
@@ -81,13 +81,13 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   w.u64(BigInt(seq))
   w.u32(epoch)
   w.u32(state | pg.backfill)
-  // Where its log starts, in memory and on disk; the epochs in which it was created and last clean; its parent.
+  // Where the PG's log starts, in memory and on disk; the epochs in which it was created and last clean; its parent.
   for (let i = 0; i < 2; i++) encodeEversion(w, EVERSION_ZERO)
   w.u32(1)
   w.u32(epoch)
   encodePgId(w, { pool: 0n, seed: 0 })
   w.u32(0)
-  // It has always just been scrubbed.
+  // The last scrub: the PG is always reported as just scrubbed.
   encodeEversion(w, EVERSION_ZERO)
   lastTime(true)
   encodeObjectStatCollection(w, objectSumOf(pg))
@@ -95,10 +95,10 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   for (let i = 0; i < 2; i++) w.i64(0n)
   encodeOsds(w, up)
   encodeOsds(w, acting)
-  // Fresh, changed, active, clean, not stale.
+  // The times when the PG was last fresh, changed, active, clean and not stale.
   for (const isSo of [true, false, (state & ACTIVE) !== 0, false, true]) lastTime(isSo)
   w.u32(epoch)
-  // The last deep scrub, the last clean scrub, and when it became active. Each flag says that some statistics are invalid.
+  // The last deep scrub, the last clean scrub, and when it became active. Each boolean marks some statistics as invalid.
   encodeEversion(w, EVERSION_ZERO)
   lastTime(true)
   w.bool(false)
@@ -107,7 +107,7 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   w.i32(pg.upPrimary)
   w.i32(primaryOf(pg))
   for (let i = 0; i < 2; i++) w.bool(false)
-  // It is blocked by no OSD. Not degraded, of full size; peered, became peered.
+  // No OSD blocks the PG. Then the times when it was last undegraded and of full size, was last peered, and became peered.
   encodeOsds(w, [])
   for (let i = 0; i < 2; i++) lastTime(degraded === 0)
   w.bool(false)

@@ -22,13 +22,13 @@ export interface Pg {
   readonly seed: number
   pool: Pool
   size: PgSize
-  /** Of one copy or shard. */
+  /** The bytes of one copy or shard. */
   copyBytes: number
   peering: Peering
   upPrimary: number
   /** A bit of BACKFILL, or 0. */
   backfill: number
-  /** The part of the objects that its targets have, from 0 to 1. */
+  /** The fraction of the objects that the backfill targets have, from 0 to 1. */
   progress: number
   /** What has been copied since the simulation started. */
   recovered: PgSize
@@ -79,13 +79,13 @@ const resized = (sizes: readonly PgSize[], pgNum: number): readonly PgSize[] => 
 export class PgTable {
   /** By pool and seed. */
   readonly pools = new Map<bigint, readonly Pg[]>()
-  /** The PGs whose statistics have changed; the caller empties it. */
+  /** The PGs whose statistics have changed; the caller clears this set. */
   readonly changed = new Set<Pg>()
-  /** Those with targets. */
+  /** The PGs that have backfill targets. */
   private readonly moving = new Set<Pg>()
   private map: OsdMap
 
-  /** Data is where the map's pg_temp says, or else where CRUSH does. */
+  /** A PG's data starts on the OSDs of its pg_temp, or else on those that CRUSH chooses. */
   constructor(map: OsdMap, sizes: ReadonlyMap<bigint, readonly PgSize[]>) {
     this.map = map
     for (const [id, pool] of map.pools) this.resize(id, pool, sizes.get(id) ?? [])
@@ -127,7 +127,7 @@ export class PgTable {
     }
   }
 
-  /** Each OSD receives up to `bytes`. */
+  /** Advances backfill by one step, in which each OSD receives up to `bytes`. */
   backfill(bytes: number, isTooFull: (osd: number) => boolean): void {
     const left = new Map<number, number>()
     const { flags } = this.map

@@ -10,7 +10,7 @@ export const PLAN_FILE = 'simulation.json'
 export const FIRST_MAP_FILE = 'simulation.osdmap'
 export const SIMULATION_SOCKET = 'simulation.asok'
 
-/** Raised when the file changes its meaning. All earlier versions must stay readable. */
+/** Incremented when the file's format changes. All earlier versions must stay readable. */
 export const PLAN_VERSION = 1
 const SECRET_MODE = 0o600
 
@@ -18,7 +18,7 @@ const PlannedOsd = t.readonly(
   t.type({
     id: t.number,
     bytes: t.number,
-    /** Used bytes beside those of its PGs; negative if their data is compressed. */
+    /** Used bytes in addition to those of its PGs; negative if their data is compressed. */
     otherBytes: t.number,
     isStopped: t.boolean,
   }),
@@ -28,9 +28,9 @@ export type PlannedOsd = t.TypeOf<typeof PlannedOsd>
 const Plan = t.readonly(
   t.type({
     version: t.literal(PLAN_VERSION),
-    /** Hexadecimal; the keys of the OSDs follow from it. */
+    /** Hexadecimal; the keys of the OSDs are derived from it. */
     secret: t.string,
-    /** Of backfill, for each OSD. */
+    /** The backfill rate of each OSD. */
     bytesPerSecond: t.number,
     osds: t.readonlyArray(PlannedOsd),
     /** Pool id → the bytes and objects of each PG. */
@@ -39,7 +39,7 @@ const Plan = t.readonly(
 )
 export type Plan = t.TypeOf<typeof Plan>
 
-/** Errors: a sentence. */
+/** Errors: a message for the user. */
 export const readPlan = (directory: string): E.Either<string, Plan> => {
   const path = join(directory, PLAN_FILE)
   const text = systemError(() => readFileSync(path, 'utf8'))
@@ -56,7 +56,7 @@ export const readPlan = (directory: string): E.Either<string, Plan> => {
   )
 }
 
-/** A kill leaves the old file or the new one. Errors: a sentence. */
+/** Atomic: a kill leaves either the old file or the new one. Errors: a message for the user. */
 export const writePlan = (directory: string, plan: Plan): E.Either<string, void> => {
   const path = join(directory, PLAN_FILE)
   return E.mapLeft((why: string) => `${path}: ${why}`)(

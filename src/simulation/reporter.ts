@@ -1,4 +1,4 @@
-/** Lets the OSDs of a simulation tell the manager and the monitors what has become of their PGs. */
+/** Makes the OSDs of a simulation report the state of their PGs to the manager and the monitors. */
 import { EVERSION_ZERO } from '../codec/type/eversion.ts'
 import { pgOfKey } from '../codec/type/pg-key.ts'
 import { type Utime, utimeOfMs } from '../codec/type/utime.ts'
@@ -14,11 +14,11 @@ import { type Pg, type PgTable, primaryOf } from './pg-table.ts'
 import type { PlannedOsd } from './plan.ts'
 import { FULLNESS, fullnessOf, type Usage, usageOf } from './usage.ts'
 
-/** Each OSD reports its usage every so many ticks. Source: ceph mgr_stats_period. */
+/** Ticks between the usage reports of an OSD. Source: ceph mgr_stats_period. */
 const USAGE_TICKS = 5
-/** It then reports all its PGs every so many ticks; a real one does so each time. */
+/** Ticks between the reports that include all PGs of an OSD; a real OSD includes them in every report. */
 const ALL_TICKS = 60
-/** A change is reported again until it is this old: the manager drops a PG that its osdmap lacks, and may mark one stale. */
+/** A change is reported again for this many ticks, because the manager drops a PG that its osdmap lacks, and may mark a PG stale. */
 const REPEAT_TICKS = 10
 const CLEAN = pgStateBit('clean')
 
@@ -82,7 +82,10 @@ export class Reporter {
   }
 }
 
-/** Asks for what the osdmap lacks. Source: ceph OSDService::send_pg_temp, send_ready_to_merge; OSD::send_full_update. */
+/**
+ * Sends the pg_temp, merge and fullness updates that the osdmap does not have yet. Source: ceph OSDService::send_pg_temp,
+ * send_ready_to_merge; OSD::send_full_update.
+ */
 const tellMonitors = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usage: Usage): void => {
   const { epoch } = map
   const version = BigInt(epoch)
@@ -90,7 +93,7 @@ const tellMonitors = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usage:
     const wanted = acting === up ? [] : pgTempOfActing(pool, acting)
     return isSameList(wanted, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), wanted] as const]
   })
-  // The monitor takes a pg_temp only from the primary in its map, unless it is forced.
+  // The monitor accepts a pg_temp only from the primary in its map, unless it is forced.
   if (pgTemp.length > 0)
     osd.sendToMonitor({ _tag: 'MOSDPGTemp', version, mapEpoch: epoch, pgTemp, forced: true })
   for (const { key, seed, pool } of pgs)

@@ -25,9 +25,9 @@ import { fullnessOf } from './usage.ts'
 interface SimulationSetup {
   readonly directory: string
   readonly monitors: readonly EntityAddrvec[]
-  /** Of client.admin. The keys of the OSDs have its type. */
+  /** The credentials of client.admin. The OSDs' keys have the same key type. */
   readonly admin: { readonly entityName: EntityName; readonly key: CryptoKey }
-  /** Gives the OSDs' keys to the monitors. Errors: a sentence. */
+  /** Imports the OSDs' keys into the monitors. Errors: a message for the user. */
   readonly importKeys: (keys: ReadonlyMap<number, CryptoKey>) => Promise<E.Either<string, unknown>>
   readonly onFailure: (why: string) => void
 }
@@ -84,7 +84,7 @@ export class Simulation {
     return this.map !== undefined && osdIsUp(this.map, id) && this.osds.get(id)?.phase === 'active'
   }
 
-  /** Takes effect only if it can be saved. Errors: a sentence. */
+  /** Changes the plan, but only if it can be saved. Errors: a message for the user. */
   change(changes: Partial<Plan>): E.Either<string, void> {
     const plan = { ...this.plan, ...changes }
     return E.map(() => void (this.plan = plan))(writePlan(this.setup.directory, plan))
@@ -129,7 +129,7 @@ export class Simulation {
     const seconds = (awakeMs() - this.tickMs) / 1000
     this.tickMs = awakeMs()
     this.startAndStop(map)
-    // While OSDs boot, their PGs would pass through states that nobody has caused.
+    // While OSDs boot, their PGs would pass through states that the user has not caused.
     const isBooting =
       this.servedPgs === undefined && !this.wanted.every(({ id }) => this.isUp(id) || isNoUp(map, id))
     if (isBooting) return
@@ -141,7 +141,7 @@ export class Simulation {
     this.reporter.report(table, this.plan.osds, map, this.manager)
   }
 
-  /** Nobody sends heartbeats to an OSD that has stopped, so it is marked down with a command. */
+  /** Simulated OSDs send no heartbeats that could detect a stopped OSD, so it is marked down with `osd down`. */
   private startAndStop(map: OsdMap): void {
     const wanted = new Map(this.wanted.map((osd) => [osd.id, osd]))
     for (const [id, osd] of this.osds) {
@@ -158,7 +158,7 @@ export class Simulation {
       .then(() => (this.isMarkingDown = false))
   }
 
-  /** Its disk has the newest osdmap, so that a monitor need not send it. */
+  /** Creates and starts an OSD. Its disk already has the newest osdmap, so that a monitor need not send it. */
   private started(map: OsdMap, { id, bytes }: PlannedOsd): SimulatedOsd {
     const { crush, epoch, fsid, requireOsdRelease: release } = map
     const host = ancestorName(crush, id, 'host') ?? 'simulated'

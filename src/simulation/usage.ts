@@ -8,7 +8,7 @@ import type { PlannedOsd } from './plan.ts'
 export interface Usage {
   readonly total: number
   used: number
-  /** The number of its PGs. */
+  /** The number of PGs on the OSD. */
   pgs: number
   readonly byPool: Map<bigint, number>
 }

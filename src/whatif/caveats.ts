@@ -1,4 +1,4 @@
-/** What a prediction cannot know or leaves out, as far as it concerns this cluster and this change. */
+/** The limits of a prediction that apply to this cluster and this change: unknown inputs, and effects that are left out. */
 import { releaseName } from '../codec/type/release.ts'
 import { AUTOSCALE_MODES, OSDMAP_FLAG, osdMapFlagNames } from '../map/osd-map/constant.ts'
 import { osdIds, osdIsIn, osdIsUp } from '../map/osd-map/osd-map.ts'
@@ -67,7 +67,7 @@ const ofOsds = (change: Change, osds: readonly OsdChange[]): readonly string[] =
   ]
 }
 
-/** Sentences. */
+/** The caveats, as sentences for the user. */
 export const caveatsOf = (
   snapshot: Snapshot,
   change: Change,

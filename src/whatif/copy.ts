@@ -58,7 +58,7 @@ const allCreated = ({ epoch, pools }: OsdMap): CreatingPgs => ({
   createdPools: new Set(pools.keys()),
 })
 
-// Commands on the osdmap only ask which pools a file system uses.
+// Commands on the osdmap only check which pools a file system uses.
 const fsMapOf = ({ fileSystems = [] }: Snapshot): FsMap => ({
   ...INITIAL_FS_MAP,
   filesystems: new Map(
@@ -98,7 +98,7 @@ export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: nu
   return {
     now,
     steadyMs: 0,
-    // Only keys are made from it, and those are not kept.
+    // Only keys are generated from the entropy, and they are discarded.
     entropy: Buffer.alloc(32),
     options: optionsOfRelease(options, release),
     store: StoreView.empty.apply(transactionOf([put('osdmap', `full_${map.epoch}`, osdMapBytes(map))])),
@@ -139,7 +139,7 @@ export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: nu
   }
 }
 
-/** The next epoch. New PGs count as created at once. */
+/** Commits `pending` as the next epoch. New PGs count as created at once. */
 const committed = (copy: Context, pending: OsdmapPending): Context => {
   const ops = finishedOn(copy.store, encodePending(copy, pending))
   const store = copy.store.apply(transactionOf(ops))
@@ -149,7 +149,7 @@ const committed = (copy: Context, pending: OsdmapPending): Context => {
   return { ...copy, store, committed: { ...copy.committed, osdmap } }
 }
 
-/** An epoch with what a daemon would have asked for. */
+/** Commits an epoch with a change that a daemon would have requested. */
 export const withEpoch = (copy: Context, change: Partial<Incremental>): Context =>
   committed(copy, withInc(createPending(copy), change))
 
@@ -215,7 +215,7 @@ const replyIn = (effects: readonly ServiceEffect[]): CommandReply =>
     'the reply to a command',
   )
 
-/** A command commits a profile and a rule before its pool. One that needs more epochs waits for a daemon. */
+/** A command may commit a profile and a rule before its pool. A command that needs more retries than this is waiting for a daemon. */
 const RETRIES_MAX = 8
 
 const dispatch = (leader: Leader, found: Found, retries = 0): readonly [Leader, CommandReply] => {
@@ -248,7 +248,7 @@ export interface Answered {
   readonly reply: CommandReply
 }
 
-/** Runs `commands` up to the first that is refused, and gives the last reply. They share an epoch where the services allow it. */
+/** Runs `commands` up to the first that is refused, and returns the last reply. They share an epoch where the services allow it. */
 export const withCommands = (
   copy: Context,
   commands: readonly CommandJson[],

@@ -16,7 +16,7 @@ type DumpName = (typeof DUMP_NAMES)[number]
 /** The content of each file. Only `osdmap` is required. */
 export type Dumps = Readonly<Partial<Record<DumpName, Buffer | undefined>>>
 
-/** Raised when a file changes its meaning. All earlier versions must stay readable. */
+/** Incremented when the format of a file changes. All earlier versions must stay readable. */
 const DUMPS_VERSION = 1
 
 export type Setting = readonly [name: string, value: string]
@@ -32,7 +32,7 @@ export interface Snapshot {
 }
 
 const Manifest = t.type({ version: t.number })
-/** `config dump` names a section and a mask, and `config show` a source. */
+/** Rows of `config dump` have a section and a mask; rows of `config show` have a source. */
 const ConfigRows = t.array(
   t.intersection([
     t.type({ name: t.string, value: t.string }),
@@ -58,7 +58,7 @@ const jsonOf =
 
 const configRowsOf = jsonOf(ConfigRows, 'a list of options with a name and a value')
 
-/** The options of type text that commands on the osdmap read. Any other text may be a secret. */
+/** The string options that commands on the osdmap read. Any other string option may be a secret. */
 const TEXT_OPTIONS: ReadonlySet<string> = new Set([
   'mon_crush_min_required_version',
   'mon_osd_down_out_subtree_limit',
@@ -74,7 +74,7 @@ const isKept = (name: string): boolean =>
   TEXT_OPTIONS.has(name) ||
   (/^(?:mon|osd|monclave)_/.test(name) && (OPTIONS.get(name)?.type ?? 'str') !== 'str')
 
-/** Those that apply to monitors, and cannot be secrets. A later one replaces an earlier one. */
+/** The settings that apply to monitors and cannot be secrets. A later row replaces an earlier row of the same name. */
 const settingsOf = (rows: t.TypeOf<typeof ConfigRows>): readonly Setting[] => [
   ...new Map(
     rows
@@ -84,8 +84,8 @@ const settingsOf = (rows: t.TypeOf<typeof ConfigRows>): readonly Setting[] => [
 ]
 
 /**
- * `config.json`, from the JSON of `config dump` and of `config show` for a monitor; undefined if neither can be read. The manager
- * learns of changes late, so only the values from outside the database are taken from it.
+ * `config.json`, from the JSON of `config dump` and of `config show` for a monitor; undefined if neither can be read. `config show`
+ * comes from the manager, which gets changes late, so only values from outside the config database are taken from it.
  */
 export const configFile = (dumped: Buffer | undefined, shown: Buffer | undefined): Buffer | undefined => {
   const [stored, running] = [dumped, shown].map((bytes) =>
@@ -114,7 +114,7 @@ const versionOf = (bytes: Buffer): E.Either<string, number> =>
         ),
   )
 
-/** Errors: a sentence that begins with the name of a file. */
+/** Errors: a message that begins with the name of a file. */
 export const snapshotOf = (dumps: Dumps): E.Either<string, Snapshot> => {
   const read = <A>(
     name: DumpName,

@@ -23,7 +23,7 @@ export interface Usage {
   readonly isEstimated: boolean
   readonly before: number
   readonly after: number
-  /** If it got all new copies before it gave up any. */
+  /** The usage if the OSD received all new copies before it released any. */
   readonly peak: number
   readonly levelBefore: Level
   readonly levelAfter: Level
@@ -34,7 +34,7 @@ export interface OsdChange {
   readonly isUp: boolean
   readonly pgsBefore: number
   readonly pgsAfter: number
-  /** The bytes of the copies that it gets and gives up. */
+  /** The bytes of the copies that the OSD receives and releases. */
   readonly gained: number
   readonly released: number
   /** Undefined without statistics, and for an OSD of unknown size. */
@@ -57,7 +57,7 @@ const crushWeightOf = ({ crush }: OsdMap, osd: number): number => {
   return parent === undefined ? 0 : itemWeight(parent, parent.items.indexOf(osd))
 }
 
-/** Among the OSDs that report their size. */
+/** Capacity per unit of CRUSH weight, averaged over the OSDs that report their size. */
 const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): number => {
   let [bytes, weights] = [0, 0]
   for (const [osd, { total }] of usages) {
@@ -68,7 +68,7 @@ const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): num
   return weights === 0 ? 0 : bytes / weights
 }
 
-/** For the OSDs that exist before or after the change, by id. */
+/** The changes of all OSDs that exist before or after the change, by id. */
 export const osdChanges = (change: Change, pools: readonly PoolChange[]): readonly OsdChange[] => {
   const [before, after, { statistics }] = [mapOf(change.before), mapOf(change.after), change]
   const allocations = pools.map((pool) => allocationOf(pool, statistics))

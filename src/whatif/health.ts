@@ -1,4 +1,4 @@
-/** The health checks that a change raises, alters or clears: those of the osdmap service, and the manager's about PGs. */
+/** The health checks that a change raises, alters or clears: those of the osdmap service, and the manager's PG checks. */
 import { HEALTH, type HealthCheck, type HealthCheckMap } from '../codec/type/health.ts'
 import { OSD_STATE } from '../map/osd-map/constant.ts'
 import { countInOsds, osdOf } from '../map/osd-map/osd-map.ts'
@@ -23,7 +23,7 @@ const BITS: Readonly<Record<Level, number>> = {
 }
 const FULLNESS = BITS.nearfull | BITS.backfillfull | BITS.full
 
-/** Whether the OSD would stop to accept backfill before it has all its copies. */
+/** Whether the OSD would stop accepting backfill before it has all its copies. */
 const refusesBackfill = ({ gained, usage }: OsdChange): boolean =>
   gained > 0 && (usage?.levelAfter === 'backfillfull' || usage?.levelAfter === 'full')
 
@@ -70,7 +70,7 @@ const checksOf = (copy: Context, pools: readonly Conditions[]): HealthCheckMap =
   ])
 }
 
-/** Worst first. `after` of the change has the new fullness. */
+/** The changed health checks, worst first. The change's `after` must already have the new fullness. */
 export const healthChanges = (
   { before, after }: Change,
   pools: readonly PoolChange[],

@@ -6,7 +6,7 @@ import type { OsdChange } from './fullness.ts'
 import type { Amount, PoolChange } from './movement.ts'
 import type { Prediction, Rehearsal } from './rehearse.ts'
 
-/** A number that depends on statistics; null without them. */
+/** Formats a number that depends on statistics; returns null without statistics. */
 type Measured = (value: number) => number | null
 
 const poolJson = (pool: PoolChange, measured: Measured) => {

@@ -28,15 +28,15 @@ export interface Amount {
   bytes: number
 }
 
-/** A PG that moves, or whose condition or up set changes. When pg_num changes, it is one of the larger number. */
+/** A PG that moves, or whose condition or up set changes. When pg_num changes, seeds refer to the larger pg_num. */
 interface PgChange {
   readonly seed: number
   readonly before: Placement
   readonly up: readonly number[]
-  /** Right after the change, and when recovery has ended. */
+  /** The condition right after the change, and when recovery has finished. */
   readonly atOnce: Condition
   readonly inTheEnd: Condition
-  /** To be written. */
+  /** The bytes to be written. */
   readonly bytes: number
 }
 
@@ -46,12 +46,12 @@ export interface PoolChange {
   readonly fate: 'kept' | 'created' | 'deleted'
   /** The pool's data, counted once. */
   readonly stored: Amount
-  /** What is written to OSDs that lack it, and what would be without the change. */
+  /** The data that is written to OSDs that lack it, and the data that would be written even without the change. */
   readonly moved: Amount
   readonly movingAlready: Amount
-  /** As `ceph -s` counts them, right after the change. */
+  /** Objects as `ceph -s` counts them, right after the change. */
   readonly objects: { misplaced: number; degraded: number }
-  /** The number of PGs in each condition. `worse` has those of `atOnce` that were better before. */
+  /** The number of PGs in each condition. `worse` counts only the PGs of `atOnce` whose condition was better before. */
   readonly before: Conditions
   readonly atOnce: Conditions
   readonly worse: Conditions
@@ -62,13 +62,13 @@ export interface PoolChange {
   readonly osds: OsdShares
 }
 
-/** By OSD: the number of its copies, and the bytes of those that it holds, gets and gives up. */
+/** By OSD: the number of its copies, and the bytes of those that it holds, receives and releases. */
 type OsdShares = Readonly<Record<'pgsBefore' | 'pgsAfter' | 'held' | 'gained' | 'released', Float64Array>>
 
 export interface Change {
   readonly before: Context
   readonly after: Context
-  /** OSDs that were destroyed or removed on the way: one with the same id starts empty. */
+  /** OSDs that were destroyed or removed by one of the steps: a new OSD with the same id starts empty. */
   readonly wiped: ReadonlySet<number>
   readonly statistics: Statistics | undefined
 }
@@ -80,7 +80,7 @@ const dataChunksOf = (copy: Context, pool: Pool): number => {
   if (pool.type === POOL_TYPE.replicated) return 1
   const code = erasureCodeOf(copy, pool.erasureCodeProfile)
   if (E.isRight(code)) return code.right.dataChunks
-  // A plugin that this monitor does not know.
+  // A plugin that this monitor does not support.
   const k = Number(mapOf(copy).erasureCodeProfiles.get(pool.erasureCodeProfile)?.get('k'))
   return k >= 1 ? k : Math.max(1, pool.minSize - 1)
 }
@@ -88,7 +88,7 @@ const dataChunksOf = (copy: Context, pool: Pool): number => {
 const conditionOf = ({ size, minSize }: Pool, chunks: number, copies: number): Condition =>
   copies < chunks ? 'down' : copies < minSize ? 'inactive' : copies < size ? 'degraded' : 'whole'
 
-/** The part of all hashes that belongs to PG `seed` of `pgNum`. */
+/** The fraction of all hashes that belongs to PG `seed` of `pgNum`. */
 const widthOf = (seed: number, pgNum: number): number => {
   const half = 2 ** (31 - Math.clz32(pgNum))
   return seed >= half || seed + half < pgNum ? 1 / (2 * half) : 1 / half
@@ -102,19 +102,19 @@ const countOsds = (osds: readonly number[]): number => {
   return count
 }
 
-/** Those of `osds` whose copy `others` lack. */
+/** The members of `osds` whose copy is not in `others`; in an erasure-coded pool the shard position must match too. */
 const notIn = (pool: Pool, osds: readonly number[], others: readonly number[]): readonly number[] =>
   osds.filter((osd, i) =>
     pool.type === POOL_TYPE.replicated ? !others.includes(osd) : isOsd(osd) && others[i] !== osd,
   )
 
-/** The OSDs that have the PG when recovery has ended. */
+/** The OSDs that have the PG when recovery has finished. */
 const finalOsds = (pool: Pool, up: readonly number[], live: readonly number[]): readonly number[] =>
   pool.type === POOL_TYPE.replicated
     ? [...up, ...notIn(pool, live, up)].slice(0, pool.size)
     : Array.from({ length: pool.size }, (_, i) => [up[i], live[i]].find(isOsd) ?? CRUSH_ITEM_NONE)
 
-/** One PG, or the part of it that a split makes a PG. */
+/** One PG, or the part of a PG that becomes a separate PG in a split. */
 interface Piece {
   readonly seed: number
   readonly before: Placement
@@ -122,9 +122,9 @@ interface Piece {
   readonly holders: readonly number[]
   readonly up: readonly number[]
   readonly objects: number
-  /** Of one copy. */
+  /** The bytes of one copy. */
   readonly bytes: number
-  /** Its part of the PG that it is before and after the change. */
+  /** This part as a fraction of its PG before the change, and of its PG after the change. */
   readonly partBefore: number
   readonly partAfter: number
 }
@@ -222,7 +222,7 @@ const createdPool = (change: Change, id: bigint, pool: Pool): PoolChange => {
   return result
 }
 
-/** `before`, in which the OSDs are up that have kept their data and are up in `after`. */
+/** `before`, changed so that the OSDs are up that have kept their data and are up after the change. */
 const withReturned = (before: OsdMap, serves: readonly boolean[]): OsdMap => {
   const returns = (id: number): boolean => serves[id] === true && !osdIsUp(before, id)
   if (!before.osds.some((_, id) => returns(id))) return before
@@ -274,7 +274,7 @@ const formerPool = (change: Change, id: bigint, old: Pool): PoolChange => {
   return result
 }
 
-/** For the pools of both maps, by id. */
+/** The changes of all pools of both maps, by id. */
 export const poolChanges = (change: Change): readonly PoolChange[] => {
   const [before, after] = [mapOf(change.before), mapOf(change.after)]
   return [

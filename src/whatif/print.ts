@@ -153,7 +153,7 @@ const verdictOf = (prediction: Prediction | undefined): string => {
   return 'No data would become unavailable.'
 }
 
-/** The lines, without a last line end. */
+/** The lines, without a final newline. */
 export const printRehearsal = ({ snapshot, release, replies, prediction }: Rehearsal): string => {
   const { map, statistics } = snapshot
   const pgs = sumOf([...map.pools.values()], ({ pgNum }) => pgNum)

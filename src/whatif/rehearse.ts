@@ -13,9 +13,9 @@ import { withStep } from './step.ts'
 
 export interface Question {
   readonly steps: readonly (readonly string[])[]
-  /** Each command gets it. */
+  /** The input data of every command. */
   readonly input: Buffer
-  /** Replace the monitors' options. */
+  /** Settings that override the monitors' options. */
   readonly settings: readonly Setting[]
   readonly now: number
 }
@@ -34,7 +34,7 @@ export interface Prediction {
 export interface Rehearsal {
   readonly snapshot: Snapshot
   readonly release: number
-  /** Up to the first refusal. */
+  /** The reply of each step, up to the first refused step. */
   readonly replies: readonly { readonly words: readonly string[]; readonly reply: CommandReply }[]
   /** Undefined after a refusal. */
   readonly prediction: Prediction | undefined
@@ -84,7 +84,7 @@ const predict = (snapshot: Snapshot, moved: Change): Prediction => {
   }
 }
 
-/** No data moves between the steps. Errors: why a step is not understood. */
+/** No data moves between the steps. Errors: a message for a step that cannot be parsed. */
 export const rehearse = (
   snapshot: Snapshot,
   { steps, input, settings, now }: Question,

@@ -9,14 +9,14 @@ import { decodePgId } from '../codec/type/pg.ts'
 import { decodeOsdStat } from '../map/pg-map-digest/osd-stat.ts'
 import { decodeStoreStatfs, usedRaw } from '../map/pg-map-digest/store-statfs.ts'
 
-/** Of one copy of a replicated PG, or of all data shards of an erasure-coded one. */
+/** The size of one copy of a replicated PG, or of all data shards of an erasure-coded one. */
 export interface PgSize {
   readonly objects: number
-  /** With omap. */
+  /** Including omap data. */
   readonly bytes: number
   /** False while the PG has not been reported to this manager; the other fields are then 0. */
   readonly isKnown: boolean
-  /** Whether OSDs that serve it still lack objects. */
+  /** Whether OSDs that serve the PG still lack objects. */
   readonly isRecovering: boolean
 }
 
@@ -31,7 +31,7 @@ export interface Statistics {
   readonly pgs: ReadonlyMap<bigint, ReadonlyMap<number, PgSize>>
   /** Without the OSDs that report no size, such as those that are out. */
   readonly osds: ReadonlyMap<number, OsdUsage>
-  /** Pool → OSD → the bytes that it has allocated for the pool. */
+  /** Pool → OSD → the bytes that the OSD has allocated for the pool. */
   readonly allocated: ReadonlyMap<bigint, ReadonlyMap<number, number>>
 }
 

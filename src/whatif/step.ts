@@ -18,7 +18,7 @@ import { type Answered, type CommandJson, mapOf, withCommands, withEpoch } from 
 
 const SEPARATOR = 'then'
 
-/** The words of each step. */
+/** Splits the arguments into steps at each `then`. */
 export const stepsOf = (words: readonly string[]): E.Either<string, readonly (readonly string[])[]> => {
   const steps: string[][] = words.length === 0 ? [] : [[]]
   for (const word of words)
@@ -46,7 +46,7 @@ const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, read
 
 const osdCount = ({ length }: readonly number[]): string => `${length} OSD${length === 1 ? '' : 's'}`
 
-/** As their boots would do it. */
+/** Marks the OSDs up, and in where appropriate, as booting them would. */
 const markedUp = (copy: Context, osds: readonly number[]): Answered => {
   const map = mapOf(copy)
   const starting = osds.filter(
@@ -101,7 +101,7 @@ const withHost = (copy: Context, words: readonly string[]): E.Either<string, Ans
   return E.right({ copy: markedUp(next, ids).copy, reply: done(text) })
 }
 
-/** The manager passes these on to the monitor, if it finds no data on the OSD. */
+/** The manager forwards these commands to the monitor, if it finds no data on the OSD. */
 const PASSED_ON = ['osd purge', 'osd destroy']
 
 const commandOf = (release: number, words: readonly string[]): E.Either<string, CommandJson> => {
@@ -124,7 +124,7 @@ const commandOf = (release: number, words: readonly string[]): E.Either<string, 
     : E.left(`only the monitors' commands on OSDs, pools, PGs and CRUSH can be rehearsed${hint}`)
 }
 
-/** The numbers of PGs that the manager arrives at, in the pools whose targets differ from those in `before`. */
+/** Moves pg_num and pgp_num to their targets, as the manager would, in the pools whose targets differ from those in `before`. */
 const withTargetsReached = (before: OsdMap, copy: Context): Context => {
   const changed = [...mapOf(copy).pools].flatMap(([id, { pgNumTarget, pgpNumTarget }]) => {
     const old = before.pools.get(id)
@@ -145,7 +145,7 @@ const withTargetsReached = (before: OsdMap, copy: Context): Context => {
   return step(announced, (pool) => pool.pgNumTarget)
 }
 
-/** Errors: why the words are no step. A command that the monitor refuses has a reply. */
+/** Runs one step. Errors: a message if the arguments are not a valid step. A command that the monitor refuses yields a reply instead. */
 export const withStep = (
   copy: Context,
   words: readonly string[],

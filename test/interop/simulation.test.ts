@@ -46,7 +46,7 @@ describe('a cluster with simulated OSDs', () => {
     await cluster.simulation.fill('data', '3T')
     await untilPgs(/3\.0 TiB data, 9\.0 TiB used/)
     await assert.rejects(cluster.simulation.fill('data', '101%'), /does not fit/)
-    await assert.rejects(cluster.simulation.stop('host99'), /'host99' is no simulated OSD/)
+    await assert.rejects(cluster.simulation.stop('host99'), /'host99' is neither a simulated OSD/)
   })
 
   it('gives a client errors, also after its keys have rotated', async () => {

@@ -1,16 +1,16 @@
 /**
- * For each placement group of a pool, an epoch in which it was clean. Every beacon changes some dozens of up to 65,536
+ * For each PG of a pool, an epoch in which the PG was clean. Every beacon changes some dozens of up to 65,536
  * entries, so the table is kept in chunks, and a change copies only the chunks that it touches.
  */
 const CHUNK_LENGTH = 64
 
-/** Seed / CHUNK_LENGTH → the epochs of these groups; 0 for a group without a report. */
+/** Indexed by PG seed / CHUNK_LENGTH: the epochs of that chunk's PGs; 0 for a PG without a report. */
 export type CleanEpochs = readonly (readonly number[] | undefined)[]
 
-/** `known` after a report that these groups were clean in `epoch`. Another OSD may already have reported a newer epoch. */
+/** The table after a report that the PGs with `seeds` were clean in `epoch`. Another OSD may already have reported a newer epoch. */
 export const withCleanGroups = (known: CleanEpochs, seeds: readonly number[], epoch: number): CleanEpochs => {
   const chunks = known.slice()
-  // Chunks of this report, which may be changed.
+  // The chunks that this call has already copied, and may therefore modify.
   const own = new Map<number, number[]>()
   for (const seed of seeds) {
     const at = Math.floor(seed / CHUNK_LENGTH)
@@ -25,7 +25,7 @@ export const withCleanGroups = (known: CleanEpochs, seeds: readonly number[], ep
   return chunks
 }
 
-/** The lowest epoch among the first `count` groups; 0 when one of them has no report. */
+/** The lowest epoch among the first `count` PGs; 0 when one of them has no report. */
 export const lowestCleanEpoch = (known: CleanEpochs, count: number): number => {
   let lowest = Infinity
   for (let start = 0; start < count; start += CHUNK_LENGTH) {
@@ -37,7 +37,7 @@ export const lowestCleanEpoch = (known: CleanEpochs, count: number): number => {
   return lowest
 }
 
-/** How many of the first `count` groups have no report. */
+/** How many of the first `count` PGs have no report. */
 export const countUnreported = (known: CleanEpochs, count: number): number => {
   let unreported = 0
   for (let start = 0; start < count; start += CHUNK_LENGTH) {

@@ -2,7 +2,7 @@
  * Turns the pending incremental into the operations of a proposal: fills in the fields that are derived last, encodes the
  * full map, and puts its checksum into the incremental.
  *
- * Order of the operations, as Ceph writes them: pruned full maps, `osd_pg_creating/creating`, cleaned-out snapshot keys with the
+ * Order of the operations, as Ceph writes them: pruned full maps, `osd_pg_creating/creating`, removal of old snapshot keys with the
  * first Octopus map, `osdmap/full_N`, `osdmap/N`, last_committed, OSD metadata, purged snapshots, `health/osdmap`.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending.
@@ -41,7 +41,7 @@ import { pruneOps } from './prune.ts'
 import type { OsdmapPending } from './state.ts'
 import { withTiersFollowing } from './tier/tier-propagation.ts'
 
-/** Operations of the proposal that makes `pending` the next epoch, which has the time of `context`. */
+/** Operations of the proposal that commits `pending` as the next epoch, stamped with the time of `context`. */
 export function* encodePending(context: Context, pending: OsdmapPending): StoreWork<readonly Op[]> {
   const { map, creatingPgs } = context.committed.osdmap
   const given = yield* withCrushBytes(yield* withPreparedMap(context, pending), pending)
@@ -130,7 +130,7 @@ const stampChanges = (map: OsdMap, inc: Incremental): Incremental => {
   }
 }
 
-// A pool keeps its CREATING flag until its last placement group is created.
+// A pool keeps its CREATING flag until its last PG is created.
 const endCreatingFlags = (draft: OsdMap, creating: CreatingPgs, inc: Incremental): Incremental => {
   const newPools = new Map(inc.newPools)
   for (const [id, pool] of draft.pools) {

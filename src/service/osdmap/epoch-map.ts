@@ -1,4 +1,4 @@
-/** The osdmap of the epoch that a command asks about. */
+/** The osdmap of the epoch that a command requests. */
 import { known } from '../../base/assert.ts'
 import { memoize } from '../../base/memo.ts'
 import { osdMapBytes } from '../../map/osd-map/codec.ts'
@@ -22,7 +22,7 @@ export const oncePerMap = (map: OsdMap, command: Command, make: () => Output, re
   return { key, work: cached(cachedReplies(map), key, make) }
 }
 
-/** A hit counts as many items as a miss. */
+/** Returns the cached reply, or builds and caches it. A cache hit yields as many work items as building the reply did. */
 function* cached(
   cache: ReturnType<typeof cachedReplies>,
   key: string,
@@ -46,8 +46,8 @@ function* cached(
 type Run = (map: OsdMap, bytes: () => Buffer) => Output
 
 /**
- * Calls `run` with the map of epoch `asked` (default: the newest) and a function that returns its bytes. For an old epoch that may
- * be in a later step, so `run` must not read the store.
+ * Calls `run` with the map of epoch `asked` (default: the newest) and a function that returns its bytes. For an old epoch
+ * the call may happen in a later step, so `run` must not read the store.
  */
 export const withMapOfEpoch = (context: Context, asked: number | undefined, run: Run): Output => {
   const { map } = context.committed.osdmap

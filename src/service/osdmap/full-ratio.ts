@@ -1,7 +1,8 @@
 /**
  * The ratios at which OSDs count as full.
  *
- * Differs (timing): the next osdmap epoch resets a full ratio of 0. Ceph may do so earlier, in an epoch without other changes.
+ * Differs (timing): a full ratio that was set to 0 is reset with the next osdmap epoch. Ceph may reset it earlier, in an epoch without
+ * other changes.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import { printGeneral } from '../../base/json.ts'

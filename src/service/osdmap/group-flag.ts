@@ -21,7 +21,7 @@ const FLAGS: ReadonlyMap<string, number> = new Map([
   ['noout', OSD_STATE.NOOUT],
 ])
 
-// Errors: the first word that is not a flag.
+// Errors: the first name that is not a flag.
 const readFlags = (text: string): E.Either<string, number> => {
   let flags = 0
   for (const word of text.split(',')) {
@@ -37,7 +37,7 @@ interface Targets {
   readonly osds: ReadonlySet<number>
   readonly items: ReadonlySet<number>
   readonly classes: ReadonlySet<number>
-  /** Error messages for words that match no OSD, CRUSH item or device class. */
+  /** Error messages for arguments that match no OSD, CRUSH item or device class. */
   readonly text: string
 }
 
@@ -127,7 +127,7 @@ export const changeFlags = (
   return prepared(request, { osdmap }, reply)
 }
 
-/** The same for `osd set-group` and `unset-group`, whose flags are comma-separated names. */
+/** Like `changeFlags`, for `osd set-group` and `unset-group`, whose flags are comma-separated names. */
 export const changeNamedFlags = (
   context: Context,
   pendings: ServicePendings,

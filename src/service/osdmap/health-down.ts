@@ -1,10 +1,10 @@
 /**
  * Health checks for OSDs that are in but down, and for CRUSH buckets whose OSDs are all down.
  *
- * Differs (output): where a bucket is inside one of the same or a lower type, or an OSD is in several, Ceph's checks for
- *          buckets that are down miss some buckets and OSDs.
- *          OSD_DOWN never counts an OSD that has not booted yet; before 20.2.3, Ceph's does beside another OSD
- *          that is down, and can abort then.
+ * Differs (output): if a CRUSH bucket is inside a bucket of the same or a lower type, or an OSD is in several buckets, Ceph's health
+ *          checks for down buckets miss some buckets and OSDs.
+ *          OSD_DOWN never counts an OSD that has not booted yet. Before 20.2.3, Ceph counts such an OSD when it is next to another
+ *          down OSD, and can then abort.
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health, subtree_type_is_down.
  */
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'

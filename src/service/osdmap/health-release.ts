@@ -1,6 +1,6 @@
 /**
- * Health checks that depend on the release: all OSDs run a newer release than the map requires, and the sites of a stretch
- * cluster are not two, or differ in weight, and OSDs are outside public_network.
+ * Health checks that depend on the release: all OSDs run a newer release than the map requires; a stretch
+ * cluster does not have two sites, or its sites differ in weight; OSDs are outside public_network.
  *
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health; texts recorded from 18.2.7 and 20.2.4.
  */
@@ -70,7 +70,7 @@ const unevenSites = (context: Context, { crush, stretchMode }: OsdMap): readonly
       )
 }
 
-// An epoch shares most of its OSDs with the one before.
+// Cached per OSD object, because an epoch shares most of these objects with the previous epoch.
 const verdicts = new Memo<Osd, { readonly networks: string; readonly isOutside: boolean }>()
 
 const unreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
@@ -86,7 +86,7 @@ const unreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
     if (!osdIsUp(map, id)) return []
     let verdict = verdicts.get(osd)
     if (verdict?.networks !== networks) {
-      // Ceph judges the first two addresses, and no OSD that has only one.
+      // Ceph checks the first two addresses, and skips an OSD that has only one.
       const addrs = unpackAddrs(osd.clientAddrs).slice(0, 2)
       verdict = { networks, isOutside: addrs.length === 2 && !addrs.every(isInside) }
       verdicts.set(osd, verdict)

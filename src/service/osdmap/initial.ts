@@ -24,7 +24,7 @@ const initialMap = (context: Context, seed?: OsdMap): OsdMap => {
     fullRatio: ratioOption(options, 'mon_osd_full_ratio'),
     backfillfullRatio: ratioOption(options, 'mon_osd_backfillfull_ratio'),
     nearfullRatio: ratioOption(options, 'mon_osd_nearfull_ratio'),
-    // Without it, `osd pool create` says what is wrong with the option.
+    // If the option is invalid, the map has no default profile, and `osd pool create` reports the error.
     erasureCodeProfile: E.toUnion(
       E.mapLeft(() => undefined)(profileOfText(options.string(DEFAULT_PROFILE_OPTION))),
     ),
@@ -45,9 +45,7 @@ export const createInitial = (context: Context): OsdmapPending => {
   return prepared === undefined ? first : { ...first, prepared }
 }
 
-/** Units of work to decode or encode a full map. */
-
-/** The pending incremental, with the map that was passed to `--mkfs --osdmap FILE`. That has checked that it can be decoded. */
+/** The pending incremental, with the map that was passed to `--mkfs --osdmap FILE`. mkfs has checked that the map can be decoded. */
 export function* withPreparedMap(context: Context, { inc, prepared }: OsdmapPending): Work<Incremental> {
   if (prepared === undefined) return inc
   yield itemsInBytes(prepared.length)

@@ -1,6 +1,6 @@
 /**
- * What the leader records about OSDs without committing it: failure reports, beacons, and the epochs in which placement
- * groups were clean. A new leader starts without notes, except for `FormerNotes` if it has led before.
+ * What the leader records about OSDs without committing it: failure reports, beacons, and the epochs in which PGs
+ * were clean. A new leader starts without notes, except for `FormerNotes` if it has led before.
  *
  * Source: ceph src/mon/OSDMonitor.h failure_info, last_osd_report, down_pending_out, osd_epochs, LastEpochClean.
  */
@@ -17,9 +17,9 @@ interface BeaconNote {
 export interface LeaderNotes {
   /** When this monitor became leader. */
   readonly sinceMs: number
-  /** The map with which these notes agree; undefined before the first. */
+  /** The map for which these notes were last updated; undefined before the first update. */
   readonly map: OsdMap | undefined
-  /** Failed OSD → reporting OSD → time since which it has not answered, by `steadyMs`. */
+  /** Failed OSD → reporting OSD → time (on the `steadyMs` clock) since which the failed OSD has not replied. */
   readonly failures: ReadonlyMap<number, ReadonlyMap<number, number>>
   readonly beacons: ReadonlyMap<number, BeaconNote>
   /** OSD → its map epoch at its last beacon. The entry of a down OSD is kept until the OSD is out. */
@@ -28,11 +28,11 @@ export interface LeaderNotes {
   readonly downSinceMs: ReadonlyMap<number, number>
   /** By pool. */
   readonly cleanEpochs: ReadonlyMap<bigint, CleanEpochs>
-  /** When this leader first saw placement groups recover onto a lost site; undefined when there is no such recovery. */
+  /** When this leader first saw PGs recover onto a lost site; undefined when there is no such recovery. */
   readonly recoveringSinceMs: number | undefined
 }
 
-/** These are lower bounds, so they stay true however old they are. */
+/** The notes that a monitor keeps from an earlier term as leader. They are lower bounds, so they stay valid however old they are. */
 export type FormerNotes = Pick<LeaderNotes, 'osdEpochs' | 'cleanEpochs'>
 
 export const newLeaderNotes = (steadyMs: number): LeaderNotes => ({
@@ -46,7 +46,7 @@ export const newLeaderNotes = (steadyMs: number): LeaderNotes => ({
   recoveringSinceMs: undefined,
 })
 
-// The same map when all its keys are kept, as after most commits.
+// Filters `map` by key. Returns `map` itself when all keys are kept, as after most commits.
 const onlyKeys = <V>(map: ReadonlyMap<number, V>, keep: (key: number) => boolean): ReadonlyMap<number, V> => {
   let keptCount = 0
   map.forEach((_, key) => {
@@ -92,7 +92,7 @@ const notesUnderOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): Lead
   }
 }
 
-/** One more report that `target` has not answered `reporter` since `sinceMs`. */
+/** Adds a report that `target` has not replied to `reporter` since `sinceMs`. */
 export const withFailureReport = (
   notes: LeaderNotes,
   target: number,
@@ -112,7 +112,7 @@ export const withoutFailureReport = (notes: LeaderNotes, target: number, reporte
   }
 }
 
-/** Records a beacon: the OSD is alive and has map `epoch`, and its placement groups were clean in `cleanEpoch`. */
+/** Records a beacon: the OSD is alive and has map `epoch`, and its PGs were clean in `cleanEpoch`. */
 export const withBeacon = (
   notes: LeaderNotes,
   osd: number,
@@ -139,7 +139,7 @@ export const withBeacon = (
 }
 
 /**
- * The oldest epoch that an OSD or a placement group may still need; 0 until every group has been reported.
+ * The oldest epoch that an OSD or a PG may still need; 0 until every PG has been reported.
  * Source: OSDMonitor::get_min_last_epoch_clean, LastEpochClean::get_lower_bound.
  */
 export const oldestNeededEpoch = (notes: LeaderNotes, map: OsdMap): number => {

@@ -1,6 +1,6 @@
 /**
- * The epochs whose full maps pruning keeps: they are pinned. A full map between two pinned ones is rebuilt from the lower
- * one and the incrementals.
+ * The pinned epochs: those whose full maps are kept by pruning. A full map between two pinned epochs is rebuilt from the lower
+ * pinned map and the incrementals.
  *
  * Grammar: `osdmap/osdmap_manifest` = versioned 1/1 { set of u64 }
  * Source: ceph src/mon/OSDMonitor.h osdmap_manifest_t.

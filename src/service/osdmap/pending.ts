@@ -57,7 +57,9 @@ export const withNotes = (pending: OsdmapPending, notes: LeaderNotes): OsdmapPen
   notes,
 })
 
-/** The first pending value of a leader that has led before: frequent elections must not keep old osdmaps from being trimmed. */
+/**
+ * The first pending value of a leader that has led before. It reuses its notes, so that frequent elections do not block osdmap trimming.
+ */
 export const withFormerNotes = (
   { committed, now }: Context,
   pending: OsdmapPending,

@@ -9,7 +9,7 @@ import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { incrementalBytes } from '../../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 
-/** What makes up nearly all of a large map. Encodings and placements are remembered by these objects. */
+/** The fields that make up nearly all of a large map. Encodings and placements are cached by the identity of these objects. */
 type LargeParts = Pick<
   OsdMap,
   'osds' | 'hasPrimaryAffinity' | 'pgTemp' | 'primaryTemp' | 'pgUpmap' | 'pgUpmapItems' | 'crush'
@@ -18,7 +18,7 @@ type LargeParts = Pick<
 interface Proposed {
   /** The incremental's bytes. */
   readonly bytes: Buffer
-  /** The same without its changes of OSDs and groups. */
+  /** The incremental's bytes without its per-OSD and per-PG changes. */
   readonly rest: Buffer
   readonly parts: LargeParts
 }
@@ -50,7 +50,7 @@ export const noteProposed = (map: OsdMap, inc: Incremental, bytes: Buffer, next:
   lastProposed.set(map, { bytes, rest: incrementalBytes({ ...inc, ...NO_LARGE_CHANGES }, 0), parts })
 }
 
-/** The leader's own proposal, if `bytes` are its incremental: the large parts need not be made again. */
+/** The leader's own proposal, if `bytes` are its incremental: the large parts need not be rebuilt. */
 export const proposedAfter = (map: OsdMap, bytes: Buffer): Proposed | undefined => {
   const proposed = lastProposed.get(map)
   return proposed?.bytes.equals(bytes) === true ? proposed : undefined
@@ -58,7 +58,7 @@ export const proposedAfter = (map: OsdMap, bytes: Buffer): Proposed | undefined 
 
 const fullMapOf = decodedOnce(packedOsdMapOf)
 
-/** `map` with `inc` applied; asserts success, because only monitors make these incrementals. */
+/** `map` with `inc` applied; asserts success, because only monitors create these incrementals. */
 export const projectedMap = (map: OsdMap, inc: Incremental): OsdMap => {
   const next = applyIncremental(map, inc, fullMapOf)
   invariant(E.isRight(next), `pending incremental ${inc.epoch} does not apply to osdmap ${map.epoch}`)

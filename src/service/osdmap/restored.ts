@@ -1,14 +1,15 @@
 /**
- * What `monclave restore` and `recover` leave for the monitor to watch, as config-keys that an operator can list and remove.
+ * The marks that `monclave restore` and `recover` leave for the monitor, as config-keys that an operator can list and remove.
  *
- *   monclave/unconfirmed          no osdmap is made: it could get the epoch of another one that only OSDs have
+ *   monclave/unconfirmed          no new osdmap is committed: its epoch could be that of a different map that only OSDs have
  *   monclave/unconfirmed/osd.N    this OSD has not yet reported an epoch that the store has
- *   monclave/absent/osd.N         nor has this one, and osdmaps are made without it; the value is the last epoch of the old timeline.
- *                                 It gets no maps until it reports that epoch or an earlier one: a later one is not this store's.
+ *   monclave/absent/osd.N         like unconfirmed/osd.N, but new osdmaps do not wait for this OSD. The value is the last epoch of
+ *                                 the old timeline. The OSD gets no maps until it reports that epoch or an earlier one: a later
+ *                                 epoch did not come from this store.
  *   monclave/held/osd.N           this OSD gets no maps, and so does not boot; the value is the first epoch after the gap
  *
- * An OSD that skips epochs assumes that all PGs were clean in them, as monitors trim no others. After a gap that a restore has
- * left it would serve its old objects.
+ * An OSD that skips epochs assumes that all PGs were clean in them, because monitors trim only such epochs. After a gap that a
+ * restore has left, the OSD would therefore serve stale objects.
  *
  * Source: spec/MonRestore.tla; ceph src/osd/OSD.cc OSD::_preboot, OSD::handle_osd_map.
  */
@@ -27,7 +28,7 @@ export const AWAITED = `${UNCONFIRMED}/osd.`
 export const ABSENT = 'monclave/absent/osd.'
 export const HELD = 'monclave/held/osd.'
 
-/** A restore raises the epoch of the monmap by at least this, so other clusters need not look for the keys. */
+/** A restore raises the epoch of the monmap by at least this much, so clusters that were never restored need not look for the keys. */
 export const RESTORED_EPOCH_MIN = 10_000
 const LISTED_MAX = 20
 const PER_TICK_MAX = 500
@@ -59,7 +60,7 @@ const isAbsent = (stored: Stored, { sender }: Peer): boolean =>
 export const getsNoMaps = (stored: Stored, peer: Peer): boolean =>
   isAbsent(stored, peer) || (peer.sender.kind === 'osd' && isMarked(stored, `${HELD}${peer.sender.id}`))
 
-/** An OSD that is far behind asks for maps before it boots. An absent one must report its own epoch first, so it is told of none. */
+/** An OSD that is far behind requests maps before it boots. An absent OSD must report its own epoch first, so it is shown only epoch 1. */
 export const epochsShownTo = (stored: Stored, peer: Peer, epochs: Committed): Committed =>
   isAbsent(stored, peer) ? { firstCommitted: 1n, lastCommitted: 1n } : epochs
 
@@ -70,7 +71,7 @@ export const markedOsds = (store: StoreView, kind: string, max: number): readonl
   return osds
 }
 
-/** The marks of an OSD, which end with its data: the next OSD with its number may be created before the next tick. */
+/** The marks of an OSD, which are removed together with the OSD: a new OSD with the same id may be created before the next tick. */
 export const marksOf = (stored: Stored, osd: number): readonly string[] =>
   [AWAITED, ABSENT, HELD].map((kind) => `${kind}${osd}`).filter((key) => isMarked(stored, key))
 
@@ -86,7 +87,7 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
   const isWaiting = isMarked(context, UNCONFIRMED)
   const accepted = acceptedOsds(options)
   const awaited = markedOsds(store, AWAITED, PER_TICK_MAX)
-  // An OSD that was never up has no map, and reports nothing before it gets one. It may have the number of one that was removed.
+  // An OSD that was never up has no map, and reports nothing before it gets one. It may have the id of a removed OSD.
   const isGone = (osd: number): boolean =>
     !osdExists(map, osd) || osdIsDestroyed(map, osd) || osdOf(map, osd).info.upFrom === 0
   // Maps are trimmed only after all PGs were clean.

@@ -19,15 +19,15 @@ export interface OsdmapPending {
   readonly _service: 'osdmap'
   /** The incremental for the next epoch, without its CRUSH map. */
   readonly inc: Incremental
-  /** Its CRUSH map, if it has one. Each new OSD changes that twice, so it is encoded only for the proposal. */
+  /** The next epoch's CRUSH map, if it changes. Each new OSD changes the CRUSH map twice, so it is encoded only for the proposal. */
   readonly crush?: CrushMap
-  /** The bytes of the map that was passed to mkfs, from which the first incremental is yet to be made. */
+  /** The bytes of the map that was passed to mkfs, from which the first incremental is still to be built. */
   readonly prepared?: Buffer
   /** OSD → the metadata that it sent at boot; undefined erases the stored metadata. */
   readonly metadata: ReadonlyMap<number, Buffer | undefined>
-  /** Groups that their OSDs have reported as created. */
+  /** PGs that their OSDs have reported as created. */
   readonly createdPgs: ReadonlyMap<PgKey, true>
-  /** Groups to create again at an operator's request. */
+  /** PGs to create again at an operator's request. */
   readonly forcedPgs: ReadonlyMap<PgKey, CreatingPg>
   /** Pool → ids that removals of snapshots used up and that never named a snapshot. */
   readonly pseudoPurgedSnaps: ReadonlyMap<bigint, ReadonlySet<bigint>>

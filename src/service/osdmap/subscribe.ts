@@ -35,7 +35,7 @@ export const subscribeOsdmap = (
   const lacking = lackingMapFeatures(map.requireOsdRelease, features)
   const asked = { start: Number(start), pause: pauseFor(map, session, start) }
   const { messages, last, bytes } = sharedMaps({ context, lacking }, asked)
-  // A one-time subscriber asks again for what follows. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
+  // A one-time subscriber subscribes again for the following epochs. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
   return {
     messages,
     next: BigInt(last) + 1n,
@@ -46,14 +46,14 @@ export const subscribeOsdmap = (
 
 interface Asked {
   readonly start: number
-  /** An epoch with which a message has to end; 0 for none. */
+  /** An epoch at which a message must end; 0 for none. */
   readonly pause: number
 }
 
 /**
- * An OSD that boots looks only at the last map of a message. If it was marked up and down again within one, it would wait
- * for ever. So its message ends where it is up; from the next it finds that it is down, and boots again. The next is always sent:
- * an OSD that has the first already drops it and asks for nothing (OSD::handle_osd_map).
+ * An OSD that boots looks only at the last map of a message. If it was marked up and down again within one message, it would
+ * wait forever. So its first message ends at the epoch in which it came up; the second shows that it is down, and it boots again.
+ * The second is always sent: an OSD that already has the maps of the first drops it and requests nothing (OSD::handle_osd_map).
  *
  * Differs (safe): an OSD marked down before it learns that it is up boots again; with Ceph it may stay `booting` until restarted.
  * Source: ceph src/osd/OSD.cc OSD::_committed_osd_maps.
@@ -64,24 +64,24 @@ const pauseFor = (map: OsdMap, { sender }: Session, start: bigint): number => {
   return upFrom >= start ? upFrom : 0
 }
 
-/** For whom maps are read: `lacking` are the features of the stored encoding that the peer lacks. */
+/** What is needed to read maps for a peer: `lacking` are the features of the stored encoding that the peer lacks. */
 interface Reading {
   readonly context: Context
   readonly lacking: bigint
 }
 
-/** Different answers that are kept for one epoch, and their bytes. The newest is kept whatever its size. */
+/** Limits on the number and total bytes of the replies cached for one epoch. The newest reply is kept whatever its size. */
 const SHARED_MAX = 256
 const SHARED_BYTES_MAX = 32 << 20
 
 interface SentMaps {
   readonly messages: readonly MOSDMap[]
   readonly bytes: number
-  /** The newest epoch in them. */
+  /** The newest epoch in `messages`. */
   readonly last: number
 }
 
-/** Answers by what was asked for, the least recently used first. */
+/** Cached replies by request, the least recently used first. */
 const lastSent = memoize((_: OsdmapState) => ({ answers: new Map<string, SentMaps>(), bytes: 0 }), 'inputs')
 
 const bytesIn = (messages: readonly MOSDMap[]): number =>
@@ -166,7 +166,8 @@ const mapsFrom = (reading: Reading, { start, pause }: Asked): readonly MOSDMap[]
 
 /**
  * An epoch whose incremental is missing is sent as a full map. The message ends early with the epoch that reaches
- * osd_map_message_max_bytes, but not with its first: a new epoch is shared together with the one before (monitor/session/osdmap-push.ts).
+ * osd_map_message_max_bytes, but never after just one epoch: a new epoch is pushed together with the previous one
+ * (monitor/session/osdmap-push.ts).
  */
 const incrementalMessage = (reading: Reading, from: number, to: number): MOSDMap => {
   const incrementals = new Map<number, Buffer>()

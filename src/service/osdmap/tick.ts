@@ -165,8 +165,8 @@ const outAfterSec = (context: Context, map: OsdMap, osd: number, downSec: number
   return configured + decay * laggyIntervalSec * laggyProbability
 }
 
-// A rack that is down as a whole usually comes back as a whole: moving all its data would gain nothing. The answer for a
-// bucket is kept, because all OSDs below it ask for it.
+// A rack that is down as a whole usually comes back as a whole: moving all its data would gain nothing. The result for a
+// bucket is cached, because it is needed for every OSD below the bucket.
 const subtreeCheck = (context: Context, map: OsdMap): ((osd: number) => boolean) => {
   const { crush } = map
   const limit = context.options.string('mon_osd_down_out_subtree_limit')

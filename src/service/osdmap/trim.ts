@@ -9,7 +9,7 @@ import type { OsdmapPending } from './state.ts'
 import { fullMapBytes } from './version.ts'
 
 /**
- * The oldest epoch to keep, or 0 to trim nothing. Nothing is trimmed while placement groups are being created, because their
+ * The oldest epoch to keep, or 0 to trim nothing. Nothing is trimmed while PGs are being created, because their
  * history must be kept, nor while full maps are to be pruned, because one proposal cannot write two manifests. At least
  * mon_min_osdmap_epochs epochs are kept.
  */

@@ -1,6 +1,6 @@
 /**
- * MON_OSDMAP_NOT_TRIMMED: the store keeps far more osdmaps than it must. They fill the disk, and only what is named here ends
- * that.
+ * MON_OSDMAP_NOT_TRIMMED: the store keeps far more osdmaps than it must. They fill the disk until the cause that the check
+ * names is removed.
  *
  * Differs (output): The health check `MON_OSDMAP_NOT_TRIMMED` says why old osdmaps are kept; Ceph's `MON_DISK_BIG` gives no cause.
  */
@@ -12,11 +12,11 @@ import type { Context } from '../contract.ts'
 import { countUnreported, lowestCleanEpoch } from './clean-epochs.ts'
 import { type LeaderNotes, oldestNeededEpoch } from './leader-notes.ts'
 
-/** The check fails when there are so many times as many epochs as mon_min_osdmap_epochs. */
+/** The check is raised when the store has more than this multiple of mon_min_osdmap_epochs epochs. */
 const TOO_MANY = 3
 const LISTED_MAX = 10
 
-/** What can keep old osdmaps: an option, groups being created, groups without a beacon, an OSD, groups that are not clean. */
+/** What can block osdmap trimming: an option, PGs being created, PGs without a beacon, a lagging OSD, PGs that are not clean. */
 export const TRIM_HOLDS = ['option', 'creating', 'unreported', 'osd', 'unclean'] as const
 type Holds = Readonly<Partial<Record<(typeof TRIM_HOLDS)[number], readonly string[]>>>
 type Facts = Pick<Context, 'options' | 'committed'>
@@ -37,7 +37,7 @@ export const untrimmedCheck = (
   return [['MON_OSDMAP_NOT_TRIMMED', { severity: HEALTH.WARN, summary, detail, count: BigInt(kept) }]]
 }
 
-/** What keeps the oldest epochs, as sentences; nothing when they are about to be trimmed. The conditions are those of trim.ts. */
+/** Messages that explain why the oldest epochs are kept; empty when they are about to be trimmed. The conditions are those of trim.ts. */
 export const whyKept = (facts: Facts, notes: LeaderNotes): Holds => {
   const { options, committed } = facts
   const { map, firstCommitted } = committed.osdmap
@@ -67,7 +67,7 @@ const creatingPools = ({ committed }: Facts, map: OsdMap): readonly string[] => 
   )
 }
 
-/** A new leader knows nothing about a group until its OSDs have sent a beacon. */
+/** A new leader has no clean epoch for a PG until the PG's OSDs have sent a beacon. */
 const unreportedGroups = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
   sortedEntries(map.pools, byBigint).flatMap(([pool, { pgNum }]) => {
     const count = countUnreported(notes.cleanEpochs.get(pool) ?? [], pgNum)
@@ -78,7 +78,7 @@ const unreportedGroups = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
         ]
   })
 
-/** OSDs that need epochs before `wanted`, the oldest first. A new leader has no beacon of one that is down. */
+/** OSDs that need epochs before `wanted`, the oldest first. A new leader has no beacon from an OSD that is down. */
 const osdsBehind = (notes: LeaderNotes, map: OsdMap, wanted: number): readonly string[] => {
   const epochOf = (osd: number): number =>
     notes.osdEpochs.get(osd) ??

@@ -1,13 +1,13 @@
 /**
- * Timeouts of simulated daemons. A real daemon has a processor for itself, while thousands of simulated ones wait for each other's
- * work. So their timeouts are counted in the time for which their process had nothing to do; otherwise all would give up
- * together before the answers that have arrived are read.
+ * Timeouts of simulated daemons. A real daemon has a processor to itself, while thousands of simulated ones share one event
+ * loop. So their timeouts count only the time for which the event loop was idle; otherwise all would time out
+ * together before they read the replies that have already arrived.
  */
 import { performance } from 'node:perf_hooks'
 
 const idleMs = (): number => performance.eventLoopUtilization().idle
 
-/** Calls `act` after `ms` of idle time. Returns what cancels it. */
+/** Calls `act` after `ms` of idle time. Returns a function that cancels the timer. */
 export const afterIdle = (ms: number, act: () => void): (() => void) => {
   const dueMs = idleMs() + ms
   const wait = (): NodeJS.Timeout =>

@@ -1,6 +1,6 @@
 /**
  * Simulated daemons of one process log in a few at a time. Thousands at once would wait so long for their own process that the
- * monitors end their handshakes, however fast the monitors are. The next login begins as soon as one has ended.
+ * monitors abort their handshakes, however fast the monitors are. The next login starts as soon as one has finished.
  */
 const AT_ONCE = 40
 
@@ -16,10 +16,10 @@ const next = (): void => {
   }
 }
 
-/** Calls `begin` when this daemon may log in. Returns the function that ends the login, or the wait for it. */
+/** Calls `begin` when this daemon may log in. Returns a function that frees the login slot, or cancels the wait for one. */
 export const queueLogin = (begin: () => void): (() => void) => {
   let isOver = false
-  // Each login has a function of its own, as `begin` may be the same for several.
+  // Wrapped so that each login is a distinct entry in the set: several logins may pass the same `begin`.
   const own = (): void => begin()
   waiting.add(own)
   next()

@@ -1,8 +1,8 @@
 /**
  * The part of a simulated daemon or client that talks to the monitors, as Ceph's MonClient does: it tries three monitors at a
- * time, keeps the first that lets it in, and when that one is lost begins again.
+ * time, keeps the first that authenticates it, and hunts again when that connection is lost.
  *
- * Each has a messenger of its own, because an OSD tells the monitor its number and addresses when it connects.
+ * Each link has its own messenger, because an OSD sends its id and addresses to the monitor when it connects.
  * Source: ceph src/mon/MonClient.cc, with the defaults of src/common/options.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -37,16 +37,16 @@ import { Subscriptions } from './subscriptions.ts'
 interface Credentials {
   readonly entityName: EntityName
   readonly key: CryptoKey
-  /** Bits of ENTITY_TYPE: the services that it gets tickets for. */
+  /** Bits of ENTITY_TYPE: the services for which tickets are requested. */
   readonly services: number
 }
 
 interface LinkOptions {
   readonly credentials: Credentials
   readonly monitors: readonly EntityAddrvec[]
-  /** Its number and addresses; a client has neither. */
+  /** The daemon's id and addresses; a client has neither. */
   readonly self?: { readonly num: bigint; readonly addrs: EntityAddrvec }
-  /** It listens at `self.addrs`, whose port the system chooses, and logs in only then. */
+  /** Whether the link listens at `self.addrs`, on a port that the system chooses, before it logs in. */
   readonly listens?: boolean
   readonly features?: bigint
   /** For tests that record what is sent: connections are not encrypted. */
@@ -57,9 +57,9 @@ interface LinkHost {
   /** There is a new session with a monitor. What was sent to the previous one may be lost. */
   readonly opened: () => void
   readonly received: (message: Message) => void
-  /** With `listens`: its addresses, or why it cannot listen. */
+  /** With `listens`: called with the bound addresses, or with the bind error. */
   readonly bound?: (addrs: E.Either<NetError, EntityAddrvec>) => void
-  /** The events of its messenger that do not concern the session with a monitor. */
+  /** Called for messenger events that do not concern the session with a monitor. */
   readonly otherEvent?: (event: NetEvent) => void
 }
 
@@ -84,12 +84,12 @@ const PING_MS = 10_000
 const PING_TIMEOUT_MS = 30_000
 /** Between attempts to reach one monitor; doubles. Source: ceph ms_initial_backoff, ProtocolV2::_fault. */
 const BACKOFF_MS = 200
-/** The messenger's own timers look after peers of a monitor, which this is not. */
+/** Disables the messenger's own timeouts, which are meant for a monitor's connections to its peers. */
 const NEVER_MS = 2 ** 30
-/** Asks for the keys with which a service checks tickets. Source: ceph CephxClientHandler::build_rotating_request. */
+/** The request for the rotating keys, with which a service verifies tickets. Source: ceph CephxClientHandler::build_rotating_request. */
 const ROTATING_KEYS = Buffer.from([0x00, 0x04])
 const CEPHX = 2
-/** The part of the shortest validity of its tickets after which it gets new ones. Ceph's MonClient does so without a new session. */
+/** Tickets are renewed after this fraction of their shortest validity. Ceph's MonClient renews them without a new session. */
 const RENEW_SHARE = 0.25
 const ENTROPY_BYTES = 32
 
@@ -107,7 +107,7 @@ export class MonLink {
   private readonly commands = new Map<bigint, Command>()
   private lastTid = 0n
   private tickets: ReadonlyMap<number, ServiceTicket> = new Map()
-  /** When it logs in again, for new tickets and rotating keys. */
+  /** When the link logs in again, for new tickets and rotating keys. */
   private renewAt = UTIME_ZERO
   private rotatingReply: Buffer | undefined
   private needsRotatingKeys: boolean
@@ -149,7 +149,7 @@ export class MonLink {
     if (E.isRight(bound)) this.reopen()
   }
 
-  /** The key that seals the tickets of its own service, by its id. */
+  /** Looks up, by key id, the rotating key that seals the tickets of this daemon's service. */
   readonly secretOf: SecretOf = (_service, id) => {
     const r = new Reader(this.rotatingReply ?? Buffer.alloc(0))
     decodeResponseHeader(r)
@@ -163,20 +163,20 @@ export class MonLink {
     return this.active !== undefined
   }
 
-  /** Sent once; lost with the session. */
+  /** Sends a message once; it is not resent if the session is lost. */
   send(message: Message, tid = 0n): void {
     if (this.isClosed) return
     if (this.active === undefined) this.waiting.push(message)
     else this.messenger.send(this.active, encodeMessage(message, { tid }))
   }
 
-  /** Tells the monitor of new subscriptions, if there are any. */
+  /** Sends the new subscriptions to the monitor, if there are any. */
   renew(): void {
     const what = this.subscriptions.renew()
     if (what !== undefined) this.send({ _tag: 'MMonSubscribe', what, hostname: 'simulated' })
   }
 
-  /** Sent again to every new monitor until it is answered. */
+  /** Sends a JSON command, and resends it in every new session until it gets a reply. Resolves to the reply's code. */
   command(words: string): Promise<number> {
     return new Promise((done) => {
       const tid = ++this.lastTid
@@ -185,7 +185,7 @@ export class MonLink {
     })
   }
 
-  /** Ends like a process that is killed: nothing more is sent. */
+  /** Stops like a killed process: nothing more is sent. */
   kill(): void {
     this.isClosed = true
     this.cancelTick()
@@ -288,7 +288,7 @@ export class MonLink {
     )
   }
 
-  /** The first monitor that lets us in is kept. Source: ceph MonClient::handle_auth_done, _finish_hunting. */
+  /** Keeps the first monitor that authenticates this link. Source: ceph MonClient::handle_auth_done, _finish_hunting. */
   private admitted(attempt: Attempt): void {
     if (!this.attempts.includes(attempt)) return
     this.abandonAttempts(attempt)
@@ -372,7 +372,7 @@ export class MonLink {
     const { active } = this
     const isDue = compareUtime(utimeOfMs(now()), this.renewAt) >= 0
     if (isDue) this.needsRotatingKeys = this.options.credentials.entityName.type !== ENTITY_TYPE.client
-    // After a long sleep of the machine, its ticket no longer proves that the global id is its own.
+    // After a long sleep of the machine, the ticket no longer proves that the global id belongs to this link.
     if (isDue && active === undefined) [this.globalId, this.tickets] = [0n, new Map()]
     if (isDue || active === undefined) {
       this.reopen()

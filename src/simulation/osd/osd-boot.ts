@@ -16,14 +16,17 @@ interface OsdAddrs {
 export const OSDS_PER_HOST = 24
 const FIRST_PORT = 6800
 const PORTS_PER_OSD = 4
-/** Where an OSD that was marked down binds again. */
+/** The port offset at which an OSD rebinds after it was marked down. */
 const REBIND_PORTS = PORTS_PER_OSD * OSDS_PER_HOST
 /** Source: ceph src/include/ceph_features.h CEPH_FEATURES_ALL, as 16.2.15 sends it. */
 const FEATURES_ALL = 4540138314316775423n
 
 export const hostOf = (osd: number): string => `host${Math.floor(osd / OSDS_PER_HOST)}`
 
-/** Simulated OSDs do not talk to each other, so one address is enough. Without one, they name loopback addresses without a listener. */
+/**
+ * Simulated OSDs do not talk to each other, so one address is enough. An OSD that does not listen reports loopback addresses derived from
+ * its id.
+ */
 export const addrsOf = ({ settings, rebinds }: Pick<OsdState, 'settings' | 'rebinds'>): OsdAddrs => {
   const { addrs } = settings
   if (addrs !== undefined) return { client: addrs, cluster: addrs, hbBack: addrs, hbFront: addrs }
@@ -63,7 +66,7 @@ const COMPAT_FEATURES = {
 
 const VERSION = 'ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)'
 
-/** The fields that a ceph-osd 16.2.15 with BlueStore sends, so that the monitor has as much to keep. */
+/** The fields that a ceph-osd 16.2.15 with BlueStore sends, so that the monitor stores a realistic amount of metadata. */
 const metadataOf = ({ id, device }: OsdSettings, addrs: OsdAddrs): ReadonlyMap<string, string> =>
   new Map(
     Object.entries({
@@ -119,7 +122,7 @@ const metadataOf = ({ id, device }: OsdSettings, addrs: OsdAddrs): ReadonlyMap<s
     }),
   )
 
-/** The fields that depend on the device. It has no id, so the manager does not ask for its health. */
+/** The fields that depend on the device. The device has no id, so the manager does not query its health. */
 const deviceMetadata = ({
   release,
   host,

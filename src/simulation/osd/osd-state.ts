@@ -1,10 +1,10 @@
-/** What a simulated OSD knows, what happens to it, and what it does then. See osd-step.ts. */
+/** The state, events and effects of a simulated OSD. See osd-step.ts. */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import type { PgId } from '../../codec/type/pg.ts'
 import type { Message } from '../../message/message.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 
-/** What an OSD keeps when its process is killed. Epochs; 0 for none. */
+/** The persistent state of an OSD, which survives a kill. Numbers are epochs unless noted; 0 for none. */
 export interface OsdDisk {
   readonly osdFsid: string
   readonly oldestMap: number
@@ -14,7 +14,7 @@ export interface OsdDisk {
   readonly purgedSnapsLast: number
   /** Milliseconds since 1970; 0 for never. */
   readonly purgedSnapsScrubMs: number
-  /** The PGs whose primary it is: those that it has created, unless `PrimaryOf` has named others. */
+  /** The PGs whose primary this OSD is: those that it has created, unless a `PrimaryOf` event has replaced them. */
   readonly pgs: readonly PgId[]
 }
 
@@ -34,18 +34,18 @@ export type OsdPhase = 'initializing' | 'preboot' | 'booting' | 'active' | 'wait
 
 export interface OsdSettings {
   readonly id: number
-  /** Of this process: the nonce in its addresses. */
+  /** The simulated process id, which is the nonce in the OSD's addresses. */
   readonly pid: number
   readonly fsid: string
   readonly beaconSeconds: number
-  /** Whether it has placement groups, which need an up_thru after each change of their OSDs. */
+  /** Whether the OSD has PGs, which need an up_thru after each change of their OSDs. */
   readonly hasPgs: boolean
-  /** Of an OSD that listens; the others name addresses that follow from their id. */
+  /** The addresses of an OSD that listens; other OSDs report addresses derived from their id. */
   readonly addrs?: EntityAddrvec
   readonly device?: OsdDevice
 }
 
-/** What an OSD says about itself when it boots. */
+/** The values that an OSD reports in its boot metadata. */
 export interface OsdDevice {
   readonly release: number
   readonly host: string
@@ -58,22 +58,22 @@ export interface OsdState {
   readonly disk: OsdDisk
   readonly phase: OsdPhase
   readonly map: OsdMap | undefined
-  /** Of the client inside the OSD, which follows the maps by itself; 0 while it has none. */
+  /** The map epoch of the OSD's Objecter (its internal client), which follows the maps separately; 0 while it has none. */
   readonly objecterEpoch: number
   readonly bootEpoch: number
   readonly upEpoch: number
   readonly bindEpoch: number
-  /** How often it has bound new ports, because it was marked down. */
+  /** How often the OSD has bound new ports, because it was marked down. */
   readonly rebinds: number
   readonly upThruWanted: number
   /** Silent OSDs that are to be reported → since when, milliseconds since 1970. */
   readonly failureQueue: ReadonlyMap<number, number>
-  /** The same for those that were reported in this session. */
+  /** Like `failureQueue`, for the OSDs that were already reported in this session. */
   readonly failurePending: ReadonlyMap<number, number>
   readonly beaconMs: number
   readonly reportMs: number
   readonly mapRequestMs: number
-  /** When it was wrongly marked down, milliseconds since 1970. */
+  /** When the OSD was wrongly marked down, milliseconds since 1970. */
   readonly markdownsMs: readonly number[]
   readonly hasManager: boolean
 }
@@ -84,16 +84,16 @@ export interface Maps {
   readonly last: number
   readonly oldest: number
   readonly newest: number
-  /** The map of epoch `last`; undefined when it follows on epochs that this process does not have. */
+  /** The map of epoch `last`; undefined when it depends on epochs that this process does not have. */
   readonly map: OsdMap | undefined
-  /** Whether that map came complete, not as an incremental. */
+  /** Whether that map came as a full map, not as an incremental. */
   readonly isFull: boolean
   readonly fromMonitor: boolean
 }
 
 export type OsdEvent = { readonly nowMs: number } & (
   | { readonly _tag: 'SessionOpened' }
-  /** It has logged in and is in the CRUSH map. */
+  /** The OSD has logged in and is in the CRUSH map. */
   | { readonly _tag: 'Initialized' }
   | { readonly _tag: 'MonEpochs'; readonly oldest: number; readonly newest: number }
   | ({ readonly _tag: 'MapsReceived' } & Maps)
@@ -103,17 +103,17 @@ export type OsdEvent = { readonly nowMs: number } & (
   | { readonly _tag: 'Manager'; readonly isActive: boolean }
   | { readonly _tag: 'PeerSilent'; readonly osd: number; readonly sinceMs: number }
   | { readonly _tag: 'PeerHeard'; readonly osd: number }
-  /** A peer that was pinged answers that this OSD is down in its osdmap. */
+  /** A peer that was pinged replies that this OSD is down in its osdmap. */
   | { readonly _tag: 'ToldDead' }
   | { readonly _tag: 'Tick' }
 )
 
 export type OsdEffect =
   | { readonly _tag: 'Send'; readonly message: Message }
-  /** Asks the monitor for its range of osdmaps; answered by MonEpochs, unless the session ends. */
+  /** Requests the monitor's range of osdmaps; the reply is a MonEpochs event, unless the session closes first. */
   | { readonly _tag: 'AskEpochs' }
   /** Subscribes to the next osdmap from `epoch` on, unless that was done already and `force` is not set. */
   | { readonly _tag: 'SubscribeOsdMap'; readonly epoch: number; readonly force: boolean }
-  /** The same for the client inside the OSD. */
+  /** Like `SubscribeOsdMap`, for the OSD's Objecter. */
   | { readonly _tag: 'WantOsdMap'; readonly epoch: number }
   | { readonly _tag: 'Log'; readonly prio: number; readonly text: string }

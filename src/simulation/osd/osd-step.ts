@@ -1,9 +1,9 @@
 /**
- * What an OSD does towards the monitors, as a pure function. It boots once for each change of its state and each new session
- * with a monitor, never on a timer.
+ * An OSD's protocol with the monitors, as a pure function. The OSD sends a boot message once for each change of its state and each new
+ * session with a monitor, never on a timer.
  *
- * Its PGs do not peer (../pg-table.ts has their states): it creates those that it is told to, and calls them clean in its beacons.
- * With `hasPgs` it asks for an up_thru when it has come up, as the primaries of placement groups do for every interval.
+ * Its PGs do not peer (../pg-table.ts has their states): it creates the PGs that the monitor requests, and reports them as clean in its
+ * beacons. With `hasPgs` it requests an up_thru when it has come up, as PG primaries do for every interval.
  * Source: ceph src/osd/OSD.cc.
  */
 import { known, unreachable } from '../../base/assert.ts'
@@ -184,7 +184,7 @@ const mapsReceived = (state: OsdState, maps: Maps, nowMs: number, out: Out): Osd
   return advance({ ...followed, disk: kept }, maps, nowMs, out)
 }
 
-/** The client inside the OSD needs a complete map first. Source: ceph src/osdc/Objecter.cc Objecter::handle_osd_map. */
+/** Advances the epoch of the OSD's Objecter, which needs a full map first. Source: ceph src/osdc/Objecter.cc Objecter::handle_osd_map. */
 const followMaps = (state: OsdState, { first, last, isFull }: Maps, out: Out): OsdState => {
   const { objecterEpoch } = state
   if (last <= objecterEpoch) return state
@@ -220,7 +220,7 @@ const advance = (before: OsdState, maps: Maps, nowMs: number, out: Out): OsdStat
   return state
 }
 
-/** In `epoch`; the shared map may be of a later one. */
+/** Whether the OSD is up at this process's address in `epoch`; the shared map may be of a later epoch. */
 const isUpAsUs = (state: OsdState, map: OsdMap, epoch: number): boolean => {
   const { id } = state.settings
   const osd = map.osds[id]
@@ -229,7 +229,7 @@ const isUpAsUs = (state: OsdState, map: OsdMap, epoch: number): boolean => {
   return isUp && sameAddrvec(unpackAddrs(osd.clientAddrs), addrsOf(state).client)
 }
 
-/** Reports of OSDs that are down by now are settled. Source: ceph OSD::note_down_osd. */
+/** Drops the failure reports about OSDs that are now down. Source: ceph OSD::note_down_osd. */
 const forgetDown = (state: OsdState, map: OsdMap): OsdState => {
   const { failureQueue, failurePending } = state
   if (failureQueue.size === 0 && failurePending.size === 0) return state
@@ -239,8 +239,8 @@ const forgetDown = (state: OsdState, map: OsdMap): OsdState => {
 }
 
 /**
- * It is down in the map although it runs, so it binds new ports and boots again when enough of its peers answer: by then a
- * tick has passed. An OSD to which this happens too often stops.
+ * The OSD is down in the map although it runs, so it binds new ports and boots again when enough of its peers reply, which here
+ * is at the next tick. An OSD to which this happens too often stops.
  */
 const markedDown = (state: OsdState, map: OsdMap, nowMs: number, out: Out): OsdState => {
   const { id, fsid } = state.settings
@@ -286,7 +286,7 @@ const sendCreated = (pgs: readonly PgId[], out: Out): void => {
   for (const pg of pgs) send(out, { _tag: 'MOSDPGCreated', version: 0n, pg })
 }
 
-/** A pool that its map lacks is newer than that. Source: ceph OSDService::prune_pg_created. */
+/** A pool that the OSD's map lacks is newer than that map, and so counts as being created. Source: ceph OSDService::prune_pg_created. */
 const isCreating = (map: OsdMap | undefined, { pool }: PgId): boolean =>
   ((map?.pools.get(pool)?.flags ?? POOL_FLAG.CREATING) & POOL_FLAG.CREATING) !== 0n
 
@@ -363,7 +363,7 @@ const tick = (before: OsdState, nowMs: number, out: Out): OsdState => {
   return state.disk.purgedSnapsScrubMs === 0 ? scrubPurgedSnaps(state, nowMs, out) : state
 }
 
-/** Once a day; here once in the life of an OSD. Source: ceph OSD::scrub_purged_snaps. */
+/** A real OSD scrubs once a day; a simulated one only once. Source: ceph OSD::scrub_purged_snaps. */
 const scrubPurgedSnaps = (state: OsdState, nowMs: number, out: Out): OsdState => {
   for (const text of ['purged_snaps scrub starts', 'purged_snaps scrub ok'])
     out.push({ _tag: 'Log', prio: CLOG.debug, text })

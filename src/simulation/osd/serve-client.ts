@@ -1,9 +1,9 @@
 /**
- * What a simulated OSD tells its clients: it has no objects, and stores none. Without these replies, a client would wait for ever.
+ * A simulated OSD's replies to clients: it has no objects, and refuses writes. Without these replies, a client would wait forever.
  *
  * Grammar: MOSDOp = spg_t, u32 hash, u32 epoch, u32 flags, osd_reqid_t, trace, span (version 9), u32 incarnation, utime,
  *          object_locator_t, name, u16 count, count × ceph_osd_op, and more. MOSDOpReply as in `opReply`.
- * Source:  ceph src/messages/MOSDOp.h, MOSDOpReply.h; src/osdc/Objecter.cc handle_osd_op_reply, which takes attempt -1 for any.
+ * Source:  ceph src/messages/MOSDOp.h, MOSDOpReply.h; src/osdc/Objecter.cc handle_osd_op_reply, where attempt -1 matches any attempt.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
@@ -38,7 +38,7 @@ export const serveClient = (link: MonLink, event: NetEvent): void => {
   if (reply !== undefined) link.messenger.send(event.connection, reply)
 }
 
-/** It sends no challenge: who repeats a recorded authorizer gets only errors too. */
+/** No challenge is sent: a client that replays a recorded authorizer gains nothing, because every request gets an error. */
 const authReply = (
   { secretOf }: MonLink,
   { method, modes, payload }: Extract<NetEvent, { _tag: 'AuthRequestReceived' }>,
@@ -86,7 +86,7 @@ const opReply = (request: RawMessage): RawMessage => {
   skipStruct()
   const name = r.blob()
   const ops = Array.from({ length: r.u16() }, () => r.raw(OP.bytes)).filter(() => !r.failed)
-  // `rados ls` crashes at ENOENT.
+  // `rados ls` crashes on ENOENT.
   const isListing = ops.some((op) => (op.readUInt16LE() & OP_TYPE.mask) === OP_TYPE.pg)
   const result = isWrite || isListing ? -ERRNO.EOPNOTSUPP : -ERRNO.ENOENT
   const front = encoded((w) => {

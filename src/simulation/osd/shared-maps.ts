@@ -12,7 +12,7 @@ import { decodeMessage } from '../../message/message.ts'
 import { MMgrMap } from '../../message/mgr-map.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
 
-/** Older epochs are given as the oldest that is kept: an OSD then learns of later changes a little early. */
+/** The number of maps kept. For an older epoch the oldest kept map is used, so an OSD then sees later changes a little early. */
 const KEPT = 100
 
 export class SharedMaps {
@@ -53,7 +53,7 @@ export class SharedMaps {
     for (const epoch of epochs) {
       if (epoch !== this.newestEpoch + 1) continue
       const incremental = decoded(incrementalOf, incrementals.get(epoch))
-      // The incremental of the first epoch has a complete map.
+      // The incremental of the first epoch has a full map.
       const next =
         this.newest === undefined ? osdMapOf(incremental.fullmap) : applyIncremental(this.newest, incremental)
       invariant(E.isRight(next), `incremental osdmap ${epoch} cannot be applied`)
@@ -78,7 +78,7 @@ const decoded = <A, Problem>(decode: (bytes: Buffer) => E.Either<Problem, A>, by
 
 let lastMgrMap: { readonly front: Buffer; readonly decoded: ReturnType<typeof decodeMessage> } | undefined
 
-/** All daemons of a process get the same mgrmap. Real ones would each decode it on a machine of their own. */
+/** All daemons of a process get the same mgrmap. It is decoded once: real daemons would each decode it on their own machine. */
 export const decodeShared: typeof decodeMessage = (raw) => {
   if (raw.type !== MMgrMap.type) return decodeMessage(raw)
   if (lastMgrMap?.front.equals(raw.front) !== true)

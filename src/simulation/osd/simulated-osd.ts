@@ -39,8 +39,8 @@ interface SimulatedOsdOptions {
   readonly hasPgs: boolean
   readonly isPlain?: boolean
   /**
-   * Of an OSD of a simulated cluster. That one listens, and leaves the options, the CRUSH map and the mgrmap to the simulation. Without
-   * it, the OSD puts the same load on the monitors as a real one.
+   * Set for an OSD of a simulated cluster. Such an OSD listens, and leaves the options, the CRUSH map and the mgrmap to the simulation.
+   * When unset, the OSD puts the same load on the monitors as a real one.
    */
   readonly member?: {
     readonly fsid: string
@@ -51,10 +51,10 @@ interface SimulatedOsdOptions {
 
 type WithoutTime<Event> = Event extends unknown ? Omit<Event, 'nowMs'> : never
 
-/** Source: ceph OSD_TICK_INTERVAL, which varies by a twentieth. */
+/** Source: ceph OSD_TICK_INTERVAL, which varies by 5%. */
 const TICK_MS = 1000
 const TICK_SPREAD_MS = 50
-/** Source: ceph mon_client_hunt_interval, after which the first session begins again without the options. */
+/** Source: ceph mon_client_hunt_interval, after which the first session is restarted if the options have not arrived. */
 const CONFIG_TIMEOUT_MS = 3000
 const SERVICES = ENTITY_TYPE.mon | ENTITY_TYPE.osd | ENTITY_TYPE.mgr
 const CRUSH_WEIGHT = '3.6389'
@@ -62,7 +62,7 @@ const CRUSH_WEIGHT = '3.6389'
 let lastPid = 1000
 
 export class SimulatedOsd {
-  /** How often it has become active. */
+  /** How often the OSD has become active. */
   boots = 0
   private disk: OsdDisk
   private readonly options: SimulatedOsdOptions
@@ -91,17 +91,17 @@ export class SimulatedOsd {
     return this.state?.phase ?? 'off'
   }
 
-  /** Whether it is up and knows it, and has a monitor. */
+  /** Whether the OSD is active and connected to a monitor. */
   get isServing(): boolean {
     return this.phase === 'active' && this.link?.isConnected === true
   }
 
-  /** The newest osdmap that it has; 0 for none. */
+  /** The epoch of the OSD's newest osdmap; 0 for none. */
   get epoch(): number {
     return this.disk.newestMap
   }
 
-  /** First it only asks for its options, as a client, in a session of its own. */
+  /** Starts the OSD. Unless it is a `member`, it first fetches its options, as a client, in a separate session. */
   start(): void {
     const { monitors, isPlain, member } = this.options
     if (member !== undefined) return void this.run(member.fsid)
@@ -131,7 +131,7 @@ export class SimulatedOsd {
     this.link = link
   }
 
-  /** Ends it as SIGKILL does; its disk remains. */
+  /** Stops the OSD as SIGKILL does; its disk remains. */
   kill(): void {
     this.cancelStart()
     clearTimeout(this.timer)
@@ -141,7 +141,7 @@ export class SimulatedOsd {
     this.manager = undefined
   }
 
-  /** What it learns from others than the monitors. */
+  /** Delivers an event that does not come from the monitors. */
   notice(
     event: Extract<
       WithoutTime<OsdEvent>,
@@ -155,7 +155,7 @@ export class SimulatedOsd {
     if (this.isServing) this.link?.send(message)
   }
 
-  /** `report` is told whether the connection is new, so that the manager may lack everything. */
+  /** `report` builds the message. Its argument is true for a new connection, where the manager may have no earlier report. */
   sendToManager(
     { activeGid: gid, activeAddrs: addrs }: MgrMap,
     report: (isNew: boolean) => RawMessage | undefined,
@@ -173,7 +173,7 @@ export class SimulatedOsd {
   }
 
   /**
-   * Another OSD answers a ping: it shares its newer osdmap, unless that says that this one is down. All OSDs of a process
+   * Simulates a peer's reply to a ping: the peer shares its newer osdmap, unless this OSD is down in that map. All OSDs of a process
    * have the same peers, namely each other.
    *
    * Source: ceph src/osd/OSD.cc OSD::handle_osd_ping, OSDService::maybe_share_map.
@@ -347,7 +347,7 @@ export class SimulatedOsd {
     this.log.push({ name, rank, addrs, stamp, seq: ++this.loggedSeq, prio, msg, channel: 'cluster' })
   }
 
-  /** Lines are sent once a session, until they are acknowledged. Source: ceph src/common/LogClient.cc. */
+  /** Log entries are sent once per session, until they are acknowledged. Source: ceph src/common/LogClient.cc. */
   private sendLog(): void {
     const entries = this.log.filter(({ seq }) => seq > this.sentSeq)
     if (entries.length === 0 || this.link === undefined) return

@@ -1,4 +1,4 @@
-/** The subscriptions of one client of the monitors, and which of them it has to tell. Source: ceph src/mon/MonSub.cc. */
+/** The subscriptions of one client of the monitors, and which of them it has not sent yet. Source: ceph src/mon/MonSub.cc. */
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
 
 interface Wanted {
@@ -11,7 +11,7 @@ export class Subscriptions {
   private told = new Map<string, Wanted>()
   private untold = new Map<string, Wanted>()
 
-  /** Whether a monitor has to be told. */
+  /** Adds a subscription. Returns whether it is new, and so must be sent to the monitor. */
   want(what: string, start: bigint, onetime: boolean): boolean {
     for (const known of [this.untold.get(what), this.told.get(what)])
       if (known?.start === start && known.onetime === onetime) return false
@@ -19,7 +19,7 @@ export class Subscriptions {
     return true
   }
 
-  /** Like `want`, but never asks for an earlier version than before. */
+  /** Like `want`, but never subscribes to an earlier version than before. */
   wantIncrement(what: string, start: bigint, onetime: boolean): boolean {
     const known = this.untold.get(what) ?? this.told.get(what)
     if (known !== undefined && known.start >= start) return false
@@ -35,12 +35,12 @@ export class Subscriptions {
     else owner.set(what, { ...known, start: version + 1n })
   }
 
-  /** A new monitor knows none of them. */
+  /** Marks all subscriptions as unsent, for a session with a new monitor. */
   reload(): void {
     this.untold = new Map([...this.told, ...this.untold])
   }
 
-  /** What to tell the monitor; undefined when it knows everything. */
+  /** Returns the unsent subscriptions and marks them as sent; undefined when there are none. */
   renew(): MMonSubscribe['what'] | undefined {
     if (this.untold.size === 0) return undefined
     const what = this.untold

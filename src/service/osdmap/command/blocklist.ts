@@ -2,7 +2,8 @@
  * `osd blocklist add|rm`, and the old name `osd blacklist`.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
- * Differs (refuses): `osd blocklist` refuses text such as `-1`; Ceph blocklists an address that no client has.
+ * Differs (refuses): `osd blocklist` refuses an invalid address such as `-1`; Ceph accepts it, and blocklists an address that no client
+ * has.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { printGeneral } from '../../../base/json.ts'

@@ -3,7 +3,7 @@
  *
  * Differs (refuses): from release 17 on, `osd require-osd-release` is always refused while an older OSD is up. Ceph checks only
  * features, so OSDs of release 16 get maps that they cannot verify.
- * Source:  ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl; answers recorded from 20.2.4.
+ * Source:  ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl; replies recorded from 20.2.4.
  */
 import { afterwards } from '../../../base/work.ts'
 import { FEATURE } from '../../../codec/type/feature.ts'
@@ -89,7 +89,10 @@ const whyNot = (context: Context, release: number, sure: boolean): string | unde
   return whyNotReady(context, release, sure)
 }
 
-/** `metadata` was read in `epoch` or later; that of OSDs which have booted since is read again. */
+/**
+ * The error message that lists the up OSDs older than `release`, if there are any. `metadata` was read in `epoch` or later, so the
+ * metadata of OSDs that have booted since then is read again.
+ */
 const whoIsOlder = (
   context: Context,
   { epoch, metadata }: { readonly epoch: number; readonly metadata: ReadonlyMap<number, StringMap> },

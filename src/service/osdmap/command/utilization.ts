@@ -1,5 +1,5 @@
 /**
- * `osd utilization`: how evenly placement groups are distributed over OSDs. A group counts once for each of its OSDs.
+ * `osd utilization`: how evenly PGs are distributed over OSDs. A PG counts once for each of its OSDs.
  *
  * Units: 32-bit floats, as in Ceph.
  * Source: ceph src/osd/OSDMap.cc OSDMap::summarize_mapping_stats.

@@ -12,7 +12,7 @@ import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { projectedMap } from '../projected.ts'
 
-/** Why the next epoch cannot use the map; undefined when it can. */
+/** The error reply if the CRUSH map needs newer clients than require_min_compat_client allows; otherwise undefined. */
 export const clientsTooOld = (
   { committed }: Context,
   { osdmap: { inc } }: ServicePendings,

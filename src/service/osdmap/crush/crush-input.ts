@@ -22,7 +22,7 @@ export const readCrushMap = (input: Buffer): E.Either<CommandReply, CrushMap> =>
     ),
   )(decodeFrom(decodeCrushMap, input))
 
-/** Why the cluster cannot use the map; undefined when it can. */
+/** The error reply if the cluster cannot use the map; otherwise undefined. */
 export const crushMapRefusal = (
   context: Context,
   pendings: ServicePendings,
@@ -60,7 +60,7 @@ const smokeTest = ({ options }: Context, crush: CrushMap): CommandReply | undefi
   const fault = crushFault(crush)
   if (fault !== undefined) return failedWith(ERRNO.EUCLEAN, fault)
   const seconds = Math.trunc(options.float('mon_lease'))
-  // The other checks are cheap, and without them a map could stop every monitor.
+  // The option disables only this check. The others are cheap, and without them a bad map could stop every monitor.
   if (options.bool('mon_osd_crush_smoke_test') && !mapsInTime(crush))
     return failedWith(ERRNO.ETIMEDOUT, `timed out during smoke test (${seconds} seconds)`)
   const endless = hierarchyFault(crush)

@@ -26,7 +26,7 @@ export interface RuleWords {
   readonly mode?: string | undefined
 }
 
-/** Why no rule can be added; undefined when one can. */
+/** The error reply if the CRUSH map has no room for another rule; otherwise undefined. */
 export const refuseMoreRules = (draft: CrushDraft): CommandReply | undefined =>
   hasRoomForRule(draft)
     ? undefined

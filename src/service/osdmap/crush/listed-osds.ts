@@ -6,7 +6,7 @@ import { isEveryOsd, readOsdId } from '../osd/osd-id.ts'
 
 interface ListedOsds {
   readonly osds: readonly number[]
-  /** Whether the list is a word for all OSDs, such as `any`. */
+  /** Whether the list is a wildcard for all OSDs, such as `any`. */
   readonly isAll: boolean
   /** An error message for each id that is not an OSD of the map. */
   readonly complaints: readonly string[]

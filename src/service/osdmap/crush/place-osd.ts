@@ -33,7 +33,7 @@ interface Placing {
   readonly location: CrushLocation
 }
 
-/** An update that places an existing OSD; `missing` makes the error message for an unknown one. */
+/** An update that places an existing OSD; `missing` builds the error message for an unknown OSD. */
 export const placeOsd =
   (place: (placing: Placing) => UpdateResult, missing = missingBeforeCrush) =>
   (
@@ -57,7 +57,7 @@ const missingBeforeCrush = (name: string): string =>
 export const describePlacing = ({ id, name, given, location }: Placing): string =>
   `item id ${id} name '${name}' weight ${printGeneral(given)} at location ${printCrushLocation(location)}`
 
-/** Finishes `set` and `add`; `changed` says whether the edit changed the map. */
+/** Finishes `set` and `add`; `changed` is the edit's error, or whether the edit changed the map. */
 export const settle = (
   placing: Placing,
   action: string,

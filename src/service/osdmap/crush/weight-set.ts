@@ -15,7 +15,7 @@ export const poolOfSet = ({ committed }: Context, name: string): E.Either<Comman
   return id === undefined ? E.left(failed(ERRNO.ENOENT, `pool '${name}' not found`)) : E.right(id)
 }
 
-/** Why the map cannot have weight sets: they work only with straw2 buckets. Undefined when it can. */
+/** Weight sets work only with straw2 buckets. Returns the error reply if the map has another kind; otherwise undefined. */
 export const noWeightSets = (draft: CrushDraft): CommandReply | undefined =>
   draft.buckets.some((bucket) => bucket !== undefined && bucket.alg !== 'straw2')
     ? failed(ERRNO.EPERM, 'crush map contains one or more bucket(s) that are not straw2')
@@ -39,7 +39,7 @@ export const proposeWeightSet = (
   return proposeCrush(request, pendings, draft)
 }
 
-/** Proposes the map without a set, even if the set does not exist. */
+/** Proposes the map without the weight set `set`, even if the set does not exist. */
 export const removeWeightSet = (
   context: Context,
   pendings: ServicePendings,

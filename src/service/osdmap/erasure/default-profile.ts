@@ -10,7 +10,7 @@ import { printProfile, type Profile } from './profile-reader.ts'
 
 export const DEFAULT_PROFILE = 'default'
 
-/** The profile that an argument names; empty for the default one. */
+/** The name of the profile that an argument selects; an empty argument selects the default profile. */
 export const profileNamed = (argument = ''): string => (argument === '' ? DEFAULT_PROFILE : argument)
 
 export const DEFAULT_PROFILE_OPTION = 'osd_pool_default_erasure_code_profile'
@@ -18,7 +18,7 @@ export const DEFAULT_PROFILE_OPTION = 'osd_pool_default_erasure_code_profile'
 type Retry = Extract<UpdateResult, { readonly _tag: 'RetryAfterCommit' }>
 
 /**
- * What must be committed before a pool or rule can use the profile `name`: the default profile, if it was removed, is made
+ * What must be committed before a pool or rule can use the profile `name`: the default profile, if it was removed, is created
  * again. Undefined when there is nothing to do.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl, `osd pool create` and `osd crush rule create-erasure`.
  */

@@ -26,7 +26,7 @@ const SCALARS: ReadonlyMap<string, Scalar> = new Map([
   ['shec', { techniques: ['single', 'multiple'], choice: "'single','multiple'" }],
 ])
 
-// Including the chunks that fill up the last layer.
+// The limit includes the chunks that pad the last layer.
 const CHUNKS_MAX = 254
 
 const given = (profile: Profile, name: string, fallback: string): string => {
@@ -56,7 +56,7 @@ export const clay: Plugin = (reader, load, release) => {
   if (E.isLeft(pair)) return pair
   const alignment = alignmentOf(perLayer, layers, k, pair.right)
   if (alignment === 0) {
-    reader.complain(`k=${k} m=${m} d=${d} makes too many parts of a chunk`)
+    reader.complain(`k=${k} m=${m} d=${d} gives too many sub-chunks`)
     return reader.refused()
   }
   return E.right({
@@ -91,7 +91,7 @@ const scalarProfile = (reader: ProfileReader): Profile | undefined => {
 /**
  * Object sizes are padded to a multiple of this many bytes. Calculated in 32 bits, as in Ceph.
  *
- * Differs (safe): a clay profile whose sub-chunk count overflows 32 bits to 0 is refused; Ceph crashes.
+ * Differs (safe): a clay erasure code profile whose sub-chunk count overflows 32 bits to 0 is refused; Ceph crashes.
  */
 const alignmentOf = (perLayer: number, layers: number, k: number, pair: ErasureCode): number => {
   let parts = 1

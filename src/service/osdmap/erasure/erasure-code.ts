@@ -2,7 +2,7 @@
  * Reads an erasure code profile as its plugin does: fills in defaults, checks limits, and calculates the number and size of
  * chunks. The monitor encodes no data, so it does not need the plugins themselves.
  *
- * Differs (output): only Ceph reports `load: shec` or `load: clay` on first use.
+ * Differs (output): Ceph reports `load: shec` or `load: clay` when it first uses that erasure code plugin; Monclave does not.
  * Source: ceph src/erasure-code/ErasureCodePlugin.cc ErasureCodePluginRegistry::factory.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -49,7 +49,7 @@ const PLUGINS: ReadonlyMap<string, Plugin> = new Map([
   ['clay', clay],
 ])
 
-/** For the name of a build for certain processors, found in old clusters: the plugin that has replaced it. */
+/** The plugin that replaces a CPU-specific plugin name of old clusters, such as `jerasure_sse4`; undefined for other names. */
 export const successorOf = (plugin: string): string | undefined =>
   /^(jerasure|shec)_(?:generic|sse3|sse4|neon)$/.exec(plugin)?.[1]
 

@@ -63,11 +63,11 @@ const raid6: Technique = {
 
 const packetBytes = (numbers: Numbers): number => of(numbers, 'packetsize')
 
-// Differs (safe): invalid `w` and `packetsize` in a cauchy profile are refused; Ceph crashes.
+// Differs (safe): invalid `w` and `packetsize` in a jerasure cauchy erasure code profile are refused; Ceph crashes.
 const WORD_MAX = 32
 
-// Each chunk needs a word value of its own, except in the precomputed matrices of cauchy_good for two coding chunks, which need one
-// for each data chunk and a further one. Source: jerasure src/cauchy.c cauchy_original_coding_matrix, cbest_max_k.
+// Each chunk needs its own value of a w-bit word: k + m in all. The precomputed matrices of cauchy_good for two coding chunks need
+// only k + 1. Source: jerasure src/cauchy.c cauchy_original_coding_matrix, cbest_max_k.
 const wordValuesNeeded = (numbers: Numbers, hasPrecomputed: boolean): number =>
   of(numbers, 'k') + (hasPrecomputed && of(numbers, 'm') === 2 ? 1 : of(numbers, 'm'))
 
@@ -112,7 +112,7 @@ const liberation = (
   chunkBytes: chunkBytes(packetBytes),
 })
 
-// 7 does not fit either, but is accepted for old data.
+// w=7 breaks the rule that w+1 is prime, but is accepted for compatibility with old data.
 const blaumRothWord = (w: number): readonly string[] =>
   w === 7 || (w > 2 && isPrime(w + 1)) ? [] : [`w=${w} must be greater than two and w+1 must be prime`]
 
@@ -150,7 +150,7 @@ export const jerasure: Plugin = (reader) => {
   return reader.refused(ERRNO.ENOENT)
 }
 
-/** Empty when there is no mapping. `repeated`: how many times the plugin has read it. */
+/** The error if `mapping` is set and its length is not `chunks`. `repeated`: how many times the plugin has read the mapping. */
 export const mappingComplaints = (mapping: string, chunks: number, repeated = 1): readonly string[] => {
   const mapped = mapping.length * repeated
   return mapped === 0 || mapped === chunks

@@ -113,7 +113,7 @@ const readNumbers = (reader: ProfileReader): E.Either<CommandReply, readonly Rul
   const groups = (k + m) / l
   if (k % groups !== 0) return refuse(LRC_ERROR.K_MODULO, 'k must be a multiple of (k + m) / l')
   if (m % groups !== 0) return refuse(LRC_ERROR.M_MODULO, 'm must be a multiple of (k + m) / l')
-  // Differs (safe): negative and huge numbers in an lrc profile are refused; Ceph crashes or exhausts memory.
+  // Differs (safe): negative and huge numbers in an lrc erasure code profile are refused; Ceph crashes or exhausts memory.
   if (k < 0 || m < 0 || k + m + groups > CHUNKS_MAX)
     return refused(reader, ERRNO.EINVAL, `k, m and l must make <= ${CHUNKS_MAX} chunks`)
   if (reader.hasComplaints) return reader.refused()

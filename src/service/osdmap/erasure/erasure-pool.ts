@@ -22,7 +22,7 @@ export interface ErasureShape {
 
 const U32_MAX = 0xffffffff
 
-/** The shape of the pool, or `first`: the change that creates its rule and must be committed before. */
+/** The shape of the pool, or `first`: the change that creates the pool's CRUSH rule and must be committed first. */
 export const erasureShape = (
   context: Context,
   pendings: ServicePendings,
@@ -38,7 +38,7 @@ export const erasureShape = (
   const loaded = erasureCodeOf(context, profileName)
   if (E.isLeft(loaded)) return loaded
   const { profile, dataChunks, codingChunks, chunkBytes } = loaded.right
-  // Differs (safe): a pool without coding chunks is refused; Ceph crashes.
+  // Differs (safe): `osd pool create` refuses an erasure-coded pool whose profile has no coding chunks; Ceph crashes.
   if (codingChunks < 1) return E.left(failed(ERRNO.EINVAL, `profile ${profileName} has no coding chunks`))
   const given = profile.get('stripe_unit')
   const unit = given === undefined ? undefined : parseSize(given)

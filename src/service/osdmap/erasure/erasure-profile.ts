@@ -13,9 +13,9 @@ export const profileOfPairs = (pairs: readonly string[]): Profile =>
   )
 
 /**
- * The profile in `text`: words such as `plugin=jerasure k=2`, or a JSON object.
+ * The profile in `text`: pairs such as `plugin=jerasure k=2`, or a JSON object.
  *
- * Differs (safe): a JSON profile with a non-string value is refused; Ceph crashes.
+ * Differs (safe): an erasure code profile in JSON with a non-string value is refused; Ceph crashes.
  * Source: ceph src/common/str_map.cc get_json_str_map.
  */
 export const profileOfText = (text: string): E.Either<string, Profile> => {

@@ -1,5 +1,5 @@
 /**
- * The shec plugin. It reports errors in its numbers to its log, not to the client.
+ * The shec plugin. In Ceph it reports invalid numeric fields to its log, not to the client.
  *
  * Source: ceph src/erasure-code/shec/ErasureCodeShec.cc, ErasureCodePluginShec.cc.
  */

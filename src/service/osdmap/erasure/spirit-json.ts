@@ -109,7 +109,7 @@ class Parser {
     return true
   }
 
-  /** Undefined when there is none. */
+  /** Parses the value at the current position; undefined when no value starts there. */
   value(depth: number): SpiritJson | undefined {
     if (depth > DEPTH_MAX) return undefined
     const scalar = this.string() ?? this.number()

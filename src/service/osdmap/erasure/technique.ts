@@ -4,7 +4,7 @@ import type { CommandReply } from '../../contract.ts'
 import type { ErasureCode } from './erasure-code.ts'
 import { chunkComplaints, type ProfileReader } from './profile-reader.ts'
 
-/** Numbers of a profile by name, as the plugin reads them. */
+/** The numeric fields of a profile by name, as the plugin reads them. */
 export type Numbers = ReadonlyMap<string, number>
 
 export interface Technique {

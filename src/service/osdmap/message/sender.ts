@@ -34,7 +34,7 @@ export const isKnownSender = (map: OsdMap, osd: number, { session }: Pick<Reques
 
 type Answered = Extract<QueryResult, { readonly _tag: 'Answered' }>
 
-/** Answers the request with the maps from epoch `since` on. */
+/** Replies to the request with the maps from epoch `since` on. */
 export const answeredWithMaps = (
   request: Request,
   since: number,

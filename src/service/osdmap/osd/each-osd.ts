@@ -33,7 +33,7 @@ interface OsdChange {
 /** What a command does to one OSD. */
 interface Outcome {
   readonly change?: OsdChange
-  /** All changes so far and that of this OSD, for those that OsdChange cannot express. */
+  /** The whole pending state including this OSD's change; used for changes that OsdChange cannot express. */
   readonly pending?: OsdmapPending
   /** The reply's text for this OSD. */
   readonly text: string
@@ -47,7 +47,7 @@ interface Asked<Args> {
   readonly context: Context
   readonly request: Request
   readonly args: Args
-  /** Whether an OSD before this one was changed. */
+  /** Whether the command has already changed an OSD earlier in the list. */
   readonly isLater: boolean
 }
 
@@ -55,7 +55,7 @@ interface Ids {
   readonly ids: readonly string[]
 }
 
-/** An update that applies `verb` to each listed OSD; `all` returns the OSDs that a word such as `any` stands for. */
+/** An update that applies `verb` to each listed OSD; `all` returns the OSDs that a wildcard such as `any` stands for. */
 export const forEachOsd =
   <Args extends Ids = Ids>(
     verb: (pending: OsdmapPending, osd: number, asked: Asked<Args>) => Outcome,

@@ -46,7 +46,7 @@ export const checkFailure = (
   }
 }
 
-// OSDs that were often only laggy get more time, and so do OSDs whose reporters were.
+// The grace period in seconds. It is longer for an OSD that was often laggy rather than dead, or whose reporters were often laggy.
 const graceOf = (
   context: Context,
   xinfo: OsdXinfo,

@@ -1,6 +1,6 @@
 /**
  * Whether the flags and the state of the cluster let an OSD be marked up, down, in or out.
- * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::can_mark_*; src/osd/OSDMap.cc OSDMap::is_noup and its like.
+ * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::can_mark_*; src/osd/OSDMap.cc OSDMap::is_noup and the similar functions.
  */
 import { Memo } from '../../../base/memo.ts'
 import type { OptionsView } from '../../../config/view.ts'
@@ -36,10 +36,10 @@ const isBanned = (map: OsdMap, osd: number, ban: Ban): boolean => {
 export const canMarkUp = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOUP')
 export const canMarkIn = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOIN')
 
-// Once no more OSDs may go down, every further report asks about the same pending states.
+// Cached because, once no more OSDs may go down, every further failure report counts the same pending states.
 const counted = new Memo<Incremental['newState'], number>()
 
-/** How many OSDs fewer will be up after `inc`. A caller that asks about many OSDs counts once, and then adds its own. */
+/** How many fewer OSDs will be up after `inc`. A caller that checks many OSDs calls this once, and adds the OSDs that it marks down. */
 export const countGoingDown = (map: OsdMap, { newState, newUpClient }: Incremental): number => {
   const count =
     counted.get(newState) ??
@@ -48,7 +48,7 @@ export const countGoingDown = (map: OsdMap, { newState, newUpClient }: Increment
   return count - newUpClient.size
 }
 
-/** How many OSDs fewer will be in after `inc`. */
+/** How many fewer OSDs will be in after `inc`. */
 export const countGoingOut = (map: OsdMap, { newWeight }: Incremental): number => {
   let count = 0
   for (const [id, weight] of newWeight)
@@ -64,7 +64,7 @@ export const canMarkDown = (options: OptionsView, map: OsdMap, goingDown: number
   return count > 0 && (countUpOsds(map) - goingDown) / count >= options.float('mon_osd_min_up_ratio')
 }
 
-/** The same with everything that `inc` marks down already, which is only counted when it may matter. */
+/** Like `canMarkDown`, given the OSDs that `inc` already marks down. They are counted exactly only if a cheap upper bound fails. */
 export const canMarkDownToo = (options: OptionsView, map: OsdMap, inc: Incremental, osd: number): boolean =>
   canMarkDown(options, map, inc.newState.size, osd) ||
   canMarkDown(options, map, countGoingDown(map, inc), osd)

@@ -31,7 +31,7 @@ export const metadataOfOsd = (context: Context, osd: number): StringMap | undefi
   return bytes && fieldsOf(bytes)
 }
 
-/** What is stored from `key` on, in order of the keys. The named fields are decoded when asked for. */
+/** The stored metadata from `key` on, in key order. The fields in `names` are decoded on demand. */
 export function* storedMetadata(
   { store }: Context,
   key: string,
@@ -52,7 +52,7 @@ const someFieldsOf = (bytes: Buffer, names: readonly string[]): StringMap | unde
   return r.failed ? undefined : fields
 }
 
-/** Each existing OSD, lowest id first, with what `read` makes of its metadata. A range is read faster than many keys. */
+/** Each existing OSD, lowest id first, with the result of `read` for its metadata. A range is read faster than many keys. */
 function* eachStored<A>(
   { committed }: Context,
   read: (bytes: Buffer) => A,
@@ -65,7 +65,7 @@ function* eachStored<A>(
   return yield* mapped(osdIds(committed.osdmap.map), (osd) => [osd, found.get(osd.toString())] as const)
 }
 
-/** OSD → these fields of its metadata, for all that have any. */
+/** OSD → the fields `names` of its metadata, for all OSDs that have metadata. */
 export const metadataOfOsds = (
   context: Context,
   ...names: readonly string[]
@@ -75,7 +75,7 @@ export const metadataOfOsds = (
     (osds) => new Map(osds.filter((osd): osd is readonly [number, StringMap] => osd[1] !== undefined)),
   )
 
-/** Value → how many OSDs that are up have it as this property. In a rebuilt store they have no metadata. */
+/** Value of `property` → number of up OSDs with that value. In a rebuilt store, up OSDs have no metadata. */
 export const countOsdMetadata = (
   context: Context,
   property: string,

@@ -25,7 +25,7 @@ const osdOfUuid = (map: OsdMap, uuid: string): number | undefined => {
   return osd < 0 ? undefined : osd
 }
 
-/** Why an OSD cannot be created; or the id of the one that already exists; or undefined when it can be created. */
+/** Left: why the OSD cannot be created now. Right: the id of the OSD if it already exists, or undefined if it can be created. */
 export const checkNewOsd = (
   context: Context,
   pendings: ServicePendings,
@@ -42,7 +42,7 @@ export const checkNewOsd = (
       ? E.left(failed(ERRNO.EEXIST, `uuid ${uuid} already in use for different id ${existing}`))
       : E.right(existing)
   if (id === undefined) return E.right(undefined)
-  // Differs (safe): OSD ids from mon_max_osd on are refused; Ceph can exhaust its memory.
+  // Differs (safe): `osd new` and `osd create` refuse an id of mon_max_osd or higher; Ceph accepts it and can run out of memory.
   const limit = context.options.int('mon_max_osd')
   if (id >= limit)
     return E.left(failed(ERRNO.ERANGE, `cannot create osd.${id}: ids are below conf.mon_max_osd (${limit})`))

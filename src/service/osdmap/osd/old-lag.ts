@@ -1,6 +1,6 @@
 /**
  * An OSD that was often laggy gets more time before it is marked down. When it goes down after a long time without such an
- * event, its record begins anew.
+ * event, its laggy statistics are reset.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending, get_grace_interval_threshold, set_default_laggy_params.
  */
@@ -14,7 +14,7 @@ import { osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 /** After so many half-lives without a failure, an OSD is no longer considered laggy. */
 const HALF_LIVES = 48
 
-/** `inc`, which also resets the record of each OSD that it marks down long after its last failure. */
+/** `inc`, changed to also reset the laggy statistics of each OSD that it marks down long after its last failure. */
 export const withoutOldLags = (options: OptionsView, map: OsdMap, inc: Incremental): Incremental => {
   const limitSec = HALF_LIVES * options.int('mon_osd_laggy_halflife')
   const isOld = ({ laggyProbability, laggyIntervalSec, downStamp }: OsdXinfo): boolean =>

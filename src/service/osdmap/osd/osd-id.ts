@@ -19,6 +19,6 @@ export const parseOsdId = (text: string): number | undefined => {
   return E.isRight(id) ? id.right : undefined
 }
 
-/** Whether a list of ids begins with a word for all OSDs. */
+/** Whether a list of ids begins with a wildcard for all OSDs. */
 export const isEveryOsd = (ids: readonly string[]): boolean =>
   ids[0] === 'any' || ids[0] === 'all' || ids[0] === '*'

@@ -1,10 +1,10 @@
 /**
- * The parameters in the input of `osd new -i`: a JSON object of strings, or words that may be `name=value`.
+ * The parameters in the input of `osd new -i`: a JSON object of strings, or `name=value` tokens whose value is optional.
  *
- * Errors: -EINVAL for what is neither, with the position where JSON ends to be JSON.
+ * Errors: -EINVAL for any other input; for invalid JSON, the message has the position of the syntax error.
  * Source: ceph src/common/str_map.cc get_json_str_map, get_str_map; src/mon/OSDMonitor.cc prepare_command_osd_new.
  * Differs (refuses): `osd new` refuses input with an unknown name and no `cephx_secret`. From damaged JSON, a keyring or a blank
- * file, Ceph makes an OSD without a key.
+ * file, Ceph creates an OSD without a key.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -36,7 +36,7 @@ export const readOsdParams = (input: Buffer): E.Either<CommandReply, OsdParams> 
     : malformed(`: ${shownName(unknown)} is not one of ${KNOWN.join(', ')}`)
 }
 
-// Text that cannot be a name is not repeated: it may be a secret in the wrong place.
+// Text that cannot be a name is not echoed in the reply: it may be a secret in the wrong place.
 const shownName = (name: string): string =>
   name.length <= NAME_CHARS_MAX && /^[a-z_]+$/.test(name) ? `'${name}'` : 'its first word'
 

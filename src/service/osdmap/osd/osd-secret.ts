@@ -64,7 +64,7 @@ interface SecretChange {
   readonly pendings: Pick<ServicePendings, 'auth' | 'kv'>
 }
 
-/** Adds the keys of a new OSD, or says why they cannot be added. */
+/** Adds the keys of a new OSD, or returns the error reply. */
 export const addOsdSecrets = (
   context: Context,
   pendings: ServicePendings,

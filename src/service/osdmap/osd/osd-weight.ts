@@ -4,12 +4,12 @@ import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 
-// As in Ceph, where a weight that does not fit an int becomes negative.
+// A weight must fit a C int, because in Ceph a larger one becomes negative.
 export const isStoredWeight = (stored: number): boolean => stored >= 0 && stored <= 0x7fff_ffff
 
 export const missingOsd = (id: number): CommandReply => failed(ERRNO.ENOENT, `osd.${id} does not exist`)
 
-/** Why the OSD cannot have the weight; undefined when it can. */
+/** The error reply if the weight is invalid or the OSD does not exist; otherwise undefined. */
 export const weightRefusal = (
   { committed }: Context,
   id: number,

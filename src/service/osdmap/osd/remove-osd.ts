@@ -38,7 +38,7 @@ const WARNING =
 /** The error message when no OSD is given. */
 export const NO_OSD_ID = 'no osd id specified'
 
-/** Why the OSD is not removed; undefined when it may be. */
+/** The reply if the OSD must not or need not be removed; otherwise undefined. */
 export const removalRefusal = (
   { committed }: Context,
   { id, yes_i_really_mean_it: sure }: RemovalArgs,

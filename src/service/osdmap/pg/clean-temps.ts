@@ -1,8 +1,8 @@
 /**
- * What an epoch does to temporary mappings unasked: it removes those that are no longer needed, and takes OSDs that come back
- * out of the others.
+ * Automatic changes to pg_temp and primary_temp in each epoch: mappings that are no longer needed are removed, and OSDs that come
+ * back up are taken out of the remaining pg_temp mappings.
  *
- * Differs (safe): `allow_ec_optimizations` removes a pg_temp with fewer OSDs than the pool has shards. Ceph's monitor crashes.
+ * Differs (safe): enabling `allow_ec_optimizations` removes a pg_temp with fewer OSDs than the pool has shards. Ceph's monitor crashes.
  * Source: ceph src/osd/OSDMap.cc OSDMap::clean_temps; src/mon/OSDMonitor.cc OSDMonitor::prime_pg_temp.
  */
 import { sameNumbers } from '../../../base/ordered.ts'
@@ -32,7 +32,7 @@ const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly num
     return 'clear'
   const { up, upPrimary } = placementOf(next, pg)
   const fits = isOptimized(pool) ? osds.length === pool.size : osds.length <= pool.size
-  // The same OSDs as CRUSH's still select another primary if CRUSH's has a shard that cannot be one.
+  // A pg_temp equal to the up set is still needed if the up primary holds a shard that cannot be primary: it selects another primary.
   const isNeeded = !sameNumbers(up, actingOfPgTemp(pool, osds)) || !mayBePrimary(pool, up.indexOf(upPrimary))
   return fits && isNeeded ? 'keep' : redundant(old.pgTemp.has(pg))
 }
@@ -40,7 +40,8 @@ const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly num
 const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Verdict => {
   if (!osdIsUp(next, osd)) return 'clear'
   const { up, upPrimary, actingPrimary } = placementOf(next, pg)
-  // Unless affinities decide, CRUSH's first OSD counts even while it is down. Source: ceph OSDMap::pg_to_raw_up.
+  // Without primary affinities, the default primary is the first OSD that CRUSH chooses, even while it is down.
+  // Source: ceph OSDMap::pg_to_raw_up.
   const hasAffinity = up.some(
     (id) => (next.osds[id]?.primaryAffinity ?? PRIMARY_AFFINITY_DEFAULT) !== PRIMARY_AFFINITY_DEFAULT,
   )
@@ -81,19 +82,19 @@ export function* withCleanTemps(old: OsdMap, next: OsdMap, inc: Incremental): Wo
   }
 }
 
-/** The mapping of `pg` in `next`, in which an OSD of its old mapping is up again; undefined to leave it. */
+/** The new pg_temp of `pg`, given that an OSD of its old pg_temp is up again in `next`; undefined to leave it unchanged. */
 const primed = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undefined => {
   const served = placementOf(old, pg).acting
   const pool = next.pools.get(poolOfPgKey(pg))
-  // A group that had too few OSDs to work needs the one that comes back.
+  // A PG that had fewer than min_size OSDs needs the OSD that comes back.
   if (pool === undefined || served.filter((osd) => osdIsUp(old, osd)).length < pool.minSize) return undefined
   const { up, acting } = placementOf(next, pg)
   return sameNumbers(up, acting) || sameNumbers(up, served) ? NOBODY : pgTempOfActing(pool, served)
 }
 
 /**
- * `inc`, changed so that an OSD which comes back does not serve a group only because a temporary mapping still names it. It
- * has missed writes; the group's primary asks for it when it wants it (src/osd/PeeringState.cc Active::react(MNotifyRec)).
+ * `inc`, changed so that an OSD which comes back does not serve a PG only because a pg_temp still lists it. The OSD
+ * has missed writes; the PG's primary requests it when needed (src/osd/PeeringState.cc Active::react(MNotifyRec)).
  *
  * Differs (timing): pg_temp is primed only when one of its OSDs comes up. Unless busy, Ceph also rewrites it when one goes down
  * or the PG moves, keeping the serving OSDs.

@@ -1,4 +1,4 @@
-/** Commands about placement groups, in Ceph's order. */
+/** Commands about PGs, in Ceph's order. */
 import type { ServiceCommand } from '../../command.ts'
 import { osdForceCreatePg } from './command/osd-force-create-pg.ts'
 import { osdMap } from './command/osd-map.ts'

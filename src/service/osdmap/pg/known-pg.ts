@@ -1,4 +1,4 @@
-/** Placement group ids in command arguments. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
+/** PG ids in command arguments. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
 import { parsePgKey, type PgKey, pgOfKey, printPgKey } from '../../../codec/type/pg-key.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
@@ -15,8 +15,8 @@ export interface KnownPg {
 }
 
 /**
- * Errors: the reply to a text that does not name a PG of the map. Before release 18, commands had different words for it:
- * `unknown`.
+ * Parses a PG id. Errors: the reply for a text that does not name a PG of the map. Before release 18 each command had its own
+ * message for a missing PG, which `unknown` builds.
  */
 export const readPg = (
   { committed, release }: Pick<Context, 'committed' | 'release'>,

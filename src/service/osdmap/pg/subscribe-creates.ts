@@ -1,5 +1,5 @@
 /**
- * Placement groups that a subscribing OSD must create, because it is their acting primary.
+ * PGs that a subscribing OSD must create, because it is their acting primary.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_creates_sub, send_pg_creates, update_creating_pgs.
  */
 import { Memo } from '../../../base/memo.ts'
@@ -16,7 +16,7 @@ import type { CreatingPg } from './creating-pgs/creating-pgs.ts'
 import { encodePastIntervals } from './creating-pgs/past-intervals.ts'
 import { encodePgHistory } from './creating-pgs/pg-history.ts'
 
-/** `osd_pg_creates`: every group whose acting primary is the OSD and whose interval began in epoch `start` or later. */
+/** `osd_pg_creates`: every PG whose acting primary is the OSD and whose interval began in epoch `start` or later. */
 export const subscribePgCreates = (
   context: Context,
   session: Session,
@@ -27,7 +27,7 @@ export const subscribePgCreates = (
   if (session.sender.kind !== 'osd' || !osdIsUp(map, session.sender.id)) return undefined
   const osd = session.sender.id
   const pgs = (groupsByPrimary(osdmap).get(osd) ?? [])
-    // The OSD has already been told of earlier intervals.
+    // The OSD has already received the PGs of earlier intervals.
     .filter(({ creating }) => BigInt(creating.history.sameIntervalSince) >= start)
     .map(({ pg, creating }) => ({
       pg,
@@ -50,7 +50,7 @@ interface Group {
 
 const cachedGroups = new Memo<OsdmapState, ReadonlyMap<number, readonly Group[]>>()
 
-/** Made once for an epoch, because every OSD subscribes. */
+/** Computed once per epoch, because every OSD subscribes. */
 const groupsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Group[]> => {
   const kept = cachedGroups.get(state)
   if (kept !== undefined) return kept
@@ -60,7 +60,7 @@ const groupsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Group
     const { pool: poolId, seed } = pgOfKey(key)
     const pool = map.pools.get(poolId)
     if (pool === undefined || seed >= pool.pgNum) continue
-    // The leader has stored each group's place in this map, unless it has not begun the group's history.
+    // The leader has stored each PG's acting set for this map, unless the PG has no history yet.
     const { acting, actingPrimary } = creating.history.epochCreated === 0 ? placementOf(map, key) : creating
     const shard = pool.type === POOL_TYPE.erasure ? acting.indexOf(actingPrimary) : -1
     const groups = byPrimary.get(actingPrimary) ?? []

@@ -1,5 +1,5 @@
 /**
- * Explicit placement of placement groups: shared code of `osd pg-upmap`, `osd pg-upmap-items`, `osd pg-upmap-primary` and
+ * Explicit placement of PGs: shared code of `osd pg-upmap`, `osd pg-upmap-items`, `osd pg-upmap-primary` and
  * their `rm-` forms.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
@@ -29,8 +29,8 @@ interface Asked<Args> {
   readonly args: Args
 }
 
-// OSDs of all releases that a cluster can require understand these maps, so their features are not checked.
-/** The error reply while the cluster allows clients that do not understand such a map. */
+// OSDs of all releases that a cluster can require understand upmaps, so their features are not checked.
+/** The error reply while the cluster allows clients that do not understand this kind of upmap. */
 export const whyTooOld = (map: OsdMap, kind: Kind): CommandReply | undefined => {
   const [release, feature] =
     kind === 'UpmapPrimaries' ? [RELEASE.reef, 'pg-upmap-primary'] : [RELEASE.luminous, 'pg-upmap']
@@ -56,7 +56,7 @@ export const absentOsd = (osd: number, remarks = ''): E.Either<CommandReply, nev
 
 export const NOTHING_VALID = 'no valid upmap items(pairs) is specified'
 
-/** An update of a placement group's upmap; it waits while another change of that upmap is pending. */
+/** An update of a PG's upmap; it waits while another change of that upmap is pending. */
 export const changeUpmap =
   <Args extends { readonly pgid: string }>(
     kind: Kind,

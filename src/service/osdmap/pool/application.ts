@@ -28,7 +28,7 @@ export const refuseApplication = (
   text: string,
 ): ApplicationChange => E.left(failed(errno, text))
 
-/** The committed pool decides whether there is anything to do; the change is made on the pending one. */
+/** The committed pool decides whether there is anything to do; the change is applied to the pending pool. */
 export const changeApplications = (
   context: Context,
   pendings: ServicePendings,

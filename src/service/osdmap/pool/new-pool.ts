@@ -38,7 +38,7 @@ export interface NewPoolRequest {
   readonly target_size_ratio?: number | undefined
 }
 
-/** `pending` with a new pool called `name`. Two clients that create the same pool at once share one. */
+/** `pending` with a new pool called `name`. If two clients create the same name in one epoch, only one pool is created. */
 export const withNewPool = (
   pending: OsdmapPending,
   context: Context,
@@ -60,7 +60,7 @@ type Planned<A> = E.Either<CommandReply, A>
 const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): Planned<never> =>
   E.left(failed(errno, text))
 
-/** The pool that `request` asks for, without its id; or why it cannot be created. */
+/** The pool that `request` describes, without its id; or the error reply. */
 export const planNewPool = (context: Context, request: NewPoolRequest): Planned<Pool> =>
   plan(context, request, poolTypeAsked(context, request))
 
@@ -76,7 +76,7 @@ export const missingRule = ({ committed }: Context, name = ''): Planned<never> |
 const plan = (context: Context, args: NewPoolRequest, typeName: string): Planned<Pool> => {
   // Only a command can name the profile.
   if (typeName === 'erasure')
-    return refuse(ERRNO.ENOTSUP, 'an erasure coded pool must be made by `osd pool create`')
+    return refuse(ERRNO.ENOTSUP, 'an erasure coded pool must be created with `osd pool create`')
   if (typeName !== 'replicated') return refuse(ERRNO.EINVAL, `unknown pool type '${typeName}'`)
   const named = namedRule(args)
   if (E.isLeft(named)) return named
@@ -89,7 +89,7 @@ const plan = (context: Context, args: NewPoolRequest, typeName: string): Planned
 }
 
 /**
- * The rule and the expected number of objects. The command line tool puts them one argument early when the pool is
+ * The rule and the expected number of objects. The command line tool sends them one argument too early when the pool is
  * replicated, since it does not know that a replicated pool has no erasure code profile.
  */
 const namedRule = (
@@ -189,7 +189,7 @@ interface PgCounts {
   readonly pgpNum: number
 }
 
-/** Since release 18, a pool that the manager scales begins with one placement group. */
+/** Since release 18, an autoscaled pool starts with one PG. */
 const defaultPgNum = (context: Context, { autoscale_mode: mode }: NewPoolRequest): number =>
   context.release >= SINCE.autoscaledFromOnePg && autoscaleModeName(autoscaleMode(context, mode)) === 'on'
     ? 1
@@ -217,7 +217,7 @@ export const pgCounts = (context: Context, args: NewPoolRequest): Planned<PgCoun
     : E.right({ pgNum, pgpNum })
 }
 
-// A big pool starts with fewer groups and is split once they are created.
+// A big pool starts with fewer PGs and is split once they are created.
 const groups = (context: Context, pgNum: number, pgpNum: number) => {
   const max = context.options.int('mon_osd_max_initial_pgs')
   const initial = max > 0 ? Math.min(pgNum, Math.max(1, max)) : pgNum

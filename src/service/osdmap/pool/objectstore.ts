@@ -9,10 +9,10 @@ import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { Context } from '../../contract.ts'
 import { metadataOfOsd } from '../osd/metadata.ts'
 
-// Other OSDs could join the pool later in any case, so checking a few groups is as good as checking all.
+// Other OSDs could join the pool later in any case, so checking a few PGs is as good as checking all.
 const GROUPS_MAX = 8
 
-/** `osd.0 uses memstore`, of the first such OSD of the pool; undefined when none is known. */
+/** A text such as `osd.0 uses memstore` for the pool's first OSD that does not use bluestore; undefined when none is known. */
 export const otherObjectstore = (context: Context, poolId: bigint, pool: Pool): string | undefined => {
   const { map } = context.committed.osdmap
   for (let seed = 0; seed < Math.min(GROUPS_MAX, pool.pgNum); seed++)

@@ -22,7 +22,7 @@ interface PoolShape {
 }
 
 /**
- * Refuses placement groups that would mean more than mon_max_pg_per_osd on each OSD. Since release 18, only the OSDs and pools
+ * Refuses a pg_num and size that would put more than mon_max_pg_per_osd PGs on each OSD. Since release 18, only the OSDs and pools
  * of the same rule count.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_num.
@@ -30,7 +30,7 @@ interface PoolShape {
 export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined =>
   context.release < SINCE.pgLimitByRule ? checkOfAll(context, pool) : checkOfRule(context, pool)
 
-/** Whether a new pool is surely within that limit together with those of the open proposal. */
+/** Whether a new pool certainly stays within mon_max_pg_per_osd together with the pools of the pending proposal. */
 export const fitsWithPending = (context: Context, { inc }: OsdmapPending, pool: Pool): boolean => {
   if (inc.newPoolNames.size === 0) return true
   const copies = [pool, ...inc.newPools.values()].reduce((sum, one) => sum + one.pgNumTarget * one.size, 0)
@@ -93,8 +93,8 @@ export const checkRuleFits = (
         ? `crush rule ${ruleId} type does not match pool`
         : printErrno(ERRNO.EINVAL),
     )
-  // Differs (refuses): a pool's size must be in its CRUSH rule's range. From release 17 on, that is 1 to 100 for new rules, and
-  // Ceph ignores it.
+  // Differs (refuses): a pool's size must be in its CRUSH rule's range. From release 17 on, the range of new rules is
+  // 1 to 100, and Ceph ignores the range.
   if (size < rule.minSize) return failed(ERRNO.EINVAL, 'pool size is smaller than the crush rule min size')
   if (size > rule.maxSize) return failed(ERRNO.EINVAL, 'pool size is bigger than the crush rule max size')
   return undefined

@@ -44,7 +44,7 @@ const check = (pool: Pool, input: PoolVariableInput): Checked => {
       return isUnset || COMPRESSION_ALGORITHMS.has(text)
         ? E.right(input)
         : invalid(`unrecognized compression_algorithm '${text}'`)
-    // Ceph refuses only `none`, which is the number 0, and accepts any other word.
+    // Ceph refuses only `none`, which is the number 0, and accepts any other value.
     case 'fingerprint_algorithm':
     case 'dedup_chunk_algorithm':
       return text === 'none' ? invalid(`unrecognized fingerprint_algorithm '${text}'`) : E.right(input)
@@ -74,7 +74,7 @@ const checkDedupTier = (pool: Pool, input: PoolVariableInput): Checked => {
     : E.right({ ...input, integer: E.right(id) })
 }
 
-// The word for each option's number in Ceph's parse error; the other options are parsed later.
+// The type name that Ceph's parse error uses for each of these options; the other options are parsed later.
 const NUMBER_KINDS: ReadonlyMap<string, string> = new Map([
   ['compression_max_blob_size', 'int'],
   ['compression_min_blob_size', 'int'],

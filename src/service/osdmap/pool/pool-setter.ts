@@ -131,7 +131,8 @@ const pgNum: PoolSetter = (pool, input) => {
   })
 }
 
-// The manager's steps to the target: pg_num grows at once, but shrinks by one group at a time, which must get ready to merge.
+// The setter with which the manager moves pg_num towards its target. pg_num grows at once, but shrinks by one PG at a time, because
+// that PG must first become ready to merge.
 const pgNumActual: PoolSetter = (pool, input) =>
   withInteger(input, (n) => {
     if (n === pool.pgNum) return E.right(pool)

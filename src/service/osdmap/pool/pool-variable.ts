@@ -36,7 +36,7 @@ export const isVariableOf = (release: number, name: string): boolean =>
 
 export type PoolChange = E.Either<CommandReply, Pool>
 
-/** Sets the variable in a pool, or says why it cannot be set. */
+/** Sets the variable in a pool, or returns the error reply. */
 export type PoolSetter = (pool: Pool, input: PoolVariableInput) => PoolChange
 
 const SI_VARIABLES: ReadonlySet<string> = new Set(['target_max_objects'])
@@ -68,7 +68,7 @@ export const refuse = (
 
 export const invalid = (text: string): E.Either<CommandReply, never> => refuse(ERRNO.EINVAL, text)
 
-/** Calls `run` with the integer; `kind` is Ceph's word for it in the parse error. */
+/** Calls `run` with the integer; `kind` is the type name in Ceph's parse error. */
 export const withInteger = (
   { text, integer }: PoolVariableInput,
   run: (n: number) => PoolChange,

@@ -42,7 +42,7 @@ const upTo = (limit: bigint, ranges: SnapIntervals): SnapIntervals => {
   return end < 0 ? ranges : ranges.slice(0, end + 1)
 }
 
-// Ends at the first range that is already recorded: the report is older than the records.
+// The reported ranges before the first one that the store already records as purged; from there on the report is stale.
 const notYetNoted = (context: Context, pool: bigint, reported: SnapIntervals): SnapIntervals => {
   const known = reported.findIndex(([start]) => purgedRangeOf(context.store, pool, start) !== undefined)
   return known < 0 ? reported : known === 0 ? NO_SNAPS : reported.slice(0, known)

@@ -1,5 +1,5 @@
 /**
- * Recovery priorities that were set when any number was allowed. OSDs expect -10 to 10.
+ * Rescales pool recovery priorities that were set when any number was allowed. OSDs expect -10 to 10.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::convert_pool_priorities.
  */
 import { known } from '../../../base/assert.ts'

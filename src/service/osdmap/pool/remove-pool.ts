@@ -39,7 +39,7 @@ export const removePool = (
     return E.left('RetryAfterCommit')
   if (pending.inc.oldPools.has(id)) return E.right(pending)
   if (context.options.ms('monclave_pool_trash') > 0 && trashUntilMs(id, name, committed) === undefined) {
-    // The next tick would delete it, and an undo would be offered in vain.
+    // The next tick would delete the pool from the trash, so the undo command in the reply would not work.
     if (isCramped(committed))
       return E.left(
         failed(
@@ -66,8 +66,8 @@ export const removePool = (
 }
 
 /**
- * Deletes the oldest pool in the trash whose time is over, or whose OSDs are nearly full; undefined when there is none. Whatever
- * protects a pool from `osd pool rm` protects it here too.
+ * Deletes the oldest pool in the trash whose retention time has expired, or whose OSDs are nearly full; undefined when there is none.
+ * Whatever protects a pool from `osd pool rm` protects it here too.
  */
 export const emptyTrash = (
   context: Context,

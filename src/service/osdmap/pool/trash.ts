@@ -1,6 +1,6 @@
 /**
  * The trash for pools (monclave_pool_trash). OSDs delete a pool's data as soon as their map lacks it, so a pool in the trash stays
- * in the map under another name, and `osd pool rename` takes it out again. All that it needs for that is in the pool's
+ * in the map under another name, and `osd pool rename` restores it. Everything needed to restore it is stored in the pool's
  * application `trash`, which Ceph's monitors keep like any other.
  */
 import { withEntry } from '../../../base/ordered.ts'
@@ -13,7 +13,7 @@ import { nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
 const TRASH = 'trash'
-/** Before the names of the pool's own applications, so that their managers leave it alone. */
+/** Prefixed to the names of the pool's own applications, so that the managers of those applications ignore the pool. */
 const HIDDEN = 'trash.'
 
 export const trashName = (id: bigint, name: string): string => `.trash.${id}.${name}`
@@ -31,7 +31,7 @@ export const intoTrash = (
   name: string,
 ): OsdmapPending => {
   const pool = nextPool(context, pending, id)
-  // Clients that have the pool open use its number. The flag makes their requests fail.
+  // Clients that have the pool open refer to it by id, so renaming does not stop them. The EIO flag makes their requests fail.
   const flag = context.release >= SINCE.poolEioFlag ? POOL_FLAG.EIO & ~pool.flags : 0n
   const notes: StringMap = new Map([
     ['until', new Date(context.now + context.options.ms('monclave_pool_trash')).toISOString()],
@@ -52,7 +52,7 @@ export const intoTrash = (
   })
 }
 
-/** `pending` with the pool as it was before it came into the trash, if it is there. */
+/** `pending` with the pool as it was before it was moved to the trash, if it is there. */
 export const outOfTrash = (
   context: Context,
   pending: OsdmapPending,

@@ -22,7 +22,7 @@ const SITE_COUNT = 2
 
 const refused = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
 
-/** Why the pools cannot be stretched. */
+/** The error reply if the pools cannot be stretched; otherwise undefined. */
 export const poolProblem = ({ committed, options }: Context, rule: string): CommandReply | undefined => {
   const { crush, pools, poolNames } = committed.osdmap.map
   const ruleId = ruleIdOfName(crush, rule)

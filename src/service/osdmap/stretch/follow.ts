@@ -1,10 +1,13 @@
 /**
  * The leader detects that a site is lost, that it is back, and that all data has recovered onto it. A site is lost when both
- * its monitors and its OSDs are unreachable: if only one kind is, it may only be cut off.
+ * its monitors and its OSDs are unreachable: if only the monitors or only the OSDs are, the site may merely be partitioned.
  *
- * Differs (timing): stretch sites are checked after each osdmap, election and tick; in Ceph, on certain events.
- * Differs (safe): A site that the CRUSH map lacks is neither lost nor left to continue alone. Ceph's leader can abort there.
- * Differs (safe): A site without a monitor in the monmap is lost when its OSDs are down. In Ceph it never is, and PGs stay inactive.
+ * Differs (timing): in stretch mode, the state of the sites is checked after each osdmap, election and tick; Ceph checks it only on certain
+ * events.
+ * Differs (safe): in stretch mode, a site that is missing from the CRUSH map is never declared lost, nor chosen to continue alone. Ceph's
+ * leader can abort in that case.
+ * Differs (safe): in stretch mode, a site without a monitor in the monmap is declared lost when its OSDs are down. Ceph never declares it
+ * lost, and PGs stay inactive.
  * Source: ceph src/mon/Monitor.cc Monitor::maybe_go_degraded_stretch_mode, src/mon/OSDMonitor.cc
  * OSDMonitor::update_from_paxos, try_end_recovery_stretch_mode.
  */
@@ -57,7 +60,7 @@ const lostSite = (context: Context, pendings: ServicePendings): Transition => {
       )
 }
 
-// Differs (safe): Recovery of a lost site waits until both sites have an OSD that is up. For Ceph any OSD's boot can start it.
+// Differs (safe): Recovery of a lost site waits until both sites have an OSD that is up. In Ceph the boot of any OSD can start it.
 const isBack = ({ committed, options }: Context): boolean => {
   const { map } = committed.osdmap
   const osds = osdIds(map)

@@ -23,7 +23,7 @@ export const stretchRule = ({ pools }: OsdMap): number | undefined => {
   return [...sortedEntries(counts, byNumber)].sort(([, a], [, b]) => b - a)[0]?.[0]
 }
 
-/** The size of a pool for which `asked` copies are requested (0 for the default), or why it cannot have that size. */
+/** The size of a new pool, or the error reply if `asked` is neither mon_stretch_pool_size nor 0 (for the default). */
 export const stretchSize = ({ options }: Context, asked: number): E.Either<CommandReply, number> => {
   const size = options.int('mon_stretch_pool_size')
   // Ceph prints the number as a character.
@@ -31,7 +31,7 @@ export const stretchSize = ({ options }: Context, asked: number): E.Either<Comma
   return asked === 0 || asked === size ? E.right(size) : E.left(failed(ERRNO.EINVAL, text))
 }
 
-/** Fields of a new pool that make its placement groups require all sites that are available. */
+/** Fields of a new pool that make its PGs require all sites that are available. */
 export const stretchFields = (
   { stretchMode }: OsdMap,
   { size, minSize }: Pick<Pool, 'size' | 'minSize'>,

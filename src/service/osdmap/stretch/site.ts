@@ -33,8 +33,8 @@ export const dataSites = ({ crush, stretchMode }: OsdMap): readonly string[] =>
     .map(([, name]) => name)
 
 /**
- * Sites with OSDs whose monitors were all removed, by `mon rm`, `monclave recover` or `restore`. While both sites have monitors there
- * are none: a further bucket is no site.
+ * Sites with OSDs whose monitors were all removed, by `mon rm`, `monclave recover` or `restore`. Empty while both sites have
+ * monitors: any further bucket of the dividing type does not count as a site.
  */
 export const sitesWithoutMons = ({
   committed: {
@@ -81,7 +81,7 @@ export const deadSites = (context: Context): ReadonlyMap<string, readonly string
  * Whether monitor `name` may serve an OSD. Only monitors of the OSD's own site may, so that it gets the decisions of that
  * site. An OSD without a site is served by monitors whose site is not in the CRUSH map.
  *
- * Differs (accepts): An OSD whose site has no monitor in the monmap is served by every monitor. Ceph's all disconnect it.
+ * Differs (accepts): An OSD whose site has no monitor in the monmap is served by every monitor. In Ceph all monitors disconnect it.
  * Source: ceph src/mon/Monitor.cc Monitor::session_stretch_allowed.
  */
 export const mayServeOsd = (osdMap: OsdMap, monMap: MonMap, name: string, osd: number): boolean => {

@@ -1,6 +1,6 @@
 /**
  * The states of a cluster that is stretched over two sites, and the pool settings in each: both sites are required; one is
- * lost and the other continues alone; placement groups recover onto the site that is back.
+ * lost and the other continues alone; PGs recover onto the site that is back.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::trigger_degraded_stretch_mode, trigger_recovery_stretch_mode,
  * trigger_healthy_stretch_mode; src/mon/MonmapMonitor.cc functions of the same names.
@@ -41,7 +41,7 @@ export const loseSite = (
 }
 
 /**
- * Placement groups recover onto the site that was lost.
+ * PGs recover onto the site that was lost.
  * Differs (safe): Ceph crashes when recovery of a lost site starts while a site has no monitor in the quorum; this monitor
  * waits.
  */
@@ -52,7 +52,7 @@ export const recoverSite = (context: Context, { osdmap }: ServicePendings): Tran
   return { osdmap: withStretch(context, osdmap, { ...stretchMode, recovering: 1 }, () => ({})) }
 }
 
-/** Placement groups require both sites again; undefined unless a recovery is under way. */
+/** PGs require both sites again; undefined unless a recovery is under way. */
 export const needBothSites = (context: Context, { osdmap, monmap }: ServicePendings): Transition => {
   const { stretchMode } = context.committed.osdmap.map
   if (!stretchMode.enabled || stretchMode.degraded === 0 || stretchMode.recovering === 0) return undefined
@@ -77,7 +77,8 @@ const withMarkedDown = (
   down: (map: MonMap) => ReadonlySet<string>,
 ): MonmapPending => ({ map: { ...map, stretchMarkedDownMons: down(map) }, isChanged: true })
 
-// Makes clients resend the operations that they sent under the old settings.
+// Sets the stretch mode and changes every stretched pool. It also makes clients resend the operations that they sent under the old
+// settings.
 const withStretch = (
   context: Context,
   pending: OsdmapPending,

@@ -70,7 +70,7 @@ const integer =
   (pool, input) =>
     withInteger(input, (n) => E.right(set(pool, n >>> 0)))
 
-// Ceph's parse error for these says `int`, not `integer`.
+// Ceph's parse error for these variables has `int`, not `integer`.
 const shortInteger =
   (set: (pool: Pool, n: bigint) => Pool): PoolSetter =>
   (pool, { text, integer: n }) =>

@@ -37,7 +37,7 @@ export const withPools = (
   return run(...found)
 }
 
-/** The reply that ends the command, or undefined when `tier` can become a tier of `base`. */
+/** The reply if `tier` cannot become, or already is, a tier of `base`; undefined otherwise. */
 export const becomeTierReply = (
   map: OsdMap,
   pendings: ServicePendings,
@@ -61,7 +61,7 @@ export const becomeTierReply = (
     )
   if (tier.pool.tierOf >= 0n)
     return failed(ERRNO.EINVAL, `tier pool '${tier.name}' is already a tier of '${nameOf(tier.pool.tierOf)}'`)
-  // Differs (refuses): Ceph lets a pool become a cache tier of itself.
+  // Differs (refuses): a pool cannot be made a cache tier of itself; Ceph allows it.
   if (base.id === tier.id) return failed(ERRNO.EINVAL, `pool '${tier.name}' cannot be a tier of itself`)
   return undefined
 }
@@ -71,7 +71,7 @@ export const isTierText = (base: NamedPool, tier: NamedPool): string =>
 
 const WRITEBACK = CACHE_MODES.indexOf('writeback')
 
-/** Why a tier of `base` cannot be removed: a file system needs it. */
+/** The error reply if a file system needs the tier of `base` that is to be removed; otherwise undefined. */
 export const removeTierRefusal = (
   pendings: ServicePendings,
   base: NamedPool,

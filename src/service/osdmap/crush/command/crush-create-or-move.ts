@@ -36,7 +36,7 @@ export const crushCreateOrMove = serviceCommand({
   help: 'create entry or move existing entry for <name> <weight> at/to location <args>',
   module: 'osd',
   perms: 'rw',
-  // Nearly always the OSD is where it was. That is answered without a copy of the map, and without the leader.
+  // The OSD's location is nearly always unchanged. Any monitor can then reply, without copying the map or forwarding to the leader.
   query: (context, { session }, { args: { id, weight, args } }) => {
     const { map } = context.committed.osdmap
     const location = parseLocation(args)

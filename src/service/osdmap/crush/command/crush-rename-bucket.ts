@@ -1,8 +1,8 @@
 /**
  * `osd crush rename-bucket <srcname> <dstname>`.
  *
- * Differs (safe): in stretch mode, a site with monitors cannot be renamed. In Ceph its OSDs lose their monitors, and a site loss
- * aborts the leader.
+ * Differs (safe): in stretch mode, `osd crush rename-bucket` refuses to rename a site that has monitors. Ceph renames it; the site's
+ * OSDs then no longer match their monitors' location, and the loss of a site aborts the leader.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::crush_rename_bucket, check_for_dead_crush_zones.
  */
 import { isValidCrushName } from '../../../../map/crush/edit.ts'

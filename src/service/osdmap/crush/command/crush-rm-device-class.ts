@@ -6,7 +6,7 @@ import { answered, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { listedOsds, printOsds } from '../listed-osds.ts'
 
-// Differs (accepts): an unlinked OSD's class can be removed; Ceph replies with ENOENT.
+// Differs (accepts): `osd crush rm-device-class` also works for an OSD that is in no CRUSH bucket; Ceph replies with ENOENT.
 export const crushRmDeviceClass = serviceCommand({
   service: 'osdmap',
   signature: 'osd crush rm-device-class name=ids,type=CephString,n=N',

@@ -1,9 +1,10 @@
 /**
  * `osd crush set-device-class <class> <id>…`: only for OSDs that have no class or already have this one.
  *
- * Every OSD sends it for itself when it starts, and takes EBUSY for success.
+ * Every OSD sends this command for itself when it starts, and treats EBUSY as success.
  *
- * Differs (safe): a starting OSD that already has its class causes no epoch; Ceph distributes the unchanged CRUSH map again.
+ * Differs (safe): `osd crush set-device-class` from a starting OSD that already has its class creates no osdmap epoch; Ceph distributes the
+ * unchanged CRUSH map again.
  * Source: ceph src/osd/OSD.cc OSD::update_crush_device_class.
  */
 import { setDeviceClass } from '../../../../map/crush/class-edit.ts'

@@ -1,4 +1,4 @@
-/** `osd crush weight-set create <pool> <flat|positional>`: positional sets have a weight for each copy. */
+/** `osd crush weight-set create <pool> <flat|positional>`: positional sets have a weight for each replica position. */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -7,7 +7,7 @@ import { answered, failed } from '../../../reply.ts'
 import { crushDraft } from '../crush-change.ts'
 import { noWeightSets, poolOfSet, proposeWeightSet } from '../weight-set.ts'
 
-// Differs (safe): Ceph can abort when buckets change while there are weight sets.
+// Differs (safe): CRUSH buckets can be changed safely while weight sets exist; Ceph's monitor can abort on such a change.
 export const crushWeightSetCreate = serviceCommand({
   service: 'osdmap',
   signature:

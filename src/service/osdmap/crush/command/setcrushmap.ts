@@ -33,7 +33,7 @@ export const crushSetMap = {
   help: 'set crush map from input file',
 }
 
-// A client that missed the reply may send the same map again.
+// The reply if prior_version is not the current version. That is no error if a client missed the reply and resends the same map.
 const otherVersion = (
   { crush, crushVersion }: OsdMap,
   prior: number | undefined,

@@ -72,7 +72,7 @@ const oldPluginWarning = (name: string, profile: Profile): readonly ServiceEffec
   return [{ _tag: 'Log', level: 0, text }]
 }
 
-// Before release 20 they are part of the default profile; since then that profile uses another plugin.
+// Before release 20 these fields come from the default profile; since then the default profile uses another plugin.
 const JERASURE_DEFAULTS = [['technique', 'reed_sol_van']] as const
 
 /** The given pairs, merged over the default profile unless they name another plugin. */
@@ -119,7 +119,10 @@ const withDomainCounts = ({ release }: Context, profile: Profile): Profile =>
     ? profile
     : new Map([...profile, ...DOMAIN_COUNTS.map((name) => [name, profile.get(name) ?? '0'] as const)])
 
-/** Only for a new profile, so that one that was stored with a wrong count can be replaced. */
+/**
+ * Validates the shard and failure domain counts. Applied only to a new profile, so that a stored profile with a wrong count can be
+ * replaced.
+ */
 const withCountsRead = ({ release }: Context, profile: Profile): E.Either<CommandReply, Profile> => {
   if (release < SINCE.msrRules) return E.right(profile)
   const reader = new ProfileReader(profile)
@@ -128,7 +131,7 @@ const withCountsRead = ({ release }: Context, profile: Profile): E.Either<Comman
   return reader.hasComplaints ? reader.refused() : E.right(reader.profile)
 }
 
-// Differs (safe): a new blaum_roth profile with more than two coding chunks is refused; Ceph crashes.
+// Differs (safe): `osd erasure-code-profile set` refuses a blaum_roth profile with more than two coding chunks; Ceph crashes.
 const isBlaumRothTooWide = (profile: Profile): boolean =>
   profile.get('plugin')?.startsWith('jerasure') === true &&
   profile.get('technique') === 'blaum_roth' &&
@@ -142,7 +145,7 @@ const shardComplaints = (profile: Profile): readonly string[] => {
   return k + m > SHARDS_MAX ? [`(k+m)=${k + m} must be <= ${SHARDS_MAX}`] : []
 }
 
-// Ceph makes the plugin read a new profile twice, and jerasure adds up the mapping's length, so no mapping fits.
+// In Ceph the plugin reads a new profile twice, and jerasure then counts `mapping` twice, so every `mapping` has the wrong length.
 const repeatedComplaint = ({ profile, dataChunks, codingChunks }: ErasureCode): string | undefined =>
   profile.get('plugin') === 'jerasure'
     ? mappingComplaints(profile.get('mapping') ?? '', dataChunks + codingChunks, 2)[0]

@@ -4,7 +4,7 @@ import { osdIds, osdIsIn, osdIsOut, osdOf } from '../../../../map/osd-map/osd-ma
 import { serviceCommand } from '../../../command.ts'
 import { forEachOsd } from '../each-osd.ts'
 
-// Differs (refuses): `osd in` and `fs compat` need write permission, and have a write's level in the audit log; Ceph
+// Differs (refuses): `osd in` and `fs compat` need write permission, and are logged as writes in the audit log; Ceph
 // confuses them with `osd info` and `fs compat show`.
 export const osdIn = serviceCommand({
   service: 'osdmap',

@@ -1,4 +1,4 @@
-/** `osd lost <id>`: placement groups no longer wait for data that only that OSD has. */
+/** `osd lost <id>`: PGs no longer wait for data that only that OSD has. */
 import { withEntry } from '../../../../base/ordered.ts'
 import { osdExists, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'

@@ -6,7 +6,7 @@ import { ERRNO } from '../../../errno.ts'
 import { forEachOsd } from '../each-osd.ts'
 import { withoutOsd } from '../remove-osd.ts'
 
-// Differs (output): `osd rm` fails if any of its OSDs is up; Ceph reports success if it removes a later one.
+// Differs (output): `osd rm` fails if any of its OSDs is up; Ceph reports success if it removes an OSD later in the list.
 export const osdRm = serviceCommand({
   service: 'osdmap',
   signature: 'osd rm name=ids,type=CephString,n=N',

@@ -18,7 +18,7 @@ export const osdAlive: MessageHandler<MOSDAlive> = {
   },
   update: (context, pendings, request, m) => {
     const osd = osdOfRequest(request)
-    // Confirms the newest epoch that the OSD has seen, so that it does not soon ask again.
+    // Confirms the newest epoch that the OSD has seen, so that the OSD does not soon send another request.
     const osdmap = withUpThru(context, pendings.osdmap, osd, Number(m.version))
     return proposedWithMaps(request, { osdmap }, Number(m.version))
   },

@@ -1,8 +1,8 @@
 /**
- * An OSD has started and wants to be up.
+ * An OSD has started and requests to be marked up.
  *
  * Differs (refuses): an OSD cannot boot if its metadata names an older release than the map requires. Ceph checks only features,
- * which release 16 appears to have.
+ * and OSDs of release 16 appear to have those of a newer release.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_boot, prepare_boot.
  */
 import { withEntry } from '../../../../base/ordered.ts'
@@ -56,7 +56,7 @@ const SERVER: ReadonlyMap<number, FeatureName> = new Map([
   [RELEASE.umbrella, 'SERVER_UMBRELLA'],
 ])
 
-/** From release 17 on, an OSD may be this much older than the monitors, and the map may require a release this much older than the OSD's. */
+/** From release 17 on, an OSD may be this many releases older than the monitors, and this many newer than require_osd_release. */
 const OLDER_MAX = 2
 
 /** The feature without which no OSD boots in a cluster of `release`. Before release 17 it is one of REQUIRED. */
@@ -65,7 +65,7 @@ const requiredOf = (release: number): readonly FeatureName[] => {
   return feature === undefined ? [] : [feature]
 }
 
-/** The first release of `release` and the one before it whose OSDs may not boot, because the map requires a much older one. */
+/** The older of `release - 1` and `release` whose feature the OSD has and that is too far ahead of require_osd_release, if any. */
 const tooNewFor = (release: number, { requireOsdRelease }: OsdMap, features: bigint): number | undefined =>
   release < SINCE.osdReleaseWindow
     ? undefined
@@ -171,7 +171,7 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   return proposedWithMaps(request, { osdmap: booted }, nextEpoch(m), [], [clusterLog('info', text)])
 }
 
-// The map has an earlier process of this OSD up: it is marked down first. The message must be handled again after that
+// The map has an earlier process of this OSD as up, so the OSD is marked down first. The message must be handled again after that
 // commit, because an OSD does not repeat it. Source: ceph src/osd/OSD.cc OSD::_send_boot.
 const downFirst = (pending: OsdmapPending, osd: number): UpdateResult => {
   const { newState } = pending.inc
@@ -229,7 +229,7 @@ const cleanInterval = (
     ? [mounted, cleanThru]
     : undefined
 
-// An OSD that boots again without a restart was only laggy: the longer it was down, the more time it gets in the future.
+// An OSD that boots again without a restart was only laggy: the longer it was down, the longer its grace period becomes.
 const bootXinfo = (context: Context, xinfo: OsdXinfo, m: MOSDBoot): OsdXinfo => {
   const { options } = context
   const weight = options.float('mon_osd_laggy_weight')

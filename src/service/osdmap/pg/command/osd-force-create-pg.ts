@@ -1,5 +1,5 @@
 /**
- * `osd force-create-pg <pgid>`: recreates a placement group without its data.
+ * `osd force-create-pg <pgid>`: recreates a PG without its data.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -38,7 +38,7 @@ export const osdForceCreatePg = serviceCommand({
       ...pendings.osdmap,
       forcedPgs: withEntry(forcedPgs, key, newCreatingPg(map.epoch, utimeOfMs(context.now))),
     }
-    // OSDs ignore a request to create a group unless its pool is being created. The flag also prevents a split meanwhile.
+    // OSDs ignore a request to create a PG unless its pool is being created. The flag also prevents a split meanwhile.
     const id = poolOfPgKey(key)
     const pool = nextPool(context, forced, id)
     const osdmap = withPool(forced, id, { ...pool, flags: pool.flags | POOL_FLAG.CREATING })

@@ -1,5 +1,5 @@
 /**
- * `osd map <pool> <object> [<nspace>]`: the placement group and the OSDs of an object.
+ * `osd map <pool> <object> [<nspace>]`: the PG and the OSDs of an object.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import { pgKey, printPgKey } from '../../../../codec/type/pg-key.ts'

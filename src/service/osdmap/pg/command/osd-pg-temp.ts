@@ -1,4 +1,4 @@
-/** `osd pg-temp <pgid> [<id>…]`: temporarily maps a placement group to other OSDs; without ids, ends the mapping. */
+/** `osd pg-temp <pgid> [<id>…]`: temporarily maps a PG to other OSDs; without ids, removes the mapping. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { RELEASE } from '../../../../codec/type/release.ts'

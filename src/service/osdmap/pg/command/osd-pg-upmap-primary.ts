@@ -1,5 +1,5 @@
 /**
- * `osd pg-upmap-primary <pgid> <id>`: chooses the primary among a placement group's OSDs.
+ * `osd pg-upmap-primary <pgid> <id>`: chooses the primary among a PG's OSDs.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'

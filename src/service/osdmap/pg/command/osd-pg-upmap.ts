@@ -1,4 +1,4 @@
-/** `osd pg-upmap <pgid> <id>…`: sets all OSDs of a placement group. */
+/** `osd pg-upmap <pgid> <id>…`: sets all OSDs of a PG. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'

@@ -1,4 +1,4 @@
-/** `osd primary-temp <pgid> <id>`: temporarily sets another primary for a placement group; before release 18, -1 ends it. */
+/** `osd primary-temp <pgid> <id>`: temporarily sets another primary for a PG; before release 18, -1 removes the mapping. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
@@ -22,7 +22,7 @@ export const osdPrimaryTemp = serviceCommand({
     const pg = readPg(context, pgid)
     if (E.isLeft(pg)) return pg
     const { key, name } = pg.right
-    // From release 18 on, `osd rm-primary-temp` ends it.
+    // From release 18 on, `osd rm-primary-temp` removes the mapping.
     const isEnd = osd === -1 && context.release < SINCE.rmPrimaryTemp
     if (!isEnd && !osdExists(map, osd))
       return answered(request, failed(ERRNO.ENOENT, `osd.${osd} does not exist`))

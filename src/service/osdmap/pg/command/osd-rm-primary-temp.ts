@@ -1,4 +1,4 @@
-/** `osd rm-primary-temp <pgid>`: ends the mapping that `osd primary-temp` set. */
+/** `osd rm-primary-temp <pgid>`: removes the mapping that `osd primary-temp` set. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { RELEASE } from '../../../../codec/type/release.ts'

@@ -1,4 +1,4 @@
-/** `pg repeer <pgid>`: makes a placement group peer again by changing its OSDs for a moment. */
+/** `pg repeer <pgid>`: makes a PG peer again by briefly changing its acting set. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { osdIds, osdIsUp } from '../../../../map/osd-map/osd-map.ts'
@@ -26,7 +26,7 @@ export const pgRepeer = serviceCommand({
     const { acting, actingPrimary: primary } = placementOf(map, pg.right.key)
     if (primary < 0) return retry('pg currently has no primary')
     const other = osdIds(map).find((osd) => osd !== primary && osdIsUp(map, osd))
-    // A group that is mapped to its primary alone returns to CRUSH's choice. If the primary is already alone, add another OSD.
+    // A PG that is mapped to its primary alone returns to CRUSH's choice. If the primary is already alone, add another OSD.
     const osds = acting.length > 1 ? [primary] : other === undefined ? undefined : [primary, other]
     if (osds === undefined) return retry('not enough up OSDs in the cluster to force repeer')
     const temp = context.release >= SINCE.paddedRepeer ? ofPoolSize(pg.right.pool, osds) : osds

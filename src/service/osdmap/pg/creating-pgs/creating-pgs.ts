@@ -1,5 +1,5 @@
 /**
- * Placement groups that no OSD has reported as created yet, and pools whose groups still wait for their turn
+ * PGs that no OSD has reported as created yet, and pools whose PGs are still queued for creation
  * (creating_pgs_t). Stored at `osd_pg_creating/creating`, whole, with every osdmap proposal.
  *
  * Grammar: versioned 3/1 { u32 last_scan_epoch, map pg_t → pg_create_info, set i64 created_pools,
@@ -32,7 +32,7 @@ export interface CreatingPg {
   readonly pastIntervals: PastIntervals
 }
 
-/** A group to be created that no map has placed yet. */
+/** A PG to be created that no map has placed yet. */
 export const newCreatingPg = (createEpoch: number, createStamp: Utime): CreatingPg => ({
   createEpoch,
   createStamp,
@@ -44,7 +44,7 @@ export const newCreatingPg = (createEpoch: number, createStamp: Utime): Creating
   pastIntervals: NO_PAST_INTERVALS,
 })
 
-/** A pool whose groups with start ≤ seed < end are waiting to be created. */
+/** A pool whose PGs with start ≤ seed < end are waiting to be created. */
 export interface QueuedPool {
   readonly created: number
   readonly modified: Utime
@@ -56,7 +56,7 @@ export interface CreatingPgs {
   readonly lastScanEpoch: number
   readonly pgs: ReadonlyMap<PgKey, CreatingPg>
   readonly queue: ReadonlyMap<bigint, QueuedPool>
-  /** Pools whose groups have been queued for creation. */
+  /** Pools whose PGs have been queued for creation. */
   readonly createdPools: ReadonlySet<bigint>
 }
 
@@ -139,6 +139,6 @@ const encodeQueuedPool = (w: Writer, pool: QueuedPool): void => {
   w.u64(pool.end)
 }
 
-/** Whether a group of the pool is still to be created. Source: creating_pgs_t::still_creating_pool. */
+/** Whether a PG of the pool is still to be created. Source: creating_pgs_t::still_creating_pool. */
 export const stillCreatingPool = (creating: CreatingPgs, pool: bigint): boolean =>
   creating.queue.has(pool) || [...creating.pgs.keys()].some((pg) => poolOfPgKey(pg) === pool)

@@ -1,5 +1,5 @@
 /**
- * Which OSDs may hold writes of a placement group from before its present interval (PastIntervals, compact form).
+ * Which OSDs may hold writes of a PG from before its current interval (PastIntervals, compact form).
  *
  * Grammar: versioned 1/1 { u8 2, versioned 1/1 { u32 first, u32 last, set of shard, list of
  *          versioned 1/1 { u32 first, u32 last, set of shard } } }; u8 0 and nothing more for none at all.

@@ -1,5 +1,5 @@
 /**
- * The history of a placement group: epochs of its changes, and its last scrubs (pg_history_t).
+ * The history of a PG: epochs of its changes, and its last scrubs (pg_history_t).
  *
  * Grammar: versioned 10/4 { u32 epoch_created, u32 last_epoch_started, u32 last_epoch_clean, u32 last_epoch_split,
  *          u32 same_interval_since, u32 same_up_since, u32 same_primary_since, eversion, utime last scrub,
@@ -17,7 +17,7 @@ import {
 import { decodeUtime, encodeUtime, type Utime } from '../../../../codec/type/utime.ts'
 import type { Writer } from '../../../../codec/writer.ts'
 
-/** Epochs, unless the name says otherwise. */
+/** All fields of type `number` are epochs. */
 export interface PgHistory {
   readonly epochCreated: number
   readonly lastEpochStarted: number
@@ -39,7 +39,7 @@ export interface PgHistory {
   readonly priorReadableUntilUb: bigint
 }
 
-/** History of a placement group that is created at `epoch`; 0 and the zero time for one whose history is unknown. */
+/** History of a PG that is created at `epoch`; pass 0 and the zero time for a PG whose history is unknown. */
 export const newPgHistory = (epoch: number, stamp: Utime): PgHistory => ({
   epochCreated: epoch,
   lastEpochStarted: 0,

@@ -1,7 +1,7 @@
 /**
- * Updates the list of placement groups to be created for the next epoch.
+ * Updates the list of PGs to be created for the next epoch.
  *
- * Differs (safe): The PGs of a pool that a lost site makes too small for its rule's size range wait to be created; Ceph 16 skips them.
+ * Differs (safe): if a lost site puts a pool's size below its CRUSH rule's range, the pool's PGs wait to be created; Ceph 16 skips them.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_pending_pgs, scan_for_creating_pgs;
  *         src/osd/osd_types.cc PastIntervals::check_new_interval.
  */
@@ -22,7 +22,7 @@ import { newPgHistory } from './pg-history.ts'
 
 interface CreatingPgsChange {
   readonly creating: CreatingPgs
-  /** Groups that OSDs have reported as created since. */
+  /** PGs that OSDs have reported as created since the last commit. */
   readonly created: ReadonlySet<PgKey>
   readonly inc: Incremental
   /** The map before and after `inc`. */
@@ -30,7 +30,7 @@ interface CreatingPgsChange {
   readonly next: OsdMap
 }
 
-/** The groups to be created once `inc` is committed. */
+/** The PGs to be created once `inc` is committed. */
 export const updateCreatingPgs = (context: Context, change: CreatingPgsChange): Work<CreatingPgs> => {
   const scanned = scan(change)
   const existing = {
@@ -97,7 +97,7 @@ function* followPlacement(creating: CreatingPgs, change: CreatingPgsChange): Wor
   return { ...creating, pgs }
 }
 
-// Splits and merges of groups that are not created yet count as changes of the whole pool.
+// Splits and merges of PGs that are not created yet count as changes of the whole pool.
 const poolChanged = (before: Pool, after: Pool): boolean =>
   before.size !== after.size ||
   before.minSize !== after.minSize ||
@@ -140,7 +140,7 @@ const shardsOf = (pool: Pool, acting: readonly number[]): readonly PgShard[] =>
     osd === CRUSH_ITEM_NONE ? [] : [{ osd, shard: pool.type === POOL_TYPE.erasure ? i : -1 }],
   )
 
-// Whether the group may have served writes during the interval that ends.
+// Whether the PG may have served writes during the interval that ends.
 const maybeWentRw = (
   map: OsdMap,
   pool: Pool,

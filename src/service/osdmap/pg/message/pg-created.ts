@@ -1,4 +1,4 @@
-/** An OSD reports that it has created a placement group. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_pg_created. */
+/** An OSD reports that it has created a PG. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_pg_created. */
 import { withEntry } from '../../../../base/ordered.ts'
 import { printPgId } from '../../../../codec/type/pg.ts'
 import { pgKey } from '../../../../codec/type/pg-key.ts'

@@ -1,8 +1,8 @@
 /**
- * An OSD reports whether the last placement group of a pool is ready to merge into its parent.
+ * An OSD reports whether the last PG of a pool is ready to merge into its parent.
  *
- * pg_num shrinks by one group at a time: `osd pool set pg_num_actual` announces the merge as pg_num_pending, the OSDs of the
- * group and of its parent quiesce both, and this message completes the merge.
+ * pg_num shrinks by one PG at a time: `osd pool set pg_num_actual` announces the merge as pg_num_pending, the OSDs of the
+ * PG and of its parent quiesce both, and this message completes the merge.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_pg_ready_to_merge, prepare_pg_ready_to_merge.
  */
 import { printPgId } from '../../../../codec/type/pg.ts'
@@ -53,7 +53,7 @@ const update = (
   return proposedWithMaps(request, { osdmap }, Number(m.version))
 }
 
-// OSDs use these epochs as the merged group's history.
+// OSDs use these epochs as the merged PG's history.
 const isOfFuture = (map: OsdMap, m: MOSDPGReadyToMerge): boolean =>
   Math.max(m.lastEpochStarted, m.lastEpochClean, m.sourceVersion.epoch, m.targetVersion.epoch) > map.epoch
 

@@ -1,5 +1,5 @@
 /**
- * A primary asks for other OSDs to serve a group temporarily.
+ * A primary requests a pg_temp mapping: other OSDs serve the PG temporarily.
  * Source: ceph src/mon/OSDMonitor.cc preprocess_pgtemp, prepare_pgtemp.
  */
 import { known } from '../../../../base/assert.ts'
@@ -18,7 +18,7 @@ import { answeredWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '
 
 type Entry = MOSDPGTemp['pgTemp'][number]
 
-// Whether an entry comes from the group's current primary; an entry from another OSD is about a past interval.
+// Whether an entry comes from the PG's current primary; an entry from another OSD is about a past interval.
 const isCurrent = (map: OsdMap, osd: number, [pg]: Entry): boolean =>
   map.pools.has(pg.pool) && placementOf(map, pgKey(pg)).actingPrimary === osd
 

@@ -1,6 +1,7 @@
 /**
  * `osd pool clear-availability-status`: resets the counters.
- * Differs (accepts): Clearing the availability of a pool that no manager has reported yet succeeds; Ceph calls the pool unrecognized.
+ * Differs (accepts): Clearing the availability of a pool that no manager has reported yet succeeds; Ceph replies that the pool is
+ * unrecognized.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import * as E from 'fp-ts/lib/Either.js'

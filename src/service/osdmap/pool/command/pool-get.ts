@@ -95,8 +95,8 @@ const hitSetFpp: Variable = {
   },
 }
 
-// In the order in which `all` shows them. Options follow in the order of their keys; the newest ones, and the flag
-// bulk, were added between and after.
+// In the order in which `all` shows them. Options follow in the order of their keys; the newest options and the flag
+// bulk come between and after them.
 const VARIABLES: readonly Variable[] = [
   integer('size', (p) => p.size),
   integer('min_size', (p) => p.minSize),

@@ -50,7 +50,7 @@ export const poolSet = serviceCommand({
   },
 })
 
-/** The pg_temps of a pool that becomes optimized keep their meaning. */
+/** Reorders the pg_temp entries of a pool that gets `allow_ec_optimizations`, so that they still mean the same acting sets. */
 const withReorderedTemps = (
   { committed }: Context,
   pending: OsdmapPending,

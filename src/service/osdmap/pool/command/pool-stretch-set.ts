@@ -1,9 +1,9 @@
 /**
- * `osd pool stretch set`: placement groups of the pool need OSDs in a minimum number of buckets of a CRUSH type before they
+ * `osd pool stretch set`: the pool's PGs need OSDs in a minimum number of buckets of a CRUSH type before they
  * become active, without stretch mode for the whole cluster.
  *
- * Differs (refuses): a stretched pool needs 1 ≤ min_size ≤ size ≤ 10; an erasure-coded one keeps its size. Its counts of buckets must
- * fit 32 bits.
+ * Differs (refuses): `osd pool stretch set` requires 1 ≤ min_size ≤ size ≤ 10 and bucket counts that fit 32 bits, and does not
+ * change the size of an erasure-coded pool.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_stretch_set.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -1,9 +1,9 @@
 /**
- * An OSD that missed maps asks which snapshots were purged in them; it does not boot until it knows.
+ * An OSD that missed maps requests the snapshots that were purged in those epochs; it does not boot until it has the reply.
  *
- * Limits: a reply ends with the epoch that makes it larger than BYTES_MAX, and the OSD asks for the rest.
- * Differs (safe): Ceph omits the purged snapshots of the first requested epoch, and may answer for a future epoch, whose
- * snapshots the OSD never learns.
+ * Limits: a reply ends with the epoch that makes it larger than BYTES_MAX, and the OSD then requests the rest.
+ * Differs (safe): when a booting OSD requests purged snapshots, Ceph omits those of the first requested epoch, and its reply may
+ * cover a future epoch, whose snapshots the OSD then never gets. Monclave does neither.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_get_purged_snaps; src/osd/OSD.cc OSD::_get_purged_snaps.
  */
 import type { SnapIntervals } from '../../../../codec/type/snap-intervals.ts'

@@ -84,7 +84,8 @@ const isAllowed = (
   const args = new Map(poolName === undefined ? [] : [['poolname', poolName]])
   if (mayDo(session, POOL_OP_NEEDS.unmanagedSnap, args)) return true
   const { entityName } = session.identity
-  // The peon of Ceph that left out the name has checked this with the name. Source: ceph src/mon/OSDMonitor.cc preprocess_pool_op.
+  // A Ceph peon that forwards the request without the entity name has already made this check.
+  // Source: ceph src/mon/OSDMonitor.cc preprocess_pool_op.
   if (entityName === undefined) return true
   const caps = capsOf(keysOf(context), entityName, 'osd')
   const text = caps === undefined ? undefined : capsText(caps)

@@ -1,5 +1,5 @@
 /**
- * Metadata servers allocate snapshot ids themselves, and tell the monitor which of them OSDs may trim.
+ * Metadata servers allocate snapshot ids themselves, and report to the monitor which of them OSDs may trim.
  *
  * Limits: SNAP_ID_MAX, because the pool's next snapshot gets a greater id than any that was removed.
  * Differs (refuses): When a metadata server removes snapshots, Ceph accepts any id, and mixes unmanaged snapshots into a pool
@@ -44,7 +44,7 @@ const leftToRemove = (context: Context, { snaps }: MRemoveSnaps): ReadonlyMap<bi
   return left
 }
 
-// Clients before Octopus do not wait for an answer.
+// Clients before Octopus do not wait for a reply.
 const confirmed = (request: Request, { snaps }: MRemoveSnaps): readonly ServiceEffect[] =>
   (request.session.features & FEATURE.SERVER_OCTOPUS) === FEATURE.SERVER_OCTOPUS
     ? [{ _tag: 'Reply', request, message: { _tag: 'MRemoveSnaps', version: 0n, snaps } }]

@@ -1,4 +1,4 @@
-/** `osd force_healthy_stretch_mode`: placement groups require both sites again, even if they have not recovered. */
+/** `osd force_healthy_stretch_mode`: PGs require both sites again, even if they have not recovered. */
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, failed } from '../../../reply.ts'

@@ -1,4 +1,4 @@
-/** `osd force_recovery_stretch_mode`: placement groups recover onto the site that was lost. */
+/** `osd force_recovery_stretch_mode`: PGs recover onto the site that was lost. */
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { answered, failed } from '../../../reply.ts'

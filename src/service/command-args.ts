@@ -3,19 +3,19 @@
  *
  *   CephInt, CephOsdName   a safe integer
  *   CephFloat              a finite number
- *   CephBool               a flag: JSON true or false, or its own word; see consent.ts
- *   one choice, `--force`  the same, in the older way to declare it; other text means that the flag is not given
+ *   CephBool               a flag: JSON true or false, or the flag's spelling, such as `--force`; see consent.ts
+ *   one choice, `--force`  also a flag, declared in the older way; other text means that the flag is not given
  *   all other types        text
  *   n=N                    a list, empty when it is missing
  *   req=false              undefined when it is missing
  *
- * A missing required text is empty. As in Ceph, choices, ranges and good characters are checked by the `ceph` program and
+ * A missing required string is read as empty. As in Ceph, choices, ranges and `goodchars` are checked by the `ceph` program and
  * not here; each command checks its own values.
  *
  * Errors: -EINVAL that names the first argument of a wrong type, or the first missing required one that is not text.
  * Source: ceph src/common/cmdparse.h cmd_getval, bad_cmd_get.
- * Differs (accepts): all argument types are checked before a command runs; Ceph checks each when it reads it. Unlike in 16.2.15,
- * 60 and 60.0 are interchangeable.
+ * Differs (accepts): the types of all arguments are checked before a command runs; Ceph checks each argument when it reads it.
+ * Unlike in Ceph 16.2.15, the JSON numbers 60 and 60.0 are interchangeable.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Parameter } from './command-signature.ts'
@@ -92,11 +92,11 @@ const choiceParser =
   (value: unknown): boolean | undefined =>
     isFlagGiven(word, value) ?? (typeof value === 'string' ? false : undefined)
 
-/** Undefined when `value` does not fit. */
+/** The decoded argument; undefined when `value` does not have the parameter's type. */
 const valueOf = (parameter: Parameter, value: unknown): unknown => {
   const parse = parserOf(parameter)
   if (!parameter.has('n')) return parse(value)
-  // As in Ceph, only a list of texts may be empty.
+  // As in Ceph, only a list of strings may be empty.
   if (!Array.isArray(value) || (value.length === 0 && PARSERS.has(parameter.get('type') ?? '')))
     return undefined
   const items = value.map(parse)

@@ -1,5 +1,5 @@
 /**
- * The answer to get_command_descriptions. The `ceph` program checks the user's command line against it before it sends a
+ * The reply to get_command_descriptions. The `ceph` program checks the user's command line against it before it sends a
  * command.
  *
  * Source: ceph src/common/cmdparse.cc dump_cmd_to_json, dump_cmddesc_to_json; src/mon/Monitor.cc
@@ -14,8 +14,9 @@ import { wordOfFlag } from './consent.ts'
 
 const NUMBER_DIGITS = 3
 
+/** What the client that reads the descriptions supports. */
 interface Reader {
-  /** False before Nautilus: a flag is then described as a choice of one word. */
+  /** False before Nautilus: a flag is then described as a CephChoices parameter with a single choice. */
   readonly knowsBool?: boolean
   /** False before Quincy: such a client fails on a parameter with the key `positional`. */
   readonly knowsPositional?: boolean
@@ -59,7 +60,7 @@ const signatureJson = (
   release: number,
   { knowsBool = true, knowsPositional = true }: Reader = {},
 ): Json => {
-  // Older releases write the BOOLEANS as text, with the typos of their sources.
+  // Older releases write the values of `BOOLEANS` as strings, spelled as in Ceph's sources, typos included.
   const isBool = release >= RELEASE.tentacle && knowsPositional
   return parseSignature(signature).parts.map((part) => {
     if (typeof part === 'string') return part

@@ -46,7 +46,7 @@ const parseJson = (text: string): E.Either<CommandReply, unknown> => {
   return E.mapLeft(() => failed(ERRNO.EINVAL, 'unparseable JSON ' + text))(readJson(text))
 }
 
-/** Why no argument can have this value; undefined when one can. */
+/** The error message for a JSON value that no argument can have; undefined for a valid value. */
 const valueProblem = (value: unknown): string | undefined => {
   if (!Array.isArray(value)) return typeof value === 'object' ? 'JSON array/object not allowed ' : undefined
   const types = new Set(value.map((item) => typeof item))

@@ -1,4 +1,4 @@
-/** Finds the commands of a list, as each release defines them, and decodes their arguments. */
+/** Looks up commands by prefix, with the signatures of a given release, and decodes their arguments. */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../base/assert.ts'
 import { decodeArguments } from './command-args.ts'
@@ -48,7 +48,7 @@ const argumentsOf = (entry: Entry<Signed>): Arguments => {
 export class CommandRegistry<C extends Signed> {
   private readonly sources: readonly C[]
   private readonly order: readonly string[]
-  /** By signature, and by release; made on first use, as a monitor needs only one or two releases. */
+  /** Entries by signature, and tables by release. Both are built on first use, as a monitor needs only one or two releases. */
   private readonly entries = new Map<string, Entry<C>>()
   private readonly tables = new Map<number, Table<C>>()
 
@@ -62,7 +62,7 @@ export class CommandRegistry<C extends Signed> {
     return this.tableOf(release).commands
   }
 
-  /** The command that a client means. `osd crush set` has two signatures: the first with all the given fields is used. */
+  /** The command that matches a request. `osd crush set` has two signatures: the first that has all the given fields is used. */
   find({ prefix, fields }: ParsedCommand, release: number): C | undefined {
     const entries = this.tableOf(release).byPrefix.get(prefix) ?? []
     const fits = (entry: Entry<C>): boolean =>
@@ -108,7 +108,7 @@ export class CommandRegistry<C extends Signed> {
       const entry = this.entryOf(source, release)
       byPrefix.set(entry.prefix, [...(byPrefix.get(entry.prefix) ?? []), entry])
     }
-    // When several commands share a prefix, its nth place in the order belongs to the nth of them.
+    // When several commands share a prefix, the nth occurrence of that prefix in `order` stands for the nth command.
     const counts = new Map<string, number>()
     const commands = this.order.flatMap((prefix) => {
       const earlier = counts.get(prefix) ?? 0

@@ -7,7 +7,7 @@
  * (`min` or `min|max`), goodchars, positional (`false`: only as `--name`).
  *
  * Not in Ceph: since and until, the first and last release that have the parameter, and `strings=a|b@18`, a choice `b` that
- * exists since release 18. Only the sources have these marks; `signatureAt` gives the text of one release. A parameter that
+ * exists since release 18. These annotations exist only in our sources; `signatureAt` gives the text of one release. A parameter that
  * changed in another way is listed twice.
  *
  * Source: ceph src/common/cmdparse.cc.
@@ -37,7 +37,7 @@ const parseParameter = (word: string): Parameter =>
     }),
   )
 
-// Some texts of Ceph end in a space, which is not a word.
+// Some of Ceph's signatures end in a space, which must not produce an empty token.
 const wordsOf = (command: string): readonly string[] => command.trimEnd().split(' ')
 
 /** The prefix of `command`, a signature in its text form. */
@@ -63,7 +63,7 @@ const MARKS = /,(since|until)=\d+/g
 const NEW_CHOICE = /\|([^|,]+)@(\d+)/g
 const ANY_MARK = /,since=|,until=|@\d/
 
-/** `signature` as `release` has it. */
+/** The form of `signature` in `release`, without the release annotations. */
 export const signatureAt = (signature: string, release: number): string =>
   ANY_MARK.test(signature)
     ? signature
@@ -71,7 +71,7 @@ export const signatureAt = (signature: string, release: number): string =>
         .filter((word) => isOffered(offeredOf(word), release))
         .map((word) => word.replaceAll(MARKS, ''))
         .join(' ')
-        // Some texts ended in a space before a parameter was appended, which leaves two spaces.
+        // Some of Ceph's signatures ended in a space before a parameter was appended, which leaves two spaces.
         .replace('  ', ' ')
         .replaceAll(NEW_CHOICE, (_text, choice: string, since: string) =>
           release >= Number(since) ? `|${choice}` : '',

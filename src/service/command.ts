@@ -1,5 +1,5 @@
 /**
- * The definition of a command that a service answers: its releases, signature, help, required capability and handlers.
+ * The definition of a command that a service handles: its releases, signature, help, required capability and handlers.
  * `monitor/command/registry.ts` lists all commands.
  */
 import type { Left } from 'fp-ts/lib/Either.js'
@@ -33,9 +33,9 @@ export interface CommandSource<S extends string> extends Offered {
   readonly perms: string
   /** See COMMAND_FLAG. */
   readonly flags?: bigint
-  /** Ceph's error text when a required argument is missing; without it, a missing text is read as an empty one. */
+  /** Ceph's error text when a required argument is missing; without it, a missing string argument is read as empty. */
   readonly absent?: string
-  /** Answers from committed state, on any monitor; undefined when the leader must prepare an update. */
+  /** Replies from committed state, on any monitor; undefined when the leader must prepare an update. */
   readonly query?: (context: Context, request: Request, command: Command<ArgsOf<S>>) => Output | undefined
   /** Changes pending values, on the leader. */
   readonly update?: (
@@ -50,7 +50,7 @@ export interface CommandSource<S extends string> extends Offered {
 export interface ServiceCommand extends MonCommand, Offered {
   readonly service: ServiceName
   readonly absent?: string
-  // Methods, so that handlers with arguments of any type fit.
+  // Declared as methods, whose parameters are bivariant, so that handlers with any argument type are assignable.
   query?(this: void, context: Context, request: Request, command: Command): Output | undefined
   update?(
     this: void,

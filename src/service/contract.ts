@@ -3,13 +3,13 @@
  * queries about itself.
  *
  * Life of a change, in Ceph's terms:
- *   1. preprocessQuery  on any monitor, from committed state: answers, or says that the leader must change something;
+ *   1. preprocessQuery  on any monitor, from committed state: replies, or returns that the leader must change something;
  *   2. prepareUpdate    on the leader: changes the pending value;
  *   3. encodePending    when the proposal is made: pending value → operations of one Paxos transaction;
  *   4. (Paxos commits)
  *   5. updateFromPaxos  on every monitor: store → committed state; then the `afterCommit` effects run.
  *
- * Pending values are records of plain data; createPending makes a new one after each commit that concerns it. While a proposal is in
+ * Pending values are records of plain data; createPending creates a new one after each commit that concerns it. While a proposal is in
  * flight no update is prepared: requests wait, and the next proposal carries them all.
  *
  * Source: ceph src/mon/PaxosService.h, PaxosService.cc.
@@ -116,7 +116,7 @@ export interface QuorumView {
   readonly minRelease: number
   /** When this quorum formed, by `steadyMs`. */
   readonly sinceMs: number
-  /** Metadata that each member sent with its ACK; the leader knows all, a peon its own. */
+  /** Metadata that each member sent with its ACK; the leader has that of all members, a peon only its own. */
   readonly metadata: ReadonlyMap<number, ReadonlyMap<string, string>>
 }
 
@@ -145,9 +145,9 @@ export interface Context {
   readonly globalIds: GlobalIds
   /** Pending keys that entities have logged in with at this monitor. */
   readonly usedPendingKeys: UsedKeys
-  /** The monmap in force; before the first commit it is the one of mkfs. */
+  /** The monmap in force; before the first commit it is the monmap given to mkfs. */
   readonly monmap: MonMap
-  /** The cluster's release, one of RELEASE; values, defaults and answers are those of this release. See map/release.ts. */
+  /** The cluster's release, one of RELEASE; values, defaults and replies are those of this release. See map/release.ts. */
   readonly release: number
   /** Disk usage of this monitor's data directory; undefined until measured. */
   readonly disk: DiskUsage | undefined
@@ -158,11 +158,11 @@ export interface Context {
   readonly sessions: Iterable<Session>
   /** Which monitors can reach each other, as far as this monitor knows. */
   readonly connections: ConnectionTracker
-  /** Clock skew and latency by rank, in seconds, from the last comparison. */
+  /** Clock skew and latency by rank, in seconds, from the last time check. */
   readonly clocks: {
     readonly skews: ReadonlyMap<number, number>
     readonly latencies: ReadonlyMap<number, number>
-    /** A larger skew matters. */
+    /** The largest skew that raises no warning. */
     readonly allowed: number
   }
   /** On the leader: OSDs with a newer osdmap than its own. */
@@ -170,7 +170,7 @@ export interface Context {
   readonly load: Load
   readonly otherQuorum: OtherQuorum
   readonly slowDisks: SlowDisks
-  /** Name → addresses, of the monitors that are elsewhere than the monmap says. */
+  /** Name → actual addresses, for the monitors whose addresses differ from those in the monmap. */
   readonly moves: ReadonlyMap<string, EntityAddrvec>
 }
 
@@ -194,7 +194,7 @@ export interface ParsedCommand {
   /** Names of received fields that the signature lacks; `text` still contains them. */
   readonly ignoredFields?: readonly string[]
   readonly format: Format
-  /** The format by the name that the client gave; absent when it named none. */
+  /** The format name as the client sent it; absent when the client sent none. */
   readonly formatName?: string
   /** What the client sent on its standard input (`-i`). */
   readonly input: Buffer
@@ -214,17 +214,20 @@ export interface Request {
   readonly tid: bigint
   /** Present when the message is a command. */
   readonly command: Command | undefined
-  /** Present once the command has been found to be a service's. */
+  /** The command's definition; present once the lookup has found that a service handles the command. */
   readonly definition?: ServiceCommand
-  /** The message as it arrived, for forwarding it. */
+  /** The encoded message as it arrived, for forwarding to the leader. */
   readonly raw?: RawMessage
-  /** When it arrived, by `steadyMs`. */
+  /** When the request arrived, by `steadyMs`. */
   readonly receivedMs?: number
-  /** The first confirmation of the quorum to begin after it arrived; absent when it is the monitor's own. */
+  /**
+   * The number of the first quorum confirmation round that begins after the request arrived (see monitor/lease/confirm.ts); absent for the
+   * monitor's own requests.
+   */
   readonly confirmation?: number
-  /** The result of the job that its update has asked for; see long-input.ts. */
+  /** The result of the job that the request's update handler started; see long-input.ts. */
   readonly loaded?: { readonly value: unknown }
-  /** A reply that needs no commit, while it waits for the confirmation of the quorum of this epoch. */
+  /** A reply that needs no commit, held back until the quorum of election epoch `epoch` is confirmed. */
   readonly heldReply?: { readonly epoch: number; readonly effects: readonly ServiceEffect[] }
 }
 
@@ -247,17 +250,17 @@ export type Output = CommandReply | LongReply
 export type LogLevel = 'debug' | 'info' | 'sec' | 'warn' | 'error'
 
 export type ServiceEffect =
-  /** Ends the request with a command's outcome. */
+  /** Completes the request with a command's reply. */
   | { readonly _tag: 'CommandAnswer'; readonly request: Request; readonly reply: CommandReply }
-  /** The same, once the output is complete. Only a query may ask for it. */
+  /** Completes the request with a command's reply once its long output has been built. Only a query may return this effect. */
   | { readonly _tag: 'LongReply'; readonly request: Request; readonly reply: LongReply }
-  /** Answers the request with a message; the tid is the request's. */
+  /** Replies to the request with a message; the tid is the request's. */
   | { readonly _tag: 'Reply'; readonly request: Request; readonly message: Message }
-  /** Ends the request without an answer, so that a peon forgets it. */
+  /** Completes the request without a reply, so that a peon that forwarded it can drop it. */
   | { readonly _tag: 'NoReply'; readonly request: Request }
-  /** Leaves the report that OSD `target` has failed unanswered while the leader remembers it. */
+  /** Holds a failure report about OSD `target` without a reply, for as long as the leader keeps the report. */
   | { readonly _tag: 'HoldReport'; readonly request: Request; readonly target: number }
-  /** Sends the osdmaps after `since` to the asking session (through its peon when routed). */
+  /** Sends the osdmaps after `since` to the requesting session (through its peon when the request was forwarded). */
   | { readonly _tag: 'SendOsdmaps'; readonly request: Request; readonly since: number }
   /** A line for the cluster log, in the name of this monitor. */
   | {
@@ -268,7 +271,7 @@ export type ServiceEffect =
     }
   /** A line for this monitor's own log. */
   | { readonly _tag: 'Log'; readonly level: number; readonly text: string }
-  /** Writes a committed line of the cluster log where the options say. */
+  /** Writes a committed line of the cluster log to the destinations that the options select. */
   | {
       readonly _tag: 'WriteClusterLog'
       readonly entry: LogEntry
@@ -277,7 +280,7 @@ export type ServiceEffect =
   | { readonly _tag: 'LogOverallHealth' }
   /** Logs that the request was refused, and why. */
   | { readonly _tag: 'Refused'; readonly request: Request; readonly refusal: Refusal }
-  /** The monmap names others: start over with a probe. */
+  /** The monmap has changed: restart from the probing phase. */
   | { readonly _tag: 'Bootstrap'; readonly reason: string }
 
 export type QueryResult =
@@ -296,8 +299,8 @@ export type UpdateResult =
       readonly afterCommit: readonly ServiceEffect[]
     }
   /**
-   * Nothing to propose; the effects answer the request. `pendings`, if given, are kept for the next update but do not
-   * cause a proposal: they hold what only the leader remembers.
+   * Nothing to propose; the effects reply to the request. `pendings`, if given, are kept for the next update but do not
+   * cause a proposal: they hold state that exists only in the leader's memory.
    */
   | {
       readonly _tag: 'Answered'
@@ -317,9 +320,9 @@ export type UpdateResult =
 export interface SubscriptionReply {
   readonly messages: readonly Message[]
   readonly next: bigint
-  /** What is missing from the answer, for the log. */
+  /** A log message that describes what is missing from the reply. */
   readonly lack?: string
-  /** Its size, if that is more than one item; see base/work.ts. */
+  /** The reply's size in work items, if more than one; see base/work.ts. */
   readonly items?: number
   /** Versions from `next` on are committed too, and follow in later steps. */
   readonly isPartial?: boolean
@@ -330,10 +333,10 @@ export interface SubscriptionReply {
 export interface Subscription {
   /** `osdmap`, `kv:mgr/`, … */
   readonly what: string
-  /** The first version that the peer wants. */
+  /** The first version that the peer requests. */
   readonly start: bigint
   readonly onetime: boolean
-  /** Of `config`: the device class and location for which the peer has got its options. */
+  /** Only for `config`: the device class and location for which the peer last received its options. */
   readonly place?: string
 }
 
@@ -354,9 +357,9 @@ export interface PaxosService<N extends ServiceName> {
   readonly afterRefresh?: (context: Context, before: ServiceStates[N]) => readonly ServiceEffect[]
   /** The first pending value of a new cluster. */
   readonly createInitial: (context: Context) => ServicePendings[N]
-  /** `previous` is the last pending value; it holds what a leader remembers across commits. */
+  /** `previous` is the last pending value; it holds the in-memory state that a leader keeps across commits. */
   readonly createPending: (context: Context, previous?: ServicePendings[N]) => ServicePendings[N]
-  /** Operations of the proposal in the order that Ceph writes them, or the work that gives them; see service/encode.ts. */
+  /** Operations of the proposal in the order that Ceph writes them, or the work that produces them; see service/encode.ts. */
   readonly encodePending: (context: Context, pending: ServicePendings[N]) => Encoding
   readonly preprocessQuery: (context: Context, request: Request) => QueryResult
   readonly prepareUpdate: (context: Context, pendings: ServicePendings, request: Request) => UpdateResult
@@ -376,7 +379,7 @@ export interface PaxosService<N extends ServiceName> {
   readonly localOps?: (context: Context) => readonly Op[]
   /** Subscriptions served here and all capabilities that each needs. A key is an exact name, or a prefix ending in `:` or `.`. */
   readonly subscriptions?: ReadonlyMap<string, readonly Need[]>
-  /** Undefined when there is nothing to send yet. */
+  /** The messages for a subscriber; undefined when there is nothing to send yet. */
   readonly subscribe?: (
     context: Context,
     session: Session,

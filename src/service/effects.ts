@@ -1,4 +1,4 @@
-/** Effects that several services have in common, besides the answers to commands in reply.ts. */
+/** Effects that several services have in common, besides the replies to commands in reply.ts. */
 import { refusal, RESULT } from '../auth/refusal.ts'
 import type { LogLevel, QueryResult, Request, ServiceEffect, UpdateResult } from './contract.ts'
 
@@ -10,13 +10,13 @@ export const clusterLog = (level: LogLevel, text: string): ServiceEffect => ({
   text,
 })
 
-/** Ends a request without an answer: nothing changes, and a peon forgets it. */
+/** Completes a request without a reply: nothing changes, and a peon that forwarded the request drops it. */
 export const ignored = (request: Request): Extract<QueryResult, { _tag: 'Answered' }> => ({
   _tag: 'Answered',
   effects: [{ _tag: 'NoReply', request }],
 })
 
-/** Ends a daemon's message that has invalid content: nothing changes, and the log says why. */
+/** Rejects a daemon's message that has invalid content: nothing changes, no reply is sent, and the reason is logged. */
 export const notBelieved = (request: Request, why: string): Extract<UpdateResult, { _tag: 'Answered' }> => ({
   _tag: 'Answered',
   effects: [

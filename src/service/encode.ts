@@ -30,7 +30,7 @@ export const putFull = (service: ServiceName, version: bigint, bytes: Buffer): r
   putU64(service, 'full_latest', version),
 ]
 
-/** `health/<service>`: what the service finds wrong with its own map. Source: PaxosService::encode_health. */
+/** `health/<service>`: the service's health checks of its own map. Source: PaxosService::encode_health. */
 export const putHealth = (service: ServiceName, checks: HealthCheckMap): Op =>
   put(
     'health',
@@ -38,7 +38,7 @@ export const putHealth = (service: ServiceName, checks: HealthCheckMap): Op =>
     encoded((w) => encodeHealthCheckMap(w, checks)),
   )
 
-/** The same for a service without health checks: it writes an empty map, from release 20 on. */
+/** `putHealth` for a service without health checks: an empty map from release 20 on, nothing before. */
 export const putNoHealth = ({ release }: Context, service: ServiceName): readonly Op[] =>
   release >= RELEASE.tentacle ? [putHealth(service, new Map())] : []
 

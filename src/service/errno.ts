@@ -1,4 +1,4 @@
-/** Linux errno numbers that Ceph answers with, and their C library texts. Commands answer the negative number. */
+/** Linux errno numbers that Ceph replies with, and their C library texts. Commands return the negative number. */
 export const ERRNO = {
   EPERM: 1,
   ENOENT: 2,

@@ -1,4 +1,4 @@
-/** The formats in which a monitor can answer. Source: ceph src/common/Formatter.cc Formatter::create. */
+/** The output formats of command replies. Source: ceph src/common/Formatter.cc Formatter::create. */
 const STRUCTURED = [
   'json',
   'json-pretty',

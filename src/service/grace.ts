@@ -1,9 +1,10 @@
 /**
- * Beacons wait in the same queues as everything else. A leader that took its own delay for the silence of daemons would mark
- * them down, their boots would delay further beacons, and so on without end. So daemons get more time while it is under load.
+ * Longer beacon timeouts while the leader is under load. Beacons wait in the same queues as all other messages. A leader that mistook
+ * its own backlog for missing beacons would mark the daemons down, their boot messages would delay further beacons, and so on.
  *
- * Differs (timing): While more than a thousand requests wait at the leader, managers and metadata servers may be silent for five
- *          minutes longer; OSDs also during sustained logins or boots, over twenty a second. Reports of failed OSDs count as always.
+ * Differs (timing): While more than a thousand requests wait at the leader, the beacon timeouts of managers, metadata servers and OSDs
+ *          are five minutes longer. For OSDs this also applies during a sustained rate of over twenty logins or boots a second.
+ *          Failure reports from other OSDs are handled as usual.
  */
 
 /** `overload`: see monitor/lease/overload.ts. `behind`: more than WAITING_MAX requests wait. */
@@ -12,8 +13,8 @@ export type Load = 'usual' | 'overload' | 'behind'
 export const WAITING_MAX = 1000
 const EXTRA_MS = 300_000
 
-/** For OSDs, whose peers report them long before their beacons are missed. */
+/** Extra time for OSDs, whose peers report a failure long before the beacon timeout. */
 export const extraForOsdsMs = (load: Load): number => (load === 'usual' ? 0 : EXTRA_MS)
 
-/** For daemons that only their beacons watch. Many logins alone must not delay their replacement. */
+/** Extra time for daemons whose failure is detected only by missing beacons. Many logins alone must not delay their failover. */
 export const extraForOthersMs = (load: Load): number => (load === 'behind' ? EXTRA_MS : 0)

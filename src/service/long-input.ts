@@ -2,7 +2,8 @@
  * Input that grows with the cluster: a keyring or a ceph.conf may have a section for each OSD. The leader reads it in a job,
  * and changes nothing until it has read all of it.
  *
- * Differs (refuses): `auth import` and `config assimilate-conf` refuse more than 20,000 changes at once with `E2BIG`.
+ * Differs (refuses): `auth import` and `config assimilate-conf` refuse an input file with more than 20,000 entities or new options
+ * with `E2BIG`.
  */
 import { attempt } from '../base/work.ts'
 import type { StoreWork } from '../store/long-range.ts'
@@ -10,13 +11,16 @@ import type { CommandReply, Context, Request, UpdateResult } from './contract.ts
 import { ERRNO } from './errno.ts'
 import { failed } from './reply.ts'
 
-/** Each monitor applies a commit in one step, and must not be silent for as long as causes an election. */
+/** Each monitor applies a commit in one step, which must not block the monitor long enough to cause an election. */
 export const CHANGES_MAX = 20_000
 
 export const tooMany = (count: number, what: string): CommandReply =>
   failed(ERRNO.E2BIG, `the input has ${count} ${what}, and the limit is ${CHANGES_MAX}: split the file`)
 
-/** `update` with the result of `work`, which may have been computed from an earlier state. A command calls this at most once. */
+/**
+ * Calls `update` with the result of `work`, after running `work` as a job if it is too long for one step. The result may therefore have
+ * been computed from an earlier state. A command calls this at most once.
+ */
 export const withLoaded = <A>(
   { store }: Context,
   { loaded }: Request,

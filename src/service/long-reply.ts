@@ -1,6 +1,6 @@
 /**
- * Output that grows with the cluster: `osd dump` has 25 MB for 10,000 OSDs, and takes a second. It becomes a job
- * (monitor/request/job.ts) on the state that the command found, and may read the store only through store/long-range.ts.
+ * Output that grows with the cluster: `osd dump` has 25 MB for 10,000 OSDs, and takes a second. Such output is built by a job
+ * (monitor/request/job.ts) from the state at the time of the command. The job may read the store only through store/long-range.ts.
  *
  * Limits: structured output has at most OUTPUT_BYTES_MAX.
  * Differs (safe): Structured output of more than 120 MiB, such as `report` of 10,000 OSDs in the format `table`, is refused with
@@ -15,7 +15,7 @@ import { ERRNO } from './errno.ts'
 import { failed, lines, output, structuredPieces, wantsJson } from './reply.ts'
 
 const CHUNK_CHARS = 1 << 15
-/** With more than UNSENT_BYTES_MAX of net/limit.ts a client would lose its connection, and ask again for ever. */
+/** With more than UNSENT_BYTES_MAX of net/limit.ts a client would lose its connection, and resend the command forever. */
 export const OUTPUT_BYTES_MAX = 120 << 20
 
 export const longReply = (work: StoreWork<CommandReply>): LongReply => ({ work })
@@ -24,7 +24,7 @@ export function* completed(reply: Output): StoreWork<CommandReply> {
   return 'work' in reply ? yield* reply.work : reply
 }
 
-/** Structured output, indented JSON unless another format is asked for; then `end`. */
+/** Structured output of the result of `work`, followed by `end`; indented JSON unless the command requests another format. */
 export function* longStructured(
   command: ParsedCommand,
   work: StoreWork<Json>,
@@ -33,7 +33,7 @@ export function* longStructured(
   return yield* outputOf(command, structuredPieces(command, yield* work), end)
 }
 
-/** The same, passed through `lines`. */
+/** Structured output of `value`, passed through `lines`. */
 export const streamedOutput = (command: ParsedCommand, value: Json): Work<CommandReply> =>
   outputOf(command, linePieces(structuredPieces(command, value)))
 
@@ -64,7 +64,7 @@ const tooLong = ({ prefix, format }: ParsedCommand): CommandReply =>
     `the output of '${prefix}' in the format ${format} has more than ${OUTPUT_BYTES_MAX >> 20} MiB: ${format === 'json' ? 'ask for a part of it' : 'use the format json'}`,
   )
 
-/** As `lines`, for a text in pieces. */
+/** As `lines`, for a text in chunks. */
 function* linePieces(pieces: Iterable<string>): Generator<string> {
   let isLineOpen = false
   for (const piece of pieces) {
@@ -75,7 +75,7 @@ function* linePieces(pieces: Iterable<string>): Generator<string> {
   if (isLineOpen) yield '\n'
 }
 
-/** JSON or plain text, both passed through `lines`. Only the work for the format that is asked for is done. */
+/** JSON or plain text, both passed through `lines`. Only the work for the requested format is done. */
 export const longLines = (
   command: ParsedCommand,
   json: StoreWork<Json>,

@@ -1,8 +1,9 @@
 /**
  * For every message: who may send it to a monitor, which capability it needs, and which service handles it. A message
- * from another sender, or without the capability, is dropped before it is handled (monitor/dispatch.ts).
+ * from another sender, or without the capability, is dropped before it is handled (monitor/request/dispatch.ts).
  *
- * Differs (refuses): some messages need a capability that need none in Ceph 16.2.15, and no OSD can send messages for another.
+ * Differs (refuses): some messages that Ceph 16.2.15 accepts without a capability require one, and an OSD cannot send messages in the
+ * name of another OSD.
  * Source: ceph src/mon/Monitor.cc dispatch_op, and the preprocess_… function of each message.
  */
 import type { EntityName } from '../codec/type/entity-name.ts'
@@ -18,7 +19,7 @@ export interface MessageRule {
   readonly from: 'anybody' | 'mon' | 'osd' | 'mds' | 'mgr' | 'active mgr'
   /** Absent for messages that need no capability, and for those that are checked by their content. */
   readonly needs?: Need
-  /** What is checked instead; that check also answers a refused request. */
+  /** What is checked instead of `needs`; that check also replies to a refused request. */
   readonly judgedBy?: 'each subscription' | 'the command' | 'the operation'
   /** The entity that the message is about; the sender needs no capability for its own entity. */
   readonly aboutEntity?: (message: Message) => EntityName | undefined
@@ -35,7 +36,7 @@ const MDS: MessageRule = { from: 'mds', needs: need('mds', 'x'), service: 'mdsma
 const ACTIVE_MGR: MessageRule = { from: 'active mgr' }
 const READ_PG: MessageRule = { from: 'anybody', needs: need('pg', 'r'), service: 'mgrstat' }
 
-/** Monitors only send the messages that are missing here; they never accept them. */
+/** A monitor never accepts a message type that is missing here; it only sends those types. */
 const RULES = {
   MPing: EVERYBODY,
   MMonGetMap: EVERYBODY,
@@ -97,7 +98,7 @@ const RULES = {
   MRoute: PEER,
 } as const satisfies { readonly [T in Message['_tag']]?: MessageRule }
 
-/** The messages that a monitor receives; message-repeat.ts says when each of them is repeated. */
+/** The messages that a monitor receives; message-repeat.ts lists when each of them is resent. */
 export type ReceivedTag = keyof typeof RULES
 
 export const MESSAGE_RULES: { readonly [T in Message['_tag']]?: MessageRule } = RULES

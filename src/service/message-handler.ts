@@ -23,7 +23,7 @@ export type MessageHandlers = { readonly [M in Message as M['_tag']]?: MessageHa
 
 export const NEEDS_UPDATE: QueryResult = { _tag: 'NeedsUpdate' }
 
-/** The two entry points of a service. A message without a handler gets no reply, and a peon that forwarded it forgets it. */
+/** The two entry points of a service. A message without a handler gets no reply, and a peon that forwarded it drops it. */
 export const dispatchMessages = (
   handlers: MessageHandlers,
 ): Pick<PaxosService<ServiceName>, 'preprocessQuery' | 'prepareUpdate'> => {

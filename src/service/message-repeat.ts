@@ -1,18 +1,18 @@
 /**
- * For every message that a monitor receives: when its sender sends it again if nothing comes of it. A message that is not
- * repeated on a timer must not be lost: an election may undo its effect, and then it is handled again.
+ * For every message that a monitor receives: when its sender resends it if it has no effect. A message that is not
+ * resent on a timer must not be lost: an election may undo its effect, and then it is handled again.
  */
 import type { ReceivedTag } from './message-access.ts'
 
 /**
- * `timer`: again and again, at short intervals. `map`: with a new osdmap. `session`: in its next session with a monitor, which
- * may be days away. `election`: when a new quorum has formed. `never`: once, whatever happens.
+ * `timer`: periodically, at short intervals. `map`: with a new osdmap. `session`: in the sender's next session with a monitor, which
+ * may be days away. `election`: when a new quorum has formed. `never`: the message is sent only once.
  */
 type Repeat = 'timer' | 'map' | 'session' | 'election' | 'never'
 
 interface Repetition {
   readonly when: Repeat
-  /** File and function in Ceph that repeat the message, or that send it once. */
+  /** File and function in Ceph that resend the message, or that send it once. */
   readonly source: string
 }
 
@@ -52,7 +52,7 @@ const REPETITIONS: { readonly [T in ReceivedTag]: Repetition } = {
   MMgrBeacon: on('timer', 'src/mgr/MgrStandby.cc MgrStandby::tick'),
   MMonMgrReport: on('timer', 'src/mgr/DaemonServer.cc DaemonServer::tick'),
   MMgrConfigure: on('session', 'src/mgr/DaemonServer.cc DaemonServer::handle_open'),
-  // The monitor repeats the command, and the manager answers again.
+  // The monitor resends the command, and the manager replies again.
   MMgrCommandReply: on('session', 'src/mgr/MgrClient.cc MgrClient::reconnect'),
   MCommandReply: on('session', 'src/mgr/MgrClient.cc MgrClient::reconnect'),
 
@@ -62,14 +62,14 @@ const REPETITIONS: { readonly [T in ReceivedTag]: Repetition } = {
   MMonJoin: on('election', 'src/mon/Monitor.cc Monitor::finish_election'),
   MMonProbe: on('timer', 'src/mon/Monitor.cc Monitor::probe_timeout'),
   MMonElection: on('timer', 'src/mon/ElectionLogic.cc ElectionLogic::end_election_period'),
-  // A Paxos timeout ends the quorum, and the next one begins with the last values.
+  // A Paxos timeout causes an election, and the new quorum begins by recovering the last values.
   MMonPaxos: on('election', 'src/mon/Paxos.cc Paxos::accept_timeout'),
   MMonPing: on('timer', 'src/mon/Elector.cc Elector::ping_check'),
   MMonSync: on('timer', 'src/mon/Monitor.cc Monitor::sync_timeout'),
   MTimeCheck2: on('timer', 'src/mon/Monitor.cc Monitor::timecheck_start_round'),
   MMonScrub: on('timer', 'src/mon/Monitor.cc Monitor::scrub_timeout'),
   MForward: on('election', 'src/mon/Monitor.cc Monitor::resend_routed_requests'),
-  // The peon repeats the request, and the leader answers again.
+  // The peon resends the request, and the leader replies again.
   MRoute: on('election', 'src/mon/Monitor.cc Monitor::resend_routed_requests'),
 }
 

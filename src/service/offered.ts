@@ -1,7 +1,7 @@
 /** Which releases of Ceph have a command, or a parameter of one. */
 import { RELEASE } from '../codec/type/release.ts'
 
-/** Both inclusive, as numbers (RELEASE); without them all releases have it. */
+/** An inclusive range of releases, as values of RELEASE; a missing bound means no limit. */
 export interface Offered {
   readonly since?: number | undefined
   readonly until?: number | undefined

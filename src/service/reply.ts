@@ -1,4 +1,4 @@
-/** Builders of command outcomes. */
+/** Builders of command replies. */
 import { formatJson, type Json, jsonPieces } from '../base/json.ts'
 import { keyValuePieces, tablePieces } from '../base/json-table.ts'
 import { wireBytes } from '../base/text.ts'
@@ -28,9 +28,10 @@ export const output = (data: Buffer | string, text = ''): CommandReply => ({
 })
 
 /**
- * Failure: an errno (positive here, negative in the reply) and what is wrong.
- * Differs (output): messages leave out remarks of Ceph's libraries and plugins, such as `load: jerasure`, `[buffer:2]` and `stoull`.
- * Differs (output): some refusals say more where Ceph's message is empty, or only the errno's text.
+ * Failure: an errno (positive here, negative in the reply) and an error message.
+ * Differs (output): command replies leave out the incidental text that Ceph's libraries and plugins add, such as `load: jerasure`,
+ * `[buffer:2]` and `stoull`.
+ * Differs (output): some failed commands have a descriptive error message where Ceph's is empty, or is only the errno's text.
  */
 export const failed = (
   errno: (typeof ERRNO)[keyof typeof ERRNO],
@@ -59,7 +60,7 @@ export const structured = (
   return [...structuredPieces(command, value, root)].join('')
 }
 
-/** The text of `structured` in pieces; indented JSON when no format was requested. */
+/** The text of `structured` in chunks; indented JSON when no format was requested. */
 export const structuredPieces = (command: ParsedCommand, value: Json, root?: string): Generator<string> => {
   const { format } = command
   switch (format) {
@@ -89,7 +90,7 @@ export const jsonOutput = (command: ParsedCommand, value: Json): CommandReply =>
   output(structured(command, value))
 
 /**
- * Text as Ceph's streams leave it: each line ends with a newline, empty lines are removed.
+ * Normalizes text as Ceph does when it copies a stream into a reply: each line ends with a newline, empty lines are removed.
  *
  * Source: ceph src/common/buffer.cc buffer::list::append(std::istream&).
  */

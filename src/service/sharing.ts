@@ -1,9 +1,9 @@
 /**
- * The writes that come in great numbers, and may therefore change a service together in one proposal. Any other write has the
- * services that it reads to itself (monitor/commit/conflict.ts), so its handler sees no pending change.
+ * The kinds of writes that arrive in large numbers, and may therefore be batched into one proposal. Any other write has exclusive use
+ * of the services that it reads (monitor/commit/conflict.ts), so its handler sees no pending change.
  *
- * The writes of a group must not depend on each other unless their keys are equal, or must read the pending value where they do.
- * Those of the osdmap also share it with the messages of daemons. test/long/contract/proposal.test.ts checks the groups.
+ * Writes of the same group with different keys must be independent of each other, or must read the pending value where they are not.
+ * Writes to the osdmap also share their proposal with the messages of daemons. test/long/contract/proposal.test.ts checks the groups.
  */
 import { addrKey } from '../codec/type/addr-key.ts'
 import { parseAddr } from '../codec/type/entity-addr.ts'
@@ -13,11 +13,11 @@ import type { Request } from './contract.ts'
 
 export interface Share {
   readonly group: string
-  /** Absent if it conflicts with none of its group. */
+  /** Writes with equal keys conflict. Absent if the write conflicts with no other write of its group. */
   readonly key?: string
 }
 
-/** `field` gives an argument as text, a list with commas. */
+/** `field` returns a command argument as text; the items of a list are joined by commas. */
 type Rule = (field: (name: string) => string) => Share | undefined
 
 const ofOsd = (group: string, name: string): Share | undefined => {

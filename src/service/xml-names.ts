@@ -1,5 +1,5 @@
 /**
- * Names that only the XML form of an answer has: those of the root element and of list items.
+ * Names that only the XML form of a reply has: those of the root element and of list items.
  *
  * Source: the sections that ceph's src/mon, src/osd/OSDMap.cc and src/crush/CrushWrapper.cc open.
  */
@@ -180,7 +180,7 @@ const ITEMS = table(`
   weights → weight
 `)
 
-// Lists of this name hold names or numbers in some answers, and whole sections in others.
+// Lists of this name hold names or numbers in some replies, and whole sections in others.
 const PLAIN_ITEMS = table(`
   osds → osd
   pools → pool_name
@@ -208,7 +208,7 @@ const nameItems: XmlNames['nameItems'] = (list, parent, item) =>
   ITEMS.get(list) ??
   'item'
 
-/** PG ids and OSDs alternate in that list. */
+/** PG ids and OSDs alternate in the list `primary_temp`. */
 const primaryTempName = (item: Json): string => (typeof item === 'string' ? 'pgid' : 'osd')
 
 const textField = ({ fields }: ParsedCommand, name: string): string | undefined => {

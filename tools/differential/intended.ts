@@ -11,7 +11,7 @@ export const REFUSALS: readonly Intended[] = [
   { file: 'service/mdsmap/command/fs-new.ts', pattern: /^fs new: file system ID 0 / },
   {
     file: 'service/mdsmap/command/mds-set-state.ts',
-    pattern: /^mds set_state: .*(holds no rank|is no state of a rank)/,
+    pattern: /^mds set_state: .*(holds no rank|is not the state of a rank)/,
   },
   { file: 'service/osdmap/osd/command/osd-in.ts', pattern: /^(osd in|fs compat): access denied/ },
   { file: 'service/mgr/command/set.ts', pattern: /^mgr set: .* is not true or false/ },

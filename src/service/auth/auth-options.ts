@@ -6,11 +6,11 @@ import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 
-/** A cluster whose monmap has no policy is older than keys of type aes256k. */
+/** A cluster whose monmap has no cipher policy predates the key type aes256k. */
 const ONLY_AES: ReadonlySet<number> = new Set([CRYPTO_TYPE.aes])
 
 /**
- * The text with the methods for one kind of peer: `auth_supported`, from before each kind had its own option, replaces all three.
+ * The authentication methods required of one kind of peer, as text. The legacy option `auth_supported` overrides all three options.
  * Source: ceph src/auth/AuthRegistry.cc AuthRegistry::_refresh_config, src/mon/Monitor.cc Monitor::Monitor.
  */
 export const requiredMethods = (
@@ -30,14 +30,14 @@ export const authOptions = (options: OptionsView, ciphers: CipherPolicy | undefi
   // The emergency option lets clients log in when the policy has locked everybody out.
   loginCiphers: emergencyCiphers(options) ?? ciphers?.allowed ?? ONLY_AES,
   serviceCipher: ciphers === undefined ? CRYPTO_TYPE.aes : keyTypeOf(ciphers.service),
-  // The versions of Ceph that brought the policy also made `auth rotate` work for this key.
+  // The Ceph versions that introduced the cipher policy also made `auth rotate` work for the key of `mon.`.
   isMonKeyCommitted: ciphers !== undefined && !options.bool('monclave_use_mon_keyring'),
 })
 
-// When the policy says `none`, Ceph uses the strongest type. Source: ceph src/auth/cephx/CephxKeyServer.cc _rotate_secret.
+// When the policy's cipher is `none`, Ceph uses the strongest type. Source: ceph src/auth/cephx/CephxKeyServer.cc _rotate_secret.
 const keyTypeOf = (cipher: number): number => (cipher === CRYPTO_TYPE.none ? CRYPTO_TYPE.aes256k : cipher)
 
-/** mon_auth_emergency_allowed_ciphers; undefined when it names none. */
+/** The key types in mon_auth_emergency_allowed_ciphers; undefined when the option lists none. */
 const emergencyCiphers = (options: OptionsView): ReadonlySet<number> | undefined => {
   const types = cryptoTypesOf(options.string('mon_auth_emergency_allowed_ciphers')).flatMap(
     (type) => type ?? [],

@@ -17,7 +17,7 @@ import { authHealth } from './health.ts'
 import { withNarrowedCaps } from './rebuilt-keys.ts'
 import type { AuthPending } from './state.ts'
 
-/** That of Mimic and later. A rebuilt store has none; see rebuilt-keys.ts. */
+/** The format version of Mimic and later releases. A rebuilt store has none; see rebuilt-keys.ts. */
 const FORMAT_VERSION = 3n
 
 export const trimTo = ({ self, committed, options }: Context): bigint => {
@@ -34,7 +34,7 @@ export function* encodePending(context: Context, given: AuthPending): StoreWork<
   const pending = yield* withNarrowedCaps(context, yield* withFirstKeys(context, given))
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
   const hasPendingKeys = context.release >= SINCE.pendingKeys
-  // They came with 17.2.6. Records keep their encoding in that release, so that its older monitors can still read them.
+  // Pending keys came with 17.2.6. In release 17 records keep their encoding, so that monitors before 17.2.6 can still read them.
   const isKept = context.release === SINCE.pendingKeys
   const written = (change: AuthChange): AuthChange =>
     change._tag === 'Keys' && !isKept

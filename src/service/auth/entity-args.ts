@@ -13,7 +13,7 @@ import { ERRNO } from '../errno.ts'
 import { failed } from '../reply.ts'
 import { capsOfPairs } from './keys.ts'
 
-/** Runs a query about an entity; `undefined` when the command names none. */
+/** Parses the entity name `text` and runs a query about it; `run` receives undefined when the command names no entity. */
 export const queryEntity = (text: string, run: (entity: EntityName | undefined) => Output): Output => {
   if (text === '') return run(undefined)
   const entity = parseEntityName(text)
@@ -45,7 +45,7 @@ export const entityChange = ({
 /**
  * The entity that a command changes.
  *
- * Differs (refuses): `fs authorize` refuses an empty entity name.
+ * Differs (refuses): `fs authorize` refuses an empty entity name with EINVAL.
  */
 export const entityNamed = (text: string): E.Either<CommandReply, EntityName> => {
   const entity = parseEntityName(text)

@@ -2,7 +2,7 @@
  * The first proposal of the auth service. The keyring of mkfs may have a key for each daemon, so it is read while the proposal is
  * encoded, in several steps.
  *
- * Differs (output): the bootstrap keys of a new cluster have the monmap's preferred cipher. Those of Ceph 20.2.4 are always of
+ * Differs (output): the bootstrap keys of a new cluster use the monmap's preferred cipher. Ceph 20.2.4 always creates them with
  *          type aes256k, which older clients cannot use.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -24,14 +24,14 @@ export const createInitial = ({ store }: Context): AuthPending => ({
   mkfsKeyring: store.get('mkfs', 'keyring') ?? Buffer.alloc(0),
 })
 
-/** `pending`, with all of its changes listed. */
+/** `pending`, with its `mkfsKeyring` (if any) replaced by the changes that create the cluster's first keys. */
 export function* withFirstKeys(context: Context, pending: AuthPending): StoreWork<AuthPending> {
   if (pending.mkfsKeyring === undefined) return pending
   const ciphers = ciphersOf(context)
   const options = authOptionsOf(context)
   const needsKeys = [...options.clusterMethods, ...options.serviceMethods].includes(AUTH_METHOD.cephx)
   const keys = needsKeys ? yield* keysIn(pending.mkfsKeyring) : undefined
-  // Like a read, this is recorded: it draws keys.
+  // This generates random keys, so like a store read it must run within a step, where it is recorded for replay.
   const first = yield* readLater(() =>
     initialChanges(keys, options, utimeOfMs(context.now), context.entropy, ciphers?.preferred),
   )

@@ -2,9 +2,10 @@
  * Adds access to a file system to the capabilities that an entity has, as `fs authorize` does since release 19. A grant for the
  * same path replaces the older one.
  *
- * Differs (safe): `fs authorize` keeps other grants, and allows object writes if any path is writable. Ceph fails on or loses
- * unknown parts, such as pools, drops leading slashes, widens grants for one uid, and considers only the last path. It also reports an
- * update where a grant merely keeps `root_squash`.
+ * Differs (safe): `fs authorize` on an existing entity leaves its other grants unchanged, and allows object writes if any path is
+ * writable. Ceph fails on or loses the parts of a capability that it does not recognize, such as pools; drops leading slashes; widens
+ * grants that are limited to one uid; and considers only the last path. Ceph also reports an update when a grant merely keeps
+ * `root_squash`.
  * Source: outputs of ceph-mon 20.2.4.
  */
 
@@ -51,7 +52,7 @@ export const withFsCaps = (existing: FsCaps, wanted: FsCaps): FsCaps => {
   let mds = grantsIn(existing.mds)
   for (const grant of grantsIn(wanted.mds)) {
     const isOlder = (other: string): boolean => isSamePlace(placeOf(other), placeOf(grant))
-    // Only `auth caps` lifts this restriction. Source: ceph src/mds/MDSAuthCaps.cc merge_one_cap_grant.
+    // An existing `root_squash` stays; only `auth caps` removes it. Source: ceph src/mds/MDSAuthCaps.cc merge_one_cap_grant.
     const isSquashed = mds.find(isOlder)?.endsWith(SQUASH) === true && !grant.endsWith(SQUASH)
     mds = replaced(mds, isSquashed ? grant + SQUASH : grant, isOlder)
   }

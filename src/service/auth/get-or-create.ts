@@ -2,7 +2,8 @@
  * Returns an existing entity when its capabilities are the requested ones; creates a missing entity with a fresh key.
  *
  * Source: ceph src/mon/AuthMonitor.cc prepare_command, "auth get-or-create".
- * Differs (timing): concurrent `auth get-or-create` for one entity all return the key; Ceph answers later ones early, without it.
+ * Differs (timing): concurrent `auth get-or-create` commands for the same new entity all return its key. Ceph replies to the later
+ * commands early, without the key.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { CapsMap, KeyEntry } from '../../auth/entity-auth.ts'
@@ -19,7 +20,7 @@ import { freshKey, keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
 import type { CommandUpdate } from '../command.ts'
 
-/** Runs `auth get-or-create[-key]`; `print` makes the answer from the entity. */
+/** Runs `auth get-or-create[-key]`; `print` builds the reply from the entity. */
 export const getOrCreate = (
   context: Context,
   pendings: ServicePendings,

@@ -1,5 +1,5 @@
 /**
- * Keys that a client supplies. In a cluster without a cipher policy, programs cannot read the newer key types: one such
+ * Keys that a client supplies. The Ceph programs of a cluster without a cipher policy cannot read the newer key types: one such
  * key makes a whole keyring unreadable for them.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -16,7 +16,7 @@ const isKnown = (context: Context, { type }: CryptoKey): boolean =>
   type !== CRYPTO_TYPE.aes256k || ciphersOf(context) !== undefined
 
 /**
- * The key in `text`, which may have line ends, as a file or the output of a program has; undefined when it is not a valid
+ * The key in `text`, which may contain line breaks because it comes from a file or a program's output; undefined when it is not a valid
  * key in this cluster.
  *
  * Source: ceph src/common/armor.c ceph_unarmor.
@@ -26,7 +26,7 @@ export const givenKey = (context: Context, text: string): CryptoKey | undefined 
   return key !== undefined && isKnown(context, key) ? key : undefined
 }
 
-/** The entities of a keyring that came with a command, or what is wrong with it. */
+/** The entities of a keyring that came with a command, or an error message. */
 export function* givenKeyring(context: Context, input: Buffer): Work<E.Either<string, KeyMap>> {
   const keyring = yield* keyringWork(input)
   if (E.isLeft(keyring)) return E.left(keyring.left.what)

@@ -37,8 +37,8 @@ const badCapsHealth = ({ badCaps }: KeyFindings): HealthCheckMap => {
 }
 
 /**
- * AUTH_INSECURE_GLOBAL_ID_RECLAIM and …_ALLOWED, from this monitor's own sessions and options. The words in percent
- * signs are filled in when the checks of all monitors are merged.
+ * AUTH_INSECURE_GLOBAL_ID_RECLAIM and …_ALLOWED, from this monitor's own sessions and options. The %placeholders%
+ * of the summaries are filled in when the checks of all monitors are merged.
  */
 export const reclaimHealth = (context: Context): HealthCheckMap => {
   const { options } = context

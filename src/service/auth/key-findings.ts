@@ -1,8 +1,9 @@
 /**
- * What health checks say about single entities. A commit checks only the entities that it changes. All are checked once by a new
- * leader.
+ * Per-entity results of the auth health checks: invalid capabilities and weak keys. A commit checks only the entities that it changes.
+ * A new leader checks all entities once.
  *
- * Differs (timing): a weak key that is replaced leaves the health checks at once; in Ceph 20.2.4, later.
+ * Differs (timing): when a key of an insecure type is replaced, the health checks stop listing it at once; Ceph 20.2.4 updates
+ * them later.
  * Source: ceph src/mon/AuthMonitor.cc encode_pending, check_health (20).
  */
 import { capsProblem } from '../../auth/cap/caps-syntax.ts'
@@ -18,7 +19,7 @@ import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { type AuthPending, keyChanges } from './state.ts'
 
-/** In the order of the health check's details. */
+/** Findings by entity, sorted in the order of the health check's detail lines. */
 type ByEntity<A> = InstanceType<typeof BTree<string, A>>
 
 export interface KeyFindings {
@@ -30,7 +31,7 @@ export interface KeyFindings {
 
 export const isWeak = (keyType: number): boolean => keyType !== CRYPTO_TYPE.aes256k
 
-/** All that findings depend on, besides a pending value. */
+/** The inputs that the findings depend on, besides a pending value. */
 interface Basis {
   readonly secrets: KeyMap
   readonly validatesAll: boolean
@@ -62,13 +63,13 @@ function* searchOf(of: KeyMap | AuthPending, basis: Basis, work: Work<KeyFinding
 /** The findings once `pending` is committed. */
 export function* findingsOf(context: Context, pending: AuthPending): Work<KeyFindings> {
   const basis = basisOf(context)
-  // Counted here, because the searches may be cached.
+  // The items are counted here, because the count must not depend on whether the findings are cached.
   yield basis.secrets.size + pending.changes.length
   const committed = yield* searchOf(basis.secrets, basis, findAll(basis))
   return yield* searchOf(pending, basis, findAfter(basis, committed, keyChanges(pending)))
 }
 
-/** `pending` has become the committed state of `context`, which therefore has its findings. */
+/** Caches the findings of `pending` as those of the committed keys. Called when `pending` has been committed. */
 export const keepFindings = (context: Context, pending: AuthPending): void => {
   const known = searches.get(pending)
   const { secrets } = context.committed.auth.keys

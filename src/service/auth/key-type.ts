@@ -19,7 +19,7 @@ export const newKeyType = (
   { monmap: { ciphers }, options }: Context,
   wanted = PREFERRED,
 ): E.Either<CommandReply, number> => {
-  // The monitors are older than the choice of key types.
+  // A monmap without a cipher policy predates configurable key types.
   if (ciphers === undefined)
     return wanted === PREFERRED || wanted === cryptoTypeName(CRYPTO_TYPE.aes)
       ? E.right(CRYPTO_TYPE.aes)

@@ -19,7 +19,7 @@ import { SINCE } from '../../map/release-rule.ts'
 import type { Command, CommandReply, Context } from '../contract.ts'
 import { formatted } from '../reply.ts'
 
-/** The committed keys, and behind them the monitor's own keyring. */
+/** The committed keys, with the monitor's own keyring as a fallback. */
 export const keysOf = (context: Context): KeyServer => ({
   data: context.committed.auth.keys,
   keyring: context.monKeyring,
@@ -69,7 +69,7 @@ export const printEntityWithCaps = (command: Command, entry: KeyEntry): CommandR
     () => keyringText([entry]),
   )
 
-/** The answer of commands that may create an entity: a keyring without capabilities, or JSON with them. */
+/** The reply of commands that may create an entity: a keyring without capabilities, or JSON with them. */
 export const printEntity = (command: Command, entry: KeyEntry): CommandReply =>
   formatted(
     command,

@@ -1,5 +1,5 @@
 /**
- * Commands about an entity's pending key: a second key, which becomes the entity's own when it is first used.
+ * Commands about an entity's pending key: a second key, which replaces the entity's active key when it is first used.
  *
  * Source: ceph src/mon/AuthMonitor.cc prepare_command, "auth get-or-create-pending" and the like.
  */
@@ -21,7 +21,7 @@ interface Outcome {
   readonly reply: CommandReply
 }
 
-/** Runs `decide` for an existing entity, once no other change of it is pending. */
+/** Runs `decide` on the committed entry of `entity` and prepares the resulting change. Errors: ENOENT for an unknown entity. */
 export const changePendingKey = (
   context: Context,
   { auth: pending }: Pick<ServicePendings, 'auth'>,

@@ -1,9 +1,9 @@
 /**
- * The keys in a store that `ceph-monstore-tool rebuild` has made. `ceph-objectstore-tool` gives each OSD the monitor capability
- * `allow rwx`, with which it can read every key, and leaves it to the first monitor to narrow that.
+ * The keys in a store that `ceph-monstore-tool rebuild` has created. `ceph-objectstore-tool` gives each OSD the monitor capability
+ * `allow rwx`, with which the OSD can read every key, and relies on the first monitor to narrow that capability.
  *
- * Ceph recognizes such a store by the missing auth/format_version. It also has no maximum of global ids, which the first commit of
- * any monitor sets, and that is known without reading the store.
+ * Ceph recognizes such a store by the missing auth/format_version. We recognize it by its maximum global id of 0 instead: the first
+ * commit of any monitor sets that value, and it is available without reading the store.
  * Source: ceph src/mon/AuthMonitor.cc upgrade_format, _upgrade_format_to_dumpling. 16.2.15 and 20.2.4 make none of the later
  *         upgrades on a rebuilt store: they add neither bootstrap keys nor manager capabilities.
  */
@@ -25,7 +25,7 @@ const profileOf = ({ name: { type, id }, auth }: KeyEntry): string | undefined =
   return isDaemon && capsText(cap) === 'allow rwx' ? entityTypeName(type) : undefined
 }
 
-/** `pending`; in the first proposal on a rebuilt store, the changes that narrow capabilities come before its own. */
+/** Returns `pending`. In the first proposal on a rebuilt store, the changes that narrow capabilities are prepended to it. */
 export function* withNarrowedCaps({ committed }: Context, pending: AuthPending): Work<AuthPending> {
   const { secrets } = committed.auth.keys
   if (committed.auth.maxGlobalId > 0n || secrets.size === 0) return pending

@@ -101,7 +101,7 @@ const createPending = (context: Context, previous?: AuthPending): AuthPending =>
 
 const prealloc = (context: Context): bigint => BigInt(context.options.int('mon_globalid_prealloc'))
 
-// Several monitors may ask before the increase is committed; one increase is enough for all.
+// Several monitors may request more ids before the increase is committed; one increase is enough for all.
 const increaseMax = (context: Context, pending: AuthPending): AuthPending =>
   pending.changes.some((c) => c._tag === 'GlobalId')
     ? pending
@@ -135,7 +135,7 @@ const maintain = (context: Context, { auth }: ServicePendings): UpdateResult | u
   return pending === auth ? renewHealth(context, auth) : prepared(pending)
 }
 
-/** More keys are checked only while a proposal is encoded, which can be a job. */
+/** With more keys than this, the first health check runs while a proposal is encoded, which can be a background job, not in the tick. */
 const TICK_KEYS_MAX = 2000
 
 /** Proposes a version if the monmap or an option has outdated the stored health checks. Source: AuthMonitor::check_health (20). */

@@ -11,9 +11,11 @@ export type AuthState = Committed & AuthVersion
 export interface AuthPending {
   /** In the order in which they are committed. */
   readonly changes: readonly AuthChange[]
-  /** Only in a new cluster: its first changes are made from this, and come before `changes`. */
+  /** Set only in a new cluster: the keyring from which the first changes are created. They precede `changes`. */
   readonly mkfsKeyring?: Buffer
-  /** The settings under which this leader has proposed the health checks of many keys. */
+  /**
+   * In a cluster with many keys: mon_auth_validate_all_caps and the monmap epoch when this leader last proposed the keys' health checks.
+   */
   readonly checkedUnder?: string | undefined
 }
 

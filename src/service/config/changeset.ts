@@ -27,7 +27,7 @@ export interface Changeset {
   readonly diff: ReadonlyMap<string, ChangedValue>
 }
 
-/** The versions `from` to `last`, oldest first: the store reads ahead only in this direction. */
+/** The changesets of the versions `from` to `last`, oldest first: the store reads ahead only in this direction. */
 export function* loadChangesets(from: bigint, last: bigint): StoreWork<readonly Changeset[]> {
   const changesets: Changeset[] = []
   for (let version = from; version <= last; version++) changesets.push(yield* changesetOf(version))

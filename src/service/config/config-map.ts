@@ -7,7 +7,7 @@
 import { byBytes, firstNotBefore, withEntry, withoutEntry } from '../../base/ordered.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 
-/** Limits a value to some entities of its section; empty texts mean no limit. */
+/** Limits a value to some entities of its section; empty strings mean no limit. */
 export interface OptionMask {
   /** CRUSH type and name: `rack`, `r1`. */
   readonly locationType: string
@@ -18,17 +18,17 @@ export interface OptionMask {
 export const NO_MASK: OptionMask = { locationType: '', locationValue: '', deviceClass: '' }
 
 export interface MaskedValue {
-  /** As in the store, below `config/`. */
+  /** The key in the config-key store, without the prefix `config/`. */
   readonly key: string
   readonly name: string
   readonly value: string
   readonly mask: OptionMask
 }
 
-/** By name; values of one name in the order of their keys. */
+/** Sorted by option name, then by key. */
 export type Section = readonly MaskedValue[]
 
-/** The sections are in no order. */
+/** The sections of `byType` and `byId` are not sorted. */
 export interface ConfigMap {
   readonly global: Section
   /** `osd` → its section. */
@@ -61,7 +61,7 @@ export const parseTarget = (who: string): ConfigTarget | undefined => {
   return { section, mask }
 }
 
-/** The target that someone has typed: blanks around it and around its parts would make a section that no daemon reads. */
+/** Parses a target from a command line, and trims each part: white space would create a section that no daemon reads. */
 export const typedTarget = (who: string): ConfigTarget | undefined =>
   parseTarget(
     who
@@ -119,7 +119,7 @@ export const configMapOf = (entries: Iterable<readonly [section: string, value: 
 export const sectionNamed = (map: ConfigMap, name: string): Section =>
   name === 'global' ? map.global : (map.byType.get(name) ?? map.byId.get(name) ?? [])
 
-/** `map` with `value` in this section, or with nothing for its key. A section may have a value for each host. */
+/** `map` with `value` set in `section`, or with its key removed if `isSet` is false. A section can be large: one value per host. */
 export const withValue = (map: ConfigMap, section: string, value: MaskedValue, isSet: boolean): ConfigMap => {
   const before = sectionNamed(map, section)
   const at = firstNotBefore(before, (one) => byNameAndKey(one, value) < 0)

@@ -30,7 +30,7 @@ export interface EntityValue extends MaskedValue {
   readonly section: string
 }
 
-/** Option to value, by name. */
+/** Option name → value, sorted by name. */
 export const entityConfig = (
   map: ConfigMap,
   crush: CrushMap,
@@ -67,7 +67,7 @@ const sectionsOf = (
   return sections
 }
 
-/** A lookup hashes its whole key, so looking up every beginning of a name costs the square of its length. */
+/** A lookup hashes its whole key, so looking up every prefix of a name takes quadratic time. Longer names scan the sections. */
 const LOOKED_UP_LENGTH_MAX = 1024
 
 /** The sections that may apply, shortest first: client.a and client.a.b for client.a.b. */
@@ -84,14 +84,14 @@ const matches = (mask: OptionMask, { location, deviceClass }: EntityPlace): bool
   (mask.deviceClass === '' || mask.deviceClass === deviceClass) &&
   (mask.locationType === '' || location.get(mask.locationType) === mask.locationValue)
 
-// A smaller number is more precise: first the CRUSH types by their number, then device classes, then no mask.
+// A smaller number is more precise: first the CRUSH types by their id, then device classes, then no mask.
 const precision = (mask: OptionMask, crush: CrushMap): number => {
   if (mask.locationType !== '')
     for (const [id, type] of crush.typeNames) if (type === mask.locationType) return id
   return crush.typeNames.size + (mask.deviceClass === '' ? 1 : 0)
 }
 
-/** Place of the CRUSH item called `item`, with `osd`'s device class when one is given. */
+/** The location of the CRUSH item called `item`, with `osd`'s device class when one is given. */
 export const placeOf = (crush: CrushMap, item: string, osd?: number): EntityPlace => {
   const id = item === '' ? undefined : itemIdOfName(crush, item)
   const classId = osd === undefined ? undefined : crush.deviceClasses.get(osd)

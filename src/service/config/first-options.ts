@@ -2,7 +2,8 @@
  * The options that a new cluster starts with, as if its operator had run `config set` right after the first quorum.
  * The leader that created the first values of all services sets them; if it fails before that, the next leader does.
  *
- * Differs (refuses): new clusters set auth_allow_insecure_global_id_reclaim to false; Ceph leaves this to deployment tools.
+ * Differs (refuses): a new cluster starts with auth_allow_insecure_global_id_reclaim set to false. Ceph leaves that setting to
+ * deployment tools.
  * Source: ceph src/cephadm/cephadm prepare_bootstrap_config.
  */
 import { type ServicePendings, type UpdateResult, type Context, servicesOf } from '../contract.ts'
@@ -15,11 +16,11 @@ import type { ConfigChanges } from './state.ts'
  */
 const FIRST_OPTIONS: ConfigChanges = new Map([['mon/auth_allow_insecure_global_id_reclaim', 'false']])
 
-/** Only the first value of every service is committed; in a running cluster the log soon has more versions. */
+/** Whether every service has committed only its first version. In a running cluster the log service soon has more versions. */
 const isNewCluster = ({ committed, release }: Context): boolean =>
   servicesOf(release).every((name) => committed[name].lastCommitted === 1n)
 
-/** For a leader that has just become active. */
+/** Proposes `FIRST_OPTIONS` if the cluster is new. Called on a leader that has just become active. */
 export const setFirstOptions = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const changed = isNewCluster(context) ? pendingsWith(context, pendings, FIRST_OPTIONS, '') : undefined
   return changed === undefined

@@ -78,5 +78,5 @@ export const strayOption = (name: string): Option => ({ name, type: 'str', level
 
 export const hasFlag = (option: Option, flag: string): boolean => option.flags?.includes(flag) === true
 
-/** May a running daemon take a new value? */
+/** Whether the option can be changed while a daemon runs. */
 export const isRuntime = (option: Option): boolean => option.runtime === true

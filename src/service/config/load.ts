@@ -29,7 +29,7 @@ import type { ConfigState } from './state.ts'
 export const CONFIG_PREFIX = 'config/'
 export const HISTORY_PREFIX = 'config-history/'
 
-// Names that Pacific changed.
+// Options that Pacific renamed: old name → new name.
 const RENAMED: ReadonlyMap<string, string> = new Map([
   ['mon_osd_blacklist_default_expire', 'mon_osd_blocklist_default_expire'],
   ['mon_mds_blacklist_interval', 'mon_mds_blocklist_interval'],
@@ -40,7 +40,7 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['mds_session_blacklist_on_evict', 'mds_session_blocklist_on_evict'],
 ])
 
-/** With more changed keys, including those of the history, reading all options is faster. */
+/** When more keys than this have changed, history keys included, it is faster to read all options again. */
 const CHANGED_KEYS_MAX = 5000
 
 type Loaded = Pick<ConfigState, 'map' | 'current' | 'cleanup' | 'release'>
@@ -107,7 +107,7 @@ const meaningOf = (context: Context, key: string, value: string): Meaning => {
   return { entry: [section, { key, name, value: normalized(option, value), mask: target.mask }], cleanup }
 }
 
-// `--force` stores any text, such as a debug level without its second half.
+// `--force` stores any text, such as a debug level without its in-memory level (`5` for `5/5`).
 const normalized = (option: Option, text: string): string => {
   if (option.subsystem !== true) return OPTION_RULES.get(option.name)?.(text).text ?? text
   const value = parseOptionValue(option, text)

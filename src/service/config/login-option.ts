@@ -2,7 +2,8 @@
  * Only clients that may change keys may change the options that decide who may log in. The capability `allow rw` is
  * enough to write the configuration database, but not to change keys.
  *
- * Differs (refuses): changing login options needs the right to change keys; in Ceph, write access to the configuration suffices.
+ * Differs (refuses): changing an option that decides who may log in, such as auth_client_required, needs the capability to change
+ * keys (`allow service auth rwx`). In Ceph, write access to the configuration is enough.
  */
 import { LOGIN_OPTIONS } from '../../config/guarded-option.ts'
 import { mayDo } from '../access.ts'
@@ -12,10 +13,10 @@ import { failed } from '../reply.ts'
 import { splitConfigKey } from './config-map.ts'
 import { CONFIG_PREFIX } from './load.ts'
 
-/** What `auth caps` and `auth add` need. */
+/** The capability that `auth caps` and `auth add` require. */
 const CHANGE_KEYS: Need = { service: 'auth', perms: 'rwx' }
 
-/** Why `session` may not change the options `names`; undefined when it may. */
+/** The EACCES reply if `session` may not change the options `names`; undefined when it may. */
 export const refuseLoginOptions = (session: Session, names: Iterable<string>): CommandReply | undefined => {
   const name = [...names].find((one) => LOGIN_OPTIONS.has(one))
   return name === undefined || mayDo(session, CHANGE_KEYS)
@@ -27,13 +28,13 @@ export const refuseLoginOptions = (session: Session, names: Iterable<string>): C
       )
 }
 
-/** The same for keys of the configuration database: `global/NAME`. */
+/** `refuseLoginOptions` for keys of the configuration database, such as `global/NAME`. */
 export const refuseConfigKeys = (session: Session, keys: Iterable<string>): CommandReply | undefined =>
   refuseLoginOptions(
     session,
     [...keys].map((key) => splitConfigKey(key)[1]),
   )
 
-/** The same for a key of the config-key store, which holds the database under `config/`. */
+/** `refuseLoginOptions` for a key of the config-key store, which holds the database under `config/`. */
 export const refuseStoreKey = (session: Session, key: string): CommandReply | undefined =>
   key.startsWith(CONFIG_PREFIX) ? refuseConfigKeys(session, [key.slice(CONFIG_PREFIX.length)]) : undefined

@@ -2,7 +2,7 @@
  * Proposes changes of the database: the values go into the kv service's pending value, so that both services commit
  * together.
  *
- * Differs (timing): Several `config set` or `config rm` of different options are committed together, each as a version of its own;
+ * Differs (timing): Concurrent `config set` or `config rm` commands for different options are committed together, each as its own version;
  *          Ceph commits one at a time.
  * Limits: VERSIONS_MAX versions in a proposal; further commands wait for the next one.
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command (after its label update); update_from_paxos, which reads
@@ -17,14 +17,17 @@ import { changesetEntries } from './changeset.ts'
 import { refuseConfigKeys } from './login-option.ts'
 import type { ConfigChanges, ConfigPending } from './state.ts'
 
-/** At its first start each OSD stores its speed. Source: ceph src/osd/OSD.cc maybe_override_max_osd_capacity_for_qos. */
+/**
+ * Many commands can arrive at once, because each OSD stores its measured IOPS at its first start. Source: ceph src/osd/OSD.cc
+ * maybe_override_max_osd_capacity_for_qos.
+ */
 const VERSIONS_MAX = 1000
 
 /** The changes that differ from the current values. */
 const effective = (current: ReadonlyMap<string, string>, changes: ConfigChanges): ConfigChanges =>
   new Map([...changes].filter(([key, value]) => current.get(key) !== value))
 
-/** Pending values of both services with `changes`, of keys that are not pending; undefined when they change nothing. */
+/** The pending values of config and kv with `changes` added; undefined if nothing changes. Pre: no key of `changes` is already pending. */
 export const pendingsWith = (
   context: Context,
   pendings: ServicePendings,
@@ -41,7 +44,10 @@ export const pendingsWith = (
   return { config: { ...pendings.config, changes: all, versionCount }, kv: withChanges(pendings.kv, entries) }
 }
 
-/** Commands with several changes or a description have derived them from all of the committed database. */
+/**
+ * Whether `changes` may be added to the pending proposal. Commands with several changes or with a description need a proposal without
+ * earlier changes, because they derive theirs from the whole committed database.
+ */
 const mayJoin = (pending: ConfigPending, changes: ConfigChanges, description: string): boolean =>
   pending.versionCount === 0 ||
   (pending.versionCount < VERSIONS_MAX &&
@@ -50,7 +56,7 @@ const mayJoin = (pending: ConfigPending, changes: ConfigChanges, description: st
     ![...changes.keys()].some((key) => pending.changes.has(key)))
 
 /**
- * Answers `reply` after the commit, or at once when nothing changes. A version holds one command's changes.
+ * Sends `reply` after the commit, or at once when nothing changes. A version holds one command's changes.
  *
  * Errors: -EACCES for an option that the client may not change.
  */

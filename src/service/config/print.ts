@@ -13,7 +13,7 @@ const COLUMNS: readonly Column[] = ['WHO', 'MASK', 'LEVEL', 'OPTION', 'VALUE', '
   align: 'left',
 }))
 
-/** One line a value; `RO` marks options that a running daemon does not read again. */
+/** One line per value; `RO` marks options that a running daemon does not read again. */
 export const printValues = (context: Context, rows: readonly SectionRow[]): Work<string> =>
   longTable(
     COLUMNS,

@@ -49,7 +49,8 @@ const encodePending = (context: Context, { versionCount }: ConfigPending): reado
 
 const NOTHING_PENDING: ConfigPending = { changes: new Map(), versionCount: 0 }
 
-// Differs (timing): options that may not be stored are removed at the next tick; Ceph also removes them with the next change.
+// Differs (timing): options that must not be in the configuration database are removed from it at the monitor's next tick. Ceph
+// also removes them with the next configuration change.
 const repair = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { cleanup } = context.committed.config
   if (cleanup.size === 0 || pendings.config.changes.size > 0) return undefined

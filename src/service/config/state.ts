@@ -10,9 +10,9 @@ export interface ConfigState extends Committed {
   /** The map of `previousVersion`, to notify only sessions whose own options changed; undefined: notify every session. */
   readonly previousMap: ConfigMap | undefined
   readonly previousVersion: bigint
-  /** The one by whose table of options the map was made. */
+  /** The release whose option table was used to build the map. */
   readonly release: number | undefined
-  /** The map was read again within its version, because a client wrote its keys through `config-key`. */
+  /** The map was reloaded without a new version, because a client wrote its keys through `config-key`. */
   readonly isReread: boolean
   /** Keys below `config/` and their values, as they are in the store. */
   readonly current: ReadonlyMap<string, string>
@@ -22,7 +22,7 @@ export interface ConfigState extends Committed {
 
 /** A version holds the changes of one command, and a proposal may have several versions. */
 export interface ConfigPending {
-  /** Of all its versions. */
+  /** The changes of all versions in the proposal. */
   readonly changes: ConfigChanges
   readonly versionCount: number
 }

@@ -22,7 +22,7 @@ export const subscribeConfig = (
   const place = placeOfSession(context, session)
   const config = configFor(context, entityName, place)
   const printedPlace = [place.deviceClass, ...place.location].join()
-  // One commit behind, and not moved since: the session has the options of the previous map.
+  // A session that is one commit behind, and whose location and device class are unchanged, has the options of the previous map.
   const isUnchanged =
     printedPlace === lastPlace &&
     start - 1n === previousVersion &&
@@ -43,7 +43,7 @@ const placeOfSession = ({ committed }: Context, { sender, hostname = '' }: Sessi
   return placeOf(crush, itemIdOfName(crush, name) === undefined ? hostname : name, sender.id)
 }
 
-/** MGetConfig: a single request for the options of the entity and place that the message names. */
+/** MGetConfig: a single request for the options of the entity, host and device class that the message names. */
 export const answerGetConfig = (context: Context, request: Request, message: MGetConfig): QueryResult => {
   const { crush } = context.committed.osdmap.map
   const place = { ...placeOf(crush, message.host), deviceClass: message.deviceClass }

@@ -6,11 +6,11 @@
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 
-/** What a monitor knows about its own backups; times in ms since 1970. */
+/** The status of a monitor's own backups; times in ms since 1970. */
 export interface BackupHealth {
-  /** When the newest one was made. */
+  /** When the newest backup was made. */
   readonly newestMs: number | undefined
-  /** When this process last began to make one. */
+  /** When this process last started a backup. */
   readonly triedMs: number | undefined
   /** Why the last attempt failed. */
   readonly failure: string | undefined

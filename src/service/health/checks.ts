@@ -50,8 +50,10 @@ const monDown = (context: Context): readonly Check[] => {
   return [warn('MON_DOWN', summary, detail, down.length)]
 }
 
-// From release 18 on all monitors get time while the quorum is new, and one also after it was added if the monmap says when.
-// Differs (timing): mon_down_uptime_grace counts from the last election; in Ceph, from the start of the leader.
+// From release 18 on, MON_DOWN has a grace period: for all monitors while the quorum is new, and for a recently added monitor if the
+// monmap records when it was added.
+// Differs (timing): the grace period of MON_DOWN, mon_down_uptime_grace, counts from the last election. In Ceph it counts from the
+// start of the leader's process.
 const mayStillCome = (
   { monmap, quorum, now, steadyMs, options, release }: Context,
   rank: number,

@@ -48,6 +48,6 @@ export const diskHealth = ({ disk, options, self }: Context): readonly Check[] =
 const isEnough = ({ availableBytes }: DiskUsage, enough: number): boolean =>
   enough > 0 && availableBytes >= enough
 
-// With single precision, as Ceph divides.
+// Computed in single precision, as in Ceph.
 const availablePercent = ({ totalBytes, availableBytes }: DiskUsage): number =>
   Math.trunc(Math.fround(Math.fround(Math.fround(availableBytes) / Math.fround(totalBytes)) * 100))

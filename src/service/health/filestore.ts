@@ -1,7 +1,7 @@
 /**
  * OSD_FILESTORE: releases 17 and 18 warn of OSDs that use Filestore, which cannot run with release 18.
  *
- * Differs (timing): Filestore OSDs are counted every five minutes; in Ceph, with each osdmap.
+ * Differs (timing): for the warning OSD_FILESTORE, Filestore OSDs are counted every five minutes. Ceph counts them for each new osdmap.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_for_filestore_osds; 18.2.7 has the check, 20.2.4 does not.
  */
 import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
@@ -14,14 +14,14 @@ const CODE = 'OSD_FILESTORE'
 export const warnsOfFilestore = ({ release, options }: Context): boolean =>
   (release === RELEASE.quincy || release === RELEASE.reef) && options.bool('mon_warn_on_filestore_osds')
 
-/** What the former leader has counted; it holds until a new one has read the metadata of all OSDs. */
+/** The previous leader's count of Filestore OSDs. A new leader uses it until it has read the metadata of all OSDs. */
 export const filestoresIn = (checks: HealthCheckMap): number => Number(checks.get(CODE)?.count ?? 0n)
 
 export const filestoreHealth = (
   context: Context,
   count: number,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
-  // The check of a former leader of Ceph's stays with the osdmap until the next epoch.
+  // If the previous leader was a Ceph monitor, its check stays among the osdmap's checks until the next epoch, and is not raised twice.
   if (count === 0 || !warnsOfFilestore(context) || storedHealth(context.store, 'osdmap').has(CODE)) return []
   const fact = `${count} osd(s) ${count === 1 ? 'is' : 'are'} running Filestore`
   const detail = [`${fact}, which release 18 no longer supports: redeploy them with BlueStore`]

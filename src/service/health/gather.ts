@@ -26,7 +26,7 @@ interface Decoded {
   readonly checks: HealthCheckMap
 }
 
-// The last checks of each service: they are read at every commit and tick, and name each OSD that is down.
+// Caches the last decoded checks of each service: they are read at every commit and tick, and can have a line for each down OSD.
 const lastDecoded = memoize((_: typeof SERVICE_ORDER) => new Map<ServiceName, Decoded>())
 
 /** The checks that one service has committed. */

@@ -12,7 +12,7 @@ export interface LogLine {
   readonly text: string
 }
 
-/** What was last logged of a check, and when, by `steadyMs`. */
+/** The last logged state of a check, and when it was logged, by `steadyMs`. */
 interface LoggedCheck {
   readonly severity: number
   readonly summary: string
@@ -33,7 +33,7 @@ export interface LogTime {
   readonly periodMs: number
 }
 
-/** The level of a line about something of this severity. Source: LogChannel::health. */
+/** The log level for a health severity. Source: LogChannel::health. */
 const levelOfSeverity = (severity: number): LogLevel =>
   severity === HEALTH.ERR ? 'error' : severity === HEALTH.WARN ? 'warn' : 'info'
 

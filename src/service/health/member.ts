@@ -13,7 +13,7 @@ import { diskHealth } from './disk.ts'
 import { memoryHealth } from './memory.ts'
 import { mergeHealth } from './status.ts'
 
-/** The checks of this monitor alone. Words in percent signs in a summary depend on how many monitors report the check. */
+/** The checks of this monitor alone. The %placeholders% in a summary depend on which monitors report the check. */
 export const memberHealth = (context: Context): HealthCheckMap =>
   new Map([
     ...diskHealth(context),
@@ -38,7 +38,7 @@ const noDownOutInterval = ({ options, self }: Context): readonly (readonly [stri
       ]
     : []
 
-/** The merged checks of all monitors, with these words filled in. */
+/** The merged checks of all monitors, with the %placeholders% of their summaries filled in. */
 export const quorumHealth = (checks: ReadonlyMap<number, HealthCheckMap>, monmap: MonMap): HealthCheckMap => {
   const inRankOrder = sortedEntries(checks, byNumber)
   return new Map(

@@ -35,6 +35,6 @@ export const memoryHealth = ({
   return [[CODE, { severity: HEALTH.WARN, summary, detail, count: 1n }]]
 }
 
-/** A write costs all monitors memory, whichever of them has the client's session. */
+/** Whether any of `ranks` reports MON_MEMORY_LOW. A write uses memory on all monitors, whichever of them has the client's session. */
 export const isAnyLowOnMemory = ({ quorumChecks }: HealthState, ranks: readonly number[]): boolean =>
   ranks.some((rank) => quorumChecks.get(rank)?.has(CODE) === true)

@@ -1,5 +1,5 @@
 /**
- * A mute ends when its time is over. Unless it is sticky, it also ends when its check clears or gets worse.
+ * A mute is cleared when its TTL expires. Unless it is sticky, it is also cleared when its check clears or gets worse.
  *
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_mutes.
  */
@@ -9,7 +9,7 @@ import type { HealthCheck, HealthCheckMap, HealthMute } from '../../codec/type/h
 
 export type Mutes = ReadonlyMap<string, HealthMute>
 
-/** The remaining mutes (`mutes` itself when nothing changed), and a line for the cluster log for each mute that ended. */
+/** The remaining mutes (`mutes` itself when nothing changed), and a line for the cluster log for each cleared mute. */
 export const checkMutes = (
   mutes: Mutes,
   checks: HealthCheckMap,

@@ -1,5 +1,5 @@
 /**
- * MON_NETSPLIT: all monitors are in the quorum, but some cannot reach each other. This is known only with the
+ * MON_NETSPLIT: all monitors are in the quorum, but some cannot reach each other. This can be detected only with the
  * connectivity election strategy.
  *
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_netsplit; recorded from 20.2.4.
@@ -9,7 +9,7 @@ import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
-/** `RANK-RANK`, the lower first → when they were first seen disconnected, by `steadyMs`. */
+/** `RANK-RANK`, lower rank first → when the two monitors were first seen disconnected, by `steadyMs`. */
 export type Netsplits = ReadonlyMap<string, number>
 
 type Pair = readonly [lower: number, higher: number]

@@ -1,8 +1,8 @@
 /**
  * DAEMON_OLD_VERSION: daemons have run different versions of Ceph for longer than an upgrade takes.
  *
- * Differs (output): versions are compared as numbers, and the warning's delay begins when they first differ. Ceph 16.2.15
- * compares text, and counts from its start.
+ * Differs (output): for DAEMON_OLD_VERSION, versions are compared numerically, and mon_warn_older_version_delay counts from when the
+ * versions first differ. Ceph 16.2.15 compares versions as text, and counts the delay from the monitor's start.
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_for_older_version.
  */
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
@@ -12,32 +12,32 @@ import type { Context } from '../contract.ts'
 import { storedMetadata } from '../osdmap/osd/metadata.ts'
 import { warnsOfFilestore } from './filestore.ts'
 
-/** Versions rarely change. */
+/** The longest interval between checks; versions rarely change. */
 const CHECK_MS = 300_000
-/** So that a short delay is not much longer than it is set. */
+/** Checks per mon_warn_older_version_delay, so that a short delay is not exceeded by much. */
 const CHECKS_PER_DELAY = 10
-/** After each tick, the metadata of so many OSDs is read. */
+/** The number of OSDs whose metadata is read after each tick. */
 const OSDS_PER_TICK = 500
 
 type DaemonsByVersion = ReadonlyMap<string, readonly string[]>
 
-/** A look at the OSDs that has not reached the last one. */
+/** An unfinished scan of the OSDs' metadata. */
 interface Look {
-  /** The key from which it goes on. */
+  /** The key at which the scan resumes. */
   readonly from: string
   readonly osds: DaemonsByVersion
   readonly filestores: number
 }
 
 export interface Versions {
-  /** When all daemons were last known. */
+  /** When the last scan of all daemons was completed, by `steadyMs`. */
   readonly checkedMs: number
   readonly look?: Look
   /** When the versions were last seen to be the same, or first seen at all; undefined while all are the same. */
   readonly mixedSinceMs?: number | undefined
   /** Older version → its daemons. */
   readonly older: DaemonsByVersion
-  /** How many OSDs use Filestore, which the same metadata says. */
+  /** The number of OSDs that use Filestore, counted in the same scan. */
   readonly filestores: number
 }
 
@@ -73,7 +73,7 @@ export const versionsNow = (context: Context, before: Versions): Versions => {
   }
 }
 
-/** Adds the next OSDs; `from` is undefined after the last one. */
+/** Scans the next batch of OSDs; `from` is undefined after the last one. */
 const lookOn = (
   context: Context,
   { from, osds, filestores: before }: Look,

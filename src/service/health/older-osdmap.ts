@@ -8,7 +8,7 @@ export type OsdsAhead = ReadonlyMap<number, number>
 
 const LISTED_MAX = 20
 
-/** What is wrong, in one sentence. */
+/** The summary of the health check. */
 export const olderOsdmap = (ahead: OsdsAhead, epoch: number): string => {
   const [[osd, its] = [0, 0], ...others] = sortedEntries(ahead, byNumber)
   const newest = [...ahead.values()].reduce((highest, each) => Math.max(highest, each), 0)

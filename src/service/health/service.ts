@@ -1,8 +1,8 @@
 /**
  * HealthMonitor: the leader's health checks of the quorum, each monitor's checks of itself, and the operator's mutes.
  *
- * Keys: health/quorum, health/leader, health/mutes, and health/health with all of it merged; its versions have no
- * bodies.
+ * Keys: health/quorum, health/leader, health/mutes, and health/health with all of it merged; the service stores no
+ * value per version.
  * Source: ceph src/mon/HealthMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'

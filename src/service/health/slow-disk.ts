@@ -2,7 +2,7 @@
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 
-/** By name. `heardMs` is the `awakeMs` when the monitor last said so. */
+/** Monitor name → its disk status. `heardMs` is the `awakeMs` when the monitor last reported that status. */
 export type SlowDisks = ReadonlyMap<
   string,
   { readonly status: 'slow' | 'withdrawn'; readonly heardMs: number }
@@ -14,7 +14,7 @@ const DESCRIPTIONS = {
   withdrawn: 'has left the quorum until its disk is fast again: its syncs hang or take a second or more',
 }
 
-/** To follow the monitor's name. */
+/** A description of a disk status, phrased to follow the monitor's name. */
 export const describeDisk = (status: keyof typeof DESCRIPTIONS): string => DESCRIPTIONS[status]
 
 export const slowDiskHealth = (

@@ -2,10 +2,10 @@
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 
-/** By their addresses: removed monitors that have said that they are in a quorum. */
+/** The removed monitors that have reported being in a quorum, keyed by their addresses. */
 export type OtherQuorum = ReadonlyMap<string, { readonly name: string; readonly heardMs: number }>
 
-/** They are asked at each tick. */
+/** Removed monitors are probed at each tick; a report expires after this many ticks. */
 const TICKS_MAX = 4
 
 export const splitHealth = ({
@@ -17,7 +17,7 @@ export const splitHealth = ({
     .filter(([, { heardMs }]) => steadyMs - heardMs < TICKS_MAX * options.ms('mon_tick_interval'))
     .map(
       ([addrs, { name }]) =>
-        `mon.${name} at ${addrs} was removed as lost, but is in another quorum: stop it now, and keep its folder`,
+        `mon.${name} at ${addrs} was removed as lost, but is in another quorum: stop it now, and keep its data directory`,
     )
   const summary = 'a second quorum serves this cluster, and clients may write to either'
   return detail.length === 0

@@ -56,7 +56,7 @@ const detailJson = ({ detail }: HealthCheck): Json => detail.map((message) => ({
 export const healthJson = (health: Health, detail: boolean): JsonRecord =>
   healthJsonWith(health, detail ? detailJson : undefined)
 
-// A check may have a line for each key or OSD, and stay the same for months.
+// Cached, because a check may have a line for each key or OSD, and may stay the same for months.
 const printedDetails = memoize((check: HealthCheck): Json => printedJson(detailJson(check)))
 
 /** The text of `health detail -f json`. */
@@ -88,7 +88,7 @@ const muteJson = (mute: HealthMute): JsonRecord => ({
   count: mute.count,
 })
 
-/** The time until a mute ends: undefined for a mute without end, empty for one that has ended. */
+/** The time until a mute expires: undefined for a mute without a TTL, empty for an expired one. */
 const timeLeft = ({ ttl }: HealthMute, now: number): string | undefined => {
   if (ttl.sec === 0) return undefined
   const leftMs = msOfUtime(ttl) - now
@@ -100,7 +100,7 @@ const printMute = (code: string, mute: HealthMute, now: number): string => {
   return left === undefined ? code : `${code}(${left === '' ? '0s' : left})`
 }
 
-/** `(MUTED ttl 5m, STICKY) `; as in Ceph, ` ttl ` is missing for a mute that has just ended. */
+/** `(MUTED ttl 5m, STICKY) `; as in Ceph, ` ttl ` is missing for a mute that has just expired. */
 const printMuted = (mute: HealthMute, now: number): string => {
   const left = timeLeft(mute, now)
   const ttl = left === undefined ? '' : left === '' ? '0s' : ` ttl ${left}`

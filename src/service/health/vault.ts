@@ -1,11 +1,14 @@
-/** MON_VAULT_LATE: a vault (`monclave vault run`) has not said for a while that it has everything. */
+/** MON_VAULT_LATE: a vault (`monclave vault run`) has not reported for a while that it is up to date. */
 import { shellWord } from '../../base/shell-word.ts'
 import { oneLine } from '../../base/text.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 import { KV_PREFIX } from '../kv/state.ts'
 
-/** Config-keys with a vault's name after this; the value is a time in ISO 8601, before its first base with VAULT_STARTED. */
+/**
+ * The prefix of the config-keys to which vaults report; the vault's name follows it. The value is a time in ISO 8601, preceded by
+ * `VAULT_STARTED` until the vault has written its first base.
+ */
 export const VAULT_KEYS = 'monclave/vault/'
 export const VAULT_STARTED = 'started '
 const AFTER_VAULT_KEYS = 'monclave/vault0'

@@ -1,4 +1,4 @@
-/** Commands of the store of keys and values, in Ceph's order. */
+/** Commands of the config-key store, in Ceph's order. */
 import type { ServiceCommand } from '../command.ts'
 import { configKeyDump } from './command/dump.ts'
 import { configKeyExists } from './command/exists.ts'

@@ -12,7 +12,7 @@ import type { Work } from '../../base/work.ts'
 export const NO_KEY: CommandReply = failed(ERRNO.EINVAL, 'must specify a key')
 
 /**
- * The maximum size of the stored keys and values in one answer. Printed as JSON a text may be twice as long, and a client
+ * The maximum size of the stored keys and values in one reply. Printed as JSON a text may be twice as long, and a client
  * that is 64 MiB behind in reading loses its connection. Ceph has no such limit.
  */
 export const ANSWER_BYTES_MAX = 30 << 20
@@ -54,7 +54,7 @@ export const listOutput = (command: Command, value: Json): Work<CommandReply> =>
     /^(json|xml)$/.test(command.format) ? '\n' : '',
   )
 
-/** Indented XML and HTML end with an empty line, which is a piece of its own. */
+/** Indented XML and HTML end with an empty line, which is a separate chunk; this drops that chunk. */
 function* withoutEmptyLine(pieces: Iterable<string>): Generator<string> {
   let last = ''
   for (const piece of pieces) {

@@ -2,7 +2,7 @@
  * KVMonitor: the key-value store of the `config-key` commands. The configuration database keeps its data here.
  *
  * Keys: kv/N = what version N changed; mon_config_key/KEY = value.
- * Limits: KV_VERSIONS_KEPT versions can be followed incrementally; mon_config_key_max_entry_size bytes a value.
+ * Limits: KV_VERSIONS_KEPT versions can be followed incrementally; mon_config_key_max_entry_size bytes per value.
  * Source: ceph src/mon/KVMonitor.cc.
  */
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
@@ -27,7 +27,7 @@ const updateFromPaxos = ({ store }: Context, state: KvState): KvState => {
 
 const encodePending = (context: Context, { changes }: KvPending): readonly Op[] => {
   const version = context.committed.kv.lastCommitted + 1n
-  // Sorted once: it takes little time to sort them again.
+  // `deltaBytes` sorts the changes again, which is cheap when they are already sorted.
   const sorted = sortedEntries(changes, byBytes)
   return [
     ...putLastCommitted(context, 'kv', version),

@@ -5,7 +5,7 @@ import type { Committed } from '../committed.ts'
 /** Store prefix of the keys; it is not the service's name. */
 export const KV_PREFIX = 'mon_config_key'
 
-/** The keys themselves are read from the store. */
+/** The state has only version numbers; keys and values are read from the store. */
 export type KvState = Committed
 
 /** Key to its new value, undefined to remove it. */

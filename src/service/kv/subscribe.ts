@@ -1,7 +1,8 @@
 /**
  * `kv:<prefix>`: everything under the prefix first, then what each new version changed there.
  *
- * Differs (refuses): a `kv:` subscription above 30 MiB gets no data, which is logged.
+ * Differs (refuses): a `kv:PREFIX` subscription, such as a manager's, receives no keys if the keys and values under the prefix exceed
+ * 30 MiB, and the monitor logs that. Ceph has no such limit.
  *
  * Source: ceph src/mon/KVMonitor.cc KVMonitor::maybe_send_update; src/mgr/Mgr.cc Mgr::ms_dispatch2, which applies each message
  *         as it comes.

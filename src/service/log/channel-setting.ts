@@ -40,6 +40,6 @@ const LEAST_SEVERITY: ReadonlyMap<string, number> = new Map([
   ['emerg', 2],
 ])
 
-/** Whether a line of `level` is written under the setting `least`; an unknown setting allows every level. */
+/** Whether a line of `level` is written when the configured minimum level is `least`; an unknown setting allows every level. */
 export const isLevelWritten = (level: LogLevel, least: string): boolean =>
   SEVERITY[level] <= (LEAST_SEVERITY.get(least.toLowerCase()) ?? SEVERITY.debug)

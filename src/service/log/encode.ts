@@ -47,7 +47,7 @@ const summaryOps = ({ committed }: Context): readonly Op[] => {
 
 const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly Op[] => {
   const { summary } = context.committed.logm
-  // Lines that are still in the summary of an older release get their own keys with the first value.
+  // Lines that are still in the summary of an older release get their own keys with the first version in this format.
   const earlier = sortedEntries(summary.tailByChannel, byBytes).flatMap(([, tail]) =>
     tail.map(([, entry]) => entry),
   )

@@ -1,8 +1,9 @@
 /**
- * MLog: lines from a daemon. Lines that the log already has are dropped. The daemon gets MLogAck after the others are
- * committed, and sends them again until then.
+ * MLog: lines from a daemon. Lines that the log already has are dropped. The daemon gets MLogAck after the new lines are
+ * committed, and resends them until then.
  *
- * Differs (refuses): daemons and clients can send cluster log lines only in their own name.
+ * Differs (refuses): daemons and clients can send cluster log lines only in their own name; lines in the name of another
+ * entity are dropped.
  * Source:  ceph src/mon/LogMonitor.cc LogMonitor::preprocess_log, prepare_log, _updated_log.
  */
 import { entityNameKey } from '../../codec/type/entity-name.ts'
@@ -16,8 +17,8 @@ import { entryKey, entryKeys } from './summary.ts'
 import { possibleNames } from '../sender.ts'
 
 /**
- * Also drops lines with an unknown level, because Ceph's monitors abort when they write such a line to their log file, and
- * lines in the name of another entity, because the log must show correctly who did what.
+ * The lines that the log does not have yet. Also drops lines with an unknown level, because Ceph's monitors abort when they write such a
+ * line to their log file, and lines in the name of another entity, because the log must show correctly who did what.
  */
 const newEntries = (context: Context, { session }: Request, { entries }: MLog): readonly LogEntry[] => {
   const known = entryKeys(context.committed.logm.summary)

@@ -23,7 +23,7 @@ const MARKS: ReadonlyMap<number, string> = new Map([
   [CLOG.error, '[ERR]'],
 ])
 
-/** `[WRN]`. */
+/** The label of a level in a log line, such as `[WRN]`. */
 export const levelMark = (priority: number): string => MARKS.get(priority) ?? '[???]'
 
 /** Level number → the name that filters the log file. */

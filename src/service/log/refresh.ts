@@ -24,7 +24,7 @@ export const updateFromPaxos = (context: Context, state: LogState): LogState => 
   const fresh: LogEntry[] = []
   while (summary.version < lastCommitted) {
     const value = logValueOf(store, summary.version + 1n)
-    // The first value of release 17 repeats what the summary held until then.
+    // The first version in the format of release 17 repeats the lines of the old summary; they must not be written twice.
     const known = value.keptFrom && summary.tailByChannel.size > 0 ? entryKeys(summary) : undefined
     summary = withVersion(summary, value, tailMax)
     for (const entry of value.entries) if (known?.has(entryKey(entry)) !== true) fresh.push(entry)
@@ -42,7 +42,7 @@ const latestFull = ({ store }: Context, have: LogSummary): LogSummary => {
   return summary.right
 }
 
-/** New lines for the places where this monitor writes the cluster log. */
+/** Effects that write the newly committed lines to this monitor's cluster log destinations. */
 export const writeFreshLines = (context: Context, before: LogState): readonly ServiceEffect[] => {
   const { fresh } = context.committed.logm
   return fresh === before.fresh ? [] : fresh.map((entry) => ({ _tag: 'WriteClusterLog', entry }))

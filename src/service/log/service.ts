@@ -4,7 +4,7 @@
  *
  * Keys: logm/N = lines of version N; logm/full_N = summary of version N, which goes into the same proposal as N + 1;
  *       logm/full_latest; from release 17 on logm/CHANNEL/NUMBER, see line.ts.
- * Limits: mon_log_max_summary lines a channel in the summary, mon_max_log_epochs versions, mon_log_max lines a channel.
+ * Limits: mon_log_max_summary lines per channel in the summary, mon_max_log_epochs versions, mon_log_max lines per channel.
  * Source: ceph src/mon/LogMonitor.cc.
  */
 import { utimeOfMs } from '../../codec/type/utime.ts'

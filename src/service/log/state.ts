@@ -6,7 +6,7 @@ import type { Committed } from '../committed.ts'
 import { entryKey } from './summary.ts'
 
 export interface LogState extends Committed {
-  /** Of version lastCommitted. */
+  /** The summary as of version `lastCommitted`. */
   readonly summary: LogSummary
   /** Lines that the last refresh added, for the log file. */
   readonly fresh: readonly LogEntry[]

@@ -1,7 +1,8 @@
 /**
  * `log-info` and the other levels: lines of that level and above, as they are committed.
  *
- * Differs (timing): A follower of the cluster log that lacks many versions gets them in several messages; Ceph reads them all for one.
+ * Differs (timing): A subscriber to the cluster log, such as `ceph -w`, that is many versions behind receives them in several
+ * messages. Ceph sends them all in one message.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::check_sub, _create_sub_incremental; src/librados/RadosClient.cc handle_log, which
  *         takes each message with a newer version.
  */
@@ -47,12 +48,12 @@ export const subscribeLog = (
 
 interface Chunk {
   readonly from: bigint
-  /** Its version is the last one that was read. */
+  /** The message's `version` is the last log version that was read. */
   readonly message: MLog
   readonly items: number
 }
 
-/** By level, what was read last: after a commit, all followers get the same message. */
+/** Caches the last chunk read for each level, because after a commit all subscribers get the same message. */
 const lastRead = memoize((_: LogState) => new Map<number, Chunk>(), 'inputs')
 
 const sharedChunk = (context: Context, level: number, from: bigint): Chunk => {
@@ -63,7 +64,7 @@ const sharedChunk = (context: Context, level: number, from: bigint): Chunk => {
   return chunk
 }
 
-/** Ends with the version that reaches STEP_ITEMS_MAX. */
+/** Reads versions starting at `from`, up to and including the one with which the item count reaches STEP_ITEMS_MAX. */
 const chunkFrom = ({ committed, store, fsid }: Context, level: number, from: bigint): Chunk => {
   const entries: LogEntry[] = []
   let items = 0

@@ -16,7 +16,7 @@ export const entryKey = ({ rank, stamp, seq }: LogEntryKey): string =>
 export const NO_LINES: LogBounds = { first: 0n, end: 0n }
 const NO_INDEX: LogIndex = { bounds: new Map(), recentKeys: [] }
 
-/** `summary` with the lines of one more version, of which the newest `tailMax` are remembered. */
+/** `summary` with the lines of one more version, keeping only the newest `tailMax` lines. */
 export const withVersion = (
   summary: LogSummary,
   { entries, keptFrom }: LogValue,
@@ -67,7 +67,7 @@ const withLines = (
   return { bounds, recentKeys: [...index.recentKeys, ...keys].slice(-tailMax) }
 }
 
-/** Keys of all lines that are remembered. */
+/** The keys of all lines that the summary tracks. */
 export const entryKeys = memoize(
   ({ tailByChannel, index = NO_INDEX }: LogSummary): ReadonlySet<string> =>
     new Set([

@@ -2,7 +2,7 @@
  * What one version of the log adds: the value of logm/N.
  *
  * Grammar: u8 1, LogEntry… to the end; from release 17 on u8 2, array of LogEntry, map string channel → u64 number of the
- *          first line that is kept, of the channels whose oldest lines go with this version.
+ *          first line that is kept, for the channels whose oldest lines this version erases.
  * Source:  ceph src/mon/LogMonitor.cc LogMonitor::encode_pending.
  */
 import * as E from 'fp-ts/lib/Either.js'

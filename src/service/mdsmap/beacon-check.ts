@@ -2,8 +2,8 @@
  * Validates an MDS daemon's beacon. A beacon that breaks a rule changes nothing.
  *
  * Limits: NAME_CHARS_MAX of a name, DAEMONS_MAX daemons, METRICS_MAX health reports, BYTES_MAX of each part that is
- *         kept.
- * Differs (refuses): invalid MDS beacons are ignored, such as those in another MDS's name.
+ *         stored.
+ * Differs (refuses): an invalid MDS beacon, such as one in the name of another MDS, is logged and ignored.
  */
 import { portOf } from '../../codec/type/entity-addr.ts'
 import { encodeCompatSet } from '../../codec/type/compat-set.ts'

@@ -1,6 +1,6 @@
 /**
  * Every few seconds an MDS daemon reports that it is alive, and its current or requested state. The first beacon makes it
- * a standby. The answer repeats the beacon's sequence number; without answers the daemon considers itself disconnected. A
+ * a standby. The reply repeats the beacon's sequence number; without replies the daemon considers itself disconnected. A
  * daemon whose state is refused gets a map that does not contain it, and restarts.
  *
  * A requested state counts only when the daemon has seen the latest map of its file system; otherwise it is outdated.
@@ -62,7 +62,8 @@ export const prepareBeacon = (
 
 const hear = (heard: Heard, info: MdsInfo, next: MdsInfo): UpdateResult => {
   const { context, m, request } = heard
-  // Differs (timing): an MDS that shuts down gets only an empty map; Ceph 20 also acknowledges its last beacon before the commit.
+  // Differs (timing): an MDS that shuts down receives only an empty MDS map in reply. Ceph 20 also acknowledges its last beacon before the
+  // commit.
   if (m.state === MDS_STATE.DNE) return evict(heard)
   if (info.stateSeq > m.seq) return ignored(request)
   const epoch = epochFor(context.committed.mdsmap.map, m.globalId)
@@ -110,7 +111,7 @@ const beaconReply = ({ context, m }: Heard, epoch: number): MMDSBeacon => ({
 // The largest epoch: newer than any that the daemon may have.
 const NULL_EPOCH = 0xffff_ffff
 
-/** Tells a daemon that it is not, or no longer, in the map. */
+/** Sends a daemon an empty map, which means that the daemon is not, or no longer, in the FSMap. */
 const sendNullMap = (
   { context, pendings, request }: Heard,
   after: ServicePendings,
@@ -127,7 +128,7 @@ const sendNullMap = (
 const evict = (heard: Heard): UpdateResult =>
   sendNullMap(heard, withDaemonFailed(heard.context, heard.pendings, heard.m.globalId))
 
-/** The daemon gets its answer after the commit, and after the new map that its subscription sends. */
+/** Proposes the changes in `after`. The daemon gets its reply after the commit, and after the new map that its subscription sends. */
 const concluded = (heard: Heard, after: ServicePendings, effects: readonly ServiceEffect[]): UpdateResult => {
   const { pendings, request, m } = heard
   const text = `mds.${m.name} ${printAddrvec(request.session.addrs)} ${mdsStateName(m.state)}`
@@ -201,7 +202,7 @@ const update = (heard: Heard, info: MdsInfo): UpdateResult => {
   )
   const change: StateChange = changeState(heard.context, present, info, m)
   if (change._tag === 'Refused') return evict(heard)
-  // Differs (output): the line about a cleared MDS health message names the daemon; Ceph prints its rank, or `?`.
+  // Differs (output): the cluster log line "MDS health message cleared" has the daemon's name. Ceph prints its rank, or `?`.
   const effects = [
     ...cleared.map((old) => clusterLog('info', `MDS health message cleared (mds.${m.name}): ${old.message}`)),
     ...change.log.map((text) => clusterLog('info', text)),

@@ -30,7 +30,7 @@ export const roleOf = (map: FsMap, text: string): E.Either<Outcome, Role> => {
     : E.left(refused(ERRNO.ENOENT, `Rank '${rank.right}' not found`))
 }
 
-// By id, else by name.
+// Looks up a file system by id, else by name.
 const filesystemOf = (map: FsMap, text: string): Filesystem | undefined => {
   const id = parseInteger(text)
   return (E.isRight(id) ? map.filesystems.get(Number(id.right)) : undefined) ?? filesystemNamed(map, text)

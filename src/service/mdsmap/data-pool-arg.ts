@@ -1,4 +1,4 @@
-/** A data pool as `fs add_data_pool` and `fs rm_data_pool` take it: by name, else by number. */
+/** A data pool as `fs add_data_pool` and `fs rm_data_pool` take it: by name, else by id. */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseInteger } from '../../config/parse-number.ts'
 import { poolIdOfName } from '../../map/osd-map/osd-map.ts'

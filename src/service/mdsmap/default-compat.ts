@@ -1,5 +1,5 @@
 /**
- * Removes a feature from the formats that new file systems start with.
+ * Removes a feature from the compat set that new file systems start with.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */

@@ -1,5 +1,5 @@
 /**
- * Replaces MDS daemons that are silent or have failed.
+ * Replaces MDS daemons that have stopped sending beacons or have failed.
  *
  * No daemon is replaced unless some daemon sent a beacon recently: when none did, the fault is likely this monitor's.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::tick, drop_mds, maybe_promote_standby.
@@ -18,7 +18,7 @@ import { withFsMap } from './fs-command.ts'
 import { mapOf, overFilesystems, said, type Progress, type Step } from './progress.ts'
 
 /**
- * How long a daemon may be silent. Its beacons may go to a monitor outside the quorum, so it gets more time while a
+ * The beacon timeout. A daemon's beacons may go to a monitor outside the quorum, so the timeout is longer while a
  * monitor is missing or the quorum is new.
  */
 const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => {
@@ -28,7 +28,7 @@ const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => 
   return isMonMissing || steadyMs - quorum.sinceMs < longerMs ? Math.max(graceMs, longerMs) : graceMs
 }
 
-/** Marks daemons that are silent for too long as laggy, and replaces those for which there is a substitute. */
+/** Marks daemons whose beacons have timed out as laggy, and replaces those for which a standby is available. */
 export const replaceSilent: Step = (context, progress) => {
   const { now, steadyMs, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')

@@ -7,7 +7,7 @@ import { MDSMAP_FLAG } from '../../map/fs-map/mds-map.ts'
 import * as E from 'fp-ts/lib/Either.js'
 import { parseInteger } from '../../config/parse-number.ts'
 
-/** Name → whether the flag holds. */
+/** Name → whether the flag is set. */
 export const flagsState = (flags: number): Readonly<Record<string, boolean>> => {
   const has = (flag: number): boolean => (flags & flag) !== 0
   return {
@@ -21,7 +21,7 @@ export const flagsState = (flags: number): Readonly<Record<string, boolean>> => 
   }
 }
 
-/** ` joinable allow_snaps`: the flags that hold, each after a blank. */
+/** ` joinable allow_snaps`: the flags that are set, each after a space. */
 export const printFlags = (flags: number): string =>
   Object.entries(flagsState(flags))
     .map(([name, isSet]) => (isSet ? ` ${name}` : ''))

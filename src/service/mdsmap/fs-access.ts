@@ -1,7 +1,8 @@
 /**
  * A key that names file systems (`mon 'allow r fsname=a'`) can see only those, and change only those that it may write.
  *
- * Differs (safe): a client that may not see the default file system gets no default; with Ceph it waits forever.
+ * Differs (safe): a client whose capabilities hide the default file system receives an FSMap without a default. With Ceph such a
+ * client waits forever.
  * Source: ceph src/mds/FSMap.h FSMap::filter; src/mon/Session.h get_allowed_fs_names, fs_name_capable.
  */
 import { CAP_BITS } from '../../auth/cap/cap-grammar.ts'

@@ -1,9 +1,9 @@
 /**
  * Commands that change one file system. The session's key must allow it to see and to change this file system.
  *
- * Differs (output): a file system that the client's key may not see is treated as missing. Ceph replies with EPERM or EINVAL, shows it in
- *          `mds stat` and `mds last-seen`, and can abort when the client names an MDS. For standbys it is the reverse: missing in
- *          Ceph, EPERM here.
+ * Differs (output): `fs` and `mds` commands treat a file system that the client's capabilities hide as nonexistent. Ceph replies with
+ *          EPERM or EINVAL, shows the file system in `mds stat` and `mds last-seen`, and can abort when the client names an MDS. When
+ *          such a client names a standby daemon, this monitor replies with EPERM, and Ceph treats the daemon as nonexistent.
  * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::is_op_allowed.
  */
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
@@ -27,7 +27,7 @@ type OfFilesystem = `${string} name=fs_name,type=CephString${string}`
 
 interface Source<S extends string> extends Omit<CommandSource<S>, 'service' | 'query' | 'update'> {
   readonly change: (change: Change, fs: Filesystem, args: ArgsOf<S>) => Outcome
-  /** The answer when the file system does not exist; a hidden one is always answered as not found. */
+  /** The outcome when the file system does not exist; a file system that is hidden from the client always gives ENOENT. */
   readonly missing?: (name: string) => Outcome
 }
 

@@ -25,7 +25,7 @@ export const filesystemJson = ({ fscid, mdsMap, mirrorInfo }: Filesystem, releas
   ...(mirrorInfo.mirrored ? { mirror_info: mirrorJson(mirrorInfo) } : {}),
 })
 
-/** As a cluster of `release` shows it. */
+/** The FSMap as JSON, with the fields that `release` shows. */
 export const fsMapJson = (map: FsMap, release: number): JsonRecord => ({
   epoch: map.epoch,
   ...(release >= SINCE.btimeAndQuiesce ? { btime: printUtimeColon(map.btime ?? UTIME_ZERO) } : {}),
@@ -58,7 +58,7 @@ export const printFilesystem = ({ fscid, mdsMap, mirrorInfo }: Filesystem, relea
 
 const flag = (b: boolean): string => (b ? '1' : '0')
 
-/** As a cluster of `release` shows it. */
+/** The FSMap as text, with the fields that `release` shows. */
 export const printFsMap = (map: FsMap, release: number): string => {
   const standbys = sortedEntries(map.standbyDaemons, byBigint).map(([, info]) => `${printMdsInfo(info)}\n`)
   return (

@@ -1,11 +1,16 @@
-/** Valid names of file systems. Differs (refuses): Ceph accepts any file system name from a client that does not check it. */
+/**
+ * Valid names of file systems.
+ *
+ * Differs (refuses): `fs new` and `fs rename` accept only names of up to 128 letters, digits, `-`, `_` and `.`. Ceph leaves the check to
+ * the client, and accepts any name from a client that does not check it.
+ */
 import { ERRNO } from '../errno.ts'
 import { type Outcome, refused } from './outcome.ts'
 
 const NAME_CHARS_MAX = 128
 const NAME = /^[A-Za-z0-9_.-]+$/
 
-/** Undefined for a valid name. */
+/** The refusal of an invalid name; undefined for a valid name. */
 export const whyNoFsName = (name: string): Outcome | undefined => {
   if (name === '') return refused(ERRNO.EINVAL, 'Filesystem name may not be empty')
   return name.length > NAME_CHARS_MAX || !NAME.test(name)

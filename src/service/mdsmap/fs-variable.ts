@@ -1,7 +1,7 @@
 /**
- * The variables of `fs set`: the values that each accepts, its effect and its answer.
+ * The variables of `fs set`: the values that each accepts, its effect and its reply.
  *
- * Differs (output): `fs set` of `balancer` and `bal_rank_mask` replies with code 0; Ceph's code for their success is 1.
+ * Differs (output): a successful `fs set` of `balancer` or `bal_rank_mask` returns code 0; Ceph returns 1.
  * Source: ceph src/mon/FSCommands.cc SetHandler.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -77,8 +77,8 @@ const withFeature = (map: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> 
       }
     : { flags: map.flags & ~flag }
 
-// Differs (accepts): Changing max_mds needs no confirmation for warnings of a daemon that has left. Ceph keeps them
-// after damage and `mds rm`.
+// Differs (accepts): `fs set max_mds` needs no `--yes-i-really-mean-it` because of the health warnings of an MDS that has left the
+// map. Ceph still counts the warnings of an MDS that was marked damaged or removed with `mds rm`.
 const isUnwell = ({ context }: VariableInput): boolean =>
   context.release >= SINCE.confirmedMaxMds &&
   [...context.committed.mdsmap.health.values()].some((metrics) => metrics.length > 0)
@@ -172,7 +172,7 @@ const setJoinable = (input: VariableInput, isJoinable: boolean, warning = ''): O
 const CLUSTER_DOWN_WARNING =
   ' WARNING: cluster_down flag is deprecated and will be removed in a future version. Please use "joinable".'
 
-// Followers that are no longer allowed restart as standby daemons.
+// When the feature is switched off, the standby-replay daemons are failed, and restart as plain standbys.
 const allowStandbyReplay = bool((input, isOn) => {
   const { context, pendings, fs } = input
   const followers = [...fs.mdsMap.mdsInfo.values()].filter((info) => info.state === MDS_STATE.STANDBY_REPLAY)
@@ -247,7 +247,7 @@ const balRankMask: Setter = (input) => {
   )
 }
 
-// Differs (refuses): Ceph takes a negative `max_xattr_size` for a huge one.
+// Differs (refuses): `fs set` refuses a negative `max_xattr_size`; Ceph reads it as a huge size.
 const maxXattrSize: Setter = (input) => {
   const size = parseInteger(input.value)
   if (E.isLeft(size) || size.right < 0n)
@@ -255,7 +255,7 @@ const maxXattrSize: Setter = (input) => {
   return set(input, withExtras(input.fs.mdsMap, { maxXattrSize: size.right }))
 }
 
-/** Since release 18. */
+/** The variables that exist since release 18. */
 const NEWER_SETTERS: ReadonlyMap<string, Setter> = new Map([
   ['refuse_client_session', refuseClientSession],
   ['refuse_standby_for_another_fs', refuseStandby],

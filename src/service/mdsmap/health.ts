@@ -2,7 +2,7 @@
  * Health checks of file systems: failed or damaged ranks, too few daemons, too few standbys.
  *
  * Source: ceph src/mds/FSMap.cc FSMap::get_health_checks; src/mds/MDSMap.cc MDSMap::get_health_checks;
- *         src/mon/MDSMonitor.cc MDSMonitor::encode_pending, for the words of a summary.
+ *         src/mon/MDSMonitor.cc MDSMonitor::encode_pending, for the placeholders of a summary.
  */
 import { byNumber } from '../../base/ordered.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'

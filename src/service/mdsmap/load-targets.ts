@@ -1,7 +1,7 @@
 /**
- * An active MDS names the ranks to which it exports load.
+ * MMDSLoadTargets: an active MDS reports the ranks to which it exports load.
  *
- * Differs (refuses): MDS load targets that name a nonexistent rank are refused.
+ * Differs (refuses): an MDS's report of its export targets is logged and ignored if it names a rank that does not exist.
  * Source: ceph src/mon/MDSMonitor.cc preprocess_offload_targets, prepare_offload_targets.
  */
 import { withDaemon } from '../../map/fs-map/fs-map-change.ts'

@@ -37,7 +37,7 @@ export const mdsInfoJson = (info: MdsInfo): JsonRecord => {
 const extrasOf = ({ extras }: MdsMap): MdsMapExtras => extras ?? NO_MDS_EXTRAS
 const NO_QUIESCE_DB: QuiesceDb = { leader: 0n, members: new Set() }
 
-/** As a cluster of `release` shows it. */
+/** The map as JSON, with the fields that `release` shows. */
 export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
   const { balRankMask, maxXattrSize, quiesceDb = NO_QUIESCE_DB } = extrasOf(map)
   const [isReef, isSquid] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]
@@ -90,11 +90,11 @@ export const printMdsInfo = (info: MdsInfo): string =>
     ` addr ${printAddrvec(info.addrs)} compat ${printCompatMasks(info.compat)}]`,
   ].join('')
 
-// The holder of a rank comes before its follower, which has no incarnation because it never held a rank.
+// The holder of a rank comes before its standby-replay daemon, which has no incarnation because it never held a rank.
 const byRank = (a: MdsInfo, b: MdsInfo): number =>
   a.rank - b.rank || ((a.inc - 1) >>> 0) - ((b.inc - 1) >>> 0) || byBigint(a.gid, b.gid)
 
-/** As a cluster of `release` shows it. */
+/** The map as text, with the fields that `release` shows. */
 export const printMdsMap = (map: MdsMap, release: number): string => {
   const { balRankMask, maxXattrSize, quiesceDb = NO_QUIESCE_DB } = extrasOf(map)
   const [isReef, isSquid] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]

@@ -23,7 +23,7 @@ const METRICS: ReadonlyMap<number, readonly [code: string, summary: string]> = n
   [11, ['MDS_CACHE_OVERSIZED', '%num% MDSs report oversized cache']],
   [12, ['MDS_SLOW_METADATA_IO', '%num% MDSs report slow metadata IOs']],
   [13, ['MDS_CLIENTS_LAGGY', '%num% client(s) laggy due to laggy OSDs']],
-  // Daemons of later releases.
+  // Only daemons of later releases report the following metrics.
   [14, ['MDS_CLIENTS_LAGGY_MANY', '%num% client(s) laggy due to laggy OSDs']],
   [15, ['MDS_CLIENTS_BROKEN_ROOTSQUASH', '%num% MDS report clients with broken root_squash implementation']],
   [16, ['MDS_ESTIMATED_REPLAY_TIME', '%num% estimated journal replay time']],

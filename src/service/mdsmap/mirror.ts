@@ -1,4 +1,4 @@
-/** Shared by the `fs mirror` commands. Source: ceph src/mon/FSCommands.cc MirrorHandlerEnable and its neighbours. */
+/** Shared by the `fs mirror` commands. Source: ceph src/mon/FSCommands.cc MirrorHandlerEnable and the other MirrorHandler classes. */
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
 import { withFilesystem } from '../../map/fs-map/fs-map-change.ts'
 import type { MirrorInfo } from '../../map/fs-map/mirror-info.ts'

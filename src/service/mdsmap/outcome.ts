@@ -12,7 +12,7 @@ import { answer, done, failed } from '../reply.ts'
 export interface Outcome {
   readonly reply: CommandReply
   readonly pendings?: ServicePendings
-  /** For the cluster log. */
+  /** Lines for the cluster log. */
   readonly log?: readonly string[]
 }
 

@@ -21,7 +21,7 @@ type PoolUse = 'metadata' | 'default data' | 'more data'
 const APPLICATION = 'cephfs'
 const AUTOSCALE_ON = 2
 
-/** Why a pool belongs to others already. Ceph has these checks since release 18. */
+/** The refusal of a pool that another application or file system already uses. Ceph has these checks since release 18. */
 const whyTaken = (pool: Pool, name: string, mayShare: boolean): Outcome | undefined => {
   if (mayShare || pool.applicationMetadata.size === 0) return undefined
   const tags = pool.applicationMetadata.get(APPLICATION)
@@ -43,7 +43,7 @@ interface Permission {
   readonly overlay?: boolean
 }
 
-/** Why the pool cannot be used for `use`, or advice to print before the answer (may be empty). */
+/** Why the pool cannot be used for `use`, or advice to print before the reply (may be empty). */
 export const checkPool = (
   { committed, release }: Context,
   id: bigint,
@@ -104,7 +104,7 @@ const erasureProblem = (
     : undefined
 }
 
-/** Tags a pool as one of `fsName`; capabilities of clients refer to this tag. */
+/** Tags a pool as belonging to the file system `fsName`; capabilities of clients refer to this tag. */
 export const withPoolTagged = (
   context: Context,
   pendings: ServicePendings,
@@ -128,7 +128,7 @@ const METADATA_OPTIONS: readonly (readonly [string, PoolOptionValue])[] = [
   ['pg_autoscale_bias', { type: 'double', value: 4 }],
 ]
 
-/** Metadata is small and needed early: it recovers first, and has more placement groups than its size requires. */
+/** Metadata is small and needed early: it recovers first, and has more PGs than its size requires. */
 export const withMetadataOptions = (
   context: Context,
   pendings: ServicePendings,

@@ -1,5 +1,5 @@
 /**
- * Applies the state that a daemon requests: a step towards serving clients, the end of its rank, or a report that the
+ * Applies the state that a daemon requests: a step towards serving clients, that its rank has stopped, or a report that the
  * rank's metadata is damaged. No daemon can take over a damaged rank until it is repaired.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::prepare_beacon; src/mds/FSMap.cc FSMap::damaged.
@@ -29,7 +29,7 @@ export type StateChange =
   | {
       readonly _tag: 'Changed' | 'Left'
       readonly pendings: ServicePendings
-      /** For the cluster log. */
+      /** Lines for the cluster log. */
       readonly log: readonly string[]
     }
 
@@ -56,7 +56,7 @@ export const changeState = (
     return { _tag: 'Changed', pendings: withDamage(context, pendings, info), log: [] }
   if (!isTransition(info.state, state)) return REFUSED
   const { fsName, in: ranks } = known(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`).mdsMap
-  // Differs (safe): a rank with a standby-replay daemon can stop. Ceph 16's monitor may crash.
+  // Differs (safe): an MDS rank that has a standby-replay daemon can finish stopping; the monitor of Ceph 16 may crash then.
   if (state === MDS_STATE.STOPPED)
     return {
       _tag: 'Left',
@@ -76,7 +76,7 @@ export const changeState = (
   }
 }
 
-// The holder of the rank and its follower are both removed, no matter which of them reports the damage.
+// The holder of the rank and its standby-replay daemon are both removed, no matter which of them reports the damage.
 const withDamage = (context: Context, pendings: ServicePendings, { gid, rank }: MdsInfo): ServicePendings => {
   const { fscid, mdsMap } = known(filesystemOfDaemon(pendings.mdsmap.map, gid), `file system of MDS ${gid}`)
   const holder = holderOf(mdsMap, rank)

@@ -1,7 +1,7 @@
 /**
  * Reads an fsmap from the store.
  *
- * A new file system is stored without the inline data feature, which every daemon since release 14 knows. Every reader adds
+ * A new file system is stored without the inline data feature, which every daemon since release 14 supports. Every reader adds
  * the feature, so that the next epoch has it.
  * Source: ceph src/mds/MDSMap.cc MDSMap::decode.
  */

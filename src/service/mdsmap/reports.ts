@@ -2,7 +2,8 @@
  * The health reports and metadata of MDS daemons in the store.
  *
  * Keys: mds_health/GID = MDSHealth; mds_metadata/last_metadata = map u64 gid → map string → string.
- * Differs (safe): A new leader uses the stored health reports of MDS daemons. Ceph's uses those of its own last term, if any.
+ * Differs (safe): A new leader uses the MDS health reports that are in the store. A new Ceph leader uses the reports from the last
+ * time that it was the leader, if any.
  * Source: ceph src/mon/MDSMonitor.cc encode_pending, load_health, update_metadata, remove_from_metadata.
  */
 import * as E from 'fp-ts/lib/Either.js'

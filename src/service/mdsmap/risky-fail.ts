@@ -1,7 +1,8 @@
 /**
  * Daemons whose replacement takes long: the successor must read a long journal or fill a large cache before it serves.
  *
- * Differs (accepts): `mds fail` and `fs fail` need confirmation only for warnings of the daemons that they fail; in Ceph 18, of any.
+ * Differs (accepts): `mds fail` and `fs fail` need `--yes-i-really-mean-it` only if a daemon that they fail reports MDS_TRIM or
+ * MDS_CACHE_OVERSIZED. Ceph 18 needs it if any MDS does.
  * Source: ceph src/mon/FSCommands.cc FailHandler, src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import { SINCE } from '../../map/release-rule.ts'
@@ -9,10 +10,10 @@ import type { Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { type Outcome, refused } from './outcome.ts'
 
-// Numbers of MDS_TRIM and MDS_CACHE_OVERSIZED in a beacon.
+// The metric types of MDS_TRIM and MDS_CACHE_OVERSIZED in a beacon.
 const RISKY: ReadonlySet<number> = new Set([1, 11])
 
-/** Undefined when the daemons may be failed at once. */
+/** The refusal to fail daemons with these warnings without confirmation; undefined when the daemons may be failed. */
 export const whyNotFailed = (
   { committed, release }: Context,
   gids: Iterable<bigint>,

@@ -1,7 +1,7 @@
 /**
  * MDSMonitor: file systems, and the metadata servers (MDS) that serve them.
  *
- * Keys: mdsmap/N = FSMap; what daemons report, in reports.ts.
+ * Keys: mdsmap/N = FSMap; see reports.ts for the keys of the daemons' health reports and metadata.
  * Source: ceph src/mon/MDSMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -15,11 +15,11 @@ export interface MdsmapState extends Committed, MdsReports {
   readonly map: FsMap
 }
 
-/** What a leader remembers about daemons without committing it. */
+/** The leader's in-memory state about daemons, which is not committed. */
 interface MdsNotes {
   /** Global id → when its last beacon arrived, by `steadyMs`. */
   readonly beacons: ReadonlyMap<bigint, number>
-  /** When this leader last looked for silent daemons; 0 for never. */
+  /** When this leader last checked for beacon timeouts; 0 for never. */
   readonly tickMs: number
 }
 

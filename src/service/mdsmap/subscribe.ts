@@ -1,7 +1,7 @@
 /**
  * Subscriptions to file systems: `fsmap` sends the whole fsmap, `fsmap.user` the names of the file systems, `mdsmap.ID` the
- * map of one, and `mdsmap` that of the default one. A daemon that subscribes to `mdsmap` gets the map of the file system
- * that it serves; a standby gets a map that contains only itself.
+ * MDSMap of one file system, and `mdsmap` the MDSMap of the default file system. A daemon that subscribes to `mdsmap` gets the map of the
+ * file system that it serves; a standby gets a map that contains only itself.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::check_sub.
  */

@@ -11,8 +11,9 @@ import { MDS_STATE, type MdsInfo, mdsStateName } from '../../map/fs-map/mds-info
 import { countInState, isDegraded, isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import { SINCE } from '../../map/release-rule.ts'
 
-/** File systems are named up to this number, and daemons below the next one. */
+/** With more file systems than this, the summary counts them instead of naming them. */
 const FILESYSTEMS_NAMED_MAX = 3
+/** Daemons that hold a rank are named while there are fewer than this. */
 const DAEMONS_NAMED_BELOW = 5
 
 interface Served {
@@ -128,7 +129,7 @@ const conditionOf = ({ mdsMap }: Filesystem): 'failed' | 'recovering' | 'stopped
         ? 'stopped'
         : 'healthy'
 
-/** The `volumes:` line of the data part; empty without a file system. */
+/** The `volumes:` line in the `data:` section of `ceph status`; empty without a file system. */
 export const printFsSummary = (map: FsMap): string => {
   const all = [...map.filesystems.values()]
   if (all.length === 0) return ''

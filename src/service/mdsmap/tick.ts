@@ -1,7 +1,7 @@
 /**
- * Assigns daemons to ranks: replaces silent daemons (fail-over.ts), grows or shrinks file systems to max_mds, and lets
- * standbys take over failed ranks, or follow a rank where that is allowed. Leader only, at every tick and after every change
- * of the map.
+ * Assigns daemons to ranks: replaces daemons whose beacons have timed out (fail-over.ts), grows or shrinks file systems to max_mds, and
+ * lets standbys take over failed ranks, or become standby-replay daemons where that is allowed. Leader only, at every tick and after every
+ * change of the map.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::tick, check_health (as 16.2.15 has it), drop_mds, maybe_resize_cluster,
  *         maybe_promote_standby; src/mds/MDSMap.cc MDSMap::check_health.
@@ -39,7 +39,7 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
     : { _tag: 'Prepared', pendings: newPendings(pendings, after), effects: log, afterCommit: [] }
 }
 
-/** After an election, or a pause of this monitor, every daemon gets the full time again. */
+/** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every daemon starts again. */
 const withTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): MdsmapPending => {
   const { map, notes } = pending
   const pauseMs = 1000 * (options.float('mds_beacon_grace') - options.float('mds_beacon_interval'))
@@ -51,7 +51,7 @@ const withTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): Mdsm
   return { ...pending, notes: { tickMs: steadyMs, beacons: new Map(beacons) } }
 }
 
-/** Once a file system has had a standby, it always wants one. */
+/** Once a file system has had a standby, its unset standby_count_wanted becomes 1. */
 const wantStandby: Step = (_context, progress) =>
   overFilesystems(progress, (next, { fscid, mdsMap }) => {
     const map = mapOf(next)
@@ -61,7 +61,7 @@ const wantStandby: Step = (_context, progress) =>
       : next
   })
 
-/** Daemons that want to serve this file system (`mds_join_fs`) replace others, one at a time. */
+/** Standbys with a higher affinity for a file system (`mds_join_fs`) replace daemons with a lower one, one at a time. */
 const preferWilling: Step = (context, progress) =>
   overFilesystems(progress, (next, fs) => {
     const { fscid, mdsMap } = fs
@@ -110,7 +110,7 @@ const grow = (progress: Progress, fs: Filesystem): Progress => {
   return said(progress, withFsMap(progress.pendings, promote(map, standby.gid, fscid, rank)), text)
 }
 
-/** No followers are assigned while a rank recovers, because its journal may be in migration. */
+/** No standby-replay daemons are assigned while a rank recovers, because its journal may be in migration. */
 const assignFollowers: Step = (_context, progress) =>
   overFilesystems(progress, (next, { fscid, mdsMap }) => {
     if (!isJoinable(mdsMap) || !hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) || !isResizeable(mdsMap))
@@ -126,6 +126,6 @@ const assignFollowers: Step = (_context, progress) =>
     }, next)
   })
 
-// Differs (safe): Failed ranks of all file systems get standbys before any becomes a standby-replay daemon. Ceph serves the file
-// systems in turn, which can leave a later one offline.
+// Differs (safe): The failed ranks of all file systems are given to standbys before any standby becomes a standby-replay daemon. Ceph
+// handles one file system after another, which can leave a later one offline.
 const STEPS: readonly Step[] = [wantStandby, replaceSilent, preferWilling, resize, takeOver, assignFollowers]

@@ -1,8 +1,8 @@
 /**
  * State changes that a daemon may request. Only the monitors decide that it becomes a standby, takes over a rank or stops.
  *
- * Differs (refuses): an MDS may request only states that can follow its current one; Ceph checks only recovering ranks.
- * Source: ceph src/mds/MDSMap.cc MDSMap::state_transition_valid; the picture in src/mds/MDSMap.h.
+ * Differs (refuses): an MDS may request only a state that can follow its current state. Ceph checks this only for recovering ranks.
+ * Source: ceph src/mds/MDSMap.cc MDSMap::state_transition_valid; the state diagram in src/mds/MDSMap.h.
  */
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
 

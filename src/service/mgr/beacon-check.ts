@@ -1,8 +1,8 @@
 /**
  * Validates a manager's beacon. A beacon that breaks a rule changes nothing.
  *
- * Limits: NAME_CHARS_MAX of a name, CLIENTS_MAX clients, BYTES_MAX of each part that is kept.
- * Differs (refuses): invalid manager beacons are ignored, such as those in another manager's name.
+ * Limits: NAME_CHARS_MAX of a name, CLIENTS_MAX clients, BYTES_MAX of each part that is stored.
+ * Differs (refuses): an invalid manager beacon, such as one in the name of another manager, is logged and ignored.
  */
 import { type Writer, encoded } from '../../codec/writer.ts'
 import { encodeStringMap } from '../../codec/type/string-map.ts'

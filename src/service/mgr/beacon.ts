@@ -1,5 +1,5 @@
 /**
- * Every two seconds a manager reports that it is alive, and what it offers. The first manager becomes active, the others
+ * Every two seconds a manager reports that it is alive, and which modules and services it has. The first manager becomes active, the others
  * become standbys.
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::preprocess_beacon, prepare_beacon.
@@ -23,7 +23,7 @@ interface Heard<T> {
 }
 
 /**
- * For a manager that was replaced, and so is blocklisted: it restarts when it gets a map without itself.
+ * The map for a manager that was replaced, and so is blocklisted: a manager restarts when it gets a map that does not contain it.
  * Source: ceph src/mgr/MgrStandby.cc MgrStandby::handle_mgr_map.
  */
 const NULL_MAP = { ...EMPTY_MGR_MAP, epoch: 0xffff_ffff }
@@ -36,7 +36,7 @@ export const prepareBeacon = (
 ): UpdateResult => {
   const notSender = whyNotSender(context, pendings.mgr.map, request.session, m)
   if (notSender !== undefined) return notBelieved(request, notSender)
-  // Differs (safe): A late beacon of a replaced manager leaves its successor of the same name alone. Ceph drops the successor.
+  // Differs (safe): A late beacon of a replaced manager does not affect a successor with the same name. Ceph drops the successor.
   if (m.available && m.gid !== pendings.mgr.map.activeGid)
     return {
       _tag: 'Answered',
@@ -79,7 +79,8 @@ const dropEarlier = (context: Context, { mgr, osdmap }: ServicePendings, m: MMgr
 
 const hear = (context: Context, mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => {
   if (mgr.map.activeGid === m.gid) return hearActive(mgr, m)
-  // Differs (timing): After `mgr set down true`, a standby leaves the map at its beacon; in Ceph, with the next change after it.
+  // Differs (timing): After `mgr set down true`, a standby is removed from the mgrmap at its next beacon. In Ceph the removal
+  // takes effect only with the next change of the mgrmap after that beacon.
   if (isMgrDown(mgr.map))
     return { now: mgr.map.standbys.has(m.gid) ? dropStandby(mgr, m.gid) : mgr, effects: [] }
   return mgr.map.activeGid === 0n ? activate(context, mgr, m) : hearStandby(mgr, m)
@@ -103,7 +104,7 @@ const hearActive = (mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => {
     availableModules: m.modules,
   })
   return {
-    // The manager sends its commands until the map says that it is available.
+    // The manager sends its commands until the mgrmap marks it as available.
     now:
       becomesAvailable && m.commandDescs.length > 0 ? { ...changed, commandDescs: m.commandDescs } : changed,
     effects: becomesAvailable ? [clusterLog('info', `Manager daemon ${m.name} is now available`)] : [],

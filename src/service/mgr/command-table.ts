@@ -1,6 +1,6 @@
 /**
- * The manager's commands, which monitors assume until an active manager has sent its own table. They are facts of Ceph that
- * clients compare word for word. tools/capture/command-table.ts generated the table of 16.2.15; changes of later releases are
+ * The manager's commands, which monitors assume until an active manager has sent its own table. They must equal Ceph's, because
+ * clients compare them verbatim. tools/capture/command-table.ts generated the table of 16.2.15; changes of later releases are
  * marked in it, as in the signatures of the monitor's own commands.
  *
  * Source: ceph src/mgr/MgrCommands.h, src/mon/MgrMonitor.cc create_initial.
@@ -33,5 +33,5 @@ export const mgrCommands = (release: number): readonly MonCommand[] =>
       flags: BigInt(flags),
     }))
 
-/** Of release 16. */
+/** The manager's commands in release 16. */
 export const MGR_COMMAND_TABLE = mgrCommands(RELEASE.pacific)

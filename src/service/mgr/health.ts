@@ -1,8 +1,8 @@
 /**
- * MGR_DOWN: a cluster with OSDs has no active manager. A new cluster gets some time first.
+ * MGR_DOWN: a cluster with OSDs has no active manager. A new cluster has a grace period, mon_mgr_mkfs_grace.
  *
- * Differs (timing): a cluster that never had a manager gets one mgrmap with MGR_DOWN; Ceph proposes one per tick after the grace
- * period.
+ * Differs (timing): in a cluster that never had a manager, one new mgrmap epoch raises MGR_DOWN after the grace period. Ceph
+ * proposes a new epoch at every tick from then on.
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::should_warn_about_mgr_down, encode_pending, tick.
  */
 import { msOfUtime } from '../../codec/type/utime.ts'

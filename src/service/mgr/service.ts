@@ -1,7 +1,8 @@
 /**
- * MgrMonitor: which manager daemon is active, and what it offers.
+ * MgrMonitor: which manager daemon is active, and its modules, services and commands.
  *
- * Keys: mgr/N = MgrMap; mgr/ever_had_active_mgr = 1 once there was one; mgr_command_descs/"" = vector of MonCommand; mgr_metadata/NAME = map string → string.
+ * Keys: mgr/N = MgrMap; mgr/ever_had_active_mgr = 1 once a manager has been active;
+ *       mgr_command_descs/"" = vector of MonCommand; mgr_metadata/NAME = map string → string.
  * Source: ceph src/mon/MgrMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -148,7 +149,7 @@ export const mgrService: PaxosService<'mgr'> = {
   },
   subscriptions: new Map([
     ['mgrmap', [READ_MON]],
-    // Sent by a timer, not by commits: monitor/mgr-digest.ts.
+    // Sent by a timer, not by commits: monitor/session/mgr-digest.ts.
     ['mgrdigest', [READ_MON]],
   ]),
   subscribe: (context, _session, { what, start }) => {

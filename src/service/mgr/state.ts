@@ -17,11 +17,11 @@ export interface MgrState extends Committed {
   readonly metadata: ReadonlyMap<string, StringMap>
 }
 
-/** What a leader remembers about managers without committing it. */
+/** The leader's in-memory state about managers, which is not committed. */
 export interface MgrNotes {
   /** Global id → when its last beacon arrived, by `steadyMs`. */
   readonly beacons: ReadonlyMap<bigint, number>
-  /** When this leader last looked for silent managers. */
+  /** When this leader last checked for beacon timeouts. */
   readonly tickMs: number
 }
 

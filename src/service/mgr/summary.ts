@@ -17,7 +17,7 @@ export const mgrSummaryJson = (map: MgrMap): JsonRecord => ({
 // eslint-disable-next-line no-restricted-syntax -- The map has the time of day.
 const since = (ms: number, now: number): string => `since ${printTimespan(Math.max(0, now - ms))}`
 
-/** `now` in ms. */
+/** The managers in one line. `now` is in milliseconds since 1970. */
 export const printMgrSummary = (map: MgrMap, now: number): string => {
   const changed = map.activeChange.sec === 0 ? undefined : since(msOfUtime(map.activeChange), now)
   const active =

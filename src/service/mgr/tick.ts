@@ -1,5 +1,5 @@
 /**
- * Replaces managers that are silent, and notices when a new cluster's first manager is overdue. Leader only.
+ * Replaces managers whose beacons have timed out, and raises MGR_DOWN when a new cluster's first manager is overdue. Leader only.
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::tick, on_active; options mon_mgr_beacon_grace, mgr_tick_period.
  */
@@ -27,7 +27,7 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
   }
 }
 
-/** After an election, or a pause of this monitor, every manager gets the full time again. */
+/** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every manager starts again. */
 const noteTime = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
   const { map, notes } = mgr
   const graceMs = options.ms('mon_mgr_beacon_grace')
@@ -66,7 +66,7 @@ const promoted = (context: Context, mgr: MgrPending): Pick<Dropped, 'mgr' | 'eff
   return { mgr: next, effects: promotionLog(mgr, next) }
 }
 
-// Its new name is `orchestrator`, which is always on.
+// This module's new name is `orchestrator`, which is always on.
 const RENAMED_MODULE = 'orchestrator_cli'
 
 const dropRenamedModule = (mgr: MgrPending): MgrPending =>
@@ -74,7 +74,7 @@ const dropRenamedModule = (mgr: MgrPending): MgrPending =>
     ? withMap(mgr, { modules: new Set([...mgr.map.modules].filter((name) => name !== RENAMED_MODULE)) })
     : mgr
 
-/** Whether the first manager of a new cluster is overdue, and the stored health checks do not say so yet. */
+/** Whether the first manager of a new cluster is overdue, and the stored health checks do not report that yet. */
 const isFirstMissed = (context: Context, mgr: MgrPending): boolean => {
   const { map, everHadActive } = context.committed.mgr
   if (map.available || everHadActive || storedHealth(context.store, 'mgr').size > 0) return false

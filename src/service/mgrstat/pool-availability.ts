@@ -1,8 +1,9 @@
 /**
  * How long each pool was available, counted from one report of the manager to the next while enable_availability_tracking is
- * set. A pool is unavailable when one of its placement groups is not active or has lost objects.
+ * set. A pool is unavailable when one of its PGs is not active or has lost objects.
  *
- * Differs (output): pool availability carries fractions of seconds to the next report; Ceph drops them.
+ * Differs (output): a pool's uptime and downtime counters carry fractions of a second over from one manager report to the next.
+ * Ceph drops the fractions.
  * Source: ceph src/mon/MgrStatMonitor.cc MgrStatMonitor::calc_pool_availability.
  */
 import type { PoolAvailabilities, PoolAvailability } from '../../codec/type/pool-availability.ts'

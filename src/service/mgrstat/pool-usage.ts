@@ -13,13 +13,13 @@ import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 import type { PoolStat } from '../../map/pg-map-digest/pool-stat.ts'
 import { SINCE } from '../../map/release-rule.ts'
 
-/** Bytes. */
+/** Sizes are in bytes. */
 export interface PoolUsage {
   readonly storedData: bigint
   readonly storedOmap: bigint
   readonly usedData: bigint
   readonly usedOmap: bigint
-  /** With all copies. */
+  /** Raw size, which includes replicas and erasure-coding overhead. */
   readonly storedRaw: bigint
   readonly availRaw: bigint
   /** How much users may still store. */

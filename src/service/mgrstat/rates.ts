@@ -1,5 +1,5 @@
 /**
- * The cluster's activity: objects that lack copies, recovery, and the I/O of clients and cache tiers.
+ * The cluster's activity: degraded, misplaced and unfound objects, recovery, and the I/O of clients and cache tiers.
  *
  * Source: ceph src/mon/PGMap.cc recovery_summary, recovery_rate_summary, client_io_rate_summary,
  * cache_io_rate_summary.
@@ -29,7 +29,7 @@ export const lackingJson = (digest: PgMapDigest): JsonRecord =>
     lacking(digest).flatMap(({ word, count, total }): readonly (readonly [string, Json])[] => [
       [`${word}_objects`, count],
       [`${word}_total`, total],
-      // From the percentage, for the same last digit as in Ceph.
+      // Computed from the percentage, so that the last digit is rounded as in Ceph.
       [`${word}_ratio`, jsonFloat(((Number(count) / Number(total)) * 100) / 100)],
     ]),
   )

@@ -1,5 +1,5 @@
 /**
- * The active manager's report, every two seconds: the sums of all placement groups, health checks, services, and the
+ * The active manager's report, every two seconds: the summed statistics of all PGs, health checks, services, and the
  * progress of long-running work. It is accepted as a whole or not at all.
  *
  * Limits: BYTES_MAX of each part.

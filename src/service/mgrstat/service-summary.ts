@@ -1,5 +1,5 @@
 /**
- * Daemons that the cluster knows of through its manager (rgw, iscsi, nfs, …), in `ceph status`.
+ * The daemons of the manager's service map (rgw, iscsi, nfs, …), in `ceph status`.
  *
  * Source: ceph src/mgr/ServiceMap.cc Service::get_summary, get_task_summary, dump; src/mon/Monitor.cc get_cluster_status.
  */
@@ -12,7 +12,7 @@ import type { Service, ServiceDaemon, ServiceMap } from '../../map/service-map.t
 /** The cluster's own daemons, which have separate lines. */
 const CEPH_DAEMONS: ReadonlySet<string> = new Set(['osd', 'client', 'mon', 'mds', 'mgr'])
 
-/** The services besides those, by name. */
+/** The services that are not in `CEPH_DAEMONS`, sorted by name. */
 export const otherServices = ({ services }: ServiceMap): readonly (readonly [string, Service])[] =>
   sortedEntries(services, byBytes).filter(([name]) => !CEPH_DAEMONS.has(name))
 

@@ -6,7 +6,7 @@ import { usedRaw } from '../../map/pg-map-digest/store-statfs.ts'
 import { lackingJson, printLacking, printRates, ratesJson } from './rates.ts'
 import { pgStateName } from '../../map/pg-map-digest/pg-state.ts'
 
-/** States and their numbers of placement groups, the largest number first. */
+/** PG states and their PG counts, the largest count first. */
 const byCount = (digest: PgMapDigest): readonly (readonly [state: bigint, count: number])[] =>
   [...digest.numPgByState].sort(([, a], [, b]) => b - a)
 

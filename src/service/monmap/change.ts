@@ -1,7 +1,8 @@
 /**
- * Shared by the commands that change the monmap. The old quorum commits the change and replies; then it ends.
+ * Shared by the commands that change the monmap. The old quorum commits the change and replies; then a new election starts.
  *
- * Differs (safe): Ceph 16 acknowledges a change of the monmap before it is proposed, and may lose it.
+ * Differs (safe): a command that changes the monmap gets its reply after the change is committed. Ceph 16 replies before the change
+ * is proposed, and may then lose the change.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
 import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../map/mon-map/mon-map.ts'
@@ -16,8 +17,8 @@ export const withMonmap = (pending: MonmapPending, change: (map: MonMap) => MonM
 })
 
 /**
- * Differs (safe): A change after which every monitor is a disallowed leader is refused. Ceph accepts such a
- * `mon set_new_tiebreaker`, and loses its quorum.
+ * Differs (safe): A monmap change after which every monitor would be a disallowed leader is refused. Ceph accepts a
+ * `mon set_new_tiebreaker` with that effect, and loses its quorum.
  */
 export const noLeaderProblem = (map: MonMap): CommandReply | undefined =>
   map.strategy !== ELECTION_STRATEGY.classic &&

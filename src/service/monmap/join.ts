@@ -1,5 +1,5 @@
 /**
- * MMonJoin: a monitor that found the quorum and is missing from the monmap, or is there without an address or with another CRUSH
+ * MMonJoin: sent by a monitor that found the quorum and is missing from the monmap, or is there without an address or with another CRUSH
  * location.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::preprocess_join, prepare_join.

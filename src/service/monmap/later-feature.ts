@@ -1,6 +1,6 @@
 /**
- * Monitor features that came with a later version of a release. Monclave's monitors do not offer them before the monmap has
- * them, so the quorum's common features do not say whether all members know one. Their metadata does.
+ * Monitor features that were added in a point release. Monclave's monitors do not advertise such a feature before the monmap has
+ * it, so the quorum's common features do not show whether all members support it. The members' metadata is used instead.
  *
  * Source: ceph doc/releases/squid.rst, tentacle.rst.
  */
@@ -24,7 +24,7 @@ const FIRST_VERSIONS: ReadonlyMap<bigint, ReadonlyMap<number, Version>> = new Ma
   [MON_FEATURE.nvmeofBeaconDiff, new Map([[RELEASE.tentacle, [20, 2, 4]]])],
 ])
 
-/** Whether all monitors are in the quorum and know `feature`, a later one of the cluster's release. */
+/** Whether all monitors are in the quorum and support `feature`, which a point release of the cluster's release added. */
 export const isKnownToAll = (context: Context, feature: bigint): boolean => {
   const { quorum, release } = context
   return (

@@ -1,15 +1,15 @@
 /** CRUSH locations of monitors, as commands write them: `datacenter=east rack=r1`. */
 
 /**
- * Type → name, up to the first word that is not a pair; empty if that is the first one.
+ * Type → name, up to the first argument that is not a `type=name` pair; empty if the very first argument is not.
  *
- * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::parse_loc_map, whose failure its callers see by the empty map.
+ * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::parse_loc_map, whose callers detect a failure by the empty map.
  */
 export const parseLocation = (words: readonly string[]): ReadonlyMap<string, string> => {
   const place = new Map<string, string>()
   for (const word of words) {
     const at = word.indexOf('=')
-    // The pairs before a bad word count.
+    // The pairs before an invalid argument are kept.
     if (at < 0 || at === word.length - 1) break
     place.set(word.slice(0, at), word.slice(at + 1))
   }

@@ -1,11 +1,12 @@
 /**
- * Commits the addresses of monitors that have moved (monitor/quorum/move.ts), and keeps track of what a move leaves behind.
+ * Commits the addresses of monitors that have moved (monitor/quorum/move.ts), and tracks their former addresses and the OSDs that have not
+ * reconnected.
  *
- * Running daemons and clients know only the monmap that they have, so nobody can tell them the new addresses. They come along
- * when they reach a monitor at a former address: it sends the new monmap, and they connect again.
+ * Running daemons and clients have only the old monmap, so they cannot learn the new addresses by themselves. They recover
+ * when they reach a monitor at a former address: that monitor sends the new monmap, and they reconnect.
  *
- * Keys: the config-key `monclave/moved`. It names monmaps and not their addresses, so that the right to set config-keys is
- *       none to make monitors listen at other ports.
+ * Keys: the config-key `monclave/moved`. It lists monmap epochs instead of addresses, so that a client that may set config-keys
+ *       cannot make monitors listen on arbitrary ports.
  * Source: ceph src/mon/MonClient.cc MonClient::handle_monmap, build_initial_monmap.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -33,12 +34,12 @@ const Moved = t.type({
   until: t.string,
   /** Epochs of the monmaps with the former addresses. */
   monmaps: t.readonlyArray(t.number),
-  /** Those that ran during the move, and have not been heard since. */
+  /** The OSDs that were up during the move, and have not sent a beacon since. */
   osds: t.readonlyArray(t.number),
 })
 type Moved = t.TypeOf<typeof Moved>
 
-/** Undefined when there is no record, or it has expired or is none. */
+/** Undefined when there is no record, or it has expired or is malformed. */
 const movedIn = (store: StoreView, now: number): Moved | undefined => {
   const bytes = store.get(KV_PREFIX, MOVED_KEY)
   if (bytes === undefined) return undefined
@@ -49,7 +50,7 @@ const movedIn = (store: StoreView, now: number): Moved | undefined => {
     : undefined
 }
 
-/** The addresses that monitors had before they moved, and that none has now. */
+/** The addresses that monitors had before they moved, and that no monitor has now. */
 export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): EntityAddrvec =>
   (movedIn(store, now)?.monmaps ?? []).slice(-MONMAPS_MAX).flatMap((epoch) => {
     const bytes = store.get('monmap', String(epoch))
@@ -64,7 +65,7 @@ const recording = (pendings: ServicePendings, moved: Moved): Pick<ServicePending
   kv: withChanges(pendings.kv, [[MOVED_KEY, Buffer.from(JSON.stringify(moved))]]),
 })
 
-/** On the leader, at each tick and when it learns of a move. */
+/** Commits new addresses, and removes reconnected OSDs from the record. Runs on the leader, at each tick and when it learns of a move. */
 export const followMoves = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   if (context.moves.size > 0 && !pendings.monmap.isChanged) return commitMoves(context, pendings)
   const moved = movedIn(context.store, context.now)
@@ -87,7 +88,7 @@ const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult 
   const { moves, monmap, quorum, committed, store, now } = context
   const before = movedIn(store, now)
   const { map } = committed.osdmap
-  // As long as one member of the quorum is where it was, everybody finds it.
+  // As long as one member of the quorum keeps its address, all daemons and clients can still reach the quorum.
   const isOneLeft = quorum.ranks.some((rank) => !moves.has(monmap.ranks[rank] ?? ''))
   const osds = isOneLeft ? (before?.osds ?? []) : osdIds(map).filter((osd) => osdIsUp(map, osd))
   const monmaps = [...(before?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
@@ -103,7 +104,7 @@ const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult 
   }
 }
 
-/** MON_MOVED: OSDs that still look for the monitors where they were. */
+/** MON_MOVED: OSDs that still look for the monitors at their former addresses. */
 export const movedHealth = (
   context: Context,
   pendings: ServicePendings,
@@ -116,7 +117,7 @@ export const movedHealth = (
   const detail = [
     `restart ${names.join(' ')}${more}`,
     'managers, metadata servers and clients that ran during the move need a restart too',
-    "or give a monitor's machine one of the former addresses as well: then all come along by themselves",
+    "or give a monitor's machine one of the former addresses as well: then all of them reconnect without a restart",
   ]
   const summary = `${osds.length} ${osds.length === 1 ? 'OSD has' : 'OSDs have'} not found the monitors at their new addresses`
   return [['MON_MOVED', { severity: HEALTH.WARN, summary, detail, count: BigInt(osds.length) }]]

@@ -1,6 +1,6 @@
 /**
- * How a cluster moves to a newer release. Each Ceph monitor offers its own release, and the monmap follows the oldest one as
- * soon as all monitors are in the quorum. Monclave's monitors offer the cluster's release until `mon set-min-release` raises
+ * How a cluster moves to a newer release. Each Ceph monitor advertises its own release, and the monmap follows the oldest one as
+ * soon as all monitors are in the quorum. Monclave's monitors advertise the cluster's release until `mon set-min-release` raises
  * it.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::apply_mon_features.
@@ -14,7 +14,7 @@ import { withMonmap } from './change.ts'
 export const isWhole = ({ monmap, quorum }: Pick<Context, 'monmap' | 'quorum'>): boolean =>
   quorum.ranks.length === monmap.ranks.length
 
-/** When all monitors are in the quorum, proposes the release and features that all offer and the monmap lacks. */
+/** When all monitors are in the quorum, proposes the release and features that all of them advertise and the monmap lacks. */
 export const followQuorum = (context: Context, { monmap }: ServicePendings): UpdateResult | undefined => {
   const { quorum } = context
   const { persistentFeatures, minMonRelease } = context.monmap

@@ -1,7 +1,7 @@
 /**
  * MonmapMonitor: the cluster's monitors. Its first version turns the map of mkfs into epoch 1, with all features on.
  *
- * Keys: monmap/N = MonMap; monitor/cluster_fingerprint with the first.
+ * Keys: monmap/N = MonMap; monitor/cluster_fingerprint, written with the first version.
  * Source: ceph src/mon/MonmapMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'

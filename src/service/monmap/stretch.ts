@@ -39,10 +39,11 @@ export const siteProblem = (map: MonMap, tiebreaker: string, divider: string): C
 }
 
 /**
- * Why monitor `name`, as it is in `map`, cannot be a member of a stretched cluster; undefined when it can, and without stretch
- * mode.
+ * Why monitor `name`, as it is in `map`, cannot be a member of a stretch cluster; undefined when it can, or when stretch
+ * mode is off.
  *
- * Differs (safe): Ceph accepts a location without a site, and a tiebreaker at a data site. Its leaders then abort at the next
+ * Differs (safe): in stretch mode, a monitor's location must name a site, and the tiebreaker must not be at a data site; otherwise
+ * `mon add`, `mon set_location` and the monitor's request to join are refused. Ceph accepts both, and its leader then aborts at the next
  * election or site loss.
  * Source: ceph src/mon/Monitor.cc Monitor::do_stretch_mode_election_work, trigger_degraded_stretch_mode.
  */

@@ -3,8 +3,8 @@
  * leaves the map as it was created, and keeps what another monitor has added to it.
  *
  * Keys:    nvmeofgw/N = NVMeofGwMap.
- * Differs (refuses): NVMe-oF gateways cannot be created, and their beacons are ignored. A cluster with gateways cannot be joined
- * or taken over.
+ * Differs (refuses): NVMe-oF gateways cannot be created, and their beacons are ignored. This monitor refuses to join a cluster
+ * that has gateways, or to replace one of that cluster's monitors.
  * Source:  ceph src/mon/NVMeofGwMon.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'

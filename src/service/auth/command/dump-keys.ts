@@ -33,7 +33,7 @@ const secretJson = ({ name, auth }: KeyEntry): Json => ({
     pending_key: typeJson(auth.pendingKey ?? NO_KEY),
     caps: sortedEntries(auth.caps, byBytes).map(([service, caps]) => ({
       service_name: service,
-      // As stored, with the text's length in front.
+      // The capability is printed as it is stored, with its length prefix.
       access_spec: textOf(caps),
     })),
   },

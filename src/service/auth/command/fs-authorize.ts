@@ -29,7 +29,7 @@ interface Grant {
   readonly rootSquash: boolean
 }
 
-// A grant has two words, or three when the third is `root_squash`. A single word left at the end is ignored.
+// A grant is two arguments, or three when the third is `root_squash`. A single argument left at the end is ignored.
 const grantsOf = (words: readonly string[]): readonly Grant[] => {
   const [path, flags, third] = words
   if (path === undefined || flags === undefined) return []
@@ -37,7 +37,8 @@ const grantsOf = (words: readonly string[]): readonly Grant[] => {
   return [{ path, flags, rootSquash }, ...grantsOf(words.slice(rootSquash ? 3 : 2))]
 }
 
-// Differs (output): in every release, `fs authorize` refuses flags such as `w`, `rs` and `rwpp` in the words of release 16.
+// Differs (output): when `fs authorize` refuses permission flags such as `w`, `rs` or `rwpp`, the error message is that of
+// Ceph 16, whichever release the cluster runs.
 const flagsProblem = (flags: string, release: number): string | undefined => {
   if (flags === '*' && release >= SINCE.freerMdsCaps) return undefined
   if (flags !== 'r' && !flags.startsWith('rw')) return "Permission flags must start with 'r' or 'rw'."

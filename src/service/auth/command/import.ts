@@ -1,8 +1,8 @@
 /**
  * `auth import -i <keyring>`: adds or replaces every entity of a keyring.
  *
- * Differs (refuses): `auth import` adds nothing if an entity has no capabilities; Ceph fails after adding earlier entities. An
- * empty keyring is answered at once; Ceph awaits another commit.
+ * Differs (refuses): `auth import` imports nothing if any entity of the keyring has no capabilities; Ceph adds the entities before
+ * that one and then fails. For an empty keyring the reply is sent at once; Ceph waits for the next commit.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { addEntity, entriesInOrder } from '../../../auth/key-server-data.ts'

@@ -28,7 +28,7 @@ export const authWipeRotatingServiceKeys = serviceCommand({
   update: (context, pendings, request) => {
     const { keys, lastCommitted } = context.committed.auth
     const ciphers = ciphersOf(context)
-    // Without a policy, the monmap cannot tell clients to fetch new tickets.
+    // A monmap without a cipher policy has no auth_epoch, so clients cannot be made to fetch new tickets.
     if (ciphers === undefined) return answered(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
     const kept = [...keys.rotating].filter(([service]) => service === ENTITY_TYPE.auth)
     const rotating = known(

@@ -1,5 +1,5 @@
 /**
- * `config assimilate-conf`: stores those options of a ceph.conf that it can, and returns the rest.
+ * `config assimilate-conf`: moves the options of a ceph.conf into the configuration database, and returns those that it cannot store.
  *
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command.
  */
@@ -42,7 +42,7 @@ interface Setting {
   readonly value: string | undefined
 }
 
-/** In the order of their names. */
+/** The sections of the file, sorted by name. */
 type Sections = readonly (readonly [name: string, readonly Setting[]])[]
 
 function* sectionsOf(context: Context, input: Buffer): Work<E.Either<string, Sections>> {

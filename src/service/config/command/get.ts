@@ -41,7 +41,8 @@ export const configGet = serviceCommand({
   },
 })
 
-// Differs (output): `config get osd` applies no device class; Ceph applies that of osd.0.
+// Differs (output): `config get osd`, without an OSD id, ignores values that are limited to a device class. Ceph applies the
+// device class of osd.0.
 const valuesOf = (context: Context, entity: EntityName, who: string): ReadonlyMap<string, EntityValue> => {
   const { crush } = context.committed.osdmap.map
   const place =
@@ -49,7 +50,8 @@ const valuesOf = (context: Context, entity: EntityName, who: string): ReadonlyMa
   return entityConfig(context.committed.config.map, crush, entity, place)
 }
 
-// Differs (output): `config get` of Ceph 20.2.4 lists values with the sections, masks and flags of other options.
+// Differs (output): `config get WHO` shows each value with its own section, mask and flags. Ceph 20.2.4 shows those of other
+// options.
 const rowJson = (context: Context, { value, section, mask, name }: EntityValue) => ({
   value,
   section,

@@ -25,7 +25,7 @@ export const configRm = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { who, name: typed } }) => {
     const name = optionNameOf(typed)
-    // A monitor of Ceph before 20.2.3 may have stored the target with its blanks.
+    // A Ceph monitor before 20.2.3 may have stored the target without trimming its white space.
     const asWritten = parseTarget(who)
     const isStored = asWritten !== undefined && hasValue(context.committed.config.map, asWritten, name)
     const target = isStored ? asWritten : typedTarget(who)

@@ -29,7 +29,8 @@ export const configSet = serviceCommand({
   },
 })
 
-// The value is stored nevertheless: Ceph's own monitors and other daemons may use it.
+// A note for path options that Monclave does not take from the database. The value is stored anyway: Ceph's own monitors and other
+// daemons may use it.
 const noteFor = ({ section }: ConfigTarget, name: string): string =>
   MONITOR_PATH_OPTIONS.has(name) && /^(|global|mon|mon\..*)$/.test(section)
     ? `${name} is stored, but ${OWN_PATH_REMEDY}`
@@ -45,7 +46,7 @@ export const specialOption = (name: string): CommandReply =>
 const normalizedValue = (context: Context, name: string, text: string): E.Either<CommandReply, string> => {
   const option = findOption(context, name)
   if (option === undefined) return E.left(failed(ERRNO.EINVAL, `unrecognized config option '${name}'`))
-  // In ceph.conf, an empty text is the blank address.
+  // An empty string parses as the blank address, which ceph.conf allows; `config set` refuses it.
   const isEmptyAddr = text === '' && (option.type === 'addr' || option.type === 'addrvec')
   const value = isEmptyAddr ? E.left('') : parseOptionValue(option, text)
   if (E.isLeft(value))

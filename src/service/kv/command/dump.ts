@@ -1,5 +1,5 @@
 /**
- * `config-key dump [prefix]`. The keys are read in several steps. Then the changes since the first of them are applied, so the dump
+ * `config-key dump [prefix]`. The keys are read in several steps. Then the changes committed since the first step are applied, so the dump
  * shows one version.
  *
  * Limit: ANSWER_BYTES_MAX of keys and values, including binary values, which are not shown.
@@ -18,7 +18,7 @@ import { changedBetween } from '../changed.ts'
 import { ANSWER_BYTES_MAX, answerBytesOf, keysFrom, listOutput } from '../keys.ts'
 import type { KvChanges } from '../state.ts'
 
-// Printable ASCII, tab and line end; everything else is not shown.
+// A value is shown only if it consists of printable ASCII, tabs and newlines.
 const isText = (value: Buffer): boolean => /^[\t\n\x20-\x7e]*$/.test(value.toString('latin1'))
 
 const shown = (value: Buffer): string =>
@@ -55,7 +55,7 @@ function* dumped(command: Command, prefix: string): StoreWork<CommandReply> {
 const tooMany = (prefix: string): CommandReply =>
   failed(
     ERRNO.E2BIG,
-    `keys that start with '${prefix}' and their values are too many for one answer; name a longer prefix, or list the keys with 'config-key ls'`,
+    `keys that start with '${prefix}' and their values are too many for one reply; name a longer prefix, or list the keys with 'config-key ls'`,
   )
 
 export const configKeyDump = serviceCommand({

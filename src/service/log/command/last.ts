@@ -1,5 +1,6 @@
 /**
- * `log last [num] [level] [channel]`. When the lines are in the store, `num` also counts lines of lower levels.
+ * `log last [num] [level] [channel]`. When each line has its own key in the store (from release 17 on), `num` also counts lines of lower
+ * levels.
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::preprocess_command.
  */
@@ -72,8 +73,8 @@ const channelOf = (summary: LogSummary, channel: string): readonly LogEntry[] =>
     : (summary.tailByChannel.get(channel) ?? []).map(([, entry]) => entry)
 
 /**
- * The last `num` lines of a level, oldest first. Like Ceph, it steps back one line too far, so it also returns the line
- * right before them when that line is of the level.
+ * The last `num` lines of at least `priority`, oldest first. As in Ceph, the search goes back one line too far, so the line
+ * right before them is returned too if its priority is high enough.
  */
 const lastOf = (entries: readonly LogEntry[], num: number, priority: number): readonly LogEntry[] => {
   let from = entries.length - 1

@@ -1,8 +1,8 @@
 /**
  * `log <text>…`: writes a line to the cluster log, in the name of the client.
  *
- * Differs (safe): `log` always uses level info. Ceph 16.2.15 reads an undeclared field `level`; an unknown value aborts every
- * monitor, again after each restart.
+ * Differs (safe): `ceph log` always logs at level info. Ceph 16.2.15 reads an undeclared field `level` of the command; an unknown
+ * value there aborts every monitor, and does so again after each restart.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::prepare_command.
  */
 import { utimeOfMs } from '../../../codec/type/utime.ts'

@@ -1,5 +1,5 @@
 /**
- * `fs compat NAME SUBOP FEATURE [TEXT]`: changes the formats that a file system uses.
+ * `fs compat NAME SUBOP FEATURE [TEXT]`: adds a feature to a file system's compat set, or removes one.
  *
  * Source: ceph src/mon/FSCommands.cc CompatSetHandler.
  */
@@ -28,7 +28,7 @@ export const fsCompat = filesystemCommand({
     if (subop === undefined)
       return refused(ERRNO.EINVAL, `subop \`${word}' not recognized. Must be one of: ${SUBOPS.join(',')}`)
     if (feature <= 0 || feature > FEATURE_MAX) return refused(ERRNO.EINVAL, 'Invalid feature')
-    // Even a daemon that only follows a rank must know every format.
+    // No daemon may be attached: even a standby-replay daemon must support every feature.
     if (fs.mdsMap.mdsInfo.size > 0)
       return refused(ERRNO.EBUSY, 'file system must be failed or down; use `ceph fs fail` to bring down')
     const { compat } = fs.mdsMap

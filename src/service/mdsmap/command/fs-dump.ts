@@ -1,7 +1,8 @@
 /**
  * `fs dump [epoch]`.
  *
- * Differs (output): `fs dump` hides file systems that the key may not see in older epochs too.
+ * Differs (output): `fs dump EPOCH` hides the file systems that the client's capabilities do not allow it to see, in older epochs
+ * as well as in the current one.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command; src/mds/FSMap.cc dump, print.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -33,7 +34,7 @@ export const fsDump = serviceCommand({
   },
 })
 
-// Epoch 0 is the newest.
+// Epoch 0 stands for the newest map.
 const mapAt = ({ committed, store }: Context, epoch: number): FsMap | undefined => {
   if (epoch === 0) return committed.mdsmap.map
   const bytes = store.get('mdsmap', String(epoch))

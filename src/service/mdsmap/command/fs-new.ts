@@ -2,7 +2,7 @@
  * `fs new NAME METADATA DATA`: creates a file system in two pools; standby daemons, if there are any, get its ranks.
  *
  * Limits: FILESYSTEMS_MAX file systems.
- * Differs (refuses): a cluster has at most 256 file systems, with ids from 1 to 2^30.
+ * Differs (refuses): `fs new` refuses to create more than 256 file systems, and an `--fscid` outside the range 1 to 2^30.
  * Source: ceph src/mon/FSCommands.cc FsNewHandler; src/mds/FSMap.cc FSMap::create_filesystem.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -97,7 +97,7 @@ const refusalOf = (context: Context, map: FsMap, args: Args, wanted: Wanted): Ou
   return countRefusal(map) ?? overlayRefusal(context, map, args, wanted) ?? idRefusal(map, wanted, force)
 }
 
-/** `words` starts with `set`: `set max_mds 2`. */
+/** Checks the trailing arguments of `fs new`, which are `set` and pairs of variable and value: `set max_mds 2`. */
 const pairsProblem = (words: readonly string[]): Outcome | undefined => {
   if (words.length === 0) return undefined
   if (words[0] !== 'set') return refused(ERRNO.EINVAL, 'invalid command')
@@ -220,7 +220,7 @@ const withNewFilesystem = (
       created: utimeOfMs(now),
       modified: utimeOfMs(now),
       compat: map.defaultCompat,
-      // Its first rank exists already, and waits until the file system is made joinable.
+      // With `--recover`, rank 0 exists already and is marked failed until the file system is made joinable.
       ...(recover
         ? { in: new Set([0]), failed: new Set([0]), flags: EMPTY_MDS_MAP.flags | MDSMAP_FLAG.NOT_JOINABLE }
         : {}),
@@ -231,7 +231,7 @@ const withNewFilesystem = (
     ...map,
     filesystems: new Map(sortedEntries(withFilesystem(map, fs).filesystems, byNumber)),
     nextFilesystemId: BigInt(Math.max(fscid, Number(map.nextFilesystemId)) + 1),
-    // The first one is the default for clients that name none.
+    // The first file system is the default for clients that name none.
     legacyClientFscid: map.filesystems.size === 0 ? fscid : map.legacyClientFscid,
   }
 }

@@ -1,8 +1,8 @@
 /**
  * `fs reset NAME`: resets to one failed rank, so that the next daemon replays this rank and does not create it again.
  *
- * Differs (safe): Ceph's `fs reset` sets epoch 0, so subscribers miss the map, and forgets the file system's formats, so
- * incompatible daemons may join.
+ * Differs (safe): after `fs reset` the file system's map has a new epoch and its previous compat set. Ceph sets the epoch to 0, so
+ * subscribers miss the map, and clears the compat set, so incompatible daemons may join.
  * Source: ceph src/mon/FSCommands.cc ResetFilesystemHandler.
  */
 import { utimeOfMs } from '../../../codec/type/utime.ts'
@@ -49,7 +49,7 @@ const withOneRank = ({ now }: Context, { fscid, mdsMap }: Filesystem): Filesyste
     modified: utimeOfMs(now),
     in: new Set([0]),
     failed: new Set([0]),
-    // These ranks find their old tables when they start again.
+    // The other ranks are marked as stopped, so that they load their existing tables when they start again.
     stopped: new Set([...mdsMap.in, ...mdsMap.stopped].filter((rank) => rank !== 0)),
   }
   return { fscid, mdsMap: fresh, mirrorInfo: NO_MIRROR }

@@ -36,7 +36,7 @@ export const fsSwap = serviceCommand({
 
 const swap = (change: Change, args: Args): Outcome => {
   const { context, pendings, session } = change
-  // The right to change some file systems is not enough.
+  // A capability that is limited to named file systems is not enough.
   if (!mayChangeFilesystem(session, '')) return refused(ERRNO.EPERM, "Permission denied: ''")
   if (args.yes_i_really_mean_it !== true)
     return refused(

@@ -28,7 +28,7 @@ export const mdsLastSeen = serviceCommand({
   perms: 'r',
   query: (context, { session }, command) => {
     const { id: name } = command.args
-    // A daemon was last seen when the first map without it was made.
+    // A daemon was last seen when the first map without it was created.
     let seconds = 0
     for (const map of recentMaps(context)) {
       const info = daemonNamed(visibleFsMap(map, session), name)
@@ -48,7 +48,7 @@ export const mdsLastSeen = serviceCommand({
   },
 })
 
-/** The newest first. */
+/** The recent FSMaps, newest first. */
 function* recentMaps({ committed, store, now, options }: Context): Generator<FsMap> {
   const { map: newest, firstCommitted } = committed.mdsmap
   const ageMsMax = options.ms('mon_fsmap_prune_threshold')

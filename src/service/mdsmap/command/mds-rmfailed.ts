@@ -13,7 +13,8 @@ import { mayChangeFilesystem } from '../fs-access.ts'
 import { withFields } from '../fs-command.ts'
 import { changed, refused } from '../outcome.ts'
 
-// Differs (safe): after `mds rmfailed`, Ceph creates the rank anew when the file system grows; this monitor takes an unused rank.
+// Differs (safe): when a file system grows after `mds rmfailed`, this monitor assigns an unused rank. Ceph creates the removed
+// rank again.
 export const mdsRmfailed = daemonCommand({
   signature: 'mds rmfailed name=role,type=CephString name=yes_i_really_mean_it,type=CephBool,req=false',
   help: 'remove failed rank',

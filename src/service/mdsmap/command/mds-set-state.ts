@@ -1,8 +1,8 @@
 /**
  * `mds set_state GID STATE`, for developers.
  *
- * Differs (refuses): `mds set_state` needs a daemon with a rank, and a rank's state; Ceph even accepts states that crash its
- * monitors.
+ * Differs (refuses): `mds set_state` accepts only a daemon that holds a rank, and only the states up:replay to up:stopping. Ceph
+ * accepts even states that crash its monitors.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import { withDaemon } from '../../../map/fs-map/fs-map-change.ts'
@@ -30,7 +30,7 @@ export const mdsSetState = daemonCommand({
     if (state < MDS_STATE.REPLAY || state > MDS_STATE.STOPPING)
       return refused(
         ERRNO.EINVAL,
-        `${state} is no state of a rank; those are ${MDS_STATE.REPLAY} to ${MDS_STATE.STOPPING}`,
+        `${state} is not the state of a rank; valid states are ${MDS_STATE.REPLAY} to ${MDS_STATE.STOPPING}`,
       )
     return changed(
       withFsMap(pendings, withDaemon(pendings.mdsmap.map, info.gid, { state })),

@@ -1,4 +1,4 @@
-/** Removed commands: monitors still describe them to clients but do not answer them. */
+/** Removed commands: monitors still describe them to clients but do not execute them. */
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand, type ServiceCommand } from '../../command.ts'

@@ -1,5 +1,5 @@
 /**
- * `mon disable_stretch_mode`: pools get the settings of new pools in a cluster at one site.
+ * `mon disable_stretch_mode`: all pools return to the default size, min_size and CRUSH rule, unless the command names a rule.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */

@@ -13,8 +13,8 @@ export const monRmDisallowedLeader = serviceCommand({
   absent: '',
   update: (_context, pendings, request, { args: { name } }) => {
     const { map } = pendings.monmap
-    // Differs (safe): If all monitors are disallowed leaders, one can be allowed under the classic strategy too, so that the
-    // strategy can be changed.
+    // Differs (safe): If all monitors are disallowed leaders, `mon rm disallowed_leader` works under the classic election strategy
+    // too, so that the strategy can be changed afterwards.
     const isNeeded = map.mons.has(name) && map.ranks.every((other) => map.disallowedLeaders.has(other))
     const problem = isNeeded ? undefined : leaderProblem(map, name)
     if (problem !== undefined) return answered(request, problem)

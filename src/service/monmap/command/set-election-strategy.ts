@@ -1,5 +1,5 @@
 /**
- * `mon set election_strategy <strategy>`. The new map ends the quorum, and the next one is elected by the new strategy.
+ * `mon set election_strategy <strategy>`. The new monmap causes an election, which uses the new strategy.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
 import { ELECTION_STRATEGY } from '../../../map/mon-map/mon-map.ts'

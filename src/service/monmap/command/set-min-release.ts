@@ -1,8 +1,8 @@
 /**
  * `mon set-min-release <release>`: moves the cluster to a newer release of Ceph.
  *
- * Differs (accepts): only `mon set-min-release`, which Ceph lacks, raises the cluster's release. Ceph raises it once all monitors
- * are newer.
+ * Differs (accepts): the cluster's release (min_mon_release) is raised only by `mon set-min-release`, a command that Ceph does not
+ * have. Ceph raises the release automatically once all monitors run a newer one.
  */
 import { NEWEST_RELEASE_FIELD } from '../../../codec/type/mon-metadata.ts'
 import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
@@ -25,25 +25,25 @@ export const monSetMinRelease = serviceCommand({
   update: (context, pendings, request, { args: { release: name, yes_i_really_mean_it: sure = false } }) => {
     const release = releaseOfName(name) ?? context.release
     if (release === context.release)
-      return answered(request, done(`the cluster is of release ${name} already`))
+      return answered(request, done(`the cluster is already at release ${name}`))
     if (release < context.release)
       return answered(
         request,
         failed(
           ERRNO.EPERM,
-          `the cluster is of release ${releaseName(context.release)}, and cannot go back to ${name}`,
+          `the cluster is at release ${releaseName(context.release)}, and cannot go back to ${name}`,
         ),
       )
     const obstacle = obstacleTo(context, release)
     if (obstacle !== undefined) return answered(request, failed(ERRNO.EPERM, obstacle))
     if (!sure) return answered(request, failed(ERRNO.EPERM, warningOf(release)))
     const { monFeatures } = factsOfRelease(release)
-    const reply = done(`the cluster is of release ${name} now`)
+    const reply = done(`the cluster is now at release ${name}`)
     return changeMonmap(pendings, request, reply, (map) => raisedTo(map, release, monFeatures))
   },
 })
 
-/** Names the monitors that are not in the quorum or are too old. */
+/** An error text that names the monitors that are not in the quorum or are too old for `release`; undefined if there are none. */
 const obstacleTo = (context: Context, release: number): string | undefined => {
   const { monmap, quorum } = context
   if (!isWhole(context)) {

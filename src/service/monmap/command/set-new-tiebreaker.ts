@@ -39,7 +39,7 @@ const tiebreakerProblem = ({ monmap, committed }: Context, name: string): Comman
     .filter((other) => ![name, monmap.tiebreakerMon].includes(other.name))
     .filter(({ crushLoc }) => crushLoc.get(divider) === site)
     .map((other) => other.name)
-  // The text is Ceph's; it refuses the change even with this flag.
+  // The text is Ceph's. Although it mentions a flag, Ceph refuses the change even with that flag.
   return others.length === 0
     ? undefined
     : refused(

@@ -5,7 +5,7 @@ import { ERRNO } from '../../errno.ts'
 import { answered, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 
-// Differs (refuses): a monitor's weight outside 0 to 65535 is refused; Ceph keeps its lowest 16 bits.
+// Differs (refuses): `mon set-weight` refuses a weight outside the range 0 to 65535; Ceph keeps the lowest 16 bits of the weight.
 const WEIGHT_MAX = 0xffff
 
 export const monSetWeight = serviceCommand({

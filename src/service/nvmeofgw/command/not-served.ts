@@ -1,4 +1,4 @@
-/** Commands that change gateways. Clients read them from the command table; the answer says why nothing happens. */
+/** Commands that change gateways. They are listed in the command table for clients, but always fail with EOPNOTSUPP. */
 import { RELEASE } from '../../../codec/type/release.ts'
 import { type ServiceCommand, serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'

@@ -28,10 +28,10 @@ import {
   voteNote,
 } from '../../src/monitor/lease/lease.ts'
 import { isAble } from '../../src/monitor/lease/option.ts'
-import { hurryElection } from '../../src/monitor/lease/presence.ts'
 import { holdAccept, holdWritten } from '../../src/monitor/lease/reader.ts'
 import { grantedUntilMs, LEASE_MS_MAX } from '../../src/monitor/lease/rule.ts'
 import { type LeaseState, NO_LEASES } from '../../src/monitor/lease/state.ts'
+import { shortenVoteWait } from '../../src/monitor/liveness/failure-detector.ts'
 import { initialMonitor } from '../../src/monitor/start.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import { Turn } from '../../src/monitor/turn.ts'
@@ -129,7 +129,7 @@ export const turnOf = ({
   epoch,
   leader,
   quorum,
-}: LeaseMonitor): Turn<'lease'> => {
+}: LeaseMonitor): Turn<'lease' | 'liveness'> => {
   const phase = leader < 0 ? 'probing' : leader === rest.rank ? 'leader' : 'peon'
   const ms = ticks * TICK_MS[worldKind]
   return new Turn(
@@ -153,7 +153,7 @@ const unitsUntil = ({ worldKind }: LeaseMonitor, untilMs: number, nowMs: number)
 
 const after = (
   monitor: LeaseMonitor,
-  act: (turn: Turn<'lease'>) => unknown,
+  act: (turn: Turn<'lease' | 'liveness'>) => unknown,
 ): readonly [LeaseMonitor, readonly Sent[]] => {
   const turn = turnOf(monitor)
   act(turn)
@@ -222,7 +222,7 @@ export const counts = (
     ...next,
     rest: { ...next.rest, election: { ...election, mode: 'candidate', epoch, ackedMe } },
   })
-  hurryElection(turn)
+  shortenVoteWait(turn)
   return [next, turn.effects.some(({ _tag }) => _tag === 'StartTimer')]
 }
 

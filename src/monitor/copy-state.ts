@@ -33,6 +33,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   election: s.election,
   paxos: s.paxos,
   lease: s.lease,
+  liveness: s.liveness,
   diskLatency: s.diskLatency,
   tracker: s.tracker,
   stableTracker: s.stableTracker,

@@ -12,6 +12,7 @@ import { forgetSilentDisks } from './disk/peer.ts'
 import { tickServices } from './leader/tick-services.ts'
 import { sendConfirm } from './lease/confirm.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
+import { forgetLateVoters, stopCountingSilence } from './liveness/failure-detector.ts'
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
 import { tickRefusals } from './log/refusal-log.ts'
 import { dropCommands, dropRoutedCommands, expireCommands } from './mgr-client/command.ts'
@@ -54,10 +55,12 @@ const QUORUM_ENDED: readonly Reaction[] = [
   forgetScrub,
   (turn) => runPaxos(turn, { _tag: 'Restart', now: turn.now }),
   endLeases,
+  stopCountingSilence,
 ]
 
 const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
   endBackPressure,
+  forgetLateVoters,
   beginLeases,
   beginTerm,
   resendRouted,

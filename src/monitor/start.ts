@@ -27,6 +27,7 @@ import { withRebuiltRelease } from './rebuilt-release.ts'
 import { ownInfo, ownRelease } from './release.ts'
 import { FAST_DISK } from './disk/state.ts'
 import { NO_LEASES } from './lease/state.ts'
+import { INITIAL_LIVENESS } from './liveness/state.ts'
 import { NO_HEALTH_LOG } from './log/health-log.ts'
 import { NO_MGR_CLIENT } from './mgr-client/state.ts'
 import { NO_REFUSALS } from './log/refusal-log.ts'
@@ -170,6 +171,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     election: downElection,
     paxos: loadPaxos(store),
     lease: NO_LEASES,
+    liveness: INITIAL_LIVENESS,
     diskLatency: FAST_DISK,
     tracker,
     stableTracker: tracker,

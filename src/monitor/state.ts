@@ -14,6 +14,7 @@ import type { BackupState } from './backup/state.ts'
 import type { CommitState } from './commit/state.ts'
 import type { DiskLatency } from './disk/state.ts'
 import type { LeaseState } from './lease/state.ts'
+import type { LivenessState } from './liveness/state.ts'
 import type { LogState } from './log/state.ts'
 import type { MgrClientState } from './mgr-client/state.ts'
 import type { QuorumState } from './quorum/state.ts'
@@ -90,6 +91,7 @@ export interface Owned {
   readonly quorum: QuorumState
   readonly commit: CommitState
   readonly lease: { readonly lease: LeaseState }
+  readonly liveness: { readonly liveness: LivenessState }
   readonly request: RequestState
   readonly session: SessionsState
   readonly mgrClient: { readonly mgrClient: MgrClientState }
@@ -115,6 +117,7 @@ export interface MonitorState
     Pick<Owned['option'], 'config'>,
     Pick<Owned['disk'], 'diskLatency'>,
     Pick<Owned['lease'], 'lease'>,
+    Pick<Owned['liveness'], 'liveness'>,
     Pick<Owned['mgrClient'], 'mgrClient'>,
     Pick<Owned['sync'], 'sync'>,
     Pick<Owned['scrub'], 'scrub'>,

@@ -36,6 +36,7 @@ const WAITED_FOR = [
   'phase',
   'paxos',
   'lease',
+  'liveness',
   'proposal',
   'pendings',
   'services',

@@ -17,6 +17,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
+import { splitLease } from './older-liveness.ts'
 import { packAnswers, type PackedAnswers, packLog, type Chunks, unpackAnswers, unpackLog } from './packed.ts'
 import { hideKeyTexts } from './redact.ts'
 import { type Maker, readValue, ValueWriter } from './value.ts'
@@ -65,6 +66,11 @@ function* piecesOf(
   }
 }
 
+const withLiveness = ({ state, unflushed }: Snapshot): Snapshot => ({
+  state: { ...state, ...splitLease(state) },
+  unflushed,
+})
+
 const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: number, Snapshot]> => {
   const r = new Reader(bytes)
   const release = r.u32()
@@ -72,7 +78,7 @@ const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: 
   monCommands(release)
   return E.flatMap(
     // The value has the type that it had when it was recorded, unless the code has changed; a replay then differs or fails.
-    E.tryCatch(() => readValue(r, make) as Snapshot, String),
+    E.tryCatch(() => withLiveness(readValue(r, make) as Snapshot), String),
     (snapshot) => E.mapLeft(describeDecodeError)(r.doneWhole([release, snapshot] as const)),
   )
 }

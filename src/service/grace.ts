@@ -7,7 +7,7 @@
  *          Failure reports from other OSDs are handled as usual.
  */
 
-/** `overload`: see monitor/lease/overload.ts. `behind`: more than WAITING_MAX requests wait. */
+/** `overload`: see monitor/liveness/overload.ts. `behind`: more than WAITING_MAX requests wait. */
 export type Load = 'usual' | 'overload' | 'behind'
 
 export const WAITING_MAX = 1000

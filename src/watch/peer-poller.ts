@@ -60,14 +60,14 @@ export class PeerPoller {
 
   /** Polls every peer that may be reachable. */
   ask(): void {
-    const { monmap, config, lease, services } = this.options.state()
+    const { monmap, config, liveness, services } = this.options.state()
     const awakeMs = this.options.awakeMs()
     for (const name of this.peers.keys()) if (!monmap.mons.has(name)) this.peers.delete(name)
     for (const [rank, name] of monmap.ranks.entries()) {
       const peer = this.peers.get(name) ?? UNKNOWN
       const isWaiting = peer.asked !== undefined && awakeMs - peer.asked.atMs < SILENT_MS
       const isOurs = services.monmap.metadata.get(rank)?.has(NEWEST_RELEASE_FIELD) === true
-      if (name === config.name || !isOurs || lease.away.has(name) || isWaiting) continue
+      if (name === config.name || !isOurs || liveness.unreachable.has(name) || isWaiting) continue
       const tid = this.nextTid++
       this.peers.set(name, {
         ...peer,

@@ -121,8 +121,10 @@ const QUORUM: readonly Reading[] = [
     help: '1 for a monitor that refuses connections or is silent',
     kind: 'gauge',
     labels: ['mon'],
-    read: ({ state: { monmap, config, lease } }) =>
-      monmap.ranks.filter((mon) => mon !== config.name).map((mon) => [lease.away.has(mon) ? 1 : 0, { mon }]),
+    read: ({ state: { monmap, config, liveness } }) =>
+      monmap.ranks
+        .filter((mon) => mon !== config.name)
+        .map((mon) => [liveness.unreachable.has(mon) ? 1 : 0, { mon }]),
   },
 ]
 

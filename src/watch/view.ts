@@ -115,11 +115,11 @@ export const viewOf = (sight: Sight): View => {
 
 /** The reports of the peers that currently reply. */
 const heardWords = (
-  { lease }: MonitorState,
+  { liveness }: MonitorState,
   told: ReadonlyMap<string, PeerReply>,
 ): readonly (readonly [string, PeerReport])[] =>
   [...told].flatMap(([name, { word, isSilent }]) =>
-    word === undefined || isSilent || lease.away.has(name) ? [] : [[name, word] as const],
+    word === undefined || isSilent || liveness.unreachable.has(name) ? [] : [[name, word] as const],
   )
 
 /**
@@ -140,7 +140,7 @@ const monitorView = (
   { leader, members }: PeerReport['quorum'],
   word: PeerReport | undefined,
 ): MonitorView => {
-  const { monmap, services, lease, timecheck } = state
+  const { monmap, services, liveness, timecheck } = state
   const name = monmap.ranks[rank] ?? ''
   const facts = services.monmap.metadata.get(rank)
   const [address] = addrsOfRank(monmap, rank)
@@ -152,7 +152,7 @@ const monitorView = (
     version: word?.version ?? facts?.get('ceph_version_short') ?? '',
     role: !members.includes(name) ? 'outside' : name === leader ? 'leader' : 'peon',
     phase: word?.phase ?? '',
-    isAway: lease.away.has(name) || told.get(name)?.isSilent === true,
+    isAway: liveness.unreachable.has(name) || told.get(name)?.isSilent === true,
     leaseMs: Math.max(0, Math.round(leaseMs(state, rank, clocks))),
     skewMs: skew === undefined ? null : skew * 1000,
     commitMs: medianCommitMs(word?.proposals ?? []),
@@ -183,7 +183,7 @@ const reachBetween = (
 
 /** Whether the monitor of rank `by` can reach that of rank `of`, according to its own report, or else to our connection tracker. */
 const heardBy = (
-  { monmap, lease, quorum, tracker }: MonitorState,
+  { monmap, liveness, quorum, tracker }: MonitorState,
   words: ReadonlyMap<string, PeerReport>,
   by: number,
   of: number,
@@ -191,7 +191,7 @@ const heardBy = (
   const [listener = '', speaker = ''] = [monmap.ranks[by], monmap.ranks[of]]
   const word = words.get(listener)
   if (word !== undefined) return word.hears[speaker]
-  const isOld = lease.away.has(listener) || lease.away.has(speaker)
+  const isOld = liveness.unreachable.has(listener) || liveness.unreachable.has(speaker)
   const isMember = quorum.ranks.some((member) => member === by)
   return isOld || !isMember ? undefined : tracker.reports.get(by)?.current.get(of)
 }
@@ -227,7 +227,7 @@ const sessionsView = (state: MonitorState): View['sessions'] => ({
 })
 
 /** A monitor's session outlives its connections, and stays open while the monitor is unreachable. */
-const monSessionName = ({ monmap, lease }: MonitorState, rank: number): string => {
+const monSessionName = ({ monmap, liveness }: MonitorState, rank: number): string => {
   const name = monmap.ranks[rank] ?? '?'
-  return `mon.${name}${lease.away.has(name) ? ' (unreachable)' : ''}`
+  return `mon.${name}${liveness.unreachable.has(name) ? ' (unreachable)' : ''}`
 }

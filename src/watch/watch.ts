@@ -138,7 +138,8 @@ export class Watch {
   /** Called after each step, with the proposal that was committed in it, if any. */
   stepped({ before, after }: Step, proposal: Proposal | undefined): void {
     if (proposal !== undefined) this.metrics.observe(proposal)
-    if (before.quorum !== after.quorum || before.lease.away !== after.lease.away) this.look()
+    if (before.quorum !== after.quorum || before.liveness.unreachable !== after.liveness.unreachable)
+      this.look()
     else if (before.paxos.stored.lastCommitted !== after.paxos.stored.lastCommitted) this.publishSoon()
   }
 

@@ -104,7 +104,9 @@ export const wordOf = (state: MonitorState, { elections, proposals }: History): 
 }
 
 /** Undefined for this monitor itself, and for monitors that it has not tried. */
-const hears = ({ rank: own, lease, tracker, monmap }: MonitorState, rank: number): boolean | undefined => {
+const hears = ({ rank: own, liveness, tracker, monmap }: MonitorState, rank: number): boolean | undefined => {
   if (rank === own) return undefined
-  return lease.away.has(monmap.ranks[rank] ?? '') ? false : tracker.reports.get(own)?.current.get(rank)
+  return liveness.unreachable.has(monmap.ranks[rank] ?? '')
+    ? false
+    : tracker.reports.get(own)?.current.get(rank)
 }

@@ -4,7 +4,7 @@ import { inFile, type MutantKind, world } from './mutant.ts'
 const lease = inFile('monitor/lease/lease.ts')
 const rule = inFile('monitor/lease/rule.ts')
 const reader = inFile('monitor/lease/reader.ts')
-const presence = inFile('monitor/lease/presence.ts')
+const detector = inFile('monitor/liveness/failure-detector.ts')
 
 export const LEASES: MutantKind = {
   title: 'leases',
@@ -67,10 +67,10 @@ export const LEASES: MutantKind = {
     ),
     lease('ShorterLeaseShortensWait', 'Math.max(untilMs, lease.readers.get(name) ?? 0)', 'untilMs'),
     lease('ElectionEndsLeases', 'untilMs > turn.awakeMs', 'untilMs < 0'),
-    presence(
+    detector(
       'ResetEndsLease',
-      '  noteAway(turn, name, -Infinity)\n',
-      '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } })\n    noteAway(turn, name, -Infinity)\n',
+      '  markUnreachable(turn, name, -Infinity)\n',
+      '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } })\n    markUnreachable(turn, name, -Infinity)\n',
     ),
     lease('RestartForgets', 'noted > 0n ?', 'noted < 0n ?'),
     lease('ElectionForgetsRestart', '      unknownReadersUntilMs,\n', ''),
@@ -88,8 +88,8 @@ export const LEASES: MutantKind = {
       "lease.rule === 'ceph' ? turn.awakeMs + CEPH_MS",
       "lease.rule === 'ceph' ? turn.awakeMs",
     ),
-    presence('MixedIsFast', 'if (areAble && (', 'if ((areAble || true) && ('),
-    presence('IdlePeonsAreSilent', 'areIdle ? 2 : 1', '1', 'liveness'),
+    detector('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),
+    detector('IdlePeonsAreSilent', 'areIdle ? 2 : 1', '1', 'liveness'),
     lease('DesertedLeaderReads', 'isDeserted(turn) ? Infinity : turn.now', 'turn.now'),
     lease('UpgradeForgets', 'epoch > noted + 1n', 'false'),
     lease('VoteHidesCaution', 'noteBytes({ ...NOTE, cautionMs: cautionMs(turn) })', 'noteBytes(NOTE)'),

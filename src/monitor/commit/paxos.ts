@@ -176,7 +176,11 @@ const isPlausible = (m: MMonPaxos): boolean =>
  * A message of a later epoch means that this monitor missed an election; one of an earlier epoch comes from a stale leader.
  * Source: ceph src/mon/Monitor.cc Monitor::dispatch_op, MSG_MON_PAXOS.
  */
-export const handlePaxos = (turn: Turn<'commit' | 'lease'>, connection: number, m: MMonPaxos): void => {
+export const handlePaxos = (
+  turn: Turn<'commit' | 'lease' | 'liveness'>,
+  connection: number,
+  m: MMonPaxos,
+): void => {
   const { state } = turn
   if (state.phase === 'synchronizing') return
   if (m.epoch > state.election.epoch) {

@@ -10,8 +10,8 @@
  */
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
-import { isHasty } from '../lease/presence.ts'
-import { busyMs, isOverloaded } from '../lease/overload.ts'
+import { usesFastTimeouts } from '../liveness/failure-detector.ts'
+import { maxBusyMs, isOverloaded } from '../liveness/overload.ts'
 import type { Turn } from '../turn.ts'
 import { BELIEVED_MS, FAST_MS, tellStatus, testDisk, updateDisk } from './peer.ts'
 
@@ -93,14 +93,14 @@ const isJudged = ({ state: { phase, sync } }: Turn): boolean =>
 const mustWithdraw = (turn: Turn): boolean => {
   const { config, diskLatency, lease } = turn.state
   const factor = WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual']
-  const limitMs = Math.max(factor * config.options.ms('monclave_silence'), busyMs(turn) / 2)
+  const limitMs = Math.max(factor * config.options.ms('monclave_silence'), maxBusyMs(turn) / 2)
   return (
     isJudged(turn) &&
     diskLatency.waitedMs >= SLOW_MS &&
     diskLatency.delayMs >= limitMs &&
     turn.awakeMs >= diskLatency.neededUntilMs &&
     lease.rule !== 'ceph' &&
-    isHasty(turn) &&
+    usesFastTimeouts(turn) &&
     hasFastMajority(turn, 2 * TELL_MS)
   )
 }

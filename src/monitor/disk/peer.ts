@@ -6,7 +6,7 @@ import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
 import { describeDisk } from '../../service/health/slow-disk.ts'
 import { erase } from '../../store/transaction.ts'
-import { peerHeard, peerLeft } from '../lease/presence.ts'
+import { peerHeard, peerLeft } from '../liveness/failure-detector.ts'
 import { sendNote } from '../quorum/peer-note.ts'
 import { isCephs } from '../release.ts'
 import type { Turn } from '../turn.ts'
@@ -50,7 +50,7 @@ const noteStatus = (turn: Turn<'disk'>, name: string, status: DiskStatus): void 
   })
 }
 
-export const takeDiskStatus = (turn: Turn<'disk' | 'lease'>, from: number, status: DiskStatus): void => {
+export const takeDiskStatus = (turn: Turn<'disk' | 'liveness'>, from: number, status: DiskStatus): void => {
   const name = turn.state.monmap.ranks[from] ?? ''
   noteStatus(turn, name, status)
   if (status === 'withdrawn') peerLeft(turn, from, describeDisk(status))

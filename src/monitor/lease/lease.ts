@@ -18,20 +18,19 @@ import { addrsOfRank, minQuorum } from '../../map/mon-map/rank.ts'
 import { PAXOS_OP, type MMonPaxos, type PaxosOp } from '../../message/mon-paxos.ts'
 import { paxosMessage } from '../../paxos/message.ts'
 import { putU64 } from '../../store/transaction.ts'
+import {
+  countSilence,
+  noteDelay,
+  peerHeard,
+  rescaleSilence,
+  startCountingSilence,
+  startLeaderTimer,
+} from '../liveness/failure-detector.ts'
 import { reachedMap } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
+import { areRoundsIdle, isIdle } from './idle.ts'
 import { isAble, lengthMs, roundMs } from './option.ts'
-import {
-  areRoundsIdle,
-  awaitLeader,
-  beginCounting,
-  countSilence,
-  isIdle,
-  noteDelay,
-  peerHeard,
-  silenceInRounds,
-} from './presence.ts'
 import { grantedUntilMs, LEASE_MS_MAX, provenUntilMs, waitMs, withSent } from './rule.ts'
 import { NO_LEASES, type LeaseState } from './state.ts'
 
@@ -107,14 +106,14 @@ const withCaution = (turn: Turn, lease: LeaseState, note: LeaseNote): LeaseState
 })
 
 /** A quorum has formed. Its leader knows which rule applies; a peon learns it from its first LEASE. */
-export const beginLeases = (turn: Turn<'lease'>, outcome: WinElection | LoseElection): void => {
+export const beginLeases = (turn: Turn<'lease' | 'liveness'>, outcome: WinElection | LoseElection): void => {
   const { lease, rank, config } = turn.state
   const isStrict =
     outcome._tag === 'WinElection' &&
     isAble(config.options) &&
     outcome.quorum.every((member) => member === rank || lease.able.get(member) === outcome.epoch - 1)
   const rule = outcome._tag === 'WinElection' ? 'ceph' : 'none'
-  turn.update({ lease: { ...lease, rule, able: new Map(), lateVoters: new Set() } })
+  turn.update({ lease: { ...lease, rule, able: new Map() } })
   if (!isStrict) return
   followStrictRule(turn)
   askForLease(turn)
@@ -131,7 +130,7 @@ const followStrictRule = (turn: Turn<'lease'>): void => {
 /** The quorum has ended. `readers` stays, because other monitors may still read. */
 export const endLeases = (turn: Turn<'lease'>): void => {
   const { lease } = turn.state
-  const { readers, unknownReadersUntilMs, able, unpacking, away, stumbles, rushPaidMs, wantedMs } = lease
+  const { readers, unknownReadersUntilMs, able, unpacking, wantedMs } = lease
   turn.emit({ _tag: 'StopTimer', timer: 'strictLease' })
   turn.emit({ _tag: 'StopTimer', timer: 'readers' })
   turn.update({
@@ -139,11 +138,7 @@ export const endLeases = (turn: Turn<'lease'>): void => {
       ...NO_LEASES,
       able,
       unpacking,
-      away,
-      stumbles,
-      rushPaidMs,
       wantedMs,
-      lateVoters: lease.lateVoters,
       confirmations: { ...NO_LEASES.confirmations, started: lease.confirmations.started },
       readers: new Map([...readers].filter(([, untilMs]) => untilMs > turn.awakeMs)),
       unknownReadersUntilMs,
@@ -173,7 +168,7 @@ export const wantLease = (turn: Turn): void => {
   if (turn.bootMs >= readUntilMs || turn.awakeMs - wantedMs >= NOTED_MS) turn.defer({ _tag: 'LeaseWanted' })
 }
 
-export const leaseWanted = (turn: Turn<'lease'>): void => {
+export const leaseWanted = (turn: Turn<'lease' | 'liveness'>): void => {
   const isFirst = isIdle(turn)
   noteWanted(turn)
   const { lease, phase, quorum } = turn.state
@@ -184,7 +179,7 @@ export const leaseWanted = (turn: Turn<'lease'>): void => {
     const number = lease.sent.at(-1)?.number ?? 0
     send(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...NOTE, number, isWanted: true })
     // The leader answers at once, so a missing answer counts as silence.
-    if (isFirst) awaitLeader(turn, 0)
+    if (isFirst) startLeaderTimer(turn, 0)
   }
 }
 
@@ -198,7 +193,7 @@ const noteWanted = (turn: Turn<'lease'>): void => {
  * client reads, the leader sends no LEASE of the strict rule, after a last one that tells its peons so. The leases of Paxos
  * are as frequent as these rounds, and show well enough which monitors are alive.
  */
-export const leaseRound = (turn: Turn<'lease'>): void => {
+export const leaseRound = (turn: Turn<'lease' | 'liveness'>): void => {
   countSilence(turn)
   if (turn.state.phase !== 'leader') return
   const areIdle = areRoundsIdle(turn)
@@ -210,7 +205,7 @@ const startRound = (turn: Turn, ms: number): void =>
   turn.emit({ _tag: 'StartTimer', timer: 'strictLease', ms })
 
 /** The leader asks its quorum for the next lease. Source: spec AskLease. */
-export const askForLease = (turn: Turn<'lease'>): void => {
+export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   const { lease, quorum, rank, config } = turn.state
   if (lease.rule !== 'strict' || quorum.ranks.length === 1) return
   const length = lengthMs(config.options)
@@ -221,8 +216,8 @@ export const askForLease = (turn: Turn<'lease'>): void => {
   const sent = withSent(lease.sent, { number, atMs: turn.bootMs, lengthMs: length })
   const nextMs = roundMs(config.options, isIdle(turn))
   const readers = withReaders(turn, length)
-  const silentRounds = silenceInRounds(lease, nextMs)
-  turn.update({ lease: { ...lease, sent, ackedBy: new Map(), readers, nextMs, silentRounds } })
+  rescaleSilence(turn, nextMs)
+  turn.update({ lease: { ...lease, sent, ackedBy: new Map(), readers, nextMs } })
   const note = { ...NOTE, number, lengthMs: length, nextMs, cautionMs: cautionMs(turn) }
   for (const member of quorum.ranks) if (member !== rank) send(turn, member, PAXOS_OP.LEASE, note)
   startRound(turn, nextMs)
@@ -248,7 +243,7 @@ const send = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
 /**
  * Takes the lease note of a message of this term. True when the message is not for Paxos: its note has a number.
  */
-export const takeLeaseNote = (turn: Turn<'lease'>, from: number, m: MMonPaxos): boolean => {
+export const takeLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
   peerHeard(turn, from)
   const { phase, quorum } = turn.state
   if (phase === 'peon' && m.op === PAXOS_OP.LEASE && from === quorum.leader) {
@@ -259,7 +254,7 @@ export const takeLeaseNote = (turn: Turn<'lease'>, from: number, m: MMonPaxos): 
     }
     followStrictRule(turn)
     if (note.number === 0) {
-      awaitLeader(turn, turn.state.lease.nextMs)
+      startLeaderTimer(turn, turn.state.lease.nextMs)
       return false
     }
     const { sent, nextMs } = turn.state.lease
@@ -269,7 +264,7 @@ export const takeLeaseNote = (turn: Turn<'lease'>, from: number, m: MMonPaxos): 
   }
   // The next LEASE of Paxos follows the commit, which waits for all disks.
   if (phase === 'peon' && m.op === PAXOS_OP.BEGIN && areRoundsIdle(turn))
-    awaitLeader(turn, turn.state.lease.nextMs)
+    startLeaderTimer(turn, turn.state.lease.nextMs)
   if (phase !== 'leader') return false
   const { lease } = turn.state
   if (lease.rule === 'ceph')
@@ -277,7 +272,7 @@ export const takeLeaseNote = (turn: Turn<'lease'>, from: number, m: MMonPaxos): 
   if (m.op !== PAXOS_OP.LEASE_ACK || lease.rule !== 'strict') return false
   const note = readNote(m.latestValue)
   if (note === undefined) return false
-  beginCounting(turn, from)
+  startCountingSilence(turn, from)
   takeAck(turn, from, note)
   return true
 }
@@ -297,7 +292,7 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
   // A request that arrived before this monitor knew the rule has not asked for a lease.
   const isWanted = !isIdle(turn) || turn.state.waiters.size > 0
   send(turn, from, PAXOS_OP.LEASE_ACK, { ...NOTE, number: note.number, isWanted })
-  awaitLeader(turn, note.nextMs)
+  startLeaderTimer(turn, note.nextMs)
 }
 
 /**
@@ -306,7 +301,7 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
  *
  * Source: spec TakeAck.
  */
-const takeAck = (turn: Turn<'lease'>, from: number, { number, isWanted }: LeaseNote): void => {
+const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWanted }: LeaseNote): void => {
   const isFirst = isIdle(turn)
   if (isWanted) noteWanted(turn)
   const { lease } = turn.state

@@ -69,19 +69,6 @@ export interface LeaseState {
   readonly noteWrite: number
   readonly held: Held
   readonly confirmations: Confirmations
-  /** For how many rounds a quorum member that this monitor needs has been silent, by rank; from its first acknowledgement on. */
-  readonly silentRounds: ReadonlyMap<number, number>
-  /**
-   * Unreachable monitors, by name: they refuse connections or are silent. The value is the `awakeMs` when a silent one was
-   * given up. An entry is removed when the monitor is heard again.
-   */
-  readonly away: ReadonlyMap<string, number>
-  /** The `awakeMs` of each time a monitor was back soon after it was given up, ascending. */
-  readonly stumbles: readonly number[]
-  /** Ranks whose votes may be late, and get Ceph's time in the next election. */
-  readonly lateVoters: ReadonlySet<number>
-  /** The `awakeMs` at which the bucket of overload.ts is empty. Recordings store it under this name. */
-  readonly rushPaidMs: number
 }
 
 export const NOTHING_HELD: Held = { accepts: [], written: undefined }
@@ -105,9 +92,4 @@ export const NO_LEASES: LeaseState = {
   noteWrite: 0,
   held: NOTHING_HELD,
   confirmations: { started: 0, done: 0, ackedBy: [], owed: new Map() },
-  silentRounds: new Map(),
-  away: new Map(),
-  stumbles: [],
-  lateVoters: new Set(),
-  rushPaidMs: 0,
 }

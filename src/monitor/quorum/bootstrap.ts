@@ -18,7 +18,7 @@ import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
 import { takeoverRefusal } from '../../service/nvmeofgw/group.ts'
 import { put } from '../../store/transaction.ts'
 import { isWithdrawn } from '../disk/state.ts'
-import { isHasty } from '../lease/presence.ts'
+import { usesFastTimeouts } from '../liveness/failure-detector.ts'
 import { isCephs, ownInfo, ownRelease } from '../release.ts'
 import { lackingNote, lacksTooManyBytes, lastVersionFor } from '../sync/lacking.ts'
 import { startElection } from './election.ts'
@@ -193,7 +193,7 @@ const handleProbeProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   const addrs = state.monConnections.get(connection)?.addrs ?? []
   const rank = rankOfAddrs(reachedMap(state), addrs)
   // The peer may not have been running when we probed; Ceph probes it again only after the probe timeout.
-  if (rank >= 0 && state.phase === 'probing' && !state.outsideQuorum.has(m.name) && isHasty(turn))
+  if (rank >= 0 && state.phase === 'probing' && !state.outsideQuorum.has(m.name) && usesFastTimeouts(turn))
     sendToRank(turn, rank, probeMessage(turn, PROBE_OP.PROBE))
   if (rank >= 0) beginPing(turn, rank)
   else if (addrs.length > 0 && state.extraProbePeers.size < EXTRA_PROBE_PEERS_MAX)

@@ -9,7 +9,7 @@ import type { ElectionEvent } from '../../election/event.ts'
 import { ELECTION_OP, type MMonElection } from '../../message/mon-election.ts'
 import { putU64 } from '../../store/transaction.ts'
 import { noteVoter } from '../lease/lease.ts'
-import { awaitVote, hurryElection, peerHeard } from '../lease/presence.ts'
+import { noteLateVoter, peerHeard, shortenVoteWait } from '../liveness/failure-detector.ts'
 import { traceRefusal } from '../log/trace.ts'
 import { isCatchingUp } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
@@ -24,7 +24,11 @@ import { beginPing } from './ping.ts'
  * An election message from a peer monitor. If the sender has a newer monmap, this monitor refuses the message, takes the
  * monmap and probes again.
  */
-export const handleElection = (turn: Turn<'quorum' | 'lease'>, connection: number, m: MMonElection): void => {
+export const handleElection = (
+  turn: Turn<'quorum' | 'lease' | 'liveness'>,
+  connection: number,
+  m: MMonElection,
+): void => {
   const { state } = turn
   const from = rankOfConnection(turn, connection)
   if (state.participation === 'none' || m.fsid !== state.config.fsid || from < 0) return
@@ -73,10 +77,11 @@ export const handleElection = (turn: Turn<'quorum' | 'lease'>, connection: numbe
   beginPing(turn, from)
   const informed = 'scores' in event ? { ...event, scores: scoresNow(turn) } : event
   if (event._tag === 'ReceiveAck') noteVoter(turn, from, event.epoch, m.sharing)
-  if (event._tag === 'ReceiveAck' ? state.phase === 'leader' : isCatchingUp(turn, from)) awaitVote(turn, from)
+  if (event._tag === 'ReceiveAck' ? state.phase === 'leader' : isCatchingUp(turn, from))
+    noteLateVoter(turn, from)
   if (informed._tag === 'ReceivePropose' && isCallInVain(turn, from)) traceRefusal(turn, informed)
   else runElection(turn, informed)
-  hurryElection(turn)
+  shortenVoteWait(turn)
 }
 
 const leaveForGood = (turn: Turn, from: number): void =>

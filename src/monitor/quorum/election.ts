@@ -16,7 +16,7 @@ import { tableBytes } from '../command/command-table.ts'
 import { monCommands } from '../command/registry.ts'
 import { contextOf } from '../context.ts'
 import { voteNote } from '../lease/lease.ts'
-import { isHasty } from '../lease/presence.ts'
+import { usesFastTimeouts } from '../liveness/failure-detector.ts'
 import { ownMetadata, ownRelease } from '../release.ts'
 import { withEpoch } from './connection-tracker.ts'
 import { sendToRank } from './peer.ts'
@@ -83,7 +83,7 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
         }),
       )
       // The proposal may have been buffered for long. The answer arrives after any VICTORY, and tells if the election is over.
-      if (isHasty(turn) && turn.state.pings.lastAckMs.has(effect.to)) ping(turn, effect.to)
+      if (usesFastTimeouts(turn) && turn.state.pings.lastAckMs.has(effect.to)) ping(turn, effect.to)
       return
     case 'SendVictory':
       sendToRank(

@@ -23,7 +23,7 @@ import { decodeMessage, encodeMessage } from '../../message/message.ts'
 import type { MRoute } from '../../message/route.ts'
 import type { Request, Session } from '../../service/contract.ts'
 import { nextConfirmation } from '../lease/confirm.ts'
-import { noteRequest } from '../lease/overload.ts'
+import { noteRequest } from '../liveness/overload.ts'
 import { describeRequest } from '../log/audit.ts'
 import { logRequest } from '../log/cluster-log.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
@@ -186,7 +186,7 @@ export const handleForward = (
  * On the peon: passes the leader's reply to the client. Only replies from the latest leader count, which has all of the peon's
  * requests: a former leader may be replying to this monitor's previous process, whose requests had the same tids.
  */
-export const handleRoute = (turn: Turn<'request' | 'lease'>, connection: number, m: MRoute): void => {
+export const handleRoute = (turn: Turn<'request' | 'liveness'>, connection: number, m: MRoute): void => {
   const { phase, quorum, forwarding, nextRoutedTid } = turn.state
   if (rankOfConnection(turn, connection) !== quorum.leader) return
   if (phase === 'peon' && m.tid === forwarding.barrier?.tid) {

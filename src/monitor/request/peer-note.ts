@@ -9,7 +9,7 @@ import type { Turn } from '../turn.ts'
 
 /** Handles the note in `m`. False for an ordinary ping. */
 export const takePeerNote = (
-  turn: Turn<'lease' | 'disk' | 'sync'>,
+  turn: Turn<'lease' | 'liveness' | 'disk' | 'sync'>,
   connection: number,
   m: MMonPing,
 ): boolean => {

@@ -102,11 +102,11 @@ describe('a login over the legacy protocol', () => {
   }
 
   it('counts towards overload only once the key is proved', () => {
-    const { rushPaidMs } = monitor.state.lease
+    const { overloadDrainedMs } = monitor.state.liveness
     ask(2, proof(ask(0, hello()).payload, { ...KEY, secret: Buffer.alloc(16, 1) }))
-    assert.equal(monitor.state.lease.rushPaidMs, rushPaidMs)
+    assert.equal(monitor.state.liveness.overloadDrainedMs, overloadDrainedMs)
     assert.equal(ask(2, proof(ask(0, hello()).payload)).result, 0)
-    assert.ok(monitor.state.lease.rushPaidMs > rushPaidMs)
+    assert.ok(monitor.state.liveness.overloadDrainedMs > overloadDrainedMs)
   })
 
   for (const name of ['kernel-client', 'kernel-client-old'] as const)

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { Table } from '../../../src/base/table.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { RecordedDisk } from '../../../src/replay/recorded-disk.ts'
-import { snapshotOf, stateIn } from '../../../src/replay/snapshot.ts'
+import { firstDifference, snapshotOf, stateIn } from '../../../src/replay/snapshot.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { claimToShow } from '../../../src/service/sender.ts'
 import { peerOf } from '../../../tools/harness/service/osds.ts'
@@ -25,6 +25,26 @@ describe('the state in a recording of an older version', () => {
       ...provider,
       newest: state.paxos.stored.lastCommitted,
     })
+  })
+
+  it('has the fields of the failure detector in `liveness`, although they were recorded in `lease`', () => {
+    const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+    quorum.startAll()
+    quorum.wait(5000)
+    const { liveness: _liveness, ...state } = quorum.mon(0).state
+    const sameNames = { silentRounds: new Map([[1, 2]]), lateVoters: new Set([2]) }
+    const unreachable = new Map([['b', 7]])
+    const lease = { ...state.lease, ...sameNames, away: unreachable, stumbles: [8], rushPaidMs: 9 }
+    const recorded = Buffer.concat([...snapshotOf({ ...state, lease } as unknown as MonitorState, [])])
+    const read = stateIn(recorded, new RecordedDisk())
+    assert.ok(E.isRight(read))
+    const liveness = { ...sameNames, unreachable, flapsMs: [8], overloadDrainedMs: 9 }
+    assert.deepEqual([read.right.lease, read.right.liveness], [state.lease, liveness])
+    assert.equal(firstDifference({ ...state, liveness }, recorded), undefined)
+    assert.equal(
+      firstDifference({ ...state, liveness: { ...liveness, overloadDrainedMs: 10 } }, recorded),
+      'liveness.overloadDrainedMs',
+    )
   })
 
   it('gets a sender for each session, from the claim and the key', () => {

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { isReadable } from '../../../src/monitor/request/may-read.ts'
-import { isHasty } from '../../../src/monitor/lease/presence.ts'
+import { usesFastTimeouts } from '../../../src/monitor/liveness/failure-detector.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import type { Message } from '../../../src/message/message.ts'
@@ -210,7 +210,7 @@ export class LeaseRules implements Watcher {
     const sinceMs = (now - (this.cephsMs.get(mon.name) ?? -Infinity)) * mon.machine.rate
     if (mon.state.lease.rule === 'ceph' || sinceMs >= CAUTION_MS - ROUNDING_MS) return
     assert.ok(
-      !isHasty(new Turn(mon.state, this.cluster.stampOf(mon))),
+      !usesFastTimeouts(new Turn(mon.state, this.cluster.stampOf(mon))),
       `CephLease: mon.${mon.name} shortens its timers ${sinceMs} ms after a quorum with Ceph's rule`,
     )
   }

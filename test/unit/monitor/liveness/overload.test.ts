@@ -27,9 +27,9 @@ describe('towards overload', () => {
   })
 
   const isCounted = (act: () => void): boolean => {
-    const before = monitor.state.lease.rushPaidMs
+    const before = monitor.state.liveness.overloadDrainedMs
     act()
-    return monitor.state.lease.rushPaidMs > before
+    return monitor.state.liveness.overloadDrainedMs > before
   }
 
   const replyTo = (event: UnstampedEvent) => {

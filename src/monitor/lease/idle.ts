@@ -1,0 +1,13 @@
+/** While no client reads, a quorum lets its leases expire and has longer lease rounds. */
+import type { Turn } from '../turn.ts'
+import { roundMs } from './option.ts'
+
+/** For this long after a read request, another one is likely. */
+const IDLE_AFTER_MS = 3000
+
+/** Whether no client has read lately, so that leases serve only as heartbeats. */
+export const isIdle = (turn: Turn): boolean => turn.awakeMs - turn.state.lease.wantedMs >= IDLE_AFTER_MS
+
+/** Whether lease rounds have the idle length. They have it only after a LEASE has announced it to the peons. */
+export const areRoundsIdle = (turn: Turn): boolean =>
+  isIdle(turn) && turn.state.lease.nextMs === roundMs(turn.state.config.options, true)

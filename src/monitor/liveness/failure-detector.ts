@@ -1,0 +1,212 @@
+/**
+ * Detects which monitors are unreachable. Ceph's monitors notice a lost member after the time of two leases, and wait
+ * five seconds for the vote of a dead monitor. Where the strict lease rule protects reads, these waits can be shorter:
+ *
+ * - A refused connection means that the peer's process has exited. After a connection reset this monitor reconnects first: if
+ *   the peer replies, no election is held.
+ * - Leases arrive several times a second, so silence is noticed soon. Silence is counted in this monitor's own lease rounds: a
+ *   monitor that was suspended itself, and finds all its timers expired, has counted only one round.
+ * - Once a majority has voted, a candidate waits only a short grace period for the votes of unreachable monitors. It does
+ *   not wait long for the others either: a vote may be lost on a link that is cut in one direction. A monitor whose vote
+ *   came too late is only slow, so the next election waits for it as long as Ceph does.
+ *
+ * A monitor that times out and is heard again at once has flapped, for example because of a long garbage collection or a slow
+ * disk. Repeated flaps raise the timeout for all monitors, and so does overload; see timeout.ts.
+ */
+import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
+import { rankOfAddrs } from '../../map/mon-map/rank.ts'
+import { areRoundsIdle } from '../lease/idle.ts'
+import { isAble, roundMs } from '../lease/option.ts'
+import { LEASE_MS_MAX } from '../lease/rule.ts'
+import { reachedMap } from '../quorum/move.ts'
+import { ping } from '../quorum/ping.ts'
+import type { Turn } from '../turn.ts'
+import { isOverloaded, maxBusyMs } from './overload.ts'
+import { INITIAL_LIVENESS, type LivenessState } from './state.ts'
+import { FLAPS_TOLERATED, silenceTimeoutMs } from './timeout.ts'
+
+/** How long a candidate with a majority still waits when all monitors that have not voted are known to be unreachable. */
+const GRACE_MS = 50
+/** A monitor that is heard again within this time after its timeout has flapped. */
+const FLAP_WINDOW_MS = 1500
+/** Flaps expire after this time without another flap, and without a delay of half the timeout; see `noteDelay`. */
+const FLAP_EXPIRY_MS = 60_000
+/** How many earlier flaps are kept beside a new one. More would not raise the timeout any further. */
+const FLAPS_KEPT = 4
+
+const update = (turn: Turn<'liveness'>, patch: Partial<LivenessState>): void =>
+  turn.update({ liveness: { ...turn.state.liveness, ...patch } })
+
+/** Whether timers may be shorter than Ceph's: no monitor outside the quorum can still read by Ceph's rule. */
+export const usesFastTimeouts = (turn: Turn): boolean =>
+  isAble(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
+
+/** Whether this monitor's quorum ends if `rank` fails: a leader depends on all its peons, a peon on its leader. */
+const dependsOn = (turn: Turn, rank: number): boolean => {
+  const { phase, quorum, lease } = turn.state
+  if (lease.rule !== 'strict' || rank < 0) return false
+  return phase === 'leader'
+    ? quorum.ranks.some((member) => member === rank)
+    : phase === 'peon' && rank === quorum.leader
+}
+
+/** A connection to a peer monitor was lost or could not be established. */
+export const peerLost = (turn: Turn<'liveness'>, addrs: EntityAddrvec, isRefused: boolean): void => {
+  const rank = rankOfAddrs(reachedMap(turn.state), addrs)
+  if (rank < 0) return
+  if (isRefused) peerLeft(turn, rank, 'refuses connections')
+  else if (dependsOn(turn, rank) && usesFastTimeouts(turn)) ping(turn, rank)
+}
+
+/** A peer is known to take no part in elections and Paxos, so this monitor stops waiting for it. The log has `mon.NAME <reason>`. */
+export const peerLeft = (turn: Turn<'liveness'>, rank: number, reason: string): void => {
+  const name = turn.state.monmap.ranks[rank] ?? ''
+  const wasReachable = !turn.state.liveness.unreachable.has(name)
+  markUnreachable(turn, name, -Infinity)
+  // An election may be waiting only for that peer's vote.
+  if (wasReachable) shortenVoteWait(turn)
+  if (dependsOn(turn, rank) && usesFastTimeouts(turn))
+    turn.defer({ _tag: 'Bootstrap', reason: `mon.${name} ${reason}` })
+}
+
+const markUnreachable = (turn: Turn<'liveness'>, name: string, atMs: number): void => {
+  const { unreachable } = turn.state.liveness
+  if (!unreachable.has(name)) update(turn, { unreachable: new Map(unreachable).set(name, atMs) })
+}
+
+/** A message from a peer monitor has arrived. */
+export const peerHeard = (turn: Turn<'liveness'>, rank: number): void => {
+  const { liveness, lease, monmap } = turn.state
+  const name = monmap.ranks[rank]
+  if (name === undefined) return
+  const timedOutMs = liveness.unreachable.get(name)
+  if (timedOutMs !== undefined) {
+    const unreachable = new Map([...liveness.unreachable].filter(([other]) => other !== name))
+    const { awakeMs } = turn
+    const recent = recentFlaps(turn)
+    // Monitors that return together have flapped for the same reason, so they count as one flap.
+    const isNewFlap =
+      awakeMs - timedOutMs < FLAP_WINDOW_MS && awakeMs - (recent.at(-1) ?? -Infinity) >= FLAP_WINDOW_MS
+    update(turn, { unreachable, flapsMs: isNewFlap ? [...recent.slice(-FLAPS_KEPT), awakeMs] : recent })
+  }
+  const rounds = liveness.silentRounds.get(rank) ?? 0
+  if (rounds === 0) return
+  if (lease.nextMs < LEASE_MS_MAX) noteDelay(turn, (rounds - 1) * lease.nextMs)
+  resetSilence(turn, rank)
+}
+
+const resetSilence = (turn: Turn<'liveness'>, rank: number): void =>
+  update(turn, { silentRounds: new Map(turn.state.liveness.silentRounds).set(rank, 0) })
+
+/** A peon's first acknowledgement in a term waits for the disks. Until it arrives, only the timeouts of Paxos apply. */
+export const startCountingSilence = (turn: Turn<'liveness'>, rank: number): void => {
+  if (!turn.state.liveness.silentRounds.has(rank)) resetSilence(turn, rank)
+}
+
+/** The quorum has ended. */
+export const stopCountingSilence = (turn: Turn<'liveness'>): void =>
+  update(turn, { silentRounds: INITIAL_LIVENESS.silentRounds })
+
+/** A message of a lease round was `ms` late. While long delays continue, the flaps that have raised the timeout do not expire. */
+export const noteDelay = (turn: Turn<'liveness'>, ms: number): void => {
+  const { liveness, config } = turn.state
+  if (2 * ms >= config.options.ms('monclave_silence') && recentFlaps(turn).length > FLAPS_TOLERATED)
+    update(turn, { flapsMs: liveness.flapsMs.with(-1, turn.awakeMs) })
+}
+
+/**
+ * Converts the silence so far to rounds of `nextMs`: short rounds must not count as long ones when the quorum becomes idle.
+ * Pre: the lease state still has the length of the previous round.
+ */
+export const rescaleSilence = (turn: Turn<'liveness'>, nextMs: number): void => {
+  const { liveness, lease } = turn.state
+  if (nextMs <= lease.nextMs) return
+  const scaled = [...liveness.silentRounds].map(
+    ([rank, count]) => [rank, (count * lease.nextMs) / nextMs] as const,
+  )
+  update(turn, { silentRounds: new Map(scaled) })
+}
+
+const recentFlaps = ({ state: { liveness }, awakeMs }: Turn): readonly number[] =>
+  awakeMs - (liveness.flapsMs.at(-1) ?? -Infinity) < FLAP_EXPIRY_MS ? liveness.flapsMs : []
+
+/** How long the monitor of `rank` may be silent now. */
+const timeoutMs = (turn: Turn, rank: number): number => {
+  const { options } = turn.state.config
+  return silenceTimeoutMs({
+    silenceMs: options.ms('monclave_silence'),
+    cephTimeoutMs: options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor'),
+    usesFastTimeouts: usesFastTimeouts(turn),
+    isOverloaded: isOverloaded(turn),
+    flapCount: recentFlaps(turn).length,
+    roundTripMs: turn.state.pings.roundTripMs.get(rank) ?? 0,
+    maxBusyMs: maxBusyMs(turn),
+  })
+}
+
+/**
+ * A peon waits for its leader's next LEASE, which is due in `nextMs`. The timer runs for half of the timeout and must expire twice,
+ * because the first expiry may be due to a pause of the peon itself.
+ */
+export const startLeaderTimer = (turn: Turn, nextMs: number): void =>
+  turn.emit({
+    _tag: 'StartTimer',
+    timer: 'strictLease',
+    ms: nextMs + timeoutMs(turn, turn.state.quorum.leader) / 2,
+  })
+
+/**
+ * Runs after a leader's lease round, or when a peon's timer for its leader expires. Marks the monitors that have been silent for too
+ * long as unreachable, and then leaves the quorum.
+ */
+export const countSilence = (turn: Turn<'liveness'>): void => {
+  const { phase, quorum, lease, liveness, monmap, writes } = turn.state
+  const isLeader = phase === 'leader'
+  // While this peon's messages wait for its disk, the leader cannot reply to them.
+  const isUnsent = writes.some(({ write }) => write === lease.noteWrite)
+  const watched = isLeader ? [...liveness.silentRounds.keys()] : isUnsent ? [] : [quorum.leader]
+  const silentRounds = new Map(
+    watched.map((member) => [member, (liveness.silentRounds.get(member) ?? 0) + 1]),
+  )
+  update(turn, { silentRounds })
+  const areIdle = areRoundsIdle(turn)
+  const round = roundMs(turn.state.config.options, areIdle)
+  // The member may have replied at the beginning of the first round that is counted. Idle peons reply once a round, but by
+  // another timer, so two rounds can fall between two replies.
+  const maxRounds = (member: number): number =>
+    isLeader ? Math.max(areIdle ? 2 : 1, timeoutMs(turn, member) / round) : 1
+  const silent = watched.filter((member) => (silentRounds.get(member) ?? 0) > maxRounds(member))
+  if (silent.length === 0) {
+    if (!isLeader) startLeaderTimer(turn, 0)
+    return
+  }
+  const names = silent.flatMap((member) => monmap.ranks[member] ?? [])
+  for (const name of names) markUnreachable(turn, name, turn.awakeMs)
+  turn.defer({ _tag: 'Bootstrap', reason: `mon.${names.join()} is silent` })
+}
+
+/** Makes the next election wait for a monitor that is known to be reachable: it has voted too late, or has just copied a store. */
+export const noteLateVoter = (turn: Turn<'liveness'>, rank: number): void => {
+  const { liveness, quorum } = turn.state
+  if (!quorum.ranks.includes(rank)) update(turn, { lateVoters: new Set(liveness.lateVoters).add(rank) })
+}
+
+/** A quorum has formed. */
+export const forgetLateVoters = (turn: Turn<'liveness'>): void => update(turn, { lateVoters: new Set() })
+
+/** Shortens the wait for the remaining votes, once a majority has voted. */
+export const shortenVoteWait = (turn: Turn): void => {
+  const { election, lease, liveness, monmap, rank } = turn.state
+  const voters = [...election.ackedMe.keys()]
+  if (election.mode !== 'candidate' || 2 * voters.length <= monmap.ranks.length || !usesFastTimeouts(turn))
+    return
+  const areStrict = voters.every((voter) => voter === rank || lease.able.get(voter) === election.epoch)
+  const awaited = monmap.ranks.flatMap((name, other) =>
+    liveness.unreachable.has(name) || voters.some((v) => v === other) ? [] : [other],
+  )
+  if (awaited.some((other) => liveness.lateVoters.has(other))) return
+  const areRestUnreachable = awaited.length === 0
+  const graceMs = turn.state.config.options.ms('monclave_vote_grace')
+  if (areStrict && (areRestUnreachable || !isOverloaded(turn)))
+    turn.emit({ _tag: 'StartTimer', timer: 'election', ms: areRestUnreachable ? GRACE_MS : graceMs })
+}

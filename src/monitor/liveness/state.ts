@@ -1,0 +1,32 @@
+/**
+ * What the failure detector knows about the other monitors, and whether this monitor is overloaded.
+ *
+ * Units:  times are `awakeMs`, the monotonic clock that stops while the machine sleeps.
+ */
+
+export interface LivenessState {
+  /**
+   * Rank → for how many lease rounds that quorum member has been silent. A leader counts for each peon from the peon's first
+   * acknowledgement on, and a peon counts for its leader.
+   */
+  readonly silentRounds: ReadonlyMap<number, number>
+  /**
+   * Name of an unreachable monitor → when its silence timed out, or -Infinity if it refuses connections or has withdrawn from the
+   * quorum. An entry is removed when a message of that monitor arrives.
+   */
+  readonly unreachable: ReadonlyMap<string, number>
+  /** The times of recent flaps, ascending. A monitor flaps when it is heard again soon after its silence has timed out. */
+  readonly flapsMs: readonly number[]
+  /** Ranks whose votes may be late. The next election waits for them as long as Ceph does. */
+  readonly lateVoters: ReadonlySet<number>
+  /** The time at which the leaky bucket of overload.ts is empty. */
+  readonly overloadDrainedMs: number
+}
+
+export const INITIAL_LIVENESS: LivenessState = {
+  silentRounds: new Map(),
+  unreachable: new Map(),
+  flapsMs: [],
+  lateVoters: new Set(),
+  overloadDrainedMs: 0,
+}

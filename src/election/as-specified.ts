@@ -5,10 +5,10 @@ type Generated = typeof ELECTION_TRANSITIONS
 
 /** Transitions that the models do not show. */
 type Unmodelled =
-  // They change nothing that the specification has of a monitor.
+  // These transitions change none of a monitor's variables in the specification.
   | { [Mode in keyof Generated]: `${Mode} -EpochPersisted-> ${Mode}` }[Exclude<keyof Generated, 'down'>]
   | 'probing -Bootstrap-> probing'
-  // They need two leaders in one epoch, or a ceph-mon, which votes in epoch 1 without having stored it.
+  // These transitions need two leaders in one epoch, or a ceph-mon, which votes in epoch 1 without having stored it.
   | `${'candidate' | 'deferring' | 'leader' | 'peon'} -ReceiveVictory-> candidate`
   | 'candidate -ReceiveVictory-> peon'
 
@@ -30,7 +30,7 @@ type Chart = Readonly<Record<keyof Generated, { readonly on: object }>>
 type Written<States extends Chart> = Arrows<{ [Mode in keyof Generated]: States[Mode]['on'] }>
 type TagOf<Arrow> = Arrow extends `${string} -${infer Tag}-> ${string}` ? Tag : never
 
-/** Demands a property for each difference, so `States` satisfies it only if there is none. */
+/** Requires a property for each difference from the specification, so `States` satisfies this type only if there is no difference. */
 export type AsSpecified<States extends Chart> = Chart &
   Record<
     | `no handler for ${Exclude<Arrows<Generated>, Written<States>> | Exclude<ElectionAction, TagOf<Written<States>>>}`

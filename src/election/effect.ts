@@ -5,7 +5,7 @@
 import type { Epoch, Rank } from '../base/brand.ts'
 import type { Scores } from './scores.ts'
 
-/** Write the epoch to the store (prefix `monitor`, key `election_epoch`, u32); answered by `EpochPersisted`. */
+/** Write the epoch to the store (prefix `monitor`, key `election_epoch`, u32); the event `EpochPersisted` reports completion. */
 interface PersistEpoch {
   readonly _tag: 'PersistEpoch'
   readonly epoch: Epoch
@@ -49,7 +49,7 @@ interface StopElectionTimer {
 
 /**
  * The monitor leaves its quorum, if it is in one, and is electing: Paxos and the services restart.
- * It also precedes `WinElection` and `LoseElection`, and may occur several times in one list.
+ * This effect also precedes `WinElection` and `LoseElection`, and may occur several times in one list.
  * Source: ceph src/mon/Monitor.cc Monitor::join_election.
  */
 interface JoinElection {
@@ -79,7 +79,7 @@ export interface LoseElection {
   readonly commandBytes: Buffer
 }
 
-/** The monitor must probe again; it answers with `Bootstrap`. The election is already in mode probing. */
+/** The monitor must probe again, and then delivers the event `Bootstrap`. The election is already in mode probing. */
 interface CallBootstrap {
   readonly _tag: 'CallBootstrap'
 }

@@ -18,7 +18,7 @@ export const initialEpoch = (persisted: Epoch): Epoch =>
 /**
  * The epoch of a new candidacy, when the last epoch seen is `seen`.
  *
- * Shape:  odd and greater than `seen`; 0 → 1. From an odd epoch it is the next odd one, so that no monitor becomes a
+ * Shape:  odd and greater than `seen`; 0 → 1. An odd epoch is followed by the next odd epoch, so that no monitor becomes a
  *         candidate twice in one epoch.
  * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; spec/MonElection.tla CandidateEpoch.
  */

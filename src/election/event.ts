@@ -87,14 +87,14 @@ export interface ReceiveVictory extends Scored {
   readonly commandBytes: Buffer
 }
 
-/** The timer of `StartElectionTimer` ran out. */
+/** The timer of `StartElectionTimer` has expired. */
 interface ElectionTimeout extends Scored {
   readonly _tag: 'ElectionTimeout'
   /** Whether this monitor was ever part of a quorum: if not, it probes again instead of becoming a candidate. */
   readonly hasEverJoined: boolean
 }
 
-/** The write that `PersistEpoch` asked for is on disk. */
+/** The write that `PersistEpoch` requested is on disk. */
 export interface EpochPersisted {
   readonly _tag: 'EpochPersisted'
   readonly epoch: Epoch

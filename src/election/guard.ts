@@ -10,7 +10,7 @@ import { joinEpoch } from './handler.ts'
 import { beats, mayLead, prefers } from './scores.ts'
 import type { ElectionContext } from './state.ts'
 
-/** The proposal's epoch is over. */
+/** The proposal is for an earlier epoch. */
 export const proposeIsOld = ({ epoch }: ElectionContext, propose: ReceivePropose): boolean =>
   propose.epoch < epoch
 
@@ -33,8 +33,8 @@ export const outranksSender = (context: ElectionContext, propose: ReceivePropose
 }
 
 /**
- * The sender is a better leader than this monitor, and than the candidate it voted for, or is that candidate again. The two
- * candidates are compared by their own scores, so that the first one votes for the sender as well.
+ * The sender is a better leader than this monitor, and either is the candidate that this monitor has voted for or is better than
+ * that candidate. The two candidates are compared by their own scores, so that the earlier candidate votes for the sender as well.
  */
 export const senderWins = (context: ElectionContext, propose: ReceivePropose): boolean => {
   const { scores, leaderAcked, leaderScores } = heard(context, propose)
@@ -50,12 +50,13 @@ export const keepsVote = (context: ElectionContext, propose: ReceivePropose): bo
   proposeIsNew(context, propose) && heard(context, propose).leaderAcked !== null
 
 /**
- * The sender is a worse candidate, or one of an older epoch, and has not voted for this candidate, whose own proposals have
- * been sent.
+ * This monitor is a candidate and has sent its proposals. The sender has not voted for it, although the sender is a worse candidate
+ * or is in an older epoch.
  *
- * Differs (timing): A candidate that receives the proposal of a worse one proposes to it again; Ceph's ignores it. The sender
- *          may have ignored the first proposal because it was still probing, and then both would wait for
- *          mon_election_timeout; see Remind in spec/MonElection.tla.
+ * Differs (timing): In an election, a candidate that receives the proposal of a worse candidate sends its own proposal to that
+ *          monitor again; Ceph ignores the worse proposal. The other monitor may have missed the first proposal because it was
+ *          still probing, and then both would wait for mon_election_timeout.
+ * Source: spec/MonElection.tla Remind.
  */
 export const senderNeedsReminder = (context: ElectionContext, propose: ReceivePropose): boolean =>
   !proposeIsNew(context, propose) &&
@@ -79,8 +80,8 @@ export const hasMajority = ({ ackedMe, size }: ElectionContext): boolean =>
 /**
  * A victory that this monitor does not ignore.
  *
- * Differs (safe): A monitor ignores the victory of a worse leader, because a peer's message may be wrong; in Ceph an assertion
- *          ends the process.
+ * Differs (safe): A monitor ignores a VICTORY message from a peer that is a worse leader than itself, because a peer's message
+ *          may be wrong. Ceph's monitor fails an assertion and exits.
  */
 const victoryCounts = ({ rank, epoch, scores }: ElectionContext, victory: ReceiveVictory): boolean =>
   victory.epoch >= epoch &&

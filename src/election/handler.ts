@@ -76,8 +76,8 @@ const bumpEpoch = (context: ElectionContext, to: Epoch): ElectionContext => {
 /**
  * Enters the epoch of a proposal, with new scores.
  *
- * A vote from an earlier epoch stays, and is cast again when its candidate proposes again. It is dropped when this monitor
- * has become the better leader: otherwise neither of the two would have its vote.
+ * A vote from an earlier epoch stays, and is cast again when its candidate proposes again. The vote is dropped when this
+ * monitor has become the better leader: otherwise neither that candidate nor this monitor would get the vote.
  * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::connectivity_bump_epoch_in_election.
  */
 export const joinEpoch = (context: ElectionContext, propose: ReceivePropose): ElectionContext => {
@@ -98,9 +98,9 @@ export const wait = (context: ElectionContext): ElectionContext => ({
  * Becomes a candidate with these scores, in an epoch after `seen`.
  *
  * Differs (safe): The very first election epoch, 1, is stored before it is used. Ceph only tests that its store is writable, so
- *          a monitor that votes in epoch 1 and restarts can vote in it again; spec/MonElection.tla has that as the mutant
- *          `FirstEpochNotStored`, which violates `SentIsStored`.
- * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start.
+ *          a monitor that votes in epoch 1 and restarts can vote in that epoch again.
+ * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; spec/MonElection.tla mutant `FirstEpochNotStored`, which violates
+ *         `SentIsStored`.
  */
 export const stand = (context: ElectionContext, seen: Epoch, scores: Scores): ElectionContext => ({
   ...bumpEpoch(context, candidateEpoch(seen)),

@@ -125,7 +125,7 @@ const persistEpoch = {
 } as const
 const startTimer = { type: 'StartElectionTimer', params: { kind: 'normal' } } as const
 const startDeferredTimer = { type: 'StartElectionTimer', params: { kind: 'deferred' } } as const
-/** Addresses an answer to the proposer, in the epoch after its proposal was handled. */
+/** Addresses a reply to the proposer, with the epoch that this monitor has after it has handled the proposal. */
 const toProposer = (s: Scope): { readonly to: Rank; readonly epoch: Epoch } => ({
   to: the(s, 'ReceivePropose').from,
   epoch: s.context.epoch,
@@ -156,7 +156,7 @@ const RUNNING = {
   EpochPersisted: { actions: 'notePersisted' },
 } as const
 
-/** Transitions during an election. For this monitor it ends when another one wins, or by a timeout. */
+/** Transitions during an election. For this monitor the election ends when another monitor wins, or by a timeout. */
 const ELECTING = {
   ...RUNNING,
   Bootstrap: { target: 'probing', actions: ['leave', 'StopElectionTimer'] },
@@ -170,7 +170,7 @@ const ELECTING = {
   ],
 } as const
 
-/** Transitions in a quorum. It ends by a better monitor, a monitor outside the quorum or a newer epoch. */
+/** Transitions in a quorum. The quorum ends when a monitor outside it calls an election, or a message has a newer epoch. */
 const STABLE = {
   ...RUNNING,
   Bootstrap: { target: 'probing', actions: 'leave' },

@@ -7,7 +7,7 @@
  */
 import type { Rank } from '../base/brand.ts'
 
-/** One monitor's score for each rank: MAY_NOT_LEAD, or a number of which a higher one is better. */
+/** One monitor's score for each rank: MAY_NOT_LEAD, or a number, where higher is better. */
 export type Scores = readonly number[]
 
 export const MAY_NOT_LEAD = -1
@@ -30,9 +30,10 @@ export const beats = (scores: Scores, rank: Rank, other: Rank): boolean => {
  * Whether `rank` is better than `other` by the scores of two monitors.
  *
  * Differs (safe): When two monitors disagree which of two candidates is better connected, the lower rank wins. Ceph's monitors
- *          use only their own scores: two candidates that each find themselves better connected both insist, and while their
- *          scores differ no election ends (mutant `OwnScoresDecide` of spec/MonElection.tla). Against a Ceph monitor that
- *          insists, ours yields when it has the higher rank.
+ *          use only their own scores: if two candidates each rate themselves as better connected, neither votes for the other, and
+ *          no election ends while their scores differ. In such a conflict with a Ceph monitor, this monitor yields if it has the
+ *          higher rank.
+ * Source: spec/MonElection.tla mutant `OwnScoresDecide`.
  */
 export const prefers = (mine: Scores, theirs: Scores, rank: Rank, other: Rank): boolean => {
   const isBetter = beats(mine, rank, other)

@@ -1,5 +1,5 @@
 /**
- * The election's part of a trace: the state, the event and the effects as far as the specification knows them.
+ * The election's part of a trace: the state, the event and the effects as far as the specification models them.
  */
 import { byNumber } from '../base/ordered.ts'
 import type { TraceStep } from '../trace/record.ts'
@@ -30,7 +30,7 @@ export const projectElection = (state: ElectionState): Fields => ({
   ...scored('leaderScores', state.leaderScores),
 })
 
-/** The fields of an event that the specification knows. */
+/** The fields of an event that the specification models. */
 export const argsOf = (event: ElectionEvent): Fields => {
   switch (event._tag) {
     case 'Restart':

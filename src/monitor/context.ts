@@ -22,8 +22,8 @@ export const optionsOf = (state: MonitorState): Options =>
 export const releaseOf = ({ config, monmap }: MonitorState): number =>
   releaseOfCluster(monmap, config.options)
 
-// A context is made several times for each request. An object literal with a getter or an iterator takes longer to make than all
-// the rest of it, and an instance of a class does not.
+// A context is created several times for each request. An object literal with a getter or an iterator takes longer to create than
+// all the rest of the context, and an instance of a class does not.
 
 /** Iterated on demand, not copied: few services read the sessions, and there may be thousands. */
 class Sessions implements Iterable<Session> {

@@ -1,5 +1,5 @@
 /**
- * A copy of the state. A turn makes thousands when many requests wait: with all fields named, a copy takes a tenth of the time
+ * A copy of the state. A turn makes thousands of copies when many requests wait: with all fields named, a copy takes a tenth of the time
  * that it takes with a spread.
  */
 import type { MonitorState } from './state.ts'

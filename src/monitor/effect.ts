@@ -17,7 +17,7 @@ import type { Runnable } from './run-queue.ts'
 
 /**
  * Maintenance tasks: compact the store while it is in use, write the log lines kept in memory to the monitor's own log, reopen
- * that log after its file was moved away, and make a backup or remove old ones, which BackupEnded answers.
+ * that log after its file was moved away, and create a backup or remove old ones, whose result is the event BackupEnded.
  */
 export type BackgroundTask = 'CompactStore' | 'DumpLog' | 'ReopenLog' | BackupRequest
 
@@ -41,7 +41,7 @@ export type MonitorEffect =
       /** The message does not depend on earlier writes, so it is sent without waiting for them. */
       readonly overtakes?: boolean
     }
-  /** Connects to a manager; answered by MgrConnecting. Every attempt ends with a ConnectionClosed. */
+  /** Connects to a manager; the event MgrConnecting follows. Every attempt ends with a ConnectionClosed. */
   | { readonly _tag: 'ConnectToMgr'; readonly addrs: EntityAddrvec }
   /** Sends a keepalive that the peer must acknowledge. */
   | { readonly _tag: 'Keepalive'; readonly connection: number }
@@ -91,11 +91,11 @@ export type MonitorEffect =
   | { readonly _tag: 'ReadAhead'; readonly prefix: string; readonly key: string; readonly bytes: number }
   /** Maintenance, requested by an operator or due; see BackgroundTask. */
   | { readonly _tag: 'Maintain'; readonly task: BackgroundTask }
-  /** There is more to do; see run-queue.ts. Several of these for one runnable need only one Resume. */
+  /** There is more to do; see run-queue.ts. Several Yields for one runnable need only one Resume. */
   | { readonly _tag: 'Yield'; readonly runnable: Runnable }
   /** Hands a generator that this step has created to jobs.ts. */
   | { readonly _tag: 'StartJob'; readonly job: number; readonly work: StoreWork<unknown> }
-  /** Measures how full the disk is; answered by DiskMeasured. */
+  /** Measures how full the disk is; the event DiskMeasured has the result. */
   | { readonly _tag: 'MeasureDisk' }
   | { readonly _tag: 'Trace'; readonly line: TraceStep }
   /** Stops the process; with `again`, stops everything and starts again from the data directory. */

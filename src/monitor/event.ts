@@ -63,9 +63,9 @@ export type MonitorEvent = Stamp &
     | { readonly _tag: 'MemoryMeasured'; readonly shortage: MemoryShortage | undefined }
     /** The result of a backup, or of the removal of old ones. */
     | { readonly _tag: 'BackupEnded'; readonly outcome: BackupOutcome }
-    /** What the runtime has measured, before an event whose answer may show it. */
+    /** What the runtime has measured, before an event whose reply may show the measurements. */
     | { readonly _tag: 'Measured'; readonly measured: Tally }
-    /** A request on the admin socket, answered by AdminReply with the same number. */
+    /** A request on the admin socket, whose reply is the AdminReply with the same id. */
     | { readonly _tag: 'AdminRequest'; readonly id: number; readonly command: ParsedCommand }
     | { readonly _tag: 'ShutdownRequested' }
   )

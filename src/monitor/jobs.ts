@@ -1,8 +1,8 @@
 /**
- * The owner of a monitor's running generators. Whoever runs a monitor has one, and makes all steps through it.
+ * The owner of a monitor's running generators. The code that runs a monitor has one instance, and runs all steps through it.
  *
  * A job reads the store and ends only in the event Resume. In between it computes from immutable values, so `advance` may do that
- * ahead in time slices, and a replay need not know of them.
+ * ahead in time slices, which need not be recorded for a replay.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { ReadOf } from '../base/work.ts'
@@ -18,7 +18,7 @@ export type Stepped = ReturnType<typeof step>
 
 interface Job {
   readonly work: StoreWork<unknown>
-  /** The read at which it has stopped, or its end. */
+  /** The store read at which the generator is paused, or its outcome. */
   stop?: ReadOf<StoreView> | JobOutcome | undefined
 }
 
@@ -30,7 +30,7 @@ export class Jobs {
     this.pureStep = pureStep
   }
 
-  /** Computes until the job needs Resume, and then returns true; or until `isOver`. */
+  /** Runs the job. Returns true when it needs Resume, and false when `isOver` ends the time slice first. */
   readonly advance = (id: number, isOver: () => boolean): boolean => {
     const job = this.running.get(id)
     if (job === undefined) return true
@@ -59,7 +59,7 @@ export class Jobs {
     return [state, [{ _tag: 'Yield', runnable }]]
   }
 
-  /** A step together with all that it yields to, for a monitor without a scheduler. */
+  /** Runs a step and then all queues and jobs that it schedules, for a monitor without a scheduler. */
   readonly runToCompletion = (first: MonitorState, event: MonitorEvent): Stepped => {
     const runnables = new Set<Runnable>()
     const all: MonitorEffect[] = []

@@ -17,8 +17,8 @@ export interface MonitorLimits {
   /** How many small requests a peon forwards ahead of the leader; see request/forward.ts. The windows of two peons fill a proposal. */
   readonly forwardWindow: number
   /**
-   * Waiting requests beyond which sessions with more than an equal share are paused. It exceeds the failure reports that a leader
-   * holds (request/held-report.ts): these may end only by further messages of their senders.
+   * Waiting requests beyond which sessions with more than an equal share are paused. The limit exceeds the number of failure reports
+   * that a leader holds (request/held-report.ts), because such a report may be released only by a further message of its sender.
    */
   readonly requestsMax: number
 }

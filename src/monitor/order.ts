@@ -46,7 +46,7 @@ import type { Turn } from './turn.ts'
 
 type Reaction<What = void> = (turn: Turn<Owner>, what: What) => void
 
-/** This monitor has left its quorum. Requests are saved before the proposals that would have answered them are dropped. */
+/** This monitor has left its quorum. Requests are saved before the proposals that would have completed them are dropped. */
 const QUORUM_ENDED: readonly Reaction[] = [
   restartWaiters,
   dropRoutedCommands,

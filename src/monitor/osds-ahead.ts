@@ -1,13 +1,14 @@
 /**
  * OSDs that have a newer osdmap than their leader. That never happens while a quorum runs, since a map is committed before any OSD
  * gets it: the monitors' store is an old backup, or the disk of a virtual machine that was rolled back. Once such a leader has
- * made more epochs than the OSDs know, they obey its map, and delete every pool that it lacks.
+ * committed more epochs than the OSDs have, they adopt its map, and delete every pool that it lacks.
  *
- * So the leader makes no new osdmap while there is such an OSD. Commands are answered with the reason; messages wait.
- * `monclave_accept_older_osdmap` names the OSDs whose maps may be lost. A store that knows that it was restored does not wait
- * to be contradicted: see service/osdmap/restored.ts.
+ * So the leader commits no new osdmap while there is such an OSD. Commands fail with the reason; messages wait.
+ * `monclave_accept_older_osdmap` names the OSDs whose maps may be lost. A store that is marked as restored does not wait
+ * for such an OSD to appear: see service/osdmap/restored.ts.
  *
- * Differs (safe): Ceph does not notice OSDs with newer osdmaps than its own.
+ * Differs (safe): While an OSD reports a newer osdmap than the leader has, as after a rollback of the monitors' stores, the leader
+ *          commits no new osdmap. Ceph does not notice such OSDs.
  * Source: ceph src/osd/OSD.cc OSD::handle_osd_map, OSD::ms_handle_connect, which sends an epoch in each new session.
  */
 import { osdExists } from '../map/osd-map/osd-map.ts'
@@ -38,7 +39,8 @@ export const noteNewerMap = (turn: Turn<'request'>, request: Request, epoch: big
 }
 
 /**
- * The change for an awaited or absent OSD that reports its epoch. The request must have been readable, so that the store has that epoch.
+ * After a restore: the change that removes the mark of an awaited or absent OSD once that OSD reports its epoch. The request must have
+ * been readable, so that the store has that epoch.
  * Source: spec/MonRestore.tla Confirm.
  */
 export const confirmationIn = (
@@ -55,7 +57,7 @@ export const confirmationIn = (
     : undefined
 }
 
-/** The OSDs that are ahead and not accepted as such. */
+/** The OSDs that are ahead and that monclave_accept_older_osdmap does not name. */
 export const osdsAheadOf = ({ osdsAhead, services, config }: MonitorState): OsdsAhead => {
   if (osdsAhead.size === 0) return osdsAhead
   const accepted = acceptedOsds(config.options)
@@ -63,7 +65,7 @@ export const osdsAheadOf = ({ osdsAhead, services, config }: MonitorState): Osds
   return new Map([...osdsAhead].filter(([osd, its]) => its > epoch && !accepted.has(osd)))
 }
 
-/** Why no osdmap may be made now; undefined when it may. */
+/** Why no new osdmap may be committed now; undefined when nothing prevents it. */
 export const whyNoOsdmap = (state: MonitorState): string | undefined => {
   const ahead = osdsAheadOf(state)
   if (ahead.size > 0) return `${olderOsdmap(ahead, state.services.osdmap.map.epoch)}: see ceph health detail`

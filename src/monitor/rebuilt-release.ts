@@ -1,6 +1,6 @@
 /**
- * The release of a cluster whose store `ceph-monstore-tool rebuild` has made. The tool's monmap names none, and a ceph-mon
- * enters its own. This program can act as any release, so it takes the newest that the store shows the monitors to have had.
+ * The release of a cluster whose store `ceph-monstore-tool rebuild` has created. The tool's monmap names no release, and a
+ * ceph-mon enters its own. This program can act as any release, so it takes the newest release of which the store has evidence.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../codec/type/release.ts'

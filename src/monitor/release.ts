@@ -21,7 +21,7 @@ export const ownRelease = ({ monmap, config }: Pick<MonitorState, 'monmap' | 'co
   monFeatures: offeredMonFeatures(monmap, config.options),
 })
 
-/** The metadata that it sends with each vote, as shown by `ceph mon metadata`. */
+/** The metadata that this monitor sends with each vote, as shown by `ceph mon metadata`. */
 export const ownMetadata = (state: Pick<MonitorState, 'monmap' | 'config'>): ReadonlyMap<string, string> => {
   const facts = ownRelease(state)
   const versions = [
@@ -34,11 +34,11 @@ export const ownMetadata = (state: Pick<MonitorState, 'monmap' | 'config'>): Rea
   return new Map(sortedEntries(new Map([...state.config.metadata, ...versions]), byBytes))
 }
 
-/** Whether the monitor was one of Ceph's when it last voted. */
+/** Whether the monitor `name` was a ceph-mon, not Monclave, when it last voted. */
 export const isCephs = ({ monmap, services }: MonitorState, name: string): boolean =>
   services.monmap.metadata.get(monmap.ranks.indexOf(name))?.has(NEWEST_RELEASE_FIELD) === false
 
-/** The facts that it sends with each vote. */
+/** The features, release and metadata that this monitor sends with each vote. */
 export const ownInfo = (state: Pick<MonitorState, 'monmap' | 'config'>): PeerInfo => {
   const { connectionFeatures, monFeatures, release } = ownRelease(state)
   return { connectionFeatures, monFeatures, release, metadata: ownMetadata(state) }

@@ -1,5 +1,5 @@
 /**
- * Work that a step leaves to later ones. The core emits Yield for a queue or a job, and the shell replies with Resume: at once, or
+ * Work that a step leaves to later steps. The core emits Yield for a queue or a job, and the shell replies with Resume: at once, or
  * after other events if its time slice is over (node/event-queue.ts). A queue keeps its position in the state, and each Resume
  * handles one chunk of it. A job is a generator, which jobs.ts keeps outside the state.
  */
@@ -19,7 +19,7 @@ const IS_URGENT = {
 
 export type Queue = keyof typeof IS_URGENT
 
-/** A queue, or the number of a job. */
+/** A queue, or the id of a job. */
 export type Runnable = Queue | number
 
 export const isUrgent = (runnable: Runnable, encodingJob: number | undefined): boolean =>

@@ -49,7 +49,7 @@ export interface MonitorConfig {
   readonly awakeOriginMs?: number
   /** Record trace lines. */
   readonly trace: boolean
-  /** Left out for those of production. */
+  /** Undefined means MONITOR_LIMITS; only simulations and tests set other limits. */
   readonly limits?: MonitorLimits
 }
 
@@ -58,9 +58,9 @@ interface PendingWrite {
   readonly write: number
   readonly durable: boolean
   readonly then: WriteThen | undefined
-  /** Where the time is counted that the write takes. */
+  /** The counter to which the duration of the write is added. */
   readonly latency: AveragePath | undefined
-  /** By the clock that stops while the machine sleeps. */
+  /** The `awakeMs` at which the write began. */
   readonly sinceMs: number
 }
 

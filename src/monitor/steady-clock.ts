@@ -3,7 +3,8 @@
  * follows the monotonic `awakeMs`, so that 0 is long ago. Its readings mean nothing to another process: what is stored or sent has
  * the time of day.
  *
- * Differs (timing): A step of the time of day neither expires nor prolongs sessions and the grace periods of daemons.
+ * Differs (timing): A step of the system clock neither expires nor prolongs sessions and the grace periods of daemons: they are
+ * measured with a monotonic clock.
  */
 
 /** Both clocks at one moment. */

@@ -8,7 +8,7 @@
  * The caller, which runs the effects, has four duties:
  *   1. run them in the order given;
  *   2. let a message to a peer monitor that follows a durable Write leave only when that write is on disk;
- *   3. answer every Write by WriteDone, in order, and Yield by Resume;
+ *   3. deliver WriteDone for every Write, in order, and Resume for every Yield;
  *   4. deliver events one at a time, stamped with the time and with randomness that is used once.
  */
 import { invariant, known } from '../base/assert.ts'

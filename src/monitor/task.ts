@@ -36,7 +36,7 @@ export type Task =
   | { readonly _tag: 'SyncStart'; readonly provider: EntityAddrvec; readonly full: boolean }
   /** Compare the stores of the quorum. */
   | { readonly _tag: 'Scrub' }
-  /** A client wants to read, and this monitor may not, or did not know that leases are still wanted. */
+  /** A read request has arrived, and this monitor's lease has expired or the time of the last read needs an update. */
   | { readonly _tag: 'LeaseWanted' }
   /** A client or daemon has authenticated. */
   | { readonly _tag: 'LoggedIn' }
@@ -73,7 +73,7 @@ export type Task =
   | { readonly _tag: 'HealthProposed'; readonly ops: readonly Op[] }
   | { readonly _tag: 'LogOverallHealth' }
 
-/** Services re-read the store; Paxos is told when it waits for that. */
+/** Services re-read the store; `then` is delivered to Paxos afterwards, if Paxos waits for the refresh. */
 export interface Refresh {
   readonly _tag: 'Refresh'
   readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined

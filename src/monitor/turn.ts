@@ -1,5 +1,5 @@
 /**
- * One event being handled: the state as it is by now and the effects so far. A turn lives inside one call of
+ * One event being handled: the current state and the effects so far. A turn lives inside one call of
  * `step` and never escapes it, so the monitor as a whole stays `(state, event) → [state', effects]`.
  *
  * Its type says which owners' parts of the state may change: `Turn<'session'>` only that of session/, `Turn` none. Code that
@@ -102,12 +102,12 @@ export class Turn<O extends Owner = never> {
     return WAITED_FOR.some((field) => state[field] !== seen[field])
   }
 
-  /** Asks for a later step; see run-queue.ts. */
+  /** Requests a later step; see run-queue.ts. */
   schedule(runnable: Runnable): void {
     this.emit({ _tag: 'Yield', runnable })
   }
 
-  /** The number of a new job, which the caller keeps in the state. */
+  /** Starts a job and returns its id, which the caller keeps in the state. */
   startJob(work: StoreWork<unknown>): number {
     const job = this.state.nextJob
     this.state = Object.assign(copyOfState(this.state), { nextJob: job + 1 })
@@ -128,12 +128,15 @@ export class Turn<O extends Owner = never> {
     this.effects.push(effect)
   }
 
-  /** Leaves something to be done later in this turn. */
+  /** Queues a task that runs later in this turn. */
   defer(task: Task): void {
     this.tasks.push(task)
   }
 
-  /** The same, but before the other tasks, which may end the quorum. Not for handlers of clients' requests: see `rollback`. */
+  /**
+   * Like `defer`, but the task runs before the other tasks, which may end the quorum. Not for handlers of clients' requests: see
+   * `rollback`.
+   */
   deferFirst(task: Task): void {
     this.firstTasks.push(task)
   }
@@ -146,7 +149,7 @@ export class Turn<O extends Owner = never> {
     return task
   }
 
-  /** Takes the lines for the cluster log that come next: a failure of many OSDs leaves thousands. */
+  /** Takes the lines for the cluster log that come next: a failure of many OSDs queues thousands. */
   nextLogLines(): readonly ClusterLogTask[] {
     const lines: ClusterLogTask[] = []
     for (

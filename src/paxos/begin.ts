@@ -68,7 +68,8 @@ export const begin = (
 /**
  * Proposes a new value of this monitor. The very first value also sets `paxos/first_committed`.
  *
- * Differs (safe): A first value that is proposed again after an election keeps its bytes. Ceph prepends `first_committed` once
+ * Differs (safe): If a cluster's first Paxos value is proposed again after an election, it keeps its bytes. Ceph prepends `first_committed`
+ * once
  *          more, so that version 1 can have different bytes on different monitors.
  *
  * Pre:    `isProposable`.
@@ -100,7 +101,7 @@ export const beginWritten = (
 /**
  * The leader proposes a value. A peon that has promised a higher number in the meantime ignores it.
  *
- * Post:   the value is on disk before ACCEPT is sent; the lease is cancelled, so this peon answers no reads with an older
+ * Post:   the value is on disk before ACCEPT is sent; the lease is cancelled, so this peon serves no reads with an older
  *         version once the value may be committed.
  * Errors: bootstraps on a value that is not a valid transaction, a number above the promise, or a version other than the
  *         next one: a correct leader sends none of these.

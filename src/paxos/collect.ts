@@ -17,10 +17,10 @@ import { startTimer } from './timer.ts'
  *
  * The number is on disk before COLLECT is sent, as created (`last_pn`) and as promised (`accepted_pn`).
  *
- * Differs (output): A leader writes its new proposal number as `last_pn` and as `accepted_pn`; Ceph's writes only `last_pn`.
- *          That is safe for Ceph, whose leader writes a value before it sends it. Ours sends first, so the promise itself must
- *          survive a crash (spec mutant PromiseNotStored).
- * Source: ceph src/mon/Paxos.cc Paxos::collect; spec Collect.
+ * Differs (output): A leader stores its new Paxos proposal number as `last_pn` and as `accepted_pn`; Ceph's writes only `last_pn`.
+ *          That is safe for Ceph, whose leader writes a value before it sends it. This monitor sends first, so the promise
+ *          itself must survive a crash.
+ * Source: ceph src/mon/Paxos.cc Paxos::collect; spec Collect, mutant PromiseNotStored.
  */
 export const collect = (
   state: PaxosState,
@@ -74,7 +74,7 @@ const valuesFor = (
 }
 
 /**
- * The leader's COLLECT. The peon promises to accept nothing under a smaller number, and answers with the values it has.
+ * The leader's COLLECT. The peon promises to accept nothing under a smaller number, and replies with the values it has.
  *
  * The uncommitted value is sent with the number under which it was accepted, not the one just promised.
  *

@@ -1,4 +1,4 @@
-/** The end of the second phase: the whole quorum has accepted the value, so the leader commits it and tells the peons. */
+/** The end of the second phase: the whole quorum has accepted the value, so the leader commits it and notifies the peons. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../base/assert.ts'
 import { version, type Rank } from '../base/brand.ts'
@@ -21,7 +21,7 @@ const proposingOf = (state: PaxosState): Proposing => {
 /**
  * Adds `rank` to the members that accepted the value, and commits when the whole quorum has.
  *
- * A majority is not enough: a member that has not accepted may still answer reads under its lease.
+ * A majority is not enough: a member that has not accepted may still serve reads under its lease.
  *
  * Source: ceph src/mon/Paxos.cc Paxos::handle_accept, Paxos::commit_start; spec Accepted, mutant P5.
  */
@@ -108,9 +108,9 @@ export const commitWritten = (
 }
 
 /**
- * Services have re-read the store: clients are answered, the lease is extended, and the leader is active.
+ * Services have re-read the store: clients get their replies, the lease is extended, and the leader is active.
  *
- * Clients are answered first, so a client that reads afterwards sees what was committed.
+ * Clients get their replies first, so a client that reads afterwards sees what was committed.
  *
  * Source: ceph src/mon/Paxos.cc Paxos::commit_proposal, Paxos::finish_round; spec RefreshDone.
  */

@@ -41,7 +41,7 @@ export type PaxosEffect =
       readonly _tag: 'Refresh'
       readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined
     }
-  /** The proposed value is committed: clients may be answered. */
+  /** The proposed value is committed: clients may get their replies. */
   | { readonly _tag: 'ProposalCommitted'; readonly version: Version }
   /** The proposal was cut off by an election; whether a later quorum commits it is unknown. */
   | { readonly _tag: 'ProposalAbandoned'; readonly version: Version }

@@ -1,4 +1,4 @@
-/** The first phase, at the leader: it collects the answers, exchanges committed values and adopts an accepted one. */
+/** The first phase, at the leader: it collects the replies, exchanges committed values and adopts an accepted value. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../base/assert.ts'
 import { version, type Rank } from '../base/brand.ts'
@@ -25,7 +25,7 @@ const collectingOf = (state: PaxosState): Collecting => {
   return state.collecting
 }
 
-// Sends each peon that is known to be behind the values it lacks. As in Ceph this happens at every answer, so a slow peon
+// Sends each peon that is known to be behind the values it lacks. As in Ceph this happens at every reply, so a slow peon
 // gets them twice.
 const catchUp = (state: PaxosState, now: number, log: PaxosLog): E.Either<string, readonly PaxosEffect[]> => {
   const { stored } = state
@@ -60,7 +60,7 @@ const adopted = (state: PaxosState, message: PaxosMessage): Collecting['uncommit
 const isEveryone = (state: PaxosState, lasts: readonly Rank[]): boolean =>
   peersOf(state).every((peer) => lasts.includes(peer))
 
-// Counts an answer under the current number, and ends the collection when the whole quorum has answered.
+// Counts a reply under the current proposal number, and ends the collection when the whole quorum has replied.
 const counted = (
   state: PaxosState,
   { from, message, now }: Handled,
@@ -92,7 +92,7 @@ const counted = (
   ]
 }
 
-// Checks a peer's answer before it is used; returns what is wrong with it.
+// Checks a peer's reply before it is used; returns what is wrong with it.
 const flaw = (state: PaxosState, { from, message }: Handled): string | undefined => {
   if (message.firstCommitted > state.stored.lastCommitted + 1n)
     return `mon.${from} has trimmed past ${state.stored.lastCommitted.toString()}`
@@ -103,12 +103,12 @@ const flaw = (state: PaxosState, { from, message }: Handled): string | undefined
 }
 
 /**
- * A peon's answer to COLLECT.
+ * A peon's reply to COLLECT.
  *
  * Stores the committed values that this leader lacks, and sends those that peons lack. If the peon has promised a higher
- * number than ours, the collection starts again with a number above it. An answer with a lower number belongs to an earlier
- * collection and is not counted. When the whole quorum has answered, the leader proposes the value that may have been
- * committed again; without such a value the round ends.
+ * number than ours, the collection starts again with a number above it. A reply with a lower number belongs to an earlier
+ * collection and is not counted. When the whole quorum has replied, the leader proposes again the value that may have
+ * been committed; without such a value the round ends.
  *
  * Source: ceph src/mon/Paxos.cc Paxos::handle_last; spec HandleLast.
  */

@@ -1,4 +1,4 @@
-/** Leases: the leader guarantees that nothing newer is committed for a while, so that every monitor may answer reads. */
+/** Leases: the leader guarantees that nothing newer is committed for a while, so that every monitor may serve reads. */
 import { msOfUtime, utimeOfMs } from '../codec/type/utime.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
 import type { PaxosEffect, PaxosStep } from './effect.ts'
@@ -51,11 +51,12 @@ export const leaseRenewTimeout = (
 
 /**
  * A lease from the leader. It is valid only if this peon has the same last committed version, and has not accepted the next one
- * since: then it has come again after a connection was reset, and that version may be committed by now.
+ * since. In that case the LEASE is a duplicate after a connection reset, and that version may be committed by now.
  *
  * The lease ends at a time on the leader's clock: the peon's clock plus a length would extend it by the time in transit.
  *
- * Differs (safe): A peon that has accepted a value ignores a lease that arrives again. Ceph's would answer reads with the old value.
+ * Differs (safe): A peon that has accepted a new value ignores a lease that is delivered again after a connection reset. Ceph's peon
+ *          would serve reads with the old value.
  * Source: ceph src/mon/Paxos.cc Paxos::handle_lease; spec HandleLease.
  */
 export const handleLease = (

@@ -81,7 +81,7 @@ const transition = (mode: PaxosMode, event: ModeEvent): PaxosMode => {
   )
 }
 
-/** Whether `mode` has a transition for `tag`; events without one are late or strays. */
+/** Whether `mode` has a transition for `tag`; an event without a transition is late or unexpected. */
 export const expects = (mode: PaxosMode, tag: PaxosEventTag): boolean =>
   tag === 'Shutdown' || tag in TRANSITIONS[mode]
 

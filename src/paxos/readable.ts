@@ -1,5 +1,5 @@
 /**
- * When a monitor may answer from its committed state, and when it may propose.
+ * When a monitor may serve reads from its committed state, and when it may propose.
  *
  * Under Ceph's rule, a lease ends at a time on the leader's clock. A peon compares that with its own clock, so a read can be stale by as much
  * as the clocks differ (mon_clock_drift_allowed). Ceph accepts the same risk and measures the skew.

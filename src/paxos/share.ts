@@ -56,7 +56,8 @@ const newVersions = (stored: Stored, message: PaxosMessage): readonly Version[] 
  * Shape:  lastCommitted becomes the last new version before a gap; an accepted value up to that version is dropped from
  *         `stored` and from the leader's `collecting`.
  * Errors: a sentence when a value is not a valid transaction.
- * Differs (safe): A monitor stores a peer's committed values up to the first gap; Ceph also writes the values after a gap.
+ * Differs (safe): A monitor stores a peer's committed Paxos values only up to the first missing version; Ceph also writes the values after
+ * a gap.
  * Source:  ceph src/mon/Paxos.cc Paxos::store_state.
  */
 export const storeState = (

@@ -102,7 +102,7 @@ const TIMER_OF = {
 const isArmed = (state: PaxosState, event: PaxosEvent): boolean =>
   !(event._tag in TIMER_OF) || armedTimers(state).includes(TIMER_OF[event._tag as keyof typeof TIMER_OF])
 
-// Commands of this monitor: one that arrives at the wrong time is an internal error, not a late event.
+// Events that this monitor issues itself. If such an event arrives at the wrong time, that is an internal error, not a late event.
 const isOrder = ({ _tag }: PaxosEvent): boolean =>
   _tag === 'LeaderInit' || _tag === 'PeonInit' || _tag === 'Propose'
 
@@ -110,7 +110,7 @@ const isOrder = ({ _tag }: PaxosEvent): boolean =>
  * Handles one event: returns the next state and the effects to run, in order.
  *
  * Shape:  a late event (of another epoch, of a timer that was stopped, the completion of an abandoned write) changes
- *         nothing. `check` is another one only for states of Ceph's monitor, which differ from ours.
+ *         nothing. Callers pass another `check` only for states of Ceph's monitor, which differ from ours.
  * Errors: asserts when a command arrives in a mode that does not expect it, or when the next state is inconsistent.
  * Source: ceph src/mon/Paxos.cc Paxos::dispatch; spec Next.
  */

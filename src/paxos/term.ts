@@ -29,9 +29,9 @@ const checkedTerm = (term: Term): Term => {
  * This monitor leads. In a quorum of one it is active at once, unless its store holds an accepted value: it proposes that
  * again first. In a larger quorum recovery starts.
  *
- * Differs (output): A leader alone in its quorum proposes an accepted value in its store again. Ceph's drops the value, which is
- *          safe because its commits are synced. Ours are not: after a crash the accepted value may be all that is left of a
- *          version that clients were told is committed.
+ * Differs (output): A leader that is alone in its quorum and finds an uncommitted Paxos value in its store proposes it again. Ceph
+ *          drops the value, which is safe because its commits are synced. This monitor's commits are not always synced: after a crash
+ *          the uncommitted value may be all that is left of a write that was acknowledged to a client.
  * Source: ceph src/mon/Paxos.cc Paxos::leader_init; spec LeaderInit.
  */
 export const leaderInit = (

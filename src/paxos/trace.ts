@@ -1,5 +1,5 @@
 /**
- * Paxos's part of a trace: the state, the event and the effects as far as the specification knows them.
+ * Paxos's part of a trace: the state, the event and the effects as far as the specification models them.
  *
  * Versions and proposal numbers are decimal text. A value is shown as its length and checksum, a lease as a boolean.
  */
@@ -60,7 +60,7 @@ const messageFields = (message: PaxosMessage): Fields => ({
   values: [...message.values].map(([v, value]) => [v.toString(), valueName(value)]),
 })
 
-/** The fields of an event that the specification knows. */
+/** The fields of an event that the specification models. */
 export const argsOf = (event: PaxosEvent): Fields => {
   switch (event._tag) {
     case 'LeaderInit':

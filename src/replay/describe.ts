@@ -13,7 +13,7 @@ import type { Op } from '../store/transaction.ts'
 import { foldFacts, isHashed } from './digest.ts'
 import type { Finding, ReplayedStep, ReplayResult } from './replay.ts'
 
-/** Recorded text comes from clients too. */
+/** Lines are shortened, because recorded text may come from clients. */
 const LINE_CHARS_MAX = 400
 const DEPTH_MAX = 2
 

@@ -1,7 +1,7 @@
 /**
- * What a step has led to, as four hashes of 32 bits. They are computed after every step of a monitor that records, so their cost
- * does not grow with the state, and they depend on no secret: a replay has only redacted values. Text and bytes that may hold one count
- * by their length. Log lines do not count.
+ * The result of a step, as four hashes of 32 bits. They are computed after every step of a monitor that records, so their cost
+ * does not grow with the state, and they depend on no secret: a replay has only redacted values. Text and bytes that may hold a secret
+ * count by their length. Log lines do not count.
  */
 import { isMap } from '../base/shared-map.ts'
 import { crc32c } from '../codec/crc32c.ts'
@@ -43,7 +43,7 @@ const foldCounts: Fold = ({ dirty, sessions, waiters, routed }, first, add) => {
   return add(all, routed.size, 'forwarded')
 }
 
-/** Folds over the part of the state that is hashed at every step. All of it is compared where a file of a recording begins. */
+/** Folds over the part of the state that is hashed at every step. The whole state is compared only where a file of a recording begins. */
 export const foldFacts: Fold = (state, first, add) =>
   foldCounts(state, foldPaxos(state, foldRole(state, first, add), add), add)
 
@@ -65,7 +65,7 @@ const withBigint = (hash: number, n: bigint): number => {
 }
 
 const withNumber = (hash: number, n: number): number => {
-  // Not a number has several encodings.
+  // NaN has several encodings.
   if ((n | 0) === n || Number.isNaN(n)) return mixed(hash, n | 0)
   scratch.setFloat64(0, n, true)
   return withScratch(hash)
@@ -93,7 +93,7 @@ const withFact = (hash: number, fact: Fact): number =>
       ? withName(hash, fact)
       : withBigint(hash, fact)
 
-/** Numbers by their value, also in objects `depth` levels down; everything else by its size. */
+/** Hashes numbers by their value, also in objects `depth` levels down, and everything else by its size. */
 const withFields = (hash: number, fields: object, depth: number): number => {
   let next = hash
   for (const name in fields) {
@@ -157,10 +157,10 @@ export const isHashed = (tag: MonitorEffect['_tag']): boolean =>
 
 export const stateHashOf = (state: MonitorState): number => foldFacts(state, 0, withFact)
 
-/** Gives `stateHashOf` for one state after the other. Most steps change few parts, and reading the others would miss the caches. */
+/** Computes `stateHashOf` for successive states. Most steps change few parts, and reading the other parts would cause CPU cache misses. */
 export class StateHasher {
   private last: MonitorState | undefined
-  /** The hash as far as each of the three folds. */
+  /** The hash after each of the three folds. */
   private role = 0
   private paxos = 0
   private all = 0
@@ -182,13 +182,13 @@ export class StateHasher {
   }
 }
 
-/** `state`: its `stateHashOf`. */
+/** `state` is the `stateHashOf` of the state after the step. */
 export const digestOf = (state: number, effects: readonly MonitorEffect[]): Digest => {
   let writes = 0
   let messages = 0
   let timers = 0
   for (const effect of effects) {
-    // Read once: with so many kinds of effects, each read is a search.
+    // The tag is read once: with so many kinds of effects, each property access is a slow, megamorphic lookup.
     const { _tag: tag } = effect
     if (!isHashed(tag)) continue
     if (tag === 'Send') messages = withMessage(messages, effect.connection, effect)

@@ -3,7 +3,7 @@
  *
  * Grammar: file  = "monclave recording 1\n", frame*; the number is the version of the format
  *          frame = u8 kind, u8 is deflated, u32 length, u32 crc32c, payload
- *          The first frame is the head, as JSON. Pieces of the snapshot (snapshot.ts) and blocks of steps (step-record.ts) follow in
+ *          The first frame is the head, as JSON. Chunks of the snapshot (snapshot.ts) and blocks of steps (step-record.ts) follow in
  *          any order. An empty frame says that the snapshot is complete.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
@@ -21,13 +21,13 @@ type FrameKind = (typeof FRAME)[keyof typeof FRAME]
 
 const Head = t.readonly(
   t.type({
-    /** Of the monitor. */
+    /** The monitor's name. */
     name: t.string,
-    /** Of Monclave. */
+    /** The version of Monclave. */
     version: t.string,
     /** Unix time in ms at which the process started. */
     startedMs: t.number,
-    /** How many steps the process had made before; 0 in a file that needs no snapshot. */
+    /** How many steps the process had run before this file; 0 in a file that needs no snapshot. */
     firstStep: t.number,
   }),
 )
@@ -67,7 +67,7 @@ export const headBytes = (head: Head): Buffer =>
 
 export interface RecordingFile {
   readonly head: Head
-  /** Undefined if it has none, or if the process ended before all of it was written. */
+  /** Undefined if the file has no snapshot, or if the process exited before the whole snapshot was written. */
   readonly snapshot: Buffer | undefined
   readonly blocks: readonly Buffer[]
 }

@@ -1,8 +1,8 @@
 /**
- * The parts of a snapshot that are large in a busy monitor: the answers that it remembers after many writes, and its lines for the
+ * The parts of a snapshot that are large in a busy monitor: the replies that it remembers after many writes, and its lines for the
  * audit log after many reads. As single objects they would cost more than all steps of a file.
  *
- * Grammar: a chunk of answers = (u64 version, RememberedReply)*; see codec/type/remembered-reply.ts
+ * Grammar: a chunk of replies = (u64 version, RememberedReply)*; see codec/type/remembered-reply.ts
  *          a chunk of lines   = LogEntry*; see codec/type/log-entry.ts
  */
 import { invariant } from '../base/assert.ts'
@@ -18,15 +18,15 @@ export type Chunks = readonly Buffer[]
 
 export interface PackedAnswers extends Pick<ReplyMemory, 'bytes' | 'storedFrom'> {
   readonly chunks: Chunks
-  /** Older recordings lack them. */
+  /** Older recordings lack this field. */
   readonly ticks?: readonly bigint[]
 }
 
-/** A chunk takes about a millisecond to make. */
+/** A chunk takes about a millisecond to encode. */
 const CHUNK_BYTES = 48 << 10
 const NOTHING = Buffer.alloc(0)
 
-/** Yields an empty piece of the snapshot after each chunk, so that the monitor can go on in between. */
+/** Yields an empty buffer after each chunk, so that the monitor can handle other events in between. */
 function* chunksOf<A>(items: Iterable<A>, encode: (w: Writer, item: A) => void): Generator<Buffer, Chunks> {
   const chunks: Buffer[] = []
   const w = new Writer(2 * CHUNK_BYTES)
@@ -44,7 +44,7 @@ function* itemsIn<A>(chunks: Chunks, decode: (r: Reader) => A): Generator<A> {
   for (const r of chunks.map((chunk) => new Reader(chunk)))
     while (r.remaining > 0) {
       const item = decode(r)
-      invariant(!r.failed, 'the remembered answers or the log lines of a snapshot are malformed')
+      invariant(!r.failed, 'the remembered replies or the log lines of a snapshot are malformed')
       yield item
     }
 }

@@ -8,7 +8,7 @@ import { mustRead } from '../store/unread.ts'
 import { StoreView } from '../store/view.ts'
 import type { Failure, Listing, Note, StepRecord } from './step-record.ts'
 
-/** A read that the recording cannot answer is a miss, which ends the step. */
+/** A read whose result the recording lacks is a miss, which ends the step. */
 const fail = (key: string, why: Failure): never =>
   mustRead<never>(
     E.left(
@@ -27,7 +27,7 @@ export class RecordedDisk implements Disk {
   private readonly knownKeys = new Set<string>()
   private notes: readonly Note[] = []
 
-  /** Before each step. */
+  /** Loads the recorded reads of a step; called before each step. */
   learn({ values, notes }: StepRecord): void {
     this.notes = notes
     if (values.length === 0) return
@@ -37,7 +37,7 @@ export class RecordedDisk implements Disk {
     this.write(transactionOf(ops))
   }
 
-  /** May come before the write is done: until then the view does not ask for its keys. */
+  /** May be called before the write is done: until then the store view does not read the written keys from the disk. */
   write(transaction: Transaction): void {
     this.values = this.values.apply(transaction)
     for (const { type, prefix, key } of transaction.ops)
@@ -64,7 +64,7 @@ export class RecordedDisk implements Disk {
       yield { key, value: () => known(this.get(key), `the value of ${key}, which is listed`) }
   }
 
-  /** Of several with the same beginning, the one that went furthest. */
+  /** The longest of the step's recorded listings that begin at `from`. */
   private listing(of: Listing['of'], from: string): Listing {
     const reach = ({ keys, end }: Listing): number => keys.length + Number(end !== 'unknown')
     const all = this.notes.filter((note): note is Listing => note.of === of && note.from === from)

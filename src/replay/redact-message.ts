@@ -22,7 +22,7 @@ export const mayHaveSecret = (message: Message): boolean => {
   }
 }
 
-/** Decoded buffers are views of `raw.front`; gives the same part of its copy. */
+/** Decoded buffers are views of `raw.front`; returns the corresponding part of the copy `front`. */
 const partOf = (front: Buffer, raw: RawMessage, view: Buffer): Buffer => {
   const at = view.byteOffset - raw.front.byteOffset
   return view.length === 0 ? view : front.subarray(at, at + view.length)
@@ -55,7 +55,7 @@ export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments)
     case 'MMonCommandAck':
     case 'MCommand':
       if (message.cmd.length > 1) hideInPieces(message.cmd, copy)
-      // The text of an answer comes before the command, and may quote anything.
+      // The text of a reply comes before the command, and may quote anything.
       else if (message._tag === 'MMonCommandAck') hideInCommand(copy, wireBytes(message.cmd.join('')))
       else hideInCommand(copy)
       return
@@ -90,7 +90,7 @@ const hideInCommand = ({ front, data }: Segments, text = front): void => {
   } else if (data.length > 0) asOneBytePerCharacter(data, hideInInput)
 }
 
-/** Copies with redacted values of the pieces of a command's text, and of its input or output. */
+/** Redacted copies of the strings that form a command's text, and of its input or output. */
 export const hiddenCommand = (
   cmd: readonly string[],
   original: Buffer,
@@ -102,7 +102,7 @@ export const hiddenCommand = (
   return { pieces: pieces.map(({ length }) => front.subarray(at, (at += length))), data }
 }
 
-/** In a message each piece has its length before it, and a value may lie across several. */
+/** In a message each string of `cmd` is preceded by its length, and a value may span several strings. */
 const hideInPieces = (cmd: readonly string[], copy: Segments): void => {
   const { pieces, data } = hiddenCommand(cmd, copy.data)
   const at = copy.front.lastIndexOf(encoded((w) => w.array(cmd, (out, piece) => out.string(piece))))

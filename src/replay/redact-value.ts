@@ -18,7 +18,7 @@ const isKey = (o: Fields): o is Fields & CryptoKey => Buffer.isBuffer(o['secret'
 const isRaw = (o: Fields): o is Fields & RawMessage => Buffer.isBuffer(o['front']) && 'compat' in o
 const isCommand = (o: Fields): o is Fields & ParsedCommand => Buffer.isBuffer(o['input']) && 'fields' in o
 
-/** A plain object itself, or a copy of it with redacted values. The objects inside it are left to the caller. */
+/** Returns a plain object unchanged, or a copy of it with redacted values. The objects inside it are left to the caller. */
 export const redacted = (o: Fields): Fields => {
   if (isKey(o)) return { ...redactedKey(o) }
   if (isRaw(o)) {

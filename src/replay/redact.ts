@@ -1,5 +1,5 @@
 /**
- * Redacted values for secrets, written over them. A redacted value has the length of its secret and depends on nothing that is secret, so all
+ * Overwrites secrets with redacted values. A redacted value has the length of its secret and depends on nothing that is secret, so all
  * monitors choose the same one: for a key of cephx it is the time of its creation, repeated, and for a value of `config-key` it
  * is `xxx…`. Every function here changes the bytes that it is given, which must be a copy.
  */
@@ -42,7 +42,7 @@ const firstPossibleKey = (bytes: Buffer): number => {
   return at - KEY_MARK_AT
 }
 
-/** Keys as keyrings and commands spell them, wherever they are. */
+/** Redacts cephx keys in base64, as keyrings and commands have them, anywhere in the bytes. */
 export const hideKeyTexts = (whole: Buffer): void => {
   const first = firstPossibleKey(whole)
   if (first < 0) return
@@ -55,7 +55,7 @@ export const hideKeyTexts = (whole: Buffer): void => {
   }
 }
 
-/** The monitor itself reads the values below these. */
+/** The monitor itself reads the values of config-keys with these prefixes, so a replay needs them unredacted. */
 const READ_BY_MONITOR = [CONFIG_PREFIX, HISTORY_PREFIX, 'monclave/']
 
 /** Whether the value of this key of `config-key` gets a redacted value. */
@@ -64,7 +64,7 @@ const isHiddenKey = (key: string): boolean => !READ_BY_MONITOR.some((start) => k
 const VERSION = /^\d+$/
 const FULL_VERSION = /^full_\d+$/
 
-/** The secrets in a value of the store, except for keys as text. What cannot be decoded is hidden as a whole. */
+/** Redacts the secrets in a value of the store, except for keys as text. A value that cannot be decoded is redacted as a whole. */
 export const hideStored = (prefix: string, key: string, value: Buffer): void => {
   if (!areFound(prefix, key, value)) value.fill(HIDDEN)
 }
@@ -187,7 +187,7 @@ const hideInOp = (bytes: Buffer, at: number, end: number): boolean => {
   return true
 }
 
-/** False if it is not a transaction. Grammar: store/transaction.ts. */
+/** Redacts the secrets in an encoded transaction; false if the bytes are not one. Grammar: store/transaction.ts. */
 export const hideInTransaction = (bytes: Buffer): boolean => {
   const end = envelopeEnd(bytes, 0, bytes.length)
   let at = ENVELOPE_BYTES + LENGTH_BYTES

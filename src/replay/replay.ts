@@ -1,8 +1,8 @@
 /**
- * Runs the recorded steps of one monitor again, and compares what each leads to with the recording.
+ * Runs the recorded steps of one monitor again, and compares the result of each with the recording.
  *
- * Later events are the world's answers to what the monitor did then. So after a step that leaves another state or writes something
- * else, the replay goes on only where the next file begins. After other messages or timers it goes on at once.
+ * Later events are reactions to what the monitor did during the recording. So after a step whose state or writes differ, the replay
+ * continues only where the next file begins. If only messages or timers differ, it continues with the next step.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Tap } from '../auth/entropy.ts'
@@ -29,7 +29,7 @@ export interface ReplayedStep {
   readonly cause: Cause
   /** Undefined before the first step of a process. */
   readonly before: MonitorState | undefined
-  /** Undefined after a step that has not come to its end. */
+  /** Undefined after a step that did not complete. */
   readonly after: MonitorState | undefined
   readonly effects: readonly MonitorEffect[]
 }
@@ -37,16 +37,16 @@ export interface ReplayedStep {
 export interface ReplaySettings {
   /** Options by name, which override all others. They must be valid. */
   readonly options?: ReadonlyMap<string, string>
-  /** Whether steps also give the lines of a trace. */
+  /** Whether steps also emit the lines of a trace. */
   readonly trace?: boolean
   readonly onStep?: (step: ReplayedStep) => void
-  /** In place of the monitor's own. */
+  /** Replaces the monitor's step function. */
   readonly step?: typeof step
 }
 
 export type Finding =
   | { readonly _tag: 'Differs'; readonly parts: readonly Part[] }
-  /** Before this step, where a file begins. */
+  /** The replayed state before this step differs from the snapshot with which a file begins. */
   | { readonly _tag: 'StateDiffers'; readonly field: string }
   | { readonly _tag: 'ReadsMore'; readonly key: string }
   | { readonly _tag: 'Fails'; readonly error: unknown; readonly isRecorded: boolean }
@@ -55,12 +55,12 @@ export type Finding =
 
 export interface ReplayResult {
   stepCount: number
-  /** The others follow a difference, or are in a file whose beginning is lost. */
+  /** The steps that were not replayed follow a difference, or are in a file whose beginning is lost. */
   replayedCount: number
   findingCount: number
   /** The first FINDINGS_MAX, of which no two are alike. */
   readonly findings: (Finding & { readonly number: number })[]
-  /** Of all replayed steps in order. */
+  /** The hash of all replayed steps in order. */
   readonly hash: { recorded: number; replayed: number }
   /** Unix time in ms of the first and the last event. */
   fromMs: number
@@ -104,16 +104,19 @@ export class MonitorReplay {
   }
   private readonly settings: ReplaySettings
   private readonly jobs: Jobs
-  /** That of the current step, also for a job that an earlier step has begun. */
+  /** Supplies the recorded results of the current step, also to a job that an earlier step has begun. */
   private tap: Tap = (_, compute) => compute()
   private readonly entropy = Object.assign<Buffer, { tap: Tap }>(Buffer.alloc(32), {
     tap: (label, compute) => this.tap(label, compute),
   })
   private disk = new RecordedDisk()
   private state: MonitorState | undefined
-  /** What steps that missed a value have tapped, by label. A cache may have kept it, though their replay ends sooner. */
+  /**
+   * The recorded results of steps that missed a value, by label. A cache may have kept such a result, but the replay of that step stops
+   * sooner.
+   */
   private readonly ofMissed = new Map<string, unknown>()
-  /** What the head of a file says that continues the last one. */
+  /** The head that a file must have to be the continuation of the last file. */
   private next = { startedMs: 0, firstStep: 0 }
 
   constructor(settings: ReplaySettings = {}) {
@@ -196,7 +199,7 @@ export class MonitorReplay {
     )
   }
 
-  /** The state with which the replay can go on. */
+  /** Compares a step with its recording. Returns the state with which the replay continues, or undefined if it cannot. */
   private compared(
     stepped: E.Either<unknown, Stepped>,
     recorded: Digest | 'failed',

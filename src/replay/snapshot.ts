@@ -22,10 +22,10 @@ import { packAnswers, type PackedAnswers, packLog, type Chunks, unpackAnswers, u
 import { hideKeyTexts } from './redact.ts'
 import { type Maker, readValue, ValueWriter } from './value.ts'
 
-/** A piece takes about a millisecond to make. */
+/** A chunk takes about a millisecond to encode. */
 const PIECE_BYTES = 32 << 10
 
-/** Without the table of commands if it is that of the monitor's own release. */
+/** The state as it is recorded. The command table is omitted if it is the table of the monitor's own release. */
 type Shown = Omit<MonitorState, 'store' | 'leaderCommands' | 'answers' | 'logQueue'> &
   Partial<Pick<MonitorState, 'leaderCommands'>>
 
@@ -39,7 +39,7 @@ interface Snapshot {
 export const isBetweenJobs = ({ jobs, encodingJob }: MonitorState): boolean =>
   jobs.size === 0 && encodingJob === undefined
 
-/** The state is immutable, so the monitor may go on between the pieces. Grammar: u32 release, value of a Snapshot. */
+/** The state is immutable, so the monitor may handle other events between the chunks. Grammar: u32 release, value of a Snapshot. */
 export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
   Memo.clear('inputs')
   const { store: _store, leaderCommands, answers, logQueue, ...rest } = whole
@@ -74,7 +74,7 @@ const withLiveness = ({ state, unflushed }: Snapshot): Snapshot => ({
 const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: number, Snapshot]> => {
   const r = new Reader(bytes)
   const release = r.u32()
-  // Commands are found by their signature only in a table that has been made.
+  // Commands are found by their signature only in a table that has been built.
   monCommands(release)
   return E.flatMap(
     // The value has the type that it had when it was recorded, unless the code has changed; a replay then differs or fails.
@@ -83,7 +83,7 @@ const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: 
   )
 }
 
-/** Older recordings do not say which version a provider had at its last answer. */
+/** Older recordings do not say which version a provider had at its last reply. */
 const syncOf = ({ sync, paxos }: Shown): MonitorState['sync'] => {
   const older = { newest: paxos.stored.lastCommitted }
   return {
@@ -119,7 +119,7 @@ export const firstDifference = (state: MonitorState, recorded: Buffer): string |
     E.getOrElseW(() => undefined)(read(bytes, (_name, parts) => parts)),
   )
   if (ours === undefined || theirs === undefined) return 'the encoding'
-  // In older recordings, remembered answers do not expire.
+  // In older recordings, remembered replies do not expire.
   const ignored = {
     config: 0,
     ...(theirs[1].state.packedAnswers?.ticks === undefined && { packedAnswers: 0 }),

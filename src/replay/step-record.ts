@@ -1,5 +1,5 @@
 /**
- * A step as it is recorded: its event, what it has read, and what it has led to.
+ * A step as it is recorded: its event, what it has read, and its result.
  *
  * Grammar: step    = cause, (VALUE | NOTE | TAP)*, END
  *          cause   = START value | (MESSAGE message | TIMER string | RESUME string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
@@ -39,7 +39,7 @@ const TAG = {
   resume: 11,
 } as const
 
-/** What a process is made of besides its store. */
+/** The inputs of a new process besides its store. */
 interface Start {
   readonly _tag: 'Start'
   readonly config: MonitorConfig
@@ -56,7 +56,7 @@ export interface Listing {
   readonly of: 'entries' | 'keys'
   readonly from: string
   readonly keys: string[]
-  /** What followed them: `unknown` if the step did not ask, `absent` if the disk had no list of the prefix. */
+  /** What followed these keys: `unknown` if the step read no further, `absent` if the disk had no list of the prefix. */
   end: 'unknown' | 'end' | 'absent' | Failure
 }
 
@@ -65,7 +65,7 @@ export type Note =
   | { readonly of: 'has'; readonly key: string; readonly is: boolean }
   | { readonly of: 'failure'; readonly key: string; readonly why: Failure }
 
-/** A step that has `missed` a value has no effect, and its event comes again. One that has `failed` has ended the process. */
+/** A step that has `missed` a value has no effect, and its event comes again. A step that has `failed` has crashed the process. */
 type Outcome = Digest | 'missed' | 'failed'
 
 const OUTCOMES = ['done', 'missed', 'failed'] as const
@@ -82,7 +82,7 @@ export interface StepRecord extends Inputs {
   readonly outcome: Outcome
 }
 
-/** What follows the cause of a step. */
+/** Writes the part of a step's record that follows its cause. */
 export const writeRest = (w: Writer, inputs: Inputs | undefined, outcome: Outcome): void => {
   if (inputs !== undefined) writeInputs(w, inputs)
   writeEnd(w, outcome)
@@ -157,20 +157,20 @@ const writeOther = (w: Writer, cause: MonitorEvent): void => {
   setStamp(viewOf(w.bytesAt(STAMP_BYTES)), w.length - STAMP_BYTES, cause.now, cause.bootMs, cause.awakeMs)
 }
 
-/** Takes the numbers and not their event: a function that reads all kinds of events must search for each field. */
+/** Takes the numbers and not their event: in a function that reads all kinds of events, each property access is a slow lookup. */
 const setStamp = (to: DataView, at: number, now: number, bootMs: number, awakeMs: number): void => {
   to.setFloat64(at, now, true)
   to.setFloat64(at + 8, bootMs, true)
   to.setFloat64(at + 16, awakeMs, true)
 }
 
-// What is written for most steps is written in one piece, which takes half as long as field by field.
+// The parts that most steps have are written through one DataView, which takes half as long as field by field.
 const STAMP_BYTES = 24
 const MESSAGE_HEAD_BYTES = 41
 const WRITTEN_BYTES = 5
 const END_BYTES = 18
 
-/** The same as `writeCause`. */
+/** `writeCause` for a received message. */
 export const writeMessage = (
   w: Writer,
   { connection, raw, message, now, bootMs, awakeMs }: Received,
@@ -219,7 +219,7 @@ const writeEnd = (w: Writer, outcome: Outcome): void => {
 
 const NO_DIGEST: Digest = { state: 0, writes: 0, messages: 0, timers: 0 }
 
-/** No recording has random bytes: what steps have drawn from them is tapped. */
+/** No recording has random bytes: the results that steps have computed from them are recorded instead. */
 const NO_ENTROPY = Buffer.alloc(32)
 
 // The casts in the rest of this file give values the types that they had when they were recorded.

@@ -1,10 +1,10 @@
 /**
- * Runs the steps of a monitor and writes down all that they depend on: see step-record.ts. node/recorder.ts stores it.
+ * Runs the steps of a monitor and records all that they depend on: see step-record.ts. node/recorder.ts stores the records.
  *
- * Events, states and effects are immutable, so they are only kept at first. Those of several steps are hashed and written together,
+ * Events, states and effects are immutable, so they are only buffered at first. Several steps are hashed and written together,
  * which takes less time: between two steps, the monitor's other work pushes this code out of the processor's caches.
  *
- * Limits: KEPT_STEPS_MAX steps, or as many as have received and read KEPT_BYTES_MAX.
+ * Limits: the buffer holds `KEPT_STEPS_MAX` steps, or as many steps as have received and read `KEPT_BYTES_MAX`.
  */
 import type { Tap } from '../auth/entropy.ts'
 import { Writer } from '../codec/writer.ts'
@@ -32,11 +32,13 @@ import {
   writeRest,
 } from './step-record.ts'
 
-/** Keys whose values are in the current file already. With more, values are recorded again. */
+/** How many keys are remembered as having their values in the current file. Beyond that, values are recorded again. */
 const KNOWN_KEYS_MAX = 100_000
 /** The memory of a block is used again, unless a large step has made it grow beyond this. */
 const BLOCK_BYTES_REUSED = 256 << 10
-/** Writes cost less with more. A flood of reads costs more then: its steps leave the caches, and the garbage collector copies them. */
+/**
+ * A larger buffer makes writes cheaper but a flood of reads dearer: its steps leave the CPU caches, and the garbage collector copies them.
+ */
 const KEPT_STEPS_MAX = 24
 const KEPT_BYTES_MAX = 32 << 10
 
@@ -49,17 +51,19 @@ interface Gathered extends Inputs {
 /** A step that is not written yet. */
 interface Kept {
   readonly cause: Cause
-  /** The cause again, if it is a message. Later, the kind of an event takes longer to find out. */
+  /** The cause again, if it is a message. Testing the kind of the event later would take longer. */
   message: Received | undefined
-  /** Most steps have none. */
+  /** Most steps have no inputs. */
   inputs: Gathered | undefined
-  /** Or why the step has not come to its end. */
+  /** The result of the step, or why it did not complete. */
   stepped: Stepped | 'missed' | 'failed'
 }
 
 const inputsOf = (kept: Kept): Gathered => (kept.inputs ??= { values: [], notes: [], tapped: [] })
 
-/** Writes end in their order, so those that are not on disk are the last ones. `before`: those before the first step. */
+/**
+ * The writes that are not on disk after these steps: the newest ones, as writes complete in order. `before` has them before the first step.
+ */
 const unflushedAfter = (kept: readonly Kept[], before: readonly Transaction[]): readonly Transaction[] => {
   let count: number | undefined
   const newestFirst: Transaction[] = []
@@ -76,9 +80,9 @@ const unflushedAfter = (kept: readonly Kept[], before: readonly Transaction[]): 
 }
 
 export class Tape {
-  /** How many steps the process has made, recorded or not. */
+  /** How many steps the process has run, recorded or not. */
   stepCount = 0
-  /** Of the steps that are written and not taken yet. */
+  /** The size in bytes of the steps that are written and not taken yet. */
   length = 0
   private readonly disk: Disk
   private readonly jobs: Jobs
@@ -87,7 +91,7 @@ export class Tape {
   private block: Writer | undefined = new Writer()
   private kept: Kept[] = []
   private keptBytes = 0
-  /** Undefined where reads are not recorded: between steps, as for the live page, and for a tapped result. */
+  /** Undefined where reads are not recorded: between steps, as for the live page, and while a recorded result is computed. */
   private current: Kept | undefined
   private hasMissed = false
   private readonly hasher = new StateHasher()
@@ -114,7 +118,7 @@ export class Tape {
     }
   }
 
-  /** Adds its tap to the event. */
+  /** Runs and records a step. Attaches the recorder of results to the event's entropy; see auth/entropy.ts. */
   step(state: MonitorState, event: MonitorEvent): Stepped {
     const kept = this.begin(event)
     try {
@@ -148,7 +152,7 @@ export class Tape {
     this.length = 0
   }
 
-  /** Makes the following steps independent of earlier ones; gives the pieces of `state`, with which they begin. */
+  /** Makes the following steps independent of earlier ones; returns the chunks of the snapshot of `state`, with which they begin. */
   cut(state: MonitorState): Generator<Buffer> {
     this.writeKept()
     this.block = new Writer()
@@ -266,7 +270,7 @@ export class Tape {
     }
   }
 
-  /** Notes it if the read of a key, or for a listing, fails. */
+  /** Runs the read of a key or for a listing, and records its failure. */
   private read<A>(what: string | Listing, from: () => A): A {
     try {
       return from()

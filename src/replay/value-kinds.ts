@@ -1,4 +1,4 @@
-/** The objects in a monitor's state that are more than their fields, and the plain data of which each is made again. */
+/** The objects in a monitor's state that are not plain objects, and the plain data from which each is rebuilt. */
 import { known } from '../base/assert.ts'
 import { JsonNumber, JsonSections } from '../base/json.ts'
 import { SharedMap } from '../base/shared-map.ts'
@@ -10,7 +10,7 @@ import { WaiterTable } from '../monitor/request/waiter-table.ts'
 import { HIDDEN } from './redact.ts'
 
 interface Kind {
-  /** In recordings. */
+  /** The name of the kind in recordings. */
   readonly name: string
   /** Undefined for an object of another kind. */
   readonly partsOf: (value: object) => readonly unknown[] | undefined
@@ -29,7 +29,7 @@ const kind = <A, Part>(
   make: (parts) => make(parts as readonly Part[]),
 })
 
-/** Keys and values in turn, which take less room than pairs. */
+/** Alternating keys and values, which take less space than pairs. */
 const flat = (entries: Iterable<readonly [unknown, unknown]>): readonly unknown[] => {
   const parts: unknown[] = []
   for (const [key, value] of entries) parts.push(key, value)

@@ -1,5 +1,5 @@
 /**
- * Any value of the core as bytes, with redacted values for its secrets. An object that occurs twice is written once, because the core
+ * Serializes any value of the core, with redacted values for its secrets. An object that occurs twice is written once, because the core
  * compares parts of its state by identity. Neither direction is recursive: a queue is as deep as it is long.
  *
  * Grammar: value = item*, END. An item pushes a value onto a stack; OBJECT and MADE first pop their parts.
@@ -167,7 +167,7 @@ export const writeValue = (w: Writer, value: unknown): void => {
   }
 }
 
-/** Makes an object of value-kinds.ts from its parts. */
+/** Rebuilds an object of value-kinds.ts from its parts. */
 export type Maker = (name: string, parts: readonly unknown[]) => unknown
 
 const makeKind: Maker = (name, parts) =>
@@ -176,7 +176,7 @@ const makeKind: Maker = (name, parts) =>
     `a way to make a ${name}`,
   ).make(parts)
 
-/** Inverse of `writeValue`. Errors: in `r` for malformed bytes; asserts on an object that this release cannot make. */
+/** Inverse of `writeValue`. Errors: in `r` for malformed bytes; asserts on an object that this release cannot rebuild. */
 export const readValue = (r: Reader, make = makeKind): unknown => {
   const stack: unknown[] = []
   const numbered: unknown[] = []

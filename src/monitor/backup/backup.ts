@@ -1,10 +1,10 @@
 /**
- * Makes backups of this monitor's data directory and removes old ones, by schedule and on command, one at a time. The shell does the
+ * Creates backups of this monitor's data directory and removes old ones, by schedule and on command, one at a time. The shell does the
  * work (src/backup/make/).
  *
- * Differs (output): The commands `backup` and `backup_cleanup` are answered when the work is done, with the backup's directory or the
- * reason for a failure. Ceph 21 answers at once.
- * Differs (safe): Unless mon_backup_cleanup_interval is set, old backups are removed after each scheduled one. Ceph 21 keeps them
+ * Differs (output): The commands `backup` and `backup_cleanup` reply when the work is done, with the backup's directory or the
+ * reason for a failure. Ceph 21 replies at once.
+ * Differs (safe): Unless mon_backup_cleanup_interval is set, old backups are removed after each scheduled backup. Ceph 21 keeps them
  * until the disk is full.
  * Source: ceph src/mon/MonitorBackup.cc of release 21.
  */
@@ -18,9 +18,9 @@ import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Requester, BackupJob, BackupRequest, BackupOutcome, BackupState, BackupWork } from './state.ts'
 
-/** Commands that wait for their turn. */
+/** The most jobs that may be queued, including the running one. */
 const JOBS_MAX = 32
-/** After a failure the next attempt comes after this time, if not earlier. */
+/** After a failure, the next attempt comes after this time or after mon_backup_interval, whichever is shorter. */
 const RETRY_MS = 600_000
 
 const intervalsOf = (state: MonitorState): { readonly backupMs: number; readonly cleanupMs: number } => {
@@ -28,14 +28,14 @@ const intervalsOf = (state: MonitorState): { readonly backupMs: number; readonly
   return { backupMs: options.ms('mon_backup_interval'), cleanupMs: options.ms('mon_backup_cleanup_interval') }
 }
 
-/** Answers `asker` when it is done. */
+/** Queues the work. The requester gets its reply when the work is done. */
 export const requestBackup = (turn: Turn<'backup' | 'request'>, work: BackupWork, asker: Requester): void => {
   if (turn.state.backup.jobs.length >= JOBS_MAX)
     answer(turn, asker, failed(ERRNO.EBUSY, `${JOBS_MAX} backups are waiting already`))
   else add(turn, { work, asker })
 }
 
-/** Once a tick. */
+/** Called at every tick: queues a backup or a cleanup if one is due. */
 export const scheduleBackups = (turn: Turn<'backup'>): void => {
   const { backup, phase } = turn.state
   if (backup.jobs.length > 0) return
@@ -52,7 +52,10 @@ export const scheduleBackups = (turn: Turn<'backup'>): void => {
     add(turn, { work: 'cleanup', asker: undefined })
 }
 
-/** OSDs cannot tell a restore of these, and an fsmap that lacks a rank loses its files. */
+/**
+ * The number of MDS ranks of each file system. A change triggers a backup: a restore cannot learn the ranks from the OSDs, and an fsmap
+ * that lacks a rank loses that rank's files.
+ */
 const ranksOf = ({ services }: MonitorState): string =>
   [...services.mdsmap.map.filesystems.values()]
     .map(({ mdsMap }) => `${mdsMap.fsName}=${mdsMap.in.size}`)
@@ -95,7 +98,7 @@ const orderOf = ({ state, now }: Turn, work: BackupWork): BackupRequest => {
   }
 }
 
-/** The first job is done. */
+/** The running job, which is the first in the queue, has finished. */
 export const backupEnded = (turn: Turn<'backup' | 'request'>, outcome: BackupOutcome): void => {
   const { backup } = turn.state
   const [done, ...jobs] = backup.jobs

@@ -1,13 +1,13 @@
-/** Backups of this monitor's data directory: what is to be done, and what the last ones were. */
+/** Backups of this monitor's data directory: the queued jobs, and the results of the last ones. */
 import type { Request } from '../../service/contract.ts'
 import type { BackupHealth } from '../../service/health/backup.ts'
 
-/** Who gets the answer to a command that takes a while. */
+/** The recipient of the reply to a long-running command. */
 export type Requester =
   | { readonly _tag: 'AdminSocket'; readonly id: number }
   | { readonly _tag: 'Client'; readonly request: Request }
 
-/** `scheduled` makes a backup only if the newest one is old, and removes old ones. */
+/** `scheduled` creates a backup only if the newest one is older than the interval, and removes old backups. */
 export type BackupWork = 'backup' | 'cleanup' | 'scheduled'
 
 export interface BackupJob {
@@ -16,11 +16,11 @@ export interface BackupJob {
 }
 
 export interface BackupState extends BackupHealth {
-  /** For `monclave recover`: rank → when the last ping was sent that it answered in this monitor's election epoch. */
+  /** For `monclave recover`: rank → the send time of the last ping to which that monitor replied in this monitor's election epoch. */
   readonly answeredMs?: ReadonlyMap<number, number>
-  /** Those of the last order that makes a backup. */
+  /** The `ranks` of the last BackupRequest that was to create a backup. */
   readonly ranks?: string
-  /** The first one is under way. */
+  /** The queue; its first job is running. */
   readonly jobs: readonly BackupJob[]
   /** When old backups were last removed, in ms since 1970. */
   readonly cleanedMs: number | undefined
@@ -44,13 +44,13 @@ export interface KeepRules {
 export interface BackupRequest {
   /** Where this monitor's backups are. */
   readonly folder: string
-  /** Makes a backup, unless there is one from after this time; in ms since 1970. */
+  /** If set, a backup is created unless one exists that is newer than this time, in ms since 1970. */
   readonly make: { readonly unlessSinceMs: number } | undefined
-  /** The file systems and their numbers of ranks, as `home=2`. A backup with others does not count as recent. */
+  /** The file systems and their numbers of ranks, as `home=2`. A backup with other numbers does not count as recent. */
   readonly ranks?: string
-  /** No backup is made if only so many percent of the disk are free. */
+  /** No backup is created when the free space of the disk is at or below this percentage. */
   readonly availMin: number
-  /** Removes the other backups afterwards. */
+  /** If set, the backups that these rules do not keep are removed afterwards. */
   readonly keep: KeepRules | undefined
 }
 

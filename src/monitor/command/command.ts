@@ -1,5 +1,5 @@
 /**
- * Routes a command from the JSON of an MMonCommand to the service, manager or monitor function that answers it. A command is
+ * Routes a command from the JSON of an MMonCommand to the service, manager or monitor function that handles it. A command is
  * parsed, looked up and authorized once; while it waits, its request keeps the result.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command, _allowed_command, _generate_command_map.
@@ -51,7 +51,7 @@ export const handleCommand = (
   else lookUp(turn, request, parsed.right, message)
 }
 
-// Every start of the `ceph` program asks for the descriptions of a thousand commands.
+// Every start of the `ceph` program requests the descriptions of a thousand commands.
 const described = new Memo<
   readonly MonCommand[],
   { readonly of: readonly unknown[]; readonly reply: CommandReply }
@@ -118,7 +118,7 @@ const lookUp = (
 const isCompatible = (a: MonCommand, b: MonCommand): boolean =>
   a.signature === b.signature && a.module === b.module && a.perms === b.perms
 
-/** Why a command must not run; also writes the audit line. */
+/** The error reply if the command must not run, else undefined. Also writes the audit line. */
 const refuse = (
   turn: Turn,
   request: Request,

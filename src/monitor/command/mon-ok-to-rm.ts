@@ -1,4 +1,4 @@
-/** `mon ok-to-rm <name>`: whether there would still be a quorum without it. */
+/** `mon ok-to-rm <name>`: whether there would still be a quorum without that monitor. */
 import { ERRNO } from '../../service/errno.ts'
 import { done, failed } from '../../service/reply.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'

@@ -1,4 +1,4 @@
-/** `mon ok-to-stop <name>…`: whether the others would still have a quorum. */
+/** `mon ok-to-stop <name>…`: whether the other monitors would still have a quorum. */
 import { RELEASE } from '../../codec/type/release.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { done, failed } from '../../service/reply.ts'

@@ -1,4 +1,4 @@
-/** `mon scrub`: has the leader compare its store with those of its peons. The result appears in the cluster log. */
+/** `mon scrub`: the leader compares its store with those of its peons. The result appears in the cluster log. */
 import { ERRNO } from '../../service/errno.ts'
 import { done, failed } from '../../service/reply.ts'
 import { monitorCommand } from './monitor-command.ts'

@@ -1,4 +1,4 @@
-/** A command that the monitor answers itself, from what it knows about itself and its peers, without a service. */
+/** A command that the monitor handles itself, from its own state and without a service. */
 import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { ArgsOf } from '../../service/command-args.ts'
 import type { Command, Output, Context, Session } from '../../service/contract.ts'
@@ -18,7 +18,7 @@ interface Source<S extends string> extends Omit<MonCommand, 'signature' | 'flags
     command: Command<ArgsOf<S>>,
     session: Session,
   ) => Output
-  /** The task that the command starts in addition to its answer. */
+  /** The task that the command starts in addition to its reply. */
   readonly task?: Task
 }
 

@@ -1,7 +1,7 @@
 /**
  * `osd last-stat-seq <id>`: sequence number of an OSD's newest statistics, from the manager's last report.
  *
- * Source: ceph src/mon/Monitor.cc Monitor::handle_command, which loses the JSON.
+ * Source: ceph src/mon/Monitor.cc Monitor::handle_command, which also returns no output in the JSON formats.
  */
 import { output, wantsJson } from '../../service/reply.ts'
 import { monitorCommand } from './monitor-command.ts'

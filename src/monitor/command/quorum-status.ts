@@ -1,4 +1,4 @@
-/** `quorum_status`: who leads, who follows, and the monmap. */
+/** `quorum_status`: the leader, the members of the quorum, and the monmap. */
 import { jsonOutput, streamed } from '../../service/reply.ts'
 import { quorumStatusJson } from '../status/mon-status.ts'
 import { monitorCommand } from './monitor-command.ts'

@@ -52,7 +52,7 @@ import { UNRECOGNIZED } from './unrecognized.ts'
 import { version } from './version.ts'
 import { versions } from './versions.ts'
 
-/** Answered by `service`, or by the monitor itself when there is none. */
+/** A command is handled by its `service`, or by the monitor itself if it names no service. */
 export type KnownCommand = ServiceCommand | MonitorCommand
 
 /** The commands of all releases as our sources define them, including `since` and `until`. */
@@ -104,7 +104,7 @@ const nearestKnown = (release: number): number =>
 export const monCommands = (release: number): readonly KnownCommand[] =>
   REGISTRY.commandsOf(nearestKnown(release))
 
-/** The command of `release` that a client means; undefined for an unknown command. */
+/** The command of `release` that matches a client's request; undefined for an unknown command. */
 export const findKnown = (parsed: ParsedCommand, release: number): KnownCommand | undefined =>
   REGISTRY.find(parsed, nearestKnown(release))
 

@@ -29,13 +29,13 @@ import { monitorCommand } from './monitor-command.ts'
 // Ceph's seed for the checksum of a report: the old monitor port.
 const REPORT_CRC_SEED = 6789
 
-// Ceph omits the last of several words.
+// If the tag has several words, Ceph omits the last one.
 const tagOf = (tags: readonly string[]): string => {
   const text = tags.join(' ')
   return text.includes(' ') ? text.slice(0, text.lastIndexOf(' ')) : text
 }
 
-// Differs (output): a peon answers `report` itself, with empty lists of clean epochs; Ceph's forwards it to the leader.
+// Differs (output): A peon handles `ceph report` itself, with empty lists of clean epochs; Ceph's peon forwards it to the leader.
 const cleanEpochsJson = (notes: LeaderNotes | undefined, map: OsdMap): JsonRecord => ({
   min_last_epoch_clean: notes === undefined ? map.epoch : oldestNeededEpoch(notes, map),
   last_epoch_clean: {
@@ -64,7 +64,7 @@ const manifestJson = (pinned: PinnedEpochs): JsonRecord =>
         },
       }
 
-/** Since release 20. */
+/** The fields that the report has since release 20. */
 const newerJson = ({ logm, mgrstat }: ServiceStates): JsonRecord => ({
   logm_first_committed: logm.firstCommitted,
   logm_last_committed: logm.lastCommitted,

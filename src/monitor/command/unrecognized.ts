@@ -1,7 +1,6 @@
 /**
- * Commands that are in the table but not answered here: they concern a single monitor, which answers them by `ceph tell` or
- * at its admin socket (tell/tell.ts). Only clients older than Octopus get answers to some of them here; see
- * tell/old-client.ts.
+ * Commands that are in the table but are refused as ordinary commands: they concern a single monitor, which handles them through
+ * `ceph tell` or its admin socket. Only clients older than Octopus may send some of them as ordinary commands; see tell/tell.ts.
  *
  * Source: ceph src/mon/MonCommands.h; src/mon/Monitor.cc Monitor::handle_command.
  */

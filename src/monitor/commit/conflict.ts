@@ -1,10 +1,10 @@
 /**
  * Keeps the clients' writes of one proposal serializable. Handlers read the committed state, so a write that reads a service which
- * the open proposal has changed waits for the next proposal, and later writes to its service wait behind it. What a handler reads
- * is observed, not declared. The exceptions are in service/sharing.ts.
+ * the open proposal has changed waits for the next proposal, and later writes to its service wait behind it. Handlers do not declare
+ * what they read: a proxy records it. The exceptions are in service/sharing.ts.
  *
  * Differs (safe): In Ceph two commands of one proposal may both succeed although they exclude each other, as `osd pool rm` and
- *          `fs new` do. Here the second one waits, and sees the result of the first.
+ *          `fs new` do. Here the second command waits, and sees the result of the first.
  * Source: spec/MonRequest.tla Prepare.
  */
 import { withEntry } from '../../base/ordered.ts'
@@ -18,7 +18,7 @@ import type { Share } from '../../service/sharing.ts'
 
 /** What the open proposal has changed. */
 export interface Locks {
-  /** The group of writes that may change a service further. */
+  /** Changed service → the group of writes (service/sharing.ts) that may change it further. */
   readonly groups: ReadonlyMap<ServiceName, string>
   readonly keys: ReadonlyMap<string, true>
   /** Services for which a write waits. */
@@ -27,11 +27,11 @@ export interface Locks {
 
 export const NO_LOCKS: Locks = { groups: new Map(), keys: new Map(), blocked: new Set() }
 
-/** Changed by a write that shares with none; changed only by daemons and ticks. */
+/** Special groups: a service was changed by a write that belongs to no group, or only by daemons' messages and ticks. */
 const NO_GROUP = 'none'
 const DAEMONS = 'daemons'
 
-/** Every handler reads these, through the options and the release. */
+/** Every handler reads these services, through the options and the release. */
 const READ_BY_ALL: readonly ServiceName[] = ['monmap', 'config', 'kv']
 
 const keyOf = (share: Share | undefined): string | undefined =>

@@ -4,7 +4,7 @@
  * An idle leader proposes at once: the time that a proposal takes is the batching window of the next one. With
  * `monclave_propose_when_idle = false` Ceph's timing applies: paxos_min_wait, paxos_propose_interval.
  *
- * Every OSD and client has to fetch and apply every osdmap epoch. So when many OSDs boot or fail, their changes are gathered:
+ * Every OSD and client has to fetch and apply every osdmap epoch. So when many OSDs boot or fail, their changes are batched:
  * epochs that only OSDs wait for are EPOCH_MS_PER_OSD apart for each OSD of the cluster, and at most paxos_propose_interval.
  * The first change after a quiet time is proposed at once, and so is everything that a client waits for, and
  * an epoch or a batch of requests that is full.
@@ -20,16 +20,16 @@ import { limitsOf } from '../limits.ts'
 
 const EPOCH_MS_PER_OSD = 0.5
 
-/** Whether the sender of a request should not have to wait until other changes have been gathered. */
+/** Whether the sender of a request should not have to wait until its change has been batched with others. */
 export const needsPromptCommit = ({ session, message }: Request): boolean =>
   session.sender.kind !== 'osd' && message._tag !== 'MLog'
 
-/** Boots and failures also leave lines in the cluster log. */
+/** The services whose changes are batched. Boots and failures also add lines to the cluster log. */
 const GATHERED: ReadonlySet<ServiceName> = new Set(['osdmap', 'logm'])
 
-/** Every monitor applies an epoch in one step, so an epoch with this many boots gathers no more. */
+/** Every monitor applies an epoch in one step, so an epoch with this many boots is proposed without further delay. */
 export const FULL_EPOCH_BOOTS = 1500
-/** Temporary mappings that are as much work as one boot with its metadata. */
+/** This many pg_temp entries are as much work as one boot with its metadata. */
 const TEMPS_PER_BOOT = 4
 
 const isFull = ({ newUpClient, newPgTemp }: Incremental): boolean =>

@@ -4,10 +4,10 @@
  * | on the wire                             | stands for                                                          |
  * | --------------------------------------- | ------------------------------------------------------------------- |
  * | COMMIT with leaseTimestamp and no value | COMMIT of the value that the peon has accepted, then LEASE          |
- * | ACCEPT with leaseTimestamp              | the LEASE_ACK of the round before, which has waited; then ACCEPT    |
+ * | ACCEPT with leaseTimestamp              | the deferred LEASE_ACK of the previous round, then ACCEPT           |
  *
  * Paxos and its traces see all five, in their order. A leader packs only under the strict rule, and only for peons whose vote
- * said that they unpack; a peon packs only its answer to a packed LEASE.
+ * announced that they can unpack; a peon packs only its reply to a packed LEASE.
  *
  * Source: spec/MonPaxos.tla; spec/MCMonPaxos.tla CommitIsAccepted.
  */
@@ -38,7 +38,7 @@ const carrying = (
   latestValue,
 })
 
-/** The two messages that `m` stands for; undefined when it is an ordinary one. */
+/** The two messages that `m` stands for; undefined when `m` is not packed. */
 export const unpacked = (
   m: PaxosMessage,
   { accepted, lastCommitted }: Stored,
@@ -50,7 +50,7 @@ export const unpacked = (
       { ...m, ...NO_LEASE },
     ]
   if (m.op !== PAXOS_OP.COMMIT) return undefined
-  // Otherwise it has come again after a connection was reset, and has nothing new.
+  // A COMMIT that does not match the accepted value is a duplicate after a connection reset, and carries nothing new.
   const isAccepted = accepted?.pn === m.pn && m.lastCommitted === lastCommitted + 1n
   const values = isAccepted ? new Map([[m.lastCommitted, accepted.value]]) : NO_VALUES
   return [
@@ -61,7 +61,7 @@ export const unpacked = (
 
 type Sending = Extract<MonitorEffect, { _tag: 'SendToMon' }> & { readonly message: PaxosMessage }
 
-/** The messages of the strict rule are not those of Paxos. */
+/** False for the lease messages of the strict rule (lease/lease.ts), although they are MMonPaxos too. */
 const sendsPaxos = (effect: MonitorEffect): effect is Sending =>
   effect._tag === 'SendToMon' &&
   effect.overtakes === undefined &&
@@ -76,7 +76,7 @@ export const packed = (state: MonitorState, effects: readonly MonitorEffect[]): 
   const { lease, quorum } = state
   if (lease.rule !== 'strict' || !effects.some((effect) => sends(effect, PAXOS_OP.COMMIT))) return effects
   const result: MonitorEffect[] = []
-  /** Rank → the place of the last message of Paxos to it. */
+  /** Rank → the index in `result` of the last Paxos message to that rank. */
   const lastTo = new Map<number, number>()
   /** All peons get the same object, which is encoded once. */
   const carriers = new Map<PaxosMessage, PaxosMessage>()
@@ -100,7 +100,7 @@ export const packed = (state: MonitorState, effects: readonly MonitorEffect[]): 
   return result
 }
 
-/** Sends a message of Paxos, after or with an acknowledgement that has waited. `mayWait`: it answers a packed LEASE. */
+/** Sends a Paxos message, after a deferred LEASE_ACK or packed with it. `mayWait`: the message is the reply to a packed LEASE. */
 export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, mayWait: boolean): void => {
   const isHeld = message.op === PAXOS_OP.ACCEPT && holdAccept(turn, to, message)
   const { lease } = turn.state
@@ -111,7 +111,7 @@ export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, 
   }
   sendOwedAck(turn)
   if (message.op === PAXOS_OP.LEASE_ACK) {
-    // `ceph features` shows what the acknowledgements say, so news does not wait.
+    // Send a LEASE_ACK with changed features at once: `ceph features` shows them.
     const waits = mayWait && lease.toldFeatures?.equals(message.featureMap) === true
     turn.update({
       lease: { ...lease, owedAck: waits ? message : undefined, toldFeatures: message.featureMap },
@@ -121,7 +121,9 @@ export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, 
   if (!isHeld) sendToRank(turn, to, message)
 }
 
-/** Without a further round, it leaves with the next tick or renewal of the lease, long before the leader misses it. */
+/**
+ * Sends the deferred LEASE_ACK. Without a further round, that happens at the next tick or lease renewal, long before the leader's timeout.
+ */
 export const sendOwedAck = (turn: Turn<'lease'>): void => {
   const { lease, quorum } = turn.state
   if (lease.owedAck === undefined) return

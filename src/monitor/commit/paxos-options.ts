@@ -1,4 +1,4 @@
-/** Options of the configuration as Paxos takes them. */
+/** Converts the monitor's options to PaxosOptions. */
 import type { OptionsView } from '../../config/view.ts'
 import type { PaxosOptions } from '../../paxos/state.ts'
 

@@ -31,7 +31,7 @@ import { tracePaxos, traceStore } from '../log/trace.ts'
 import type { Turn } from '../turn.ts'
 import { optionsOf } from '../context.ts'
 
-/** One event of Paxos, and what follows from it. */
+/** Runs one event of Paxos, and its effects. */
 export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPacked = false): void => {
   const { paxos: before, store, config, lease } = turn.state
   const context: PaxosContext = {
@@ -53,7 +53,7 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
     turn.emit({ _tag: 'StartTimer', timer: 'lease', ms: timerMs('lease', context.options) })
 }
 
-/** A committed value that is the accepted one is in the store already, under the same key. */
+/** Omits the write of a committed value that is in the store already: it was stored under the same key when it was accepted. */
 const withoutKnownValue = (
   { stored: { accepted, lastCommitted } }: PaxosState,
   effect: StoreEffect,
@@ -112,7 +112,7 @@ const write = (
   latency: AveragePath,
 ): void => {
   const durable = isNeeded || (then !== undefined && turn.state.paxos.term.quorum.length === 1)
-  // A value that is only accepted is one operation of Paxos; that of a commit has the operations of the value.
+  // The write of an accepted value touches only keys of Paxos. The write of a commit also has the operations inside the value.
   turn.update({
     answers: withAnswersIn(turn.state.answers, ops),
     unread: withChanges(turn.state.unread, ops),
@@ -162,7 +162,7 @@ const warnOfFuture = (turn: Turn<'commit'>, from: number, aheadMs: number): void
   turn.clusterLog('cluster', 'warn', text)
 }
 
-/** Versions and proposal numbers above this are garbage. A number below it can be counted up and still fits a u64. */
+/** Versions and proposal numbers above this are garbage. A number below it can be incremented and still fits a u64. */
 const PAXOS_NUMBER_MAX = 2n ** 62n
 
 const isPlausible = (m: MMonPaxos): boolean =>

@@ -2,7 +2,7 @@
  * From pending values to a Paxos proposal and back.
  *
  * Updates are prepared only while nothing is being proposed, so every proposal is based on the committed state. Updates that
- * arrive meanwhile wait and go into the next proposal together. pace.ts says when it is made.
+ * arrive meanwhile wait and go into the next proposal together. pace.ts decides when that proposal is made.
  *
  * Differs (refuses): A command whose changes need a Paxos value of more than 60 MiB fails with `EFBIG`; Ceph has no such limit.
  * Source: ceph src/mon/PaxosService.cc PaxosService::propose_pending.
@@ -50,11 +50,11 @@ export const isWriteable = (turn: Turn): boolean =>
 const isEmpty = ({ state }: Turn): boolean =>
   state.dirty.size === 0 && state.afterCommit.length === 0 && !state.mustPropose
 
-/** Whether requests may join the next proposal. One that is full is not empty, so it will be made. */
+/** Whether requests may join the next proposal. A full batch refuses requests only if it has changes, so it is certain to be proposed. */
 export const takesRequests = (turn: Turn): boolean =>
   isWriteable(turn) && (turn.state.batchBytes < limitsOf(turn.state).batchBytesMax || isEmpty(turn))
 
-/** Takes no further request if one of `bytes` does not fit, so that smaller ones do not overtake it. */
+/** Closes the batch if a request of `bytes` does not fit, so that smaller requests do not overtake that request. */
 export const closeBatchUnlessFits = (turn: Turn<'commit'>, bytes: number): void => {
   const { batchBytes } = turn.state
   const { batchBytesMax } = limitsOf(turn.state)
@@ -72,7 +72,7 @@ export const markDirty = (
   turn.update({
     pendings: { ...known(state.pendings, 'pending values of an active leader'), ...pendings },
     dirty: new Set([...state.dirty, ...changed]),
-    // What a job is encoding would lack this change.
+    // Cancels a running encoding job, whose result would lack this change.
     encodingJob: undefined,
     afterCommit: afterCommit.reduce(pushed, state.afterCommit),
     prepared: answers.reduce((all, answer) => all.with(answer.id, answer), state.prepared),
@@ -87,8 +87,8 @@ export const awaitProposal = (turn: Turn<'commit'>, request: Request): void => {
 const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.lateTick !== 'next'
 
 /**
- * Proposes what is pending, or starts the timer after which that happens. Called at the end of every step. A timer that is due
- * is left to do it: it may be waiting for the disk, and then every step would encode the same values and wait too.
+ * Proposes what is pending, or starts the timer after which that happens. Called at the end of every step. If the timer is due,
+ * proposing is left to its event: that event may be waiting for the disk, and then every step would encode the same values and wait too.
  */
 export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
@@ -100,7 +100,7 @@ export const maybePropose = (turn: Turn<'commit'>): void => {
     proposeIn(turn, delayMs)
 }
 
-/** A running timer is not started again to gain less than this. */
+/** A running timer is restarted only if it then fires at least this much sooner. */
 const SOONER_MS_MIN = 10
 
 const proposeIn = (turn: Turn<'commit'>, ms: number): void => {
@@ -139,10 +139,10 @@ const propose = (turn: Turn<'commit'>): void => {
   else proposeEncoded(turn, outcome)
 }
 
-/** The job has ended. If Paxos cannot take its result now, the values stay pending. */
+/** The encoding job has finished. If Paxos cannot take its result now, the values stay pending. */
 export const encodingDone = (turn: Turn<'commit'>, outcome: JobOutcome): void => {
   turn.update({ encodingJob: undefined })
-  // The job is that of `encodeServices`.
+  // The job ran `encodeServices`, so its result has this type.
   if (isWriteable(turn) && isProposable(turn.state.paxos))
     proposeEncoded(turn, outcome as E.Either<unknown, Encoded>)
 }
@@ -254,7 +254,8 @@ export const createPendings = (turn: Turn<'commit'>): void => renewPendings(turn
 export const renewProposed = (turn: Turn<'commit'>, proposed: ReadonlySet<ServiceName>): void => {
   const { services, pendingsBase } = turn.state
   const isNew = (name: ServiceName): boolean => proposed.has(name) || services[name] !== pendingsBase?.[name]
-  // The monmap's pending value has the time. A new monmap may raise the release, on which any value may depend.
+  // The monmap's pending value contains the current time, so it is always renewed. A new monmap may raise the release, on which any value
+  // may depend.
   const isAny = isNew('monmap')
   renewPendings(
     turn,

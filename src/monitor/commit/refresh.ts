@@ -1,5 +1,5 @@
 /**
- * After a commit, the services that read what it has changed read it from the store. The reactions to them are in order.ts.
+ * After a commit, each service whose keys have changed reloads its state from the store. order.ts has the reactions to that.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::refresh_from_paxos; src/mon/Paxos.cc Paxos::do_refresh.
  */
@@ -37,7 +37,7 @@ export const refresh = (turn: Turn<'commit' | 'quorum'>, { then }: Refresh): voi
   else turn.defer({ _tag: 'Bootstrap', reason: `monmap epoch ${epoch} was committed` })
 }
 
-/** The effects of what is new to the service; undefined if nothing is. */
+/** Reloads one service, and returns the effects of its changes; undefined if its state has not changed. */
 const refreshService = (
   turn: Turn<'commit' | 'quorum'>,
   name: ServiceName,
@@ -50,7 +50,7 @@ const refreshService = (
   if (after === before) return undefined
   turn.update({ services: { ...services, [name]: after } })
   turn.log(10, () => `updated ${name} to ${after.lastCommitted}`)
-  // The services after it see the new monmap.
+  // The services that are reloaded later must see the new monmap.
   if (name === 'monmap') adoptMonmap(turn)
   // Records that a service keeps only in this monitor's store. They need no sync: if a power failure loses them, they are
   // written again.

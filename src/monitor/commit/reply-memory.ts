@@ -1,11 +1,11 @@
 /**
- * The answers to clients' writes that this monitor remembers, from the values that it has committed or learned. The value that
- * carries the effect of a write also puts its answer under REQUEST_PREFIX, with the value's version as key.
+ * The replies to clients' writes that this monitor remembers, from the values that it has committed or learned. The value that
+ * carries the effect of a write also stores its reply under REQUEST_PREFIX, with the value's version as key.
  *
- * Ceph's programs neither read, copy nor compare this prefix. A full copy from a monitor of ours contains it.
+ * Ceph's programs neither read, copy nor compare this prefix. A full copy from a Monclave monitor contains it.
  *
- * Limits: ANSWERS_MAX answers with ANSWER_BYTES_MAX bytes. They expire after REMEMBERED_MS in a quorum, unless they are of the last
- * VERSIONS_KEPT versions. The store has what the leader remembers, and a start reads all of it.
+ * Limits: `ANSWERS_MAX` replies with `ANSWER_BYTES_MAX` bytes. Replies expire after REMEMBERED_MS in a quorum, unless they belong to the
+ * last VERSIONS_KEPT versions. The store has the replies that the leader remembers, and a monitor reads all of them when it starts.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { EMPTY_FIFO, type Fifo, pushed, taken } from '../../base/fifo.ts'
@@ -28,26 +28,26 @@ export const ANSWER_BYTES_MAX = 32 * 1024 * 1024
 const VERSIONS_KEPT = 1000n
 /** Old versions are erased together, because an erased range costs every later read a little. */
 const VERSIONS_ERASED_MIN = 200n
-/** A value with more bytes of answers erases all forgotten versions, however few: only small ones wait for their turn. */
+/** A value with more bytes of replies than this erases all expired versions at once, even fewer than VERSIONS_ERASED_MIN. */
 export const UNERASED_BYTES_MAX = 256 * 1024
 /** A client repeats its requests when its monitor has been silent for 30 s. Source: ceph option mon_client_ping_timeout. */
 const REMEMBERED_MS = 15 * 60_000
 /** Keeps the step of a tick short. */
 const EXPIRED_PER_TICK_MAX = 2000
 
-/** An answer, and the Paxos version that made it true. */
+/** A reply, and the Paxos version that committed its request. */
 export interface Remembered extends RememberedReply {
   readonly version: bigint
 }
 
 export interface ReplyMemory {
   readonly byId: Table<bigint, Remembered>
-  /** By version, the ids of its requests. */
+  /** Version → the ids of the requests that it committed. */
   readonly versions: Table<bigint, readonly bigint[]>
   readonly bytes: number
-  /** The first version whose answers may be in the store; 0 when there is none. */
+  /** The first version whose replies may be in the store; 0 when there is none. */
   readonly storedFrom: bigint
-  /** The newest version with answers at each tick of the last REMEMBERED_MS. */
+  /** The newest version with replies at each tick of the last REMEMBERED_MS. */
   readonly ticks: Fifo<bigint>
 }
 
@@ -63,7 +63,7 @@ const NO_ANSWERS: ReplyMemory = {
 const KEY_LENGTH = 20
 const keyOf = (version: bigint): string => version.toString().padStart(KEY_LENGTH, '0')
 
-/** The operations with which the value of `version` carries `answers`. */
+/** The operations that store these replies as a part of the Paxos value of `version`. */
 export const answerOps = (
   { storedFrom, versions }: ReplyMemory,
   version: bigint,
@@ -100,7 +100,7 @@ const withVersions = (
   for (const [key, value] of entries) {
     const answers = decodeWhole(decodeRememberedReplies, value)
     const version = /^\d+$/.test(key) ? BigInt(key) : 0n
-    // Only a later release writes what cannot be read here: its answers are unknown, as those of Ceph's monitors are.
+    // An entry that cannot be decoded is from a later release. Its replies stay unknown, like the replies of Ceph's monitors.
     if (E.isLeft(answers) || version === 0n || memory.versions.has(version)) continue
     const unknown = answers.right.filter(({ id }) => !memory.byId.has(id))
     for (const { id, code, text, data } of unknown) {
@@ -115,7 +115,7 @@ const withVersions = (
   return reduced({ ...memory, ...tables, bytes, storedFrom }, ANSWERS_MAX, tables.versions.lastKey ?? 0n)
 }
 
-/** The memory after one more tick in a quorum. Without a quorum no client can get its answer, so that time does not count. */
+/** The memory after one more tick in a quorum. Without a quorum no client can get its reply, so that time does not count. */
 export const answersAfterTick = (memory: ReplyMemory, tickMs: number): ReplyMemory => {
   const newest = memory.versions.lastKey ?? 0n
   const [past, ticks] = taken(pushed(memory.ticks, newest), memory.ticks.length - REMEMBERED_MS / tickMs)
@@ -124,12 +124,12 @@ export const answersAfterTick = (memory: ReplyMemory, tickMs: number): ReplyMemo
   return reduced({ ...memory, ticks }, memory.byId.size - EXPIRED_PER_TICK_MAX, last)
 }
 
-/** Forgets the oldest versions, up to `last`, while there are too many answers or bytes. */
+/** Forgets the oldest versions, up to `last`, while there are too many replies or bytes. */
 const reduced = (memory: ReplyMemory, countMax: number, last: bigint): ReplyMemory => {
   let { byId, versions, bytes } = memory
   while (byId.size > countMax || bytes > ANSWER_BYTES_MAX) {
     const oldest = versions.entries().next().value
-    // The answers of the newest value are always kept.
+    // The replies of the newest value are always kept.
     if (oldest === undefined || versions.size === 1 || oldest[0] > last) break
     const [version, ids] = oldest
     for (const id of ids) {
@@ -142,7 +142,7 @@ const reduced = (memory: ReplyMemory, countMax: number, last: bigint): ReplyMemo
   return { ...memory, byId, versions, bytes }
 }
 
-/** The memory with the answers that the store has after `version`: the values in a store copy do not pass through Paxos. */
+/** The memory with the replies that the store has after `version`: the values in a store copy do not pass through Paxos. */
 export const withAnswersAfter = (memory: ReplyMemory, store: StoreView, version: bigint): ReplyMemory =>
   withVersions(memory, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
 

@@ -24,17 +24,17 @@ export interface CommitState {
   readonly pendings: ServicePendings | undefined
   /** The committed state that the pending values are based on. */
   readonly pendingsBase: ServiceStates | undefined
-  /** What this monitor knew of the OSDs when it last led. */
+  /** The epochs that OSDs had reported to this monitor when it was last the leader. */
   readonly formerNotes: FormerNotes | undefined
   /** Services whose pending value has changed, and what to do once that is committed. */
   readonly dirty: ReadonlySet<ServiceName>
   readonly afterCommit: Fifo<ServiceEffect>
   readonly locks: Locks
-  /** The size of the requests in the next proposal; BATCH_BYTES_MAX or more when it takes no further one. */
+  /** The size of the requests in the next proposal; BATCH_BYTES_MAX or more when the batch is closed. */
   readonly batchBytes: number
-  /** Answers to clients' writes that are prepared or being proposed, by the identity of the request; see request/once.ts. */
+  /** Replies to clients' writes that are prepared or being proposed, by the identity of the request; see request/once.ts. */
   readonly prepared: Table<bigint, RememberedReply>
-  /** Those of committed writes. */
+  /** Replies to committed writes. */
   readonly answers: ReplyMemory
   /** Operations beside the services' own that go into the next proposal (metadata, trims). */
   readonly extraOps: readonly Op[]
@@ -43,7 +43,9 @@ export interface CommitState {
   readonly proposal: Proposal | undefined
   /** The job that encodes the next proposal; nothing else is prepared meanwhile. */
   readonly encodingJob: number | undefined
-  /** A tick that came while the leader could not write `waits`; when it is `next`, proposals wait for it. */
+  /**
+   * A tick that came while the leader could not write. `waits`: the tick is postponed. `next`: it is scheduled, and proposals wait for it.
+   */
   readonly lateTick: 'none' | 'waits' | 'next'
   /** Whether a client waits for the next proposal; see pace.ts. */
   readonly isAwaited: boolean
@@ -54,6 +56,6 @@ export interface CommitState {
   readonly areServicesActive: boolean
   /** Features of each quorum member's sessions, encoded, as received with their lease acknowledgements. */
   readonly peerFeatureMaps: ReadonlyMap<number, Buffer>
-  /** Warnings of messages from the future: how many, and when the last was, by `steadyMs`. */
+  /** Warnings about messages with a timestamp in the future: their number, and the `steadyMs` of the last one. */
   readonly driftWarnings: { readonly count: number; readonly lastMs: number }
 }

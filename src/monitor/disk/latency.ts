@@ -1,12 +1,13 @@
 /**
  * A commit waits for every member of the quorum, so one slow disk sets the pace for all. A monitor therefore watches its own
  * syncs, and withdraws from the quorum while they are slow and a majority has fast disks. To the election and to Paxos it is then
- * a monitor that is down. It tests its disk meanwhile, and returns when that is fast again, or when it is needed.
+ * a monitor that is down. It tests its disk meanwhile, and rejoins when the disk is fast again, or when the others cannot form a
+ * quorum without it.
  *
  * Waits are counted in rounds of a timer, not read from a clock: a process that was stopped during a write has counted one round.
  *
  * Differs (timing): A monitor whose disk hangs or takes a second for each sync leaves the quorum while a majority has fast disks.
- * Ceph's stays until a sync takes ten seconds.
+ * Ceph's monitor stays until a sync takes ten seconds.
  */
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
@@ -17,24 +18,28 @@ import { BELIEVED_MS, FAST_MS, tellStatus, testDisk, updateDisk } from './peer.t
 
 const ROUND_MS = 250
 const TELL_MS = 2 * ROUND_MS
-/** The wait that is counted for every write of a second, which begins between two rounds. */
+/** A write that takes a second is counted with at least this wait, because it begins between two rounds. */
 const SLOW_MS = 1000 - ROUND_MS
-/** The delay after which a monitor withdraws, in times of monclave_silence; more when the whole cluster is overloaded. */
+/** The delay after which a monitor withdraws, as a multiple of monclave_silence; higher when the whole cluster is overloaded. */
 const WITHDRAW_FACTOR = { usual: 1.5, overload: 5 }
-/** The delay after which a disk is reported although its monitor stays. */
+/** The delay after which a disk is reported as slow although its monitor stays in the quorum. */
 const REPORT_MS = 3000
-/** For how long a disk must be fast to be well again. Each withdrawal within RELAPSE_MS of the last one multiplies that. */
+/**
+ * For how long a disk must be fast to count as healthy again. Each withdrawal within `RELAPSE_MS` of the last return multiplies this time.
+ */
 const RECOVERY_MS = 1000
 const RECOVERY_FACTOR = 4
 const RELAPSE_MS = 300_000
-/** Longer than an election with Ceph's timers, after Ceph's timeout. */
+/**
+ * A withdrawn monitor rejoins if its peers have no quorum for this long, which exceeds Ceph's timeout plus an election with Ceph's timers.
+ */
 const NO_QUORUM_MS = 20_000
 /** After a withdrawal that has left no quorum, the time until the next attempt. */
 const NEEDED_MS = 3_600_000
-/** An idle member whose last sync was slow tests its disk this seldom, because a test delays the next commit. */
+/** An idle member whose last sync was slow tests its disk only at this interval, because a test delays the next commit. */
 const TEST_MS = 5000
 
-/** At the end of each step: rounds run while a sync is in progress or the disk is not well. */
+/** Called at the end of each step: keeps the timer running while a sync is in progress or the status is not `well`. */
 export const watchDisk = (turn: Turn<'disk'>): void => {
   const { diskLatency, writes } = turn.state
   if (diskLatency.isWatched || (diskLatency.status === 'well' && !writes.some(({ durable }) => durable)))
@@ -79,13 +84,14 @@ const hasFastMajority = ({ state: { monmap, diskLatency }, awakeMs }: Turn, with
   monmap.ranks.filter((name) => awakeMs - (diskLatency.fastPeers.get(name) ?? -Infinity) < withinMs).length >=
   minQuorum(monmap.ranks.length)
 
-/** The others may be unable to reach each other, or none of them may lead. */
+/** Whether the peers have formed no quorum without this monitor. They may be unable to reach each other, or none may be allowed to lead. */
 const isFutile = ({ state, awakeMs }: Turn): boolean =>
   awakeMs - state.diskLatency.quorumSeenMs > NO_QUORUM_MS
 
 /**
- * The last sync of a full copy is long on any disk, and the monitor probes meanwhile. A copy of recent values writes what the
- * members have written, and slows the leader (sync/back-pressure.ts); nothing is lost when it ends early.
+ * Whether a slow sync may cause a withdrawal now. Not during a full store copy: its last sync is long on any disk, and the monitor
+ * probes meanwhile. A copy of recent values does count: it writes what the members have written, it slows the leader
+ * (sync/back-pressure.ts), and nothing is lost when it ends early.
  */
 const isJudged = ({ state: { phase, sync } }: Turn): boolean =>
   phase !== 'probing' && sync.requester?.full !== true
@@ -110,7 +116,7 @@ const withdraw = (turn: Turn<'disk'>): void => {
   const isRelapse = turn.awakeMs - returnedMs < RELAPSE_MS
   updateDisk(turn, { withdrawals: isRelapse ? withdrawals + 1 : 1, quorumSeenMs: turn.awakeMs })
   turn.defer({ _tag: 'Bootstrap', reason: 'the disk of this monitor is slow' })
-  // Its clients go to other monitors.
+  // Closes the sessions, so that clients move to other monitors.
   turn.schedule('expiry')
 }
 

@@ -1,6 +1,6 @@
 /**
- * What monitors tell each other about their disks. One whose disk is not well says so twice a second. Each peer then syncs its
- * own disk, and replies if that was fast: an idle disk may hang too, without anybody knowing.
+ * The disk status that monitors exchange. A monitor whose status is not `well` sends it twice a second. Each peer then syncs its
+ * own disk, and replies if that sync was fast: an idle disk may hang too without being noticed.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
@@ -12,9 +12,9 @@ import { isCephs } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import type { DiskLatency } from './state.ts'
 
-/** A sync that takes less is fast. */
+/** A sync that takes less than this is fast. */
 export const FAST_MS = 500
-/** What a peer has said is believed for this long. */
+/** A peer's report about its disk is valid for this long. */
 export const BELIEVED_MS = 3000
 
 export const updateDisk = (turn: Turn<'disk'>, patch: Partial<DiskLatency>): void =>
@@ -81,7 +81,7 @@ export const takeDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: bool
   updateDisk(turn, { fastPeers, ...(hasQuorum && { quorumSeenMs: turn.awakeMs }) })
 }
 
-/** Nothing is known of the disk of a monitor that has stopped telling. */
+/** Removes the status of monitors whose last report has expired. */
 export const forgetSilentDisks = (turn: Turn<'disk'>): void => {
   const { slow } = turn.state.diskLatency
   const heard = [...slow].filter(([, { heardMs }]) => turn.awakeMs - heardMs < BELIEVED_MS)

@@ -9,22 +9,22 @@ export interface DiskLatency {
   /** The oldest durable write that was in progress in the last round, and for how long it has been the oldest. */
   readonly oldest: number | undefined
   readonly waitedMs: number
-  /** The sum of such waits since the disk was last well. */
+  /** The sum of such waits since the status was last `well`. */
   readonly delayMs: number
   /** For how long no write has been slow. */
   readonly fastMs: number
-  /** The duration of the last durable write; kept only while the disk is not well. */
+  /** The duration of the last durable write; kept only while the status is not `well`. */
   readonly lastSyncMs: number
   /** When the status was last sent to the peers. */
   readonly toldMs: number
   /** How often this monitor has withdrawn in a row, and when it last returned. */
   readonly withdrawals: number
   readonly returnedMs: number
-  /** When this monitor withdrew, or a peer last said that it is in a quorum. */
+  /** When this monitor withdrew, or a peer last reported that it is in a quorum. */
   readonly quorumSeenMs: number
-  /** Until then it does not withdraw, because the others have found no quorum without it. */
+  /** Until this time the monitor does not withdraw, because its peers have formed no quorum without it. */
   readonly neededUntilMs: number
-  /** Name → when that peer last said that its disk is fast. */
+  /** Name → when that peer last reported that its disk is fast. */
   readonly fastPeers: ReadonlyMap<string, number>
   /** Names of the peers that wait for the duration of this monitor's next sync. */
   readonly requesters: ReadonlySet<string>
@@ -50,9 +50,9 @@ export const FAST_DISK: DiskLatency = {
   slow: new Map(),
 }
 
-/** Whether this monitor stays out of the quorum, and serves nobody. */
+/** Whether this monitor stays out of the quorum, and serves no clients. */
 export const isWithdrawn = ({ diskLatency }: { readonly diskLatency: DiskLatency }): boolean =>
   diskLatency.status === 'withdrawn'
 
-/** Why it closes the connections of clients. */
+/** The reason with which a withdrawn monitor closes the connections of clients. */
 export const WITHDRAWN = 'this monitor has left the quorum because its disk is slow'

@@ -1,7 +1,7 @@
 /**
  * Activates the services of a leader whose Paxos is active. Services get their pending values. In a new cluster they create
  * their first content: the monmap alone, then, once that is committed, all the others. When all services have content, they
- * are told that this monitor leads.
+ * are notified that this monitor is the leader.
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::_active; src/mon/Monitor.cc win_election.
  */
@@ -28,7 +28,7 @@ export const becomeActive = (turn: Turn<'commit' | 'request'>): void => {
   const first = missing.includes('monmap') ? (['monmap'] as const) : missing
   for (const name of first) markDirty(turn, initialPending(context, name), [])
   if (first.length > 0) return
-  // A rebuilt store has no maximum of global ids. Monitors assign only ids above the first maximum that they see, so a first one
+  // A rebuilt store has no maximum of global ids. Monitors assign only ids above the first maximum that they see, so an initial maximum
   // is committed before the increase with which the auth service becomes active.
   if (context.committed.auth.maxGlobalId > 0n) activateServices(turn)
   else markDirty(turn, { auth: { changes: [{ _tag: 'GlobalId', maxGlobalId: MIN_GLOBAL_ID }] } }, [])

@@ -13,7 +13,7 @@ import { applyUpdate } from '../request/update.ts'
 const mayTick = (turn: Turn): boolean =>
   isWriteable(turn) && !SERVICE_ORDER.some((service) => isLockedByClient(turn.state.locks, service))
 
-/** A busy leader nearly always has a proposal under way. Its tick waits until it is between two of them. */
+/** A busy leader nearly always has a proposal under way. Its tick is postponed until the gap between two proposals. */
 export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
   if (!mayTick(turn)) {
     if (turn.state.areServicesActive) turn.update({ lateTick: 'waits' })
@@ -27,8 +27,8 @@ export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
 }
 
 /**
- * Reads the metadata of OSDs for the health checks of the next tick. It is rarely in memory, so this has an event of its own:
- * while a tick waits for the disk, no OSD is marked down, and a late one holds back all proposals.
+ * Reads the metadata of OSDs for the health checks of the next tick. The metadata is rarely in memory, so this has its own event:
+ * while a tick waits for the disk, no OSD is marked down, and a postponed tick holds back all proposals.
  */
 export const readVersions = (turn: Turn<'commit'>): void => {
   const { pendings } = turn.state
@@ -44,8 +44,8 @@ const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void 
 }
 
 /**
- * At the end of every step. A tick that has waited gets an event of its own, because it may have to wait for the disk: as a part
- * of other steps, each of them would begin it, and be put off with it. Monitors that have moved do not wait for a tick.
+ * Called at the end of every step. A postponed tick gets its own event, because it may have to wait for the disk: if it ran inside
+ * other steps, each of them would begin it and be delayed with it. The new addresses of moved monitors are proposed without a tick.
  */
 export const catchUpServices = (turn: Turn<'commit' | 'request'>): void => {
   const { state } = turn

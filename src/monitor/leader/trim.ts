@@ -34,7 +34,7 @@ const serviceTrimOps = <N extends ServiceName>(
   const count = trimCount(context.options, wanted - firstCommitted)
   if (firstCommitted === 0n || count <= 0n) return []
   const to = firstCommitted + count
-  // To ask whether a version has a full copy would read it: hundreds of old osdmaps. Erasing an absent key is harmless.
+  // Checking each version for a full map would read hundreds of old osdmaps. Erasing an absent key is harmless.
   const hasFulls = context.store.u64(name, 'full_latest') > 0n
   const ops: Op[] = []
   for (let v = firstCommitted; v < to; v++) {
@@ -49,7 +49,7 @@ const serviceTrimOps = <N extends ServiceName>(
 }
 
 /**
- * How many of `wanted` versions are erased at once: none while there are few, and more than paxos_service_trim_max when
+ * How many of the trimmable versions are erased at once: none while there are few, and more than paxos_service_trim_max when
  * there are so many that trimming would never catch up.
  */
 export const trimCount = (options: OptionsView, wanted: bigint): bigint => {

@@ -1,5 +1,5 @@
 /**
- * Reads without a lease. A request may be answered once a majority has confirmed this monitor's epoch after the request arrived.
+ * Reads without a lease. A request may be served once a majority has confirmed this monitor's epoch after the request arrived.
  * That takes a round trip, however long it is. One confirmation is in progress at a time; it serves all requests before it.
  *
  * Source: spec/MonRead.tla; docs/leases.md.
@@ -22,7 +22,7 @@ export const nextConfirmation = ({ lease }: MonitorState): number => lease.confi
 export const isConfirmed = ({ lease }: MonitorState, number: number): boolean =>
   lease.rule === 'strict' && lease.confirmations.done >= number
 
-/** Has the next confirmation begin, unless one is in progress. Pre: Paxos has recovered. */
+/** Schedules the next confirmation, unless one is in progress. Pre: Paxos has recovered. */
 export const wantConfirmation = (turn: Turn): void => {
   if (turn.state.lease.confirmations.ackedBy.length === 0) turn.defer({ _tag: 'AskConfirmation' })
 }
@@ -40,7 +40,7 @@ export const askConfirmation = (turn: Turn<'lease'>): void => {
   sendConfirm(turn)
 }
 
-/** Asks for the missing replies. Each tick does so again, because the reset of a session loses messages. */
+/** Sends Confirm to the members that have not replied. Each tick repeats that, because the reset of a session loses messages. */
 export const sendConfirm = (turn: Turn): void => {
   const { lease, phase, quorum } = turn.state
   const { ackedBy, started: number } = lease.confirmations

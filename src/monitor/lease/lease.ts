@@ -1,9 +1,9 @@
 /**
- * Leases of the strict rule: the leader asks for one several times a second, and reads as long as a majority's answers
- * allow. Paxos still gives Ceph's leases as well; in a strict quorum they only say that there is something to read.
+ * Leases of the strict rule: the leader requests a lease several times a second, and reads as long as a majority's
+ * acknowledgements allow. Paxos still sends Ceph's leases as well; in a strict quorum they only show that the committed state is readable.
  *
  * These messages do not wait for the disk: they say nothing about its contents, and a slow disk would stop reads. Only the
- * first ones of each term wait, for the write of what a restart has to know.
+ * first messages of each term wait, for the write of `strict_lease_epoch`, which is needed after a restart.
  *
  * Source: spec/MonLease.tla; docs/leases.md.
  */
@@ -52,7 +52,7 @@ const noteBytes = (note: LeaseNote): Buffer => encoded((w) => encodeLeaseNote(w,
 
 const driftOf = (turn: Turn): number => turn.state.config.options.float('monclave_clock_drift')
 
-/** A vote is made before `endLeases` has ended the rule of the last quorum. */
+/** For how much longer Ceph's timers apply. `rule` may still be that of the last quorum, because a vote is sent before `endLeases` runs. */
 const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
   lease.rule === 'ceph' ? CEPH_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
 
@@ -82,7 +82,7 @@ export const startLeases = (turn: Turn<'lease'>): void => {
 export const voteNote = (turn: Turn): Buffer =>
   isAble(turn.state.config.options) ? noteBytes({ ...NOTE, cautionMs: cautionMs(turn) }) : Buffer.alloc(0)
 
-/** Takes the lease note of a vote for this monitor. */
+/** Records the lease note of a vote for this monitor. */
 export const noteVoter = (turn: Turn<'lease'>, rank: number, epoch: Epoch, bytes: Buffer): void => {
   const note = readNote(bytes)
   if (note === undefined) return
@@ -119,7 +119,7 @@ export const beginLeases = (turn: Turn<'lease' | 'liveness'>, outcome: WinElecti
   askForLease(turn)
 }
 
-/** What a restart must know is on disk before any lease is given or acknowledged. */
+/** `strict_lease_epoch`, which `startLeases` needs after a restart, is on disk before any lease is given or acknowledged. */
 const followStrictRule = (turn: Turn<'lease'>): void => {
   if (turn.state.lease.rule === 'strict') return
   turn.write([putU64('monitor', 'strict_lease_epoch', BigInt(turn.state.quorum.epoch))], true)
@@ -160,7 +160,7 @@ const withReaders = (turn: Turn, lengthOfLeaseMs: number): LeaseState['readers']
 const NOTED_MS = 1000
 const DEMAND_MS = 50
 
-/** A request wants to read. An expired lease is renewed at once, and for a while leases are renewed often. */
+/** A read request has arrived. An expired lease is renewed at once, and for a while leases are renewed often. */
 export const wantLease = (turn: Turn): void => {
   const { rule, wantedMs, readUntilMs } = turn.state.lease
   // A quorum of one needs no lease.
@@ -178,7 +178,7 @@ export const leaseWanted = (turn: Turn<'lease' | 'liveness'>): void => {
     turn.update({ lease: { ...lease, demandedMs: turn.awakeMs } })
     const number = lease.sent.at(-1)?.number ?? 0
     send(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...NOTE, number, isWanted: true })
-    // The leader answers at once, so a missing answer counts as silence.
+    // The leader replies at once, so a missing reply counts as silence.
     if (isFirst) startLeaderTimer(turn, 0)
   }
 }
@@ -190,7 +190,7 @@ const noteWanted = (turn: Turn<'lease'>): void => {
 
 /**
  * Time for the next round: the leader sends it, and a peon that has not received it counts its leader as silent. While no
- * client reads, the leader sends no LEASE of the strict rule, after a last one that tells its peons so. The leases of Paxos
+ * client reads, the leader sends no LEASE of the strict rule, after a last LEASE that announces this to the peons. The leases of Paxos
  * are as frequent as these rounds, and show well enough which monitors are alive.
  */
 export const leaseRound = (turn: Turn<'lease' | 'liveness'>): void => {
@@ -210,7 +210,7 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   if (lease.rule !== 'strict' || quorum.ranks.length === 1) return
   const length = lengthMs(config.options)
   const last = lease.sent.at(-1)
-  // The answers to the last LEASE can still prove something.
+  // Acknowledgements of the last LEASE can still complete a majority and extend the lease.
   if (last !== undefined && !isProved(turn.state) && turn.bootMs < last.atMs + last.lengthMs) return
   const number = (last?.number ?? 0) + 1
   const sent = withSent(lease.sent, { number, atMs: turn.bootMs, lengthMs: length })
@@ -223,7 +223,7 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   startRound(turn, nextMs)
 }
 
-/** The leader tells a peon how long it may read by what the answers have proved. Source: spec Grant. */
+/** The leader sends a peon the remaining time of the lease that a majority has acknowledged. Source: spec Grant. */
 export const grant = (turn: Turn, rank: number, number: number): void => {
   const leftMs = Math.floor(turn.state.lease.readUntilMs - turn.bootMs)
   if (leftMs > 0) send(turn, rank, PAXOS_OP.LEASE, { ...NOTE, number, heard: number, leftMs })
@@ -241,7 +241,7 @@ const send = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
 }
 
 /**
- * Takes the lease note of a message of this term. True when the message is not for Paxos: its note has a number.
+ * Handles the lease note of a message of this term. True when the message belongs to the strict rule, not to Paxos: its note has a number.
  */
 export const takeLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
   peerHeard(turn, from)
@@ -284,7 +284,7 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
     turn.update({ lease: { ...lease, readUntilMs: grantedUntilMs(lease, note) } })
     return
   }
-  // After a connection reset a LEASE may arrive again. A grant for the first answer must not count from a second one.
+  // After a connection reset a LEASE may arrive again. A grant for the first acknowledgement must not count from a second one.
   if (note.number <= (lease.sent.at(-1)?.number ?? 0)) return
   const sent = withSent(lease.sent, { number: note.number, atMs: turn.bootMs, lengthMs: note.lengthMs })
   const readers = withReaders(turn, note.lengthMs)
@@ -296,8 +296,8 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
 }
 
 /**
- * Only answers to the last LEASE prove something. A peon that answers an earlier one is slow, or wants to read. If it wants
- * to read, it gets a grant of what the other answers proved, or the leader asks for a new lease.
+ * Only acknowledgements of the last LEASE extend the lease. A peon that acknowledges an earlier LEASE is slow, or needs a lease for a
+ * read. In that case it gets a grant of the lease that the other peons have acknowledged, or the leader requests a new lease.
  *
  * Source: spec TakeAck.
  */
@@ -320,7 +320,7 @@ const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWan
   for (const [peon, wants] of ackedBy) if (wants) grant(turn, peon, number)
 }
 
-/** Whether a majority of the monmap, this leader included, has answered the last LEASE. */
+/** Whether a majority of the monmap, this leader included, has acknowledged the last LEASE. */
 const isProved = ({ lease, monmap }: MonitorState): boolean =>
   2 * (lease.ackedBy.size + 1) > monmap.ranks.length
 
@@ -331,8 +331,8 @@ const STRICT = noteBytes(NOTE)
 const NO_BYTES = Buffer.alloc(0)
 
 /**
- * The time with which Paxos compares the end of its lease when a request reads. Under the strict rule that lease only says
- * whether there is something to read, and `readUntilMs` decides.
+ * The time with which Paxos compares the end of its lease when a request reads. Under the strict rule that lease only shows
+ * whether the committed state is readable, and `readUntilMs` decides.
  */
 export const readClockMs = (turn: Turn): number => {
   const { rule, readUntilMs } = turn.state.lease
@@ -341,11 +341,11 @@ export const readClockMs = (turn: Turn): number => {
 }
 
 /**
- * Whether a leader under Ceph's rule has not heard from a majority for the length of a lease. An election of the others takes
+ * Whether a leader under Ceph's rule has not heard from a majority for the length of a lease. An election among the other monitors takes
  * no longer than that, if one of them calls it at once.
  *
- * Differs (safe): A leader that is cut off stops reading after one lease. Ceph's renews its own lease without any answer for up
- * to 13 s, while the others may have committed newer values.
+ * Differs (safe): A leader that is cut off from its peons stops serving reads after mon_lease. Ceph's leader renews its own lease
+ * without any acknowledgement for up to 13 s, while the other monitors may have committed newer values.
  * Source: spec CephLease, which needs contact; ceph src/mon/Paxos.cc Paxos::extend_lease.
  */
 const isDeserted = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn): boolean => {
@@ -355,5 +355,5 @@ const isDeserted = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn):
   return quorum.ranks.length - silent.length < minQuorum(monmap.ranks.length)
 }
 
-/** The same for a proposal: under the strict rule it needs no lease, as each member that accepts it waits for readers. */
+/** Like `readClockMs`, for a proposal: under the strict rule it needs no lease, as each member that accepts it waits for readers. */
 export const writeClockMs = (turn: Turn): number => (turn.state.lease.rule === 'strict' ? 0 : turn.now)

@@ -2,7 +2,7 @@
 import type { Options } from '../../config/options.ts'
 import { LEASE_MS_MAX } from './rule.ts'
 
-/** If the operator sets one of Ceph's times, this monitor obeys it and does not follow the strict rule. */
+/** If the operator sets one of these timers of Ceph, this monitor obeys it and does not follow the strict rule. */
 const CEPHS_TIMES = [
   'mon_lease',
   'mon_lease_renew_interval_factor',
@@ -17,10 +17,10 @@ export const isAble = (options: Options): boolean =>
 
 export const lengthMs = (options: Options): number => Math.min(options.ms('monclave_lease'), LEASE_MS_MAX)
 
-/** How many leases a leader asks for in the length of one. */
+/** How many LEASE requests a leader sends during the length of one lease. */
 const ROUNDS_PER_LEASE = 2
 
-/** While no client reads, leases only show that their sender is alive. A monitor with a read request asks for a new one. */
+/** While no client reads, leases serve only as heartbeats. A monitor that gets a read request then requests a new lease. */
 const IDLE_ROUND_MS = 3000
 
 export const roundMs = (options: Options, isIdle: boolean): number =>

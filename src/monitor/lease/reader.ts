@@ -1,7 +1,7 @@
 /**
  * A monitor reports that it has accepted a value only when no monitor outside its quorum may still read by a lease that it
  * gave or acknowledged. A value is committed when the whole quorum has accepted it. So nothing is committed while a monitor
- * outside the quorum reads, and no monitor has to tell another which leases it acknowledged.
+ * outside the quorum reads, and no monitor has to report to another which leases it acknowledged.
  *
  * Source: spec/MonLease.tla MayAccept.
  */

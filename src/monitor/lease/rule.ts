@@ -14,7 +14,7 @@ export const LEASE_MS_MAX = 1000
 export const waitMs = (lengthMs: number, drift: number): number =>
   Math.ceil((lengthMs * (1 + drift)) / (1 - drift)) + 1
 
-/** The sent leases that can still matter, and `next`. */
+/** Appends `next`, and drops the entries that are older than the longest possible lease. */
 export const withSent = (sent: readonly Sent[], next: Sent): readonly Sent[] => [
   ...sent.filter(({ atMs }) => next.atMs - atMs <= LEASE_MS_MAX),
   next,

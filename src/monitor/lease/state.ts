@@ -15,7 +15,7 @@ export interface Sent {
   readonly lengthMs: number
 }
 
-/** What has to wait until no monitor outside the quorum may read. */
+/** The accepts that have to wait until no monitor outside the quorum may read. */
 interface Held {
   readonly accepts: readonly { readonly to: Rank; readonly message: PaxosMessage }[]
   /** The leader's own value is on its disk. */
@@ -24,42 +24,42 @@ interface Held {
 
 /** See confirm.ts. Numbers continue in the next quorum, because requests wait across elections. */
 export interface Confirmations {
-  /** The last one that has begun. */
+  /** The number of the last confirmation that has begun. */
   readonly started: number
-  /** The last one that has succeeded in this quorum. */
+  /** The number of the last confirmation that has succeeded in this quorum. */
   readonly done: number
-  /** Ranks that have replied to the one in progress, and this monitor's; empty when none is in progress. */
+  /** Ranks that have replied to the confirmation in progress, and this monitor's rank; empty when none is in progress. */
   readonly ackedBy: readonly number[]
-  /** For a leader, by rank: the confirmation that a peon asks for, and the leader's own that it waits for. */
+  /** For a leader, by rank: the confirmation that a peon has requested, and the leader's own confirmation that must succeed first. */
   readonly owed: ReadonlyMap<number, { readonly number: number; readonly after: number }>
 }
 
 export interface LeaseState {
   /** The rule that this monitor's quorum follows; `none` outside a quorum, and for a peon before its first LEASE. */
   readonly rule: 'strict' | 'ceph' | 'none'
-  /** Monitors whose vote for this one said that they follow the strict rule: rank → the epoch of the vote. */
+  /** Monitors whose vote for this monitor announced that they follow the strict rule: rank → the epoch of the vote. */
   readonly able: ReadonlyMap<number, Epoch>
-  /** The same for votes that said that the voter unpacks; see commit/packing.ts. */
+  /** The same for votes that announced that the voter can unpack messages; see commit/packing.ts. */
   readonly unpacking: ReadonlyMap<number, Epoch>
   /** For a peon: the acknowledgement of a lease of Paxos that waits for the next ACCEPT. */
   readonly owedAck: PaxosMessage | undefined
-  /** The features of its sessions in the last acknowledgement that did not wait. */
+  /** For a peon: the features of its sessions in the last acknowledgement that was sent without delay. */
   readonly toldFeatures: Buffer | undefined
   /** `bootMs` until which this monitor may read. */
   readonly readUntilMs: number
   /** By `bootMs`, ascending: a leader's last LEASEs, or a peon's last acknowledgements. */
   readonly sent: readonly Sent[]
-  /** For a leader: the peons that have acknowledged its last LEASE, by rank, and whether a request there wants to read. */
+  /** For a leader: the peons that have acknowledged its last LEASE, by rank, and whether that peon needs a lease for reads. */
   readonly ackedBy: ReadonlyMap<number, boolean>
   /** For a leader under Ceph's rule: rank → `bootMs` when the last message of this term came from that peon. */
   readonly heardMs: ReadonlyMap<number, number>
   /** The time from the last LEASE to the next one, as the leader announced it to its peons. */
   readonly nextMs: number
-  /** `awakeMs` of the last request that wanted to read: here, or at a peon that has told this leader. */
+  /** `awakeMs` of the last read request, at this monitor or at a peon that has reported it to this leader. */
   readonly wantedMs: number
   /** `awakeMs` when this monitor, as a peon, last asked its leader for a lease. */
   readonly demandedMs: number
-  /** Name → `awakeMs` until which that monitor may read by a lease that this one gave or acknowledged. */
+  /** Name → `awakeMs` until which that monitor may read by a lease that this monitor gave or acknowledged. */
   readonly readers: ReadonlyMap<string, number>
   /** The same for every other monitor of the monmap after a restart, which loses `readers`. */
   readonly unknownReadersUntilMs: number

@@ -1,7 +1,7 @@
 /**
  * How the logs name a command: without arguments that may be secret.
  *
- * Differs (output): the audit log reports every successful write as finished; Ceph leaves out some that change nothing.
+ * Differs (output): The audit log has a `finished` line for every successful command that writes; Ceph leaves out some that change nothing.
  * Limits: AUDIT_TEXT_MAX characters of a command.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command.
  */

@@ -18,9 +18,9 @@ import type { Turn } from '../turn.ts'
 import { identified, MON_IDENTITY } from '../../service/sender.ts'
 
 const LOG_QUEUE_MAX = 20_000
-/** Each command that only reads leaves such a line. A flood of them must not hide who has changed something, or a warning. */
+/** Each read-only command adds a debug line. A flood of these must not displace warnings or the audit lines of changes. */
 const DEBUG_QUEUE_MAX = 10_000
-/** Number of the session through which this monitor talks to its own services. */
+/** The id of the session through which this monitor sends requests to its own services. */
 export const SELF_SESSION = -1
 
 /** Options that send a copy of each line elsewhere at once. */
@@ -56,7 +56,7 @@ export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTa
   })
 }
 
-/** The second is over: sends the queued lines in an MLog. */
+/** The timer `log` has fired: sends the queued lines in an MLog. */
 export const flushClusterLog = (turn: Turn<'log'>): void => {
   const { state } = turn
   if (state.logQueue.length === 0) return

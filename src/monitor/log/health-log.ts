@@ -64,7 +64,7 @@ export const logProposedHealth = (turn: Turn<'log'>, ops: readonly Op[]): void =
     write(turn, [HEALTHY_AGAIN])
 }
 
-// Most proposals leave health as it is, to the byte.
+// Most proposals write health checks that are identical to the stored ones.
 const isHealthChange = (store: StoreView, op: Op): boolean =>
   op.type === 'put' && op.prefix === 'health' && store.get('health', op.key)?.equals(op.value) !== true
 
@@ -87,7 +87,7 @@ export const logOverallHealth = (turn: Turn<'log'>): void => {
   scheduleOverallHealth(turn)
 }
 
-/** Sets the timer of the next report by the current options, or stops it when they have no interval. */
+/** Sets the timer of the next report by the current options, or stops it when the report is disabled. */
 export const scheduleOverallHealth = (turn: Turn): void => {
   const intervalMs = overallIntervalMs(turn)
   turn.emit(

@@ -1,7 +1,7 @@
 /**
  * Writes the versions of the leader's maps to the cluster log.
  *
- * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::on_active and its like.
+ * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::on_active and the same method of the other services.
  */
 import type { ServiceName } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'

@@ -4,8 +4,8 @@
  *
  * Limits: REFUSAL_LINES_MAX lines of each kind in REFUSAL_WINDOW_MS, and one with the number of omitted lines;
  *         ENTITY_CHARS_MAX characters of a name.
- * Differs (output): Ceph writes a line or more for every refusal, at level 0; this monitor limits the lines of each kind per
- * minute.
+ * Differs (output): Ceph writes a line or more to its log for every refused login or request, at level 0; this monitor limits the lines of
+ * each kind per minute.
  */
 import type { RefusalKind } from '../../auth/refusal.ts'
 import { oneLine } from '../../base/text.ts'

@@ -1,9 +1,9 @@
 /**
  * Commands for the manager that reach a monitor, as those of old clients do. They are forwarded to the active manager, and
- * its answer is returned to the client. Without an active manager they wait for one.
+ * its reply is returned to the client. Without an active manager they wait for one.
  *
  * Limits: mon_client_bytes × mon_mgr_proxy_client_bytes_ratio bytes and COMMANDS_MAX commands in flight; COMMAND_MS_MAX
- *         until an answer; SENDS_MAX sessions that end without one; OUTPUT_BYTES_MAX of output.
+ *         until a reply; SENDS_MAX sessions that end without a reply; OUTPUT_BYTES_MAX of output.
  * Differs (refuses): Ceph limits only the bytes of the commands that a monitor forwards to the manager, and keeps those of
  *          disconnected clients; this monitor also limits their number, time, resends and output, and drops those of
  *          disconnected clients.
@@ -23,11 +23,11 @@ import { authorizedJson } from './authorized-json.ts'
 import type { MgrCommand } from './state.ts'
 
 export const COMMANDS_MAX = 1024
-/** Long enough for a module that moves data; a manager that does not answer for longer has lost the command. */
+/** Long enough for a module that moves data; a manager that does not reply for longer has lost the command. */
 export const COMMAND_MS_MAX = 3_600_000
 /** Output that is too large for a frame ends the session every time the command is sent. */
 export const SENDS_MAX = 10
-/** The answer must fit into one frame, even when the leader wraps it in a message to a peon. */
+/** The reply must fit into one frame, even when the leader wraps it in a message to a peon. */
 export const OUTPUT_BYTES_MAX = 48 * 1024 * 1024
 
 /** Forwards an authorized command to the manager. */
@@ -61,7 +61,7 @@ const hasRoom = ({ state }: Turn, request: Request): boolean => {
   return commands.size < COMMANDS_MAX && bytes <= bytesMax
 }
 
-// Without the cluster's id: with it, the manager would take the command for one to its own process.
+// The fsid is zero: with the cluster's fsid, the manager would treat the command as `ceph tell` to its own process.
 const send = (turn: Turn<'mgrClient'>, connection: number, tid: bigint, command: MgrCommand): void => {
   const { mgrClient, services } = turn.state
   const sent = { ...command, sendCount: command.sendCount + 1 }
@@ -72,7 +72,7 @@ const send = (turn: Turn<'mgrClient'>, connection: number, tid: bigint, command:
   turn.send(connection, { _tag: knowsMgrCommand ? 'MMgrCommand' : 'MCommand', ...fields }, tid)
 }
 
-/** A new session: resends all commands that have no answer. */
+/** A new session: resends all commands that have no reply. */
 export const resendCommands = (turn: Turn<'mgrClient' | 'request'>, connection: number): void => {
   for (const [tid, command] of turn.state.mgrClient.commands)
     if (command.sendCount < SENDS_MAX) send(turn, connection, tid, command)
@@ -93,7 +93,7 @@ export const handleCommandReply = (
   )
 }
 
-/** Answers commands that have waited for too long. */
+/** Fails the commands that have waited for too long. */
 export const expireCommands = (turn: Turn<'mgrClient' | 'request'>): void => {
   for (const [tid, { sinceMs }] of turn.state.mgrClient.commands)
     if (turn.steadyMs - sinceMs > COMMAND_MS_MAX)
@@ -104,7 +104,7 @@ const end = (turn: Turn<'mgrClient' | 'request'>, tid: bigint, outcome: CommandR
   const { mgrClient } = turn.state
   const command = mgrClient.commands.get(tid)
   if (command === undefined) {
-    turn.log(5, () => `answer ${tid} of the manager ignored: no command waits for it`)
+    turn.log(5, () => `reply ${tid} of the manager ignored: no command waits for it`)
     return
   }
   turn.update({ mgrClient: { ...mgrClient, commands: mgrClient.commands.without(tid) } })

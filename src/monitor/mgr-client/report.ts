@@ -24,7 +24,7 @@ import type { MgrSession } from './state.ts'
 
 const NOTHING = Buffer.alloc(0)
 
-// Values that every daemon has of its own are not configuration, and clients of the manager must not see the token.
+// `fsid` and `host` identify a daemon and are not configuration, and clients of the manager must not see the token.
 const UNREPORTED: ReadonlySet<string> = new Set(['fsid', 'host', 'monclave_metrics_token'])
 
 /** This monitor's options, as the manager's `config show` needs them. */

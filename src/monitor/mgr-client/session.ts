@@ -3,7 +3,7 @@
  * reports at the interval that the manager requests. When the connection ends or another manager becomes active, it starts a
  * new session.
  *
- * Limits: one connection, begun once in mgr_connect_retry_interval; reports at least every REPORT_MS_MAX.
+ * Limits: one connection, opened at most once per mgr_connect_retry_interval; reports at least every REPORT_MS_MAX.
  * Source: ceph src/mgr/MgrClient.cc reconnect, handle_mgr_map, handle_mgr_configure, ms_handle_reset.
  */
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
@@ -118,7 +118,8 @@ export const reportToMgr = (turn: Turn<'mgrClient'>): void => {
   const [report, next] = reportOf(turn.state, session, turn.steadyMs)
   const { release } = ownRelease(turn.state)
   turn.update({ mgrClient: { ...mgrClient, session: next, sentRelease: release } })
-  // Not in each session: a new manager fetches the metadata, and one before 16.2.11 cannot decode the message.
+  // MMgrUpdate is not sent in every session: a new manager fetches the metadata itself, and a manager before 16.2.11 cannot decode the
+  // message.
   if (release !== mgrClient.sentRelease)
     turn.send(session.connection, {
       _tag: 'MMgrUpdate',

@@ -11,19 +11,19 @@ import { RequestTable } from '../request/request-table.ts'
 export interface MgrSession {
   /** The manager's addresses, from the mgrmap. */
   readonly addrs: EntityAddrvec
-  /** Undefined until the messenger has numbered the connection. */
+  /** Undefined until the messenger has assigned an id to the connection. */
   readonly connection: number | undefined
   /** The interval of reports that the manager has requested; 0 before its request. */
   readonly reportMs: number
   /** Counters of a lower priority are not reported. */
   readonly threshold: number
-  /** Paths of the counters that the manager knows of. */
+  /** Paths of the counters that have been declared to the manager. */
   readonly declared: ReadonlySet<string>
   /** The monitor's options as last sent. */
   readonly config: Buffer
 }
 
-/** A client's command that waits for the manager's answer. */
+/** A client's command that waits for the manager's reply. */
 export interface MgrCommand {
   readonly request: Request
   readonly message: MMonCommand
@@ -38,7 +38,7 @@ export interface MgrClientState {
   readonly session: MgrSession | undefined
   /** When the last session was begun, by `steadyMs`. */
   readonly connectedMs: number
-  /** By the tid that the manager answers with. */
+  /** By the tid that the manager's reply will carry. */
   readonly commands: RequestTable<bigint, MgrCommand>
   readonly nextTid: bigint
   /** The release in the metadata that this process has last sent; 0 if none. */

@@ -1,6 +1,6 @@
 /**
  * The default of mon_auth_allow_insecure_key follows the monmap: a cluster that was upgraded from an older release keeps
- * making keys that its clients understand.
+ * creating keys that its clients understand.
  *
  * Differs (timing): Ceph's leader adapts mon_auth_allow_insecure_key to a new cipher policy at its next tick; here every
  *          monitor does so at once.

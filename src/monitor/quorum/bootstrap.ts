@@ -57,9 +57,9 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
 }
 
 /**
- * Updates this monitor's rank; false when the process must end instead.
+ * Updates this monitor's rank; false when the process must exit instead.
  *
- * Differs (safe): A monitor that finds its name at other addresses in a newer monmap starts again there. Ceph's monitor does so
+ * Differs (safe): A monitor that finds its name at other addresses in a newer monmap restarts at those addresses. Ceph's monitor does so
  * only if it still has one of the addresses; otherwise it exits as if it had been removed, at each start.
  */
 const noteRank = (turn: Turn<'quorum'>): boolean => {
@@ -94,7 +94,7 @@ const noteRank = (turn: Turn<'quorum'>): boolean => {
   return true
 }
 
-/** False when the process must end, because this monitor might lose data as the leader. */
+/** False when the process must exit, because this monitor might lose data as the leader. */
 const knowsFormats = (turn: Turn<'quorum'>): boolean => {
   const unknown = unknownFormat(turn.state)
 
@@ -138,7 +138,7 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
     turn.log(0, `probe of mon.${m.name} ignored: its fsid is ${m.fsid}, mine is ${turn.state.config.fsid}`)
     return
   }
-  turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'of' : 'answer of'} mon.${m.name}`)
+  turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'of' : 'reply of'} mon.${m.name}`)
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs !== undefined && m.op === PROBE_OP.REPLY) noteLostAnswer(turn, m, addrs)
   if (addrs !== undefined && m.op === PROBE_OP.PROBE) noteMove(turn, m, addrs)
@@ -148,7 +148,7 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
 }
 
 /**
- * A monitor made with a monmap from before its cluster's release, such as that of `monmaptool --create`, learns the release
+ * A monitor created with a monmap from before its cluster's release, such as that of `monmaptool --create`, learns the release
  * from the refusal. Ceph's monitors always name their own release, so that they are refused only if they are too old.
  */
 const handleRefusal = (turn: Turn<'quorum'>, { name, release, requiredFeatures }: MMonProbe): void => {
@@ -207,23 +207,24 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   noteLeftBehind(turn, m)
   if (takeNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
   if (mustSync(turn, m, addrs)) return
-  // A quorum changes the monmap for a monitor that has moved. Its votes would only disturb Ceph's monitors, which cannot answer.
+  // A quorum changes the monmap for a monitor that has moved. Its votes would only disturb Ceph's monitors, which cannot reply to its new
+  // address.
   if (m.quorum.size > 0 && isMoving(turn.state)) return
   if (m.quorum.size > 0) joinQuorum(turn, m)
   else if (canVote(turn, m.name, addrs)) gatherQuorum(turn, m)
 }
 
-/** Whether the monitor that has answered from `addrs` and this one would get each other's votes. */
+/** Whether the monitor that has replied from `addrs` and this one would get each other's votes. */
 const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =>
   state.moves.size === 0 ||
   (monOfAddrs(reachedMap(state), addrs)?.name === name && !(isMoving(state) && isCephs(state, name)))
 
 /**
- * Maps are compared by their bytes, as every monitor does. The map that a new monitor was made with may have any epoch, so it
- * gives way to every committed one.
+ * Maps are compared by their bytes, as every monitor does. The map that a new monitor was created with may have any epoch, so
+ * every committed map replaces it.
  *
- * Differs (safe): a new monitor adopts a peer's differing monmap once. Ceph's also adopts older ones, and alternates between a
- * lagging peer and the others, probing each time.
+ * Differs (safe): A new monitor adopts a peer's differing monmap once, and then only newer ones. Ceph's also adopts older maps, and
+ * alternates between a lagging peer and the others, probing each time.
  */
 const takeNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
   const { monmap, hasEverJoined, hasTakenMonmap } = turn.state

@@ -1,8 +1,8 @@
 /**
- * How well monitors are connected, as one of them knows it: its own report, and the newest report of each other monitor.
+ * How well monitors are connected, as one monitor sees it: its own report, and the newest report of each other monitor.
  *
- * A score is a moving average: 1 for a peer that always answers; half of what a silence took away is restored after the half
- * life. A report is identified by the election epoch in which it was made and a version within that epoch.
+ * A score is a moving average: 1 for a peer that always replies; half of the score that was lost during a silence is restored after the
+ * half life. A report is identified by the election epoch in which it was made and a version within that epoch.
  * Source: ceph src/mon/ConnectionTracker.cc.
  */
 import { withEntry } from '../../base/ordered.ts'
@@ -57,7 +57,7 @@ const report = (
   return { ...tracker, version, reports: withEntry(tracker.reports, tracker.rank, updated) }
 }
 
-/** `peer` answered, `seconds` after the last time it was scored. */
+/** `peer` has replied, `seconds` after the last time it was scored. */
 export const reportLive = (tracker: ConnectionTracker, peer: number, seconds: number): ConnectionTracker =>
   report(tracker, peer, true, seconds)
 
@@ -65,7 +65,7 @@ export const reportLive = (tracker: ConnectionTracker, peer: number, seconds: nu
 export const reportDead = (tracker: ConnectionTracker, peer: number, seconds: number): ConnectionTracker =>
   report(tracker, peer, false, seconds)
 
-/** Whether `peer` answered when it was last scored; false for one that never was. */
+/** Whether `peer` was reachable when it was last scored; false if it has never been scored. */
 export const isLive = (tracker: ConnectionTracker, peer: number): boolean =>
   ownReport(tracker).current.get(peer) === true
 
@@ -121,7 +121,7 @@ export const withEpoch = (tracker: ConnectionTracker, epoch: number): Connection
         reports: withEntry(tracker.reports, tracker.rank, { ...ownReport(tracker), epoch, version: 0n }),
       }
 
-/** Takes over every report of `other` that is newer than ours, except for this monitor's own report. */
+/** Adopts every report of `other` that is newer than ours, except for this monitor's own report. */
 export const receivePeerReport = (
   tracker: ConnectionTracker,
   other: ConnectionTracker,

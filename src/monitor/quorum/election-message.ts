@@ -21,7 +21,7 @@ import { isCallInVain, learnScores, scoresNow, scoresOfSender } from './peer-sco
 import { beginPing } from './ping.ts'
 
 /**
- * An election message from a peer monitor. If the sender has a newer monmap, this monitor refuses the message, takes the
+ * An election message from a peer monitor. If the sender has a newer monmap, this monitor refuses the message, adopts the
  * monmap and probes again.
  */
 export const handleElection = (
@@ -62,7 +62,7 @@ export const handleElection = (
     traceRefusal(turn, event)
     return
   }
-  // Only probes announce a move. A better candidate that has missed them cannot hear this monitor, and both would win for ever.
+  // Only probes announce a move. A better candidate that has missed them ignores this monitor, and both would keep winning elections.
   if (
     event._tag === 'ReceivePropose' &&
     isMoving(state) &&
@@ -113,7 +113,7 @@ const isPlausible = (turn: Turn, from: number, m: MMonElection): boolean => {
   return isMajority && m.quorum.has(from) && m.quorum.has(rank)
 }
 
-/** Undefined for a message that a correct monitor never sends; some of these end Ceph's process. */
+/** Undefined for a message that a correct monitor never sends; some of these crash Ceph's monitor. */
 const eventOf = (
   turn: Turn,
   rank: number,

@@ -82,7 +82,7 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
           sharing: voteNote(turn),
         }),
       )
-      // The proposal may have been buffered for long. The answer arrives after any VICTORY, and tells if the election is over.
+      // The proposal may have been buffered for long. The ping's reply arrives after any VICTORY, and shows if the election is over.
       if (usesFastTimeouts(turn) && turn.state.pings.lastAckMs.has(effect.to)) ping(turn, effect.to)
       return
     case 'SendVictory':
@@ -171,7 +171,7 @@ const electionMessage = (
 }
 
 /**
- * Probing has found enough monitors: become a candidate, unless this monitor was told to stay out of elections.
+ * Probing has found enough monitors: become a candidate, unless `quorum exit` keeps this monitor out of elections.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::start_election; src/mon/ElectionLogic.cc ElectionLogic::start.
  */
@@ -188,8 +188,8 @@ export const startElection = (turn: Turn<'quorum'>): void => {
 /**
  * No monitor has won in time: the election decides how to continue.
  *
- * Differs (timing): A candidate that has votes but no majority probes before it stands again. Ceph's keeps its voters, so that a
- *          majority which needs one of them never forms.
+ * Differs (timing): A candidate that has votes but no majority when its election times out probes before it calls the next election.
+ *          Ceph's candidate calls it at once and keeps its voters, so that a majority which needs one of them never forms.
  * Source: spec/MonElection.tla Bootstrap.
  */
 export const electionTimeout = (turn: Turn): void => {

@@ -9,8 +9,8 @@ import type { Turn } from '../turn.ts'
  * Whether the monmap is the first committed one and has the same monitors as `before`, so that no new election is needed.
  * False for a single monitor: a new election costs it no time, and its cluster log is then the same as Ceph's.
  *
- * Differs (timing): Ceph's monitors hold a new election after the first monmap is committed; several of ours stay in their
- * quorum.
+ * Differs (timing): Ceph's monitors hold a new election after the first monmap is committed; a quorum of several Monclave
+ * monitors continues without one.
  */
 export const isFirstOfSame = ({ state }: Turn, before: MonMap): boolean => {
   const { monmap, lease, election } = state

@@ -1,6 +1,7 @@
 /**
- * What a monitor does for `monclave recover`. Before: it records when it last knew its quorum to be the newest. Afterwards: the leader
- * asks the removed monitors for 30 days whether they have a quorum of their own, which neither side would notice otherwise.
+ * The monitor's part of `monclave recover`. Before a recovery, a monitor records the last time at which its quorum was certainly the
+ * newest. After a recovery, the leader probes the removed monitors for 30 days to detect a second quorum among them, which neither
+ * side would notice otherwise.
  *
  * Source: spec/MonRecover.tla.
  */
@@ -26,7 +27,7 @@ import { probeMessage } from './probe.ts'
 const LEFT_MS = 'left_quorum_at'
 const LEFT_VERSION = 'left_quorum_version'
 const CONFIRMED_MS = 'left_quorum_confirmed_at'
-/** Repeats LEFT_MS. Earlier versions lack it, and wrote the other keys at a withdrawal too. */
+/** Has the same value as `LEFT_MS`. Earlier versions of Monclave lack this key, and wrote the other keys at a withdrawal too. */
 const INVOLUNTARY_MS = 'left_quorum_involuntarily_at'
 
 /** The time of day of an instant of the steady clock. */
@@ -34,8 +35,9 @@ const timeOfDay = (turn: Turn, steadyMs: number): number =>
   new Date(turn.now - (turn.steadyMs - steadyMs)).getTime()
 
 /**
- * Any newer quorum has a member of this one. So there was none when a ping was sent that all members have answered in this epoch.
- * The time of arrival proves nothing: a monitor that was paused reads old messages. Source: spec Answer.
+ * Records the send time of a ping whose reply has this quorum's epoch. Any newer quorum includes a member of this quorum, so no newer
+ * quorum existed when a ping was sent to which all members have replied in this epoch.
+ * The reply's time of arrival proves nothing: a monitor that was paused reads old messages. Source: spec Answer.
  */
 export const noteAnswer = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
   if (m.op !== MON_PING_OP.PING_REPLY || m.stamp.sec === 0) return
@@ -53,17 +55,20 @@ const eraseRecord = (turn: Turn): void => {
   if (turn.state.store.has('monitor', LEFT_MS)) turn.write([erase('monitor', LEFT_MS)], false)
 }
 
-/** Also called without a quorum, at each bootstrap and election. Source: spec IsUpToDate. */
+/**
+ * Records in the store that this monitor has lost its quorum. Also called without a quorum, at each bootstrap and election. Source: spec
+ * IsUpToDate.
+ */
 export const noteLeaving = (turn: Turn): void => {
   const { quorum, paxos, store, participation, backup, rank } = turn.state
-  // The others go on after `quorum exit` or a withdrawal, also if it comes during an election, which has left a record.
+  // After `quorum exit` or a withdrawal the other monitors continue, so no record may remain, not even one that an election has written.
   if (participation !== 'full' || isWithdrawn(turn.state)) {
     eraseRecord(turn)
     return
   }
   if (quorum.ranks.length < 2 || paxos.mode === 'electing' || paxos.mode.endsWith('.recovering')) return
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
-  // A new member has answered no ping yet, but it has voted.
+  // A new member has replied to no ping yet, but it has voted.
   const formedMs = timeOfDay(turn, quorum.sinceMs)
   const answers = quorum.ranks
     .filter((other) => other !== rank)
@@ -80,7 +85,7 @@ export const noteLeaving = (turn: Turn): void => {
   )
 }
 
-/** A peer has answered from a quorum that this monitor is not in: the others have gone on, and it is no survivor of the last one. */
+/** Erases the record if a probe reply shows a quorum without this monitor: this monitor is then not a survivor of the last quorum. */
 export const noteLeftBehind = (turn: Turn, m: MMonProbe): void => {
   if (m.quorum.size > 0 && !m.quorum.has(turn.state.rank)) eraseRecord(turn)
 }
@@ -88,13 +93,16 @@ export const noteLeftBehind = (turn: Turn, m: MMonProbe): void => {
 export interface LeftQuorum {
   /** When the monitor noticed that it has no quorum. */
   readonly atMs: number
-  /** It has all that was acknowledged before this time; 0 in the store of an older version. */
+  /** The store has every write that was acknowledged before this time; 0 if an older version of Monclave wrote the record. */
   readonly confirmedMs: number
-  /** The record is of an older version, which may have written it when it withdrew because of its disk. */
+  /** An older version of Monclave wrote the record, possibly when the monitor withdrew because of a slow disk. */
   readonly mayHaveWithdrawn: boolean
 }
 
-/** Undefined if the monitor was stopped or killed as a member, or left a quorum that went on. Each quorum commits at once. */
+/**
+ * Undefined if the monitor was stopped or killed as a member, or left a quorum that continued. Each new quorum commits a value at once,
+ * which invalidates the record.
+ */
 export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
   store.has('monitor', LEFT_MS) &&
   store.u64('monitor', LEFT_VERSION) === store.u64(PAXOS_PREFIX, 'last_committed')
@@ -105,11 +113,13 @@ export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
       }
     : undefined
 
-/** A config-key: until when to ask, then the addresses of each monitor, one a line. */
+/** A config-key. Its first line is the time at which probing stops, and each further line has the addresses of one removed monitor. */
 const LOST_KEY = 'monclave/lost-monitors'
 const WATCH_MS = 30 * 86_400_000
 const LOST_MAX = 16
-/** A probe that waits for a dead peer is delivered when the peer returns. This is for one that was lost with its session. */
+/**
+ * A probe that waits for a dead peer is delivered when the peer returns. Repeating it is only for a probe that was lost with its session.
+ */
 const ASK_AGAIN_MS = 60_000
 
 export const lostMonitorsOp = (lost: readonly MonInfo[], now: number): Op => {
@@ -120,7 +130,7 @@ export const lostMonitorsOp = (lost: readonly MonInfo[], now: number): Op => {
   return put(KV_PREFIX, LOST_KEY, Buffer.from(lines.join('\n')))
 }
 
-/** Once a tick. */
+/** Called at every tick: the leader probes the monitors that were removed as lost. */
 export const probeLost = (turn: Turn<'quorum'>): void => {
   const { phase, store, monmap } = turn.state
   if (phase !== 'leader') return
@@ -139,7 +149,7 @@ export const probeLost = (turn: Turn<'quorum'>): void => {
   }
 }
 
-/** Takes an answer to `probeLost`. A monitor without a quorum asks this one in turn, and then exits as a removed one. */
+/** Handles a reply to `probeLost`. A removed monitor without a quorum probes this monitor in turn, learns of its removal, and exits. */
 export const noteLostAnswer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
   const { lostAskedMs, otherQuorum, monmap } = turn.state
   const where = printAddrvec(addrs)

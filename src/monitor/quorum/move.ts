@@ -1,13 +1,13 @@
 /**
- * Monitors whose machines have other addresses than the monmap says; cli/new-address.ts says when a monitor believes that of
- * itself. It tells its peers in each probe. They reach it there until the leader has committed the new addresses
- * (service/monmap/moved.ts). Names and ranks stay, so a majority is what it was, and election and Paxos notice nothing.
+ * Monitors whose machines have other addresses than the monmap has; cli/new-address.ts decides when a monitor considers itself
+ * moved. Such a monitor announces the move in each probe. Its peers reach it at the new addresses until the leader has committed them
+ * (service/monmap/moved.ts). Names and ranks stay, so majorities are unchanged, and the election and Paxos are not affected.
  *
- * A claim is believed because its sender has the monitors' key, this cluster's fsid and a store that has been in a quorum. When
- * two monitors claim one name, as a copied directory would, neither is believed until DISPUTE_MS have passed without a conflict.
+ * A claim is accepted because its sender has the monitors' key, this cluster's fsid and a store that has been in a quorum. When
+ * two monitors claim one name, as a copied directory would, neither claim is accepted until DISPUTE_MS have passed without a conflict.
  *
  * Differs (safe): Monitors whose machines have all got other addresses find each other through `mon_host`, and change the
- *          monmap themselves. Ceph's do not start.
+ *          monmap themselves. Ceph's monitors do not start in that situation.
  */
 import { withEntry } from '../../base/ordered.ts'
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
@@ -20,7 +20,9 @@ import type { MonitorConfig, MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Move } from './state.ts'
 
-/** In the place of the monmap, which a question does not have. Source: ceph src/mon/Monitor.cc handle_probe_probe ignores it. */
+/**
+ * Announces a move in the monmap field of a probe, which is otherwise empty. Source: ceph src/mon/Monitor.cc handle_probe_probe ignores it.
+ */
 export const MOVED_NOTE = Buffer.from('monclave: moved')
 
 const DISPUTE_MS = 60_000
@@ -28,12 +30,12 @@ const DISPUTE_MS = 60_000
 export const ownMove = ({ name, addrs, movedFrom }: MonitorConfig): ReadonlyMap<string, Move> =>
   new Map(movedFrom === undefined ? [] : [[name, { from: movedFrom, to: addrs, disputedMs: undefined }]])
 
-/** Whether this monitor is elsewhere than the monmap says. */
+/** Whether this monitor's addresses differ from those in the monmap. */
 export const isMoving = ({ moves, config }: MonitorState): boolean => moves.has(config.name)
 
 const NO_MOVES: ReadonlyMap<string, EntityAddrvec> = new Map()
 
-/** Name → new addresses, of the moves that are believed. */
+/** Name → new addresses, of the moves that are not disputed and not yet committed. */
 export const believedMoves = ({ moves, monmap }: MonitorState): ReadonlyMap<string, EntityAddrvec> =>
   moves.size === 0
     ? NO_MOVES
@@ -46,17 +48,17 @@ export const believedMoves = ({ moves, monmap }: MonitorState): ReadonlyMap<stri
 const isDue = (monmap: MonMap, name: string, { from }: Move): boolean =>
   sameAddrvec(monmap.mons.get(name)?.publicAddrs ?? [], from)
 
-/** The monmap with the addresses at which the monitors are. It is never stored or sent. */
+/** The monmap with the actual addresses of moved monitors. This map is never stored or sent. */
 export const reachedMap = (state: MonitorState): MonMap => moveMons(state.monmap, believedMoves(state))
 
-/** Forgets the moves that a new monmap has made, or overtaken. */
+/** Forgets the moves that a new monmap has committed or made obsolete. */
 export const settleMoves = (turn: Turn<'quorum'>): void => {
   const { moves, monmap } = turn.state
   if (moves.size > 0)
     turn.update({ moves: new Map([...moves].filter(([name, move]) => isDue(monmap, name, move))) })
 }
 
-/** Takes the question of a monitor at `addrs`, which may claim that it has moved, or contradict such a claim. */
+/** Handles the probe of a monitor at `addrs`. The probe may claim that its sender has moved, or contradict such a claim. */
 export const noteMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
   const { monmap, moves, config } = turn.state
   const from = monmap.mons.get(m.name)?.publicAddrs
@@ -88,7 +90,7 @@ const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAdd
   return isAlive ? monmap.mons.get(name)?.publicAddrs : undefined
 }
 
-/** Once a tick: clients that know only former addresses of the monitors are served there too. */
+/** Called at every tick: clients that know only former addresses of the monitors are served there too. */
 export const answerAtFormerAddrs = (turn: Turn<'quorum'>): void => {
   const { store, monmap, hasFormerAddrs } = turn.state
   const addrs = formerAddrs(store, monmap, turn.now)

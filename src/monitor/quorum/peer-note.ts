@@ -1,4 +1,7 @@
-/** Sends notes to peer monitors. They say nothing about the store, so they do not wait for the disk. */
+/**
+ * Sends notes, Monclave's own messages in the padding of a ping, to peer monitors. Notes do not depend on the store, so they do not wait
+ * for the disk.
+ */
 import { isBlankIp } from '../../codec/type/entity-addr.ts'
 import { type PeerNote, peerNoteBytes } from '../../codec/type/peer-note.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
@@ -8,7 +11,9 @@ import type { Turn } from '../turn.ts'
 import { reachedMap } from './move.ts'
 import { trackerBytes } from './peer-scores.ts'
 
-/** A peer that knows no notes replies as to any ping. The reply has no stamp, so it is not taken for that of another ping. */
+/**
+ * A peer that does not support notes replies as to any ping. That reply has no stamp, so it is not mistaken for the reply to another ping.
+ */
 export const sendNote = (turn: Turn, rank: number, note: PeerNote): void => {
   const { state } = turn
   const addrs = addrsOfRank(reachedMap(state), rank)

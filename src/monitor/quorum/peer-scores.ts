@@ -31,7 +31,7 @@ const peerTracker = (turn: Turn, from: number, bytes: Buffer): ConnectionTracker
   return undefined
 }
 
-/** Takes over a peer's newer reports. Returns all of the peer's reports, or undefined when they cannot be decoded. */
+/** Adopts a peer's newer reports. Returns all of the peer's reports, or undefined when they cannot be decoded. */
 export const learnScores = (
   turn: Turn<'quorum'>,
   from: number,
@@ -48,7 +48,7 @@ export const scoresNow = (turn: Turn): Scores => electionScores(turn.state.monma
 const isByConnectivity = (turn: Turn): boolean =>
   turn.state.monmap.strategy === ELECTION_STRATEGY.connectivity
 
-/** The scores of a proposal's sender: by connectivity the proposal carries them, otherwise they follow from the monmap. */
+/** The scores of a proposal's sender: in the strategy `connectivity` the proposal carries them, otherwise they follow from the monmap. */
 export const scoresOfSender = (turn: Turn, from: number, { sharing }: MMonElection): Scores => {
   if (!isByConnectivity(turn) || sharing.length === 0) return scoresNow(turn)
   const tracker = peerTracker(turn, from, sharing)

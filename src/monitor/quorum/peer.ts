@@ -1,4 +1,4 @@
-/** Talking to peer monitors: ranks to addresses and back. */
+/** Sends messages to peer monitors, and converts between their ranks and addresses. */
 import { isBlankIp, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { addrsOfRank, rankOfAddrs } from '../../map/mon-map/rank.ts'
 import type { Message } from '../../message/message.ts'

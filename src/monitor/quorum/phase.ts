@@ -1,6 +1,6 @@
 /**
- * The phases of a monitor, as a statechart. The election and Paxos have their own; this one decides which requests a monitor
- * can answer.
+ * The phases of a monitor, as a statechart. The election and Paxos have their own charts; this chart decides which requests a
+ * monitor can serve.
  *
  *   probing ⇄ electing ⇄ leader or peon;  probing → synchronizing;  from every phase back to probing, or to shutdown
  *

@@ -1,6 +1,6 @@
 /**
- * Monitors ping each other and score each peer by its answers. In the classic strategy the scores decide nothing, but peers
- * lower the score of a monitor that does not answer, so every monitor takes part.
+ * Monitors ping each other and score each peer by its replies. In the classic strategy the scores decide nothing, but peers
+ * lower the score of a monitor that does not reply, so every monitor takes part.
  *
  * Differs (timing): Monitors ping each other less often than Ceph's, unless the election strategy is `connectivity`. In the
  *          other strategies the pings decide nothing, and they are most of the work of an idle monitor.
@@ -39,7 +39,7 @@ export const noteRanks = (turn: Turn<'quorum'>): void => {
 }
 
 /**
- * A peer has sent a message: it counts as reachable, and is pinged from now on. Old monitors do not know pings; a feature of
+ * A peer has sent a message: it counts as reachable, and is pinged from now on. Old monitors do not support pings; a feature of
  * the monmap says that none of them is left.
  */
 export const beginPing = (turn: Turn<'quorum'>, rank: number): void => {
@@ -59,7 +59,7 @@ export const beginPing = (turn: Turn<'quorum'>, rank: number): void => {
   if (first) turn.emit({ _tag: 'StartTimer', timer: 'ping', ms: periodMs(monmap, config.options) })
 }
 
-/** Begins to ping the members of the current quorum, when the first monmap says that all of them know pings. */
+/** Begins to ping the members of the current quorum, when the first monmap says that all of them support pings. */
 export const beginPings = (turn: Turn<'quorum'>): void => {
   for (const member of turn.state.quorum.ranks) beginPing(turn, member)
 }

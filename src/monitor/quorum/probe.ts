@@ -1,5 +1,5 @@
 /**
- * The questions of a monitor that looks for a quorum. Each peer answers with its monmap and its quorum.
+ * The probes of a monitor that looks for a quorum. Each peer replies with its monmap and its quorum.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::bootstrap.
  */
@@ -39,10 +39,10 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
 })
 
 /**
- * Asks the monitors of the monmap, and those that have asked this one. After a round in vain it also asks the addresses of
+ * Probes the monitors of the monmap, and those that have probed this monitor. After a probe timeout it also probes the addresses of
  * mon_host: all monitors may have moved while this one was down.
  *
- * Differs (safe): A monitor that finds no quorum also asks the addresses in `mon_host`; Ceph's uses them only for the first
+ * Differs (safe): A monitor that finds no quorum also probes the addresses in `mon_host`; Ceph's uses them only for the first
  * monmap.
  */
 export const probePeers = (turn: Turn): void => {
@@ -60,10 +60,10 @@ const isFounder = ({ state: { monmap, config, hasEverJoined } }: Turn): boolean 
   monmap.epoch === 0 && !hasEverJoined && monmap.ranks.length === 1 && monmap.mons.has(config.name)
 
 /**
- * Whether a founder must ask others first: they may already be the cluster with this fsid, and a second one would take its
- * clients. Without an answer in time, it founds the cluster.
+ * Whether a monitor that would create a cluster must probe other addresses first. A cluster with this fsid may already run there, and
+ * a second cluster would take its clients. If no reply arrives in time, the monitor creates the cluster.
  *
- * Differs (safe): A monitor that is alone in its first monmap asks the other addresses in `mon_host` for an existing cluster
+ * Differs (safe): A monitor that is alone in its first monmap probes the other addresses in `mon_host` for an existing cluster
  *          before it creates one. Ceph's monitor creates one at once.
  */
 export const mustAskFirst = (turn: Turn): boolean =>

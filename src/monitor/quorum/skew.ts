@@ -2,14 +2,17 @@
 import type { Options } from '../../config/options.ts'
 import type { LeaseState } from '../lease/state.ts'
 
-/** Tickets are renewed, and their keys replaced, long before the end of their lifetime. */
+/**
+ * The skew that is allowed under the strict rule, as a fraction of a ticket's lifetime. Tickets are renewed, and their keys replaced, long
+ * before the end of their lifetime.
+ */
 const PART_OF_TICKET = 1 / 60
 
 /**
  * Units: seconds. Under Ceph's rule a lease ends at a time of day, so the option's 0.05 s matter.
  *
- * Differs (output): under the strict lease rule, which compares no clocks, clock skew is reported from a minute on, unless
- * mon_clock_drift_allowed is set. Only tickets are at risk then, and they are valid for an hour. Ceph reports 0.05 s.
+ * Differs (output): Under the strict lease rule, which compares no clocks, clock skew is reported only above one minute, unless
+ * mon_clock_drift_allowed is set. Only tickets are at risk then, and they are valid for an hour. Ceph reports a skew above 0.05 s.
  */
 export const allowedSkew = (rule: LeaseState['rule'], options: Options): number => {
   const allowed = options.float('mon_clock_drift_allowed')

@@ -9,14 +9,14 @@ import type { OtherQuorum } from '../../service/health/split.ts'
 import type { Phase } from './phase.ts'
 import type { TimecheckState } from './timecheck-state.ts'
 
-/** A monitor that was told to leave calls one last election, so that its peers notice, and ignores all later ones. */
+/** After `quorum exit` a monitor calls one last election, so that its peers notice, and ignores all later elections. */
 type Participation = 'full' | 'leaving' | 'none'
 
-/** A monitor that is not where the monmap says; see move.ts. */
+/** A monitor whose addresses differ from those in the monmap; see move.ts. */
 export interface Move {
   readonly from: EntityAddrvec
   readonly to: EntityAddrvec
-  /** `awakeMs` when another monitor of its name was last heard; undefined when the move is believed. */
+  /** `awakeMs` when another monitor of its name was last heard; undefined when the move is not disputed. */
   readonly disputedMs: number | undefined
 }
 
@@ -29,7 +29,7 @@ export interface QuorumState {
   readonly monmap: MonMap
   /** Whether this monitor has ever been part of a quorum of this cluster (`monitor/joined`). */
   readonly hasEverJoined: boolean
-  /** Whether this process has taken the monmap of a peer, which is a committed one, unlike that of `--mkfs`. */
+  /** Whether this process has adopted a peer's monmap. Such a map is committed, unlike the map from `--mkfs`. */
   readonly hasTakenMonmap: boolean
   /** Command table of the leader, as its VICTORY carries it. */
   readonly leaderCommands: readonly MonCommand[]
@@ -41,12 +41,12 @@ export interface QuorumState {
   readonly participation: Participation
   /** Addresses of monitors that probed us and are not in the monmap. */
   readonly extraProbePeers: ReadonlyMap<string, EntityAddrvec>
-  /** By their addresses: when monitors that were removed as lost were asked, until they answer; see lost-majority.ts. */
+  /** Address → time of the unanswered probe of a monitor that was removed as lost; see lost-majority.ts. */
   readonly lostAskedMs: ReadonlyMap<string, number>
   readonly otherQuorum: OtherQuorum
-  /** By name; this monitor's own too. */
+  /** Moves by monitor name, including this monitor's own. */
   readonly moves: ReadonlyMap<string, Move>
-  /** Whether the shell has been told former addresses of monitors. */
+  /** Whether the last SetFormerAddrs effect had any addresses. */
   readonly hasFormerAddrs: boolean
   /** Whether probing has found no quorum in time since this monitor was last in one. */
   readonly isUnanswered: boolean
@@ -61,15 +61,15 @@ export interface QuorumState {
   readonly timecheck: TimecheckState
 }
 
-/** The peers that this monitor pings, and when they answered. */
+/** The peers that this monitor pings, and when they replied. */
 interface PingState {
   /** Monitor names by rank, from the monmap to which the ranks below belong. */
   readonly ranks: readonly string[]
-  /** Peers that we ping: rank → when the last answer came, by `steadyMs`. */
+  /** Peers that we ping: rank → when the last reply came, by `steadyMs`. */
   readonly lastAckMs: ReadonlyMap<number, number>
   /** When each score was last updated, by rank. */
   readonly scoredMs: ReadonlyMap<number, number>
-  /** Of the last ping to each rank, with the time that it and its reply have waited for disks. */
+  /** Rank → the round-trip time of the last ping, including the time that the ping and its reply have waited for disks. */
   readonly roundTripMs: ReadonlyMap<number, number>
 }
 

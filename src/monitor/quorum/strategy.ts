@@ -8,7 +8,7 @@ import { equalScores, MAY_NOT_LEAD, type Scores } from '../../election/scores.ts
 import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../map/mon-map/mon-map.ts'
 import { totalScore } from './connection-tracker.ts'
 
-/** How a monitor that knows `tracker` scores each rank of the map. */
+/** The score of each rank of the map, according to `tracker`. */
 export const electionScores = (map: MonMap, tracker: ConnectionTracker): Scores => {
   if (map.strategy === ELECTION_STRATEGY.classic) return equalScores(map.ranks.length)
   return map.ranks.map((name, rank) => {

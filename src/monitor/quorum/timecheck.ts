@@ -1,5 +1,5 @@
 /**
- * Compares the clocks of the quorum: a lease ends at a time of day, so it is only as reliable as the clocks agree.
+ * Compares the clocks of the quorum: a lease ends at a time of day, so it is reliable only if the clocks agree.
  *
  * Once a round the leader asks every peon for its time. The lower bound of a peon's skew is the difference of the clocks
  * minus the round-trip time.
@@ -19,13 +19,16 @@ const TIMEOUT_ROUNDS = 3
 const LATENCY_WEIGHT_OLD = 0.8
 const STEP_MS_MIN = 1000
 
-/** Every member counts rounds anew. A leader starts the first, when there are other monitors to compare clocks with. */
+/**
+ * In a new quorum every member resets its round number. A leader starts the first round, when there are other monitors to compare clocks
+ * with.
+ */
 export const startTimecheck = (turn: Turn<'quorum'>): void => {
   turn.update({ timecheck: NO_TIMECHECK })
   if (turn.state.monmap.ranks.length > 1) timecheckRound(turn)
 }
 
-/** Once a tick: a leader whose time of day was set does not wait for the next round. */
+/** Called at every tick: a leader whose time of day was stepped does not wait for the next round. */
 export const checkOwnClock = (turn: Turn<'quorum'>): void => {
   const { steppedAtRoundMs = steppedMs(turn) } = turn.state.timecheck
   if (Math.abs(steppedMs(turn) - steppedAtRoundMs) > STEP_MS_MIN) timecheckRound(turn)

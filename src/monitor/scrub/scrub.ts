@@ -1,14 +1,14 @@
 /**
  * Compares the stores of the quorum, once a day and on command: all monitors must have the same bytes. The leader goes
  * through its store in chunks of keys. For each chunk it asks the peons for their checksums at the same Paxos version,
- * and writes the result to the cluster log. A peon that has another version by then does not answer, and the leader starts
+ * and writes the result to the cluster log. A peon that has another version by then does not reply, and the leader starts
  * again after mon_scrub_timeout.
  *
  * Most of a store is not in memory. While a chunk is loaded, the queue `scrub` waits for it, not the connection between
  * leader and peon, which carries their commits and leases.
  *
- * Differs (timing): Among Monclave's monitors, commits go on while a peon reads a chunk of a scrub from its disk. If one has
- *          overtaken it, the leader asks for that chunk again within a second, instead of beginning again.
+ * Differs (timing): Among Monclave's monitors, commits continue while a peon reads a chunk of a scrub from its disk. If a commit
+ *          overtakes the chunk, the leader requests that chunk again within a second. Ceph restarts the whole scrub.
  * Limits: mon_scrub_max_keys keys in a chunk, which also ends once it has CHUNK_BYTES_MAX bytes.
  * Source: ceph src/mon/Monitor.cc scrub_start, scrub, handle_scrub, scrub_check_results, scrub_event_start.
  */
@@ -28,10 +28,11 @@ const ASK_AGAIN_MS = 1000
 const BEGINNING: ScrubPlace = ['', '']
 
 /**
- * Ceph takes a place with an empty key for the beginning, and `mgr_command_descs` has such a key. So a leader names the least key
- * after it.
+ * Ceph treats a position with an empty key as the beginning, and `mgr_command_descs` has such a key. So a leader sends the smallest
+ * key after the empty one.
  *
- * Differs (safe): A scrub goes on after an empty key. Ceph's leader begins again there, and never checks the rest of the store.
+ * Differs (safe): A scrub continues after an empty key in the store. Ceph's leader begins again there, and never checks the rest of the
+ * store.
  * Source: ceph src/mon/MonitorDBStore.h get_synchronizer.
  */
 const placeAfter = ([prefix, key]: ScrubPlace): ScrubPlace => [prefix, key === '' ? '\0' : key]
@@ -49,7 +50,7 @@ export const forgetScrub = (turn: Turn<'scrub'>): void => {
   turn.update({ scrub: undefined })
 }
 
-/** A command has told the leader to scrub. */
+/** Starts a scrub on the leader, for `mon scrub`. */
 export const startScrub = (turn: Turn<'scrub'>): void => {
   if (turn.state.scrub !== undefined) turn.clusterLog('cluster', 'info', 'scrub already in progress')
   else enqueue(turn, { _tag: 'Loading', place: BEGINNING })
@@ -58,14 +59,14 @@ export const startScrub = (turn: Turn<'scrub'>): void => {
 /** Under the strict rule, no member of the quorum is one of Ceph's. */
 const isAmongOurs = ({ state }: Turn): boolean => state.lease.rule === 'strict'
 
-/** The timer `scrub`: the next scrub is due, or a peon has not answered in time. */
+/** The timer `scrub`: the next scrub is due, or a peon has not replied in time. */
 export const scrubTimeout = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
   if (scrub === undefined) compareAfter(turn, BEGINNING)
   else if (scrub._tag === 'Comparing') askAgain(turn, scrub)
 }
 
-/** The queue `scrub`. */
+/** The queue `scrub`: reads the chunk that is due, on a leader or on a peon. */
 export const continueScrub = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
   if (scrub?._tag === 'Loading') compareAfter(turn, scrub.place)
@@ -73,7 +74,7 @@ export const continueScrub = (turn: Turn<'scrub'>): void => {
 }
 
 /**
- * While the Paxos version is still the same, the answer may still arrive: a second request would get two answers that cannot be
+ * While the Paxos version is still the same, the reply may still arrive: a second request would get two replies that cannot be
  * told apart, and the wrong one would look like a mismatch.
  */
 const askAgain = (turn: Turn<'scrub'>, { version, place }: Comparison): void => {
@@ -140,7 +141,7 @@ export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScru
 /** Reads the chunk even if a commit has overtaken the request: the next request will find it in memory. */
 const answer = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
   const { paxos } = turn.state
-  // A leader of Ceph has then checked the first keys again: see `placeAfter`.
+  // After an empty key, a Ceph leader has checked the first keys of the store again: see `placeAfter`.
   const place = m.lastKey[1] === '' && !isAmongOurs(turn) ? BEGINNING : m.lastKey
   const { result, keyCount, lastKey } = chunkAfter(turn, place, m.keyCount)
   if (turn.state.scrub !== undefined) forgetScrub(turn)

@@ -1,5 +1,5 @@
 /**
- * Ends the sessions that this monitor should no longer serve. The queue `expiry` continues with thousands.
+ * Closes the sessions that this monitor should no longer serve. If there are thousands, the queue `expiry` continues in later steps.
  * Sessions of monitors are kept.
  *
  * Differs (refuses): Ceph keeps a session open when the key that it was opened with is changed or removed; this monitor closes
@@ -38,7 +38,7 @@ export const expireSessions = (turn: Turn<'session'>): void => {
   }
 }
 
-/** Before a full copy: their requests may have been answered elsewhere so long ago that nobody remembers it. */
+/** Before a full store copy: the clients' requests may have been committed elsewhere so long ago that no monitor remembers the replies. */
 export const closeClients = (turn: Turn<'session'>): void => {
   if (turn.state.paxos.stored.lastCommitted === 0n) return
   for (const [connection, { sender }] of turn.state.sessions)
@@ -54,7 +54,7 @@ export const sendAwayOsds = (turn: Turn<'session'>, { before }: Refreshed): void
 const whyExpired = (turn: Turn, session: SessionState): string | undefined => {
   if (session.deadlineMs <= turn.steadyMs) return 'session timeout'
   if (isWithdrawn(turn.state)) return WITHDRAWN
-  // A client that still has access reconnects with the new one.
+  // A client that still has access reconnects with its new key or capability.
   if (!isKeyCurrent(turn.state, session)) return 'its key or capability has changed'
   return isAtOtherSite(turn, session) ? OTHER_SITE : undefined
 }

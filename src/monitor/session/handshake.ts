@@ -1,7 +1,7 @@
 /**
  * Authentication of peers: the messenger passes on their requests, which are checked against the committed keys.
  *
- * Limits: AUTH_ATTEMPTS_MAX handshakes that wait for the answer to a challenge.
+ * Limits: AUTH_ATTEMPTS_MAX handshakes that wait for the response to a challenge.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_auth_request.
  */
 import {

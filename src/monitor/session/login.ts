@@ -2,8 +2,8 @@
  * Peers of the legacy protocol before their login: they may only log in, and ask for this monitor's status. All their other
  * messages are dropped unread.
  *
- * Limits: one status report is made in PONG_MS, and sent to all peers that ask meanwhile, because it is expensive to make.
- * Differs (refuses): without a quorum, Ceph keeps a peer of the legacy protocol waiting until its lease has ended; this monitor
+ * Limits: a status report is expensive, so at most one is created per PONG_MS, and sent to all peers that ask meanwhile.
+ * Differs (refuses): Without a quorum, Ceph keeps a client that logs in over msgr v1 waiting until its lease has ended; this monitor
  *          refuses it at once, as over msgr v2. Ceph also lets peers that have not logged in raise the limit of global ids;
  *          this monitor does not.
  * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op; src/mon/AuthMonitor.cc prep_auth.

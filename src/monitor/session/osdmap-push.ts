@@ -1,4 +1,4 @@
-/** Osdmaps sent to a daemon outside its subscription: to answer its message, or to have it share them with others. */
+/** Osdmaps sent to a daemon outside its subscription: as the reply to its message, or so that it shares them with other OSDs. */
 import { publicBytes } from '../../auth/entropy.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Message } from '../../message/message.ts'
@@ -9,9 +9,9 @@ import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
 /**
- * Sends incrementals from `since` on to a session of this monitor, but none that it has got. An OSD may have got newer maps
- * since it sent the message that is answered. One message does not hold all that follow the old one, and an OSD that has booted
- * would not ask for the map in which it is up.
+ * Sends incrementals from `since` on to a session of this monitor, except those that the session was already sent. An OSD may
+ * have received newer maps since it sent its request. One MOSDMap may not hold all maps after the request's epoch, and an OSD that has
+ * booted would not request the map in which it is up.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::send_incremental; src/osd/OSD.cc OSD::handle_osd_map.
  */
@@ -39,15 +39,15 @@ export const newestIn = (messages: readonly Message[], before: number): number =
     before,
   )
 
-/** The others get the map from these, which they ping. */
+/** How many down OSDs are sent a new map. The other OSDs get it from these, which they ping. */
 export const DOWN_OSDS_TOLD_MAX = 16
 
 /**
  * Sends the newest map to one OSD that is up, which shares it with the others: OSDs do not subscribe, and without clients
  * that have the map they would not get it.
  *
- * Differs (safe): When none of its OSDs is up, this monitor sends the map to some that are down but still connected. Ceph
- * tells nobody, so after `osd down all` running OSDs can stay down until their next beacon, five minutes later.
+ * Differs (safe): When none of the OSDs connected to a monitor is up, the monitor sends a new osdmap to some that were just marked
+ * down. Ceph sends it to no OSD, so after `osd down all` running OSDs can stay down until their next beacon, five minutes later.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::share_map_with_random_osd; src/osd/OSD.cc OSD::heartbeat, which asks for
  * maps only while the OSD has no peers.
@@ -55,11 +55,11 @@ export const DOWN_OSDS_TOLD_MAX = 16
 export const shareOsdmap = (turn: Turn): void => {
   const { sessions, services } = turn.state
   const { map } = services.osdmap
-  // Start at a random session number, to avoid a scan of all sessions.
+  // Start at a random session id, to avoid a scan of all sessions.
   const from = publicBytes(turn.entropy, 'first session', 4).readUInt32LE() % ((sessions.lastKey ?? 0) + 1)
   const up =
     firstUpOsd(map, sessions.values(from)) ?? (from === 0 ? undefined : firstUpOsd(map, sessions.values()))
-  // This does not count as sent, because the OSD may lack earlier ones.
+  // `osdmapSent` is not updated, because the OSD may lack earlier maps.
   for (const chosen of up === undefined ? justDownOsds(map, sessions.values()) : [up])
     for (const message of osdmapsFrom(turn, chosen, BigInt(map.epoch - 1))) turn.send(chosen.id, message)
 }

@@ -1,7 +1,7 @@
 /**
  * Sessions: the connected peers and their rights.
  *
- * Over msgr v2 a session exists from the moment a connection has authenticated. For those that the monitor ends, see expiry.ts.
+ * Over msgr v2 a session exists from the moment a connection has authenticated. expiry.ts decides when the monitor closes one.
  *
  * Limits: SESSIONS_MAX sessions.
  */
@@ -92,12 +92,12 @@ export const touchSession = (turn: Turn<'session'>, connection: number): void =>
   const session = turn.state.sessions.get(connection)
   if (session === undefined) return
   const deadlineMs = turn.steadyMs + turn.state.config.options.ms('mon_session_timeout')
-  // Once a second is exact enough.
+  // Updating the deadline once a second is exact enough.
   if (deadlineMs - session.deadlineMs < 1000) return
   turn.update({ sessions: turn.state.sessions.with(connection, { ...session, deadlineMs }) })
 }
 
-/** Ends a session that the peer has not closed. */
+/** Closes a session that the peer has not closed. */
 export const trimSession = (turn: Turn<'session'>, connection: number, reason: string): void => {
   turn.emit({ _tag: 'CloseConnection', connection, reason })
   closeSession(turn, connection)

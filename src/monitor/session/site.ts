@@ -6,13 +6,14 @@ import { trimSession } from './session.ts'
 
 export const OTHER_SITE = 'the OSD must use a monitor of its own site'
 
-// Differs (timing): An OSD that is moved to another site is disconnected at its next message; Ceph checks once for each session.
+// Differs (timing): In stretch mode, an OSD that is moved to another site is disconnected at its next message; Ceph checks once for each
+// session.
 export const isAtOtherSite = ({ state }: Turn, { sender, isRouted }: Session): boolean =>
   sender.kind === 'osd' &&
   !isRouted &&
   !mayServeOsd(state.services.osdmap.map, state.monmap, state.config.name, sender.id)
 
-/** Ends the session of an OSD that belongs to another site; true when it did. */
+/** Closes the session of an OSD that belongs to another site; true when it did. */
 export const sendAwayOsd = (turn: Turn<'session'>, session: Session): boolean => {
   if (!isAtOtherSite(turn, session)) return false
   trimSession(turn, session.id, OTHER_SITE)

@@ -33,7 +33,7 @@ interface MonConnection {
 export interface SessionsState {
   readonly sessions: Table<number, SessionState>
   readonly subscribers: Subscribers
-  /** Those that have not got what was committed last; see subscription.ts. */
+  /** The subscribers that have not yet been sent the last commits; see subscription.ts. */
   readonly unsent: Unsent
   /** Features of the sessions, including this monitor but no other monitor. */
   readonly features: FeatureMap

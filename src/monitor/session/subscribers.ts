@@ -33,10 +33,10 @@ export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
 
 /** What is committed and has not been sent to its subscribers yet. */
 export interface Unsent {
-  /** The sessions that a commit concerns and that have not been checked yet, and the one from which this goes on. */
+  /** The sessions that a commit concerns and that have not been checked yet, and the session id at which checking continues. */
   readonly to: Subscribers
   readonly next: number
-  /** By session, the subscriptions that lack more than one chunk, and the next session to get one. */
+  /** By session, the subscriptions that lack more than one chunk, and the next session to get a chunk. */
   readonly behind: Table<number, ReadonlySet<string>>
   readonly nextBehind: number
 }

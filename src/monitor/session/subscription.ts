@@ -1,7 +1,7 @@
 /**
  * Subscriptions: a session names the first version of a map that it wants, gets it once it exists, and gets later versions
- * as they are committed. One-time subscriptions end with their first answer. A subscription that lacks many versions gets them
- * in chunks, and those that are up to date go first.
+ * as they are committed. One-time subscriptions end with their first reply. A subscription that lacks many versions gets them
+ * in chunks, and subscriptions that are up to date are served first.
  *
  * Limits: SUBSCRIPTIONS_MAX subscriptions of a session, NAME_CHARS_MAX characters of a name.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_subscribe; check_sub of each service.
@@ -71,7 +71,7 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
   if (m.what.has(MGR_DIGEST)) sendMgrDigests(turn)
 }
 
-/** Returns the items sent. What is too much for the step, or is not in memory, is left to the queue `catchUp`. */
+/** Returns the number of items sent. A subscription that exceeds the step's limit, or needs the disk, is left to the queue `catchUp`. */
 const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: Iterable<string>): number => {
   let items = 0
   for (const what of names) {
@@ -135,8 +135,8 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
 }
 
 /**
- * After a commit: sends the newer versions of these services to all sessions that wait for them. The queue `subscribers`
- * continues with thousands. A further commit begins a new round where the last one has stopped.
+ * After a commit: sends the newer versions of these services to all sessions that wait for them. If there are thousands, the
+ * queue `subscribers` continues in later steps. A further commit begins a new round where the last one has stopped.
  */
 export const pushSubscriptions = (turn: Turn<'session'>, changed: ReadonlySet<ServiceName>): void => {
   const { subscribers, unsent } = turn.state
@@ -150,7 +150,7 @@ export const pushSubscriptions = (turn: Turn<'session'>, changed: ReadonlySet<Se
   pushUnsent(turn)
 }
 
-/** Checks the next sessions that have not got what was committed last. */
+/** Checks the next sessions that have not yet been sent the last commits. */
 export const pushUnsent = (turn: Turn<'session'>): void => {
   let items = 0
   for (const service of SERVICE_ORDER) {

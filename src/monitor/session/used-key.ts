@@ -1,4 +1,4 @@
-/** Records a pending key that an entity has used to log in here; the leader is told at the next tick. */
+/** Records a pending key that an entity has used to log in here; the key is reported to the leader at the next tick. */
 import { stillPending, usedKeysOf } from '../../auth/used-key.ts'
 import type { AuthIdentity } from '../../auth/contract.ts'
 import type { Turn } from '../turn.ts'

@@ -9,7 +9,7 @@ import { claimToShow } from '../../service/sender.ts'
 
 export const sessionJson = (session: SessionState, ofCluster: number): JsonRecord => ({
   name: printEntityNumber(claimToShow(session.claimed)),
-  // Ceph sets it only for peers that log in under their own name; monitors are admitted by their shared key.
+  // Ceph sets this field only for peers that log in under their own name; monitors are admitted by their shared key.
   entity_name: session.sender.kind === 'mon' ? '' : printEntityName(session.identity.entityName),
   addrs: addrvecJson(session.addrs),
   socket_addr: addrJson(session.socketAddr),

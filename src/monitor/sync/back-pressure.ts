@@ -1,6 +1,6 @@
 /**
  * A monitor may join only when it lacks at most paxos_max_join_drift versions, and a copy fails when the versions that it needs
- * are trimmed. A leader that proposes without a pause outruns both. So while a monitor copies a store, its provider tells the
+ * are trimmed. A leader that proposes without a pause outruns both. So while a monitor copies a store, its provider notifies the
  * leader of each request for a chunk, and the leader makes about one proposal for each. Writes are batched meanwhile, at about
  * the pace that the quorum will have with that monitor in it.
  *
@@ -20,7 +20,10 @@ const PAUSE_MS = { min: 10, max: 1000 }
 /** Without a request for this time and four rounds, the monitor is taken to have given up. */
 const QUIET_MS = 4000
 
-/** On the provider. `roundMs` is the time since the peer's last request. A vault copies too, but never probes or joins. */
+/**
+ * The provider notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. A vault copies too, but never
+ * probes or joins.
+ */
 export const reportChunkAsked = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
   const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
@@ -49,14 +52,17 @@ const recentChunk = ({
 export const isCatchingUp = (turn: Turn, rank: number): boolean =>
   recentChunk(turn)?.addrs === printAddrvec(addrsOfRank(reachedMap(turn.state), rank))
 
-/** A quorum has formed. A new monitor may miss the first one after it was added to the monmap. */
+/**
+ * A quorum has formed. Back pressure ends only if the copying monitor is a member: a new monitor may miss the first quorum after it was
+ * added to the monmap.
+ */
 export const endBackPressure = (turn: Turn<'sync'>): void => {
   const { sync, quorum } = turn.state
   if (quorum.ranks.some((rank) => isCatchingUp(turn, rank)))
     turn.update({ sync: { ...sync, lastChunk: undefined } })
 }
 
-/** Its last request for a chunk may arrive after it has withdrawn: the request waits for its disk. */
+/** Whether the copying monitor has withdrawn because of a slow disk. Its last chunk request may arrive later, as it waits for that disk. */
 const hasWithdrawn = (turn: Turn): boolean =>
   turn.state.monmap.ranks.some(
     (name, rank) => turn.state.diskLatency.slow.get(name)?.status === 'withdrawn' && isCatchingUp(turn, rank),

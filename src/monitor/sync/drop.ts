@@ -2,7 +2,7 @@
  * Drops this monitor's store to replace it with a copy of another monitor's, and marks it until the copy is complete.
  *
  * This monitor's Paxos promises survive every copy: a forgotten promise could let it vote twice. The Paxos state in memory
- * is reloaded each time, so that no peer is told of versions that no longer exist.
+ * is reloaded each time, so that no message to a peer names versions that no longer exist.
  */
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { PAXOS_PREFIX, type Stored } from '../../paxos/state.ts'
@@ -11,7 +11,7 @@ import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
 import { ERASE_SYNCED } from './state.ts'
 
-/** Whether a copy of another monitor's store has started or was ordered, and is not complete. */
+/** Whether a copy of another monitor's store has started or was requested by `sync_force`, and is not complete. */
 export const isHalfCopied = (store: StoreView): boolean =>
   store.u64('mon_sync', 'in_sync') !== 0n || store.u64('mon_sync', 'force_sync') !== 0n
 
@@ -51,7 +51,7 @@ export const endCopy = (turn: Turn<'sync'>): void => {
 }
 
 /**
- * A copy may turn out to be unnecessary, because the quorum has sent this monitor everything. Values that it accepts from
+ * A copy may turn out to be unnecessary, because the quorum has sent this monitor everything. Values that this monitor accepts from
  * now on must not be dropped at its next start.
  */
 export const endNeedlessCopy = (turn: Turn<'sync'>): void => {

@@ -19,10 +19,10 @@ import { paxosValues } from './values.ts'
 /** In `requiredFeatures` of a reply. */
 const MUST_COPY = 1n << 63n
 
-/** A single value is no smaller in a chunk. */
+/** Whether more than one version is missing. Copying in chunks does not help with a single value. */
 export const lacksSeveral = (own: bigint, peers: bigint): boolean => own + 1n < peers
 
-/** Whether a peer with the version `last` lacks so few of this monitor's that their number is no reason for a copy. */
+/** Whether a peer with the version `last` is at most paxos_max_join_drift versions behind this monitor. */
 export const isWithinDrift = ({ state }: Turn, last: bigint): boolean =>
   last + BigInt(state.config.options.int('paxos_max_join_drift')) >= state.paxos.stored.lastCommitted
 
@@ -40,14 +40,15 @@ export const lackingNote = (turn: Turn, { paxosLastVersion: last }: MMonProbe): 
 }
 
 /**
- * `paxosLastVersion` for the reply to `probe`. A monitor of Ceph does not name its version, and copies only if it lacks more than
- * paxos_max_join_drift. So it is told a version that is so far above the oldest one from which the rest can be shared.
+ * `paxosLastVersion` for the reply to `probe`. A Ceph monitor does not send its version, and copies only if it lacks more than
+ * paxos_max_join_drift versions. So the reply names a version that is paxos_max_join_drift above the oldest version from which the
+ * remaining values fit into one message.
  *
- * Only a member of a quorum that has recovered does so. Another may lack versions that the peer had before an interrupted copy, which
- * the peer would notice by this field alone (sync_last_committed_floor).
+ * Only a member of a quorum that has recovered raises the version. Any other monitor may lack versions that the peer had before an
+ * interrupted copy, which the peer would notice by this field alone (sync_last_committed_floor).
  *
- * Differs (timing): A monitor of Ceph that probes a quorum, and lacks more than 16 MiB of values, is told a later last version, so
- *          that it copies them in chunks.
+ * Differs (timing): When a Ceph monitor probes a quorum and lacks more than 16 MiB of Paxos values, the reply names a later
+ *          version than the true one, so that the Ceph monitor copies the values in chunks. Ceph replies with the true version.
  */
 export const lastVersionFor = ({ state }: Turn, { name }: MMonProbe): bigint => {
   const { stored, mode } = state.paxos

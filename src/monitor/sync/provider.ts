@@ -3,12 +3,12 @@
  *
  * Each chunk first contains the Paxos values committed since the last one, then the next keys of the store. So the peer ends
  * up with one consistent state, however much was committed meanwhile. Nothing is locked: a peer that is slower than the
- * trimming is told so and starts again.
+ * trimming gets NO_COOKIE and starts again.
  *
  * Limits: mon_sync_max_payload_size bytes of keys and values, at most CHUNK_BYTES_MAX, and mon_sync_max_payload_keys keys a chunk,
- *         and up to NEWS_BYTES_MAX more; PROVIDERS_MAX peers.
- * Differs (safe): A chunk of a store copy is larger by as many values as were committed since the last one. Ceph's copy does not
- *         end while its quorum commits a chunk's worth for each chunk.
+ *         and up to `NEWS_BYTES_MAX` more; PROVIDERS_MAX peers.
+ * Differs (safe): Each chunk of a store sync is enlarged by the values that were committed since the previous chunk. Ceph's sync does
+ *         not finish while its quorum commits as much data as the chunks carry.
  * Source: spec/MonSync.tla; ceph src/mon/Monitor.cc handle_sync_get_cookie, handle_sync_get_chunk.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
@@ -69,7 +69,7 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
   const provider: SyncProvider = {
     connection,
     full,
-    // A real ceph-mon also applies the version that it is told here, and exits when that version was trimmed meanwhile.
+    // A real ceph-mon also applies the version in this reply, and exits when that version was trimmed meanwhile.
     lastCommitted: full && last > firstCommitted ? last - 1n : lastCommitted,
     newest: last,
     lastKey: undefined,
@@ -146,7 +146,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
     bytes += key.length + value.length
   }
   let { lastCommitted, lastKey } = provider
-  // The values up to `kept` only keep the peer from falling further behind.
+  // The values up to this version only keep the peer from falling further behind, so they do not count towards the chunk's size.
   const kept = lastCommitted + paxosLast - provider.newest
   let news = { bytes: 0, keys: 0 }
   const full = (): boolean => bytes - news.bytes >= bytesMax || ops.length - news.keys >= keysMax
@@ -172,7 +172,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   return { provider: done, ops, last: !more && lastCommitted >= paxosLast }
 }
 
-/** Forgets peers that have stopped asking. */
+/** Forgets peers that have stopped requesting chunks. */
 export const trimProviders = (turn: Turn<'sync'>): void => {
   const { sync } = turn.state
   const alive = [...sync.providers].filter(([, p]) => p.deadlineMs > turn.steadyMs)

@@ -46,12 +46,12 @@ const beginFull = (turn: Turn<'sync'>, last: bigint): void => {
   dropStore(turn, [putU64('mon_sync', 'in_sync', 1n), putU64('mon_sync', 'last_committed_floor', floor)])
 }
 
-/** Keys of the provider's own promises, which this monitor must not take over. */
+/** Keys of the provider's own promises, which this monitor must not copy. */
 const PROVIDERS_OWN: ReadonlySet<string> = new Set(['last_pn', 'accepted_pn', 'pending_v', 'pending_pn'])
 
 /** A provider finds a cookie at once, but may need long to read a chunk. */
 const COOKIE_MS_MAX = 10_000
-/** The time in which a provider whose socket was lost must have answered on a new one. */
+/** The time in which a provider whose socket was lost must have replied on a new socket. */
 const RECONNECT_MS_MAX = 5000
 
 const restartTimeout = (turn: Turn, msMax = Infinity): void => {
@@ -66,9 +66,9 @@ const isProvider = ({ state: { sync } }: Turn, addrs: EntityAddrvec): boolean =>
   sameAddrvec(addrs, sync.requester.provider)
 
 /**
- * A socket to a peer monitor was lost. If it is the provider, the copy ends when the process is gone or does not answer soon.
+ * A socket to a peer monitor was lost. If it is the provider, the copy ends when the process is gone or does not reply soon.
  *
- * Differs (timing): a monitor that copies the store of another one notices soon that this one is gone; Ceph's notices it after
+ * Differs (timing): During a store sync, a monitor notices within seconds that its provider is gone; Ceph's monitor notices it after
  * mon_sync_timeout, a minute.
  */
 export const providerLost = (turn: Turn, addrs: EntityAddrvec, isRefused: boolean): void => {
@@ -77,7 +77,7 @@ export const providerLost = (turn: Turn, addrs: EntityAddrvec, isRefused: boolea
   else restartTimeout(turn, RECONNECT_MS_MAX)
 }
 
-/** The session with a peer monitor has ended, and with it the messages on their way: a provider will not answer the last one. */
+/** The session with a peer monitor has ended, and the messages in flight are lost: a provider will not reply to the last request. */
 export const providerReset = (turn: Turn, connection: number): void => {
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs !== undefined && isProvider(turn, addrs))
@@ -99,14 +99,14 @@ const send = (turn: Turn, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): voi
   })
 }
 
-/** COOKIE, CHUNK, LAST_CHUNK and NO_COOKIE from the provider we asked; anything else is late and ignored. */
+/** COOKIE, CHUNK, LAST_CHUNK and NO_COOKIE from the current provider; anything else is late and ignored. */
 export const handleSyncAnswer = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
   const { requester } = turn.state.sync
   const from = turn.state.monConnections.get(connection)?.addrs ?? []
   if (requester === undefined || !isProvider(turn, from)) {
     const whose =
       requester === undefined ? 'no copy is under way' : `the provider is ${printAddrvec(requester.provider)}`
-    turn.log(1, `sync answer ${m.op} of ${printAddrvec(from)} ignored: ${whose}`)
+    turn.log(1, `sync reply ${m.op} of ${printAddrvec(from)} ignored: ${whose}`)
     return
   }
   switch (m.op) {
@@ -139,7 +139,7 @@ const takeChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): v
   const chunk = decoded.right.ops.filter((op) => op.prefix !== PAXOS_PREFIX || !PROVIDERS_OWN.has(op.key))
   const isLast = m.op === SYNC_OP.LAST_CHUNK
   if (!isLast) {
-    // Before the write, for which it would wait: the provider reads the next chunk meanwhile.
+    // The request is sent before the write, for which it would otherwise wait. So the provider reads the next chunk meanwhile.
     send(turn, { op: SYNC_OP.GET_CHUNK })
     restartTimeout(turn)
   }
@@ -162,8 +162,8 @@ const takeRecent = (turn: Turn<'sync'>, chunk: readonly Op[], { op, lastCommitte
 }
 
 /**
- * Applies the values that were committed during a full copy: SHARE_BYTES_MAX and one more value, and the next ones when those are
- * written. They cannot be applied as they arrive, because ceph-mon reads all keys from a snapshot of the first version.
+ * Applies the values that were committed during a full copy: SHARE_BYTES_MAX and one more value, then the next batch when that is
+ * written. The values cannot be applied as they arrive, because ceph-mon reads all keys from a snapshot of the first version.
  *
  * Source: spec/MonSync.tla ApplyValue, SyncFinish; ceph src/mon/MonitorDBStore.h get_synchronizer.
  */

@@ -1,7 +1,7 @@
 /**
  * A monitor may come to an election without a probe, for example after a pause, and so without having copied what it lacks
  * (lacking.ts). Its version shows in its COLLECT or LAST. If too many bytes would be shared with it, that message does not reach
- * Paxos: both monitors bootstrap. The peer does so because it gets a probe whose first version it lacks, as if that was trimmed.
+ * Paxos: both monitors bootstrap. The peer bootstraps because it gets a probe that makes its missing versions look trimmed.
  *
  * A peer that comes again with the same version has not copied, and gets all values in one message.
  *
@@ -49,7 +49,7 @@ export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): 
  * version. This reply names a later one, and arrives before theirs. The peer has just been in an election, so it has no interrupted
  * copy for which the true version would matter (lacking.ts).
  *
- * Source: ceph src/mon/Monitor.cc handle_probe_reply, which does not ask whether it has sent a probe.
+ * Source: ceph src/mon/Monitor.cc handle_probe_reply, which does not check whether it has sent a probe.
  */
 const replyForCopy = (turn: Turn, peersLast: bigint): MMonProbe => {
   const { monmap, paxos, config } = turn.state
@@ -60,7 +60,9 @@ const replyForCopy = (turn: Turn, peersLast: bigint): MMonProbe => {
   })
 }
 
-/** It reads the values by their keys, as Paxos would next, and at most SHARE_BYTES_MAX and one more value. */
+/**
+ * Whether the values from version `from` on exceed SHARE_BYTES_MAX. Reads them by their keys, as Paxos would next, and stops at the limit.
+ */
 const isTooMuch = ({ state }: Turn, from: bigint): boolean => {
   const { firstCommitted, lastCommitted } = state.paxos.stored
   let bytes = 0

@@ -7,7 +7,7 @@ export interface SyncState {
   readonly requester: SyncRequester | undefined
   /** Peers that copy from us, by cookie. */
   readonly providers: ReadonlyMap<bigint, SyncProvider>
-  /** How many cookies this process has made. */
+  /** How many cookies this process has issued. */
   readonly cookieCount: bigint
   /** A peer whose last version is below this lacks versions that this monitor had before an interrupted copy. */
   readonly lastCommittedFloor: bigint
@@ -15,14 +15,17 @@ export interface SyncState {
   readonly isOrdered: boolean
   /** Rank → the version with which that peer was last made to probe; see send-back.ts. Absent until the first time. */
   readonly sentBack?: ReadonlyMap<number, bigint>
-  /** On the leader: who last asked for a chunk, its `steadyMs`, and the time since the one before; see back-pressure.ts. */
+  /**
+   * On the leader: the sender of the last chunk request, the request's `steadyMs`, and the time since the previous request; see
+   * back-pressure.ts.
+   */
   readonly lastChunk: { readonly addrs: string; readonly atMs: number; readonly roundMs: number } | undefined
 }
 
 export interface SyncRequester {
   readonly provider: EntityAddrvec
   readonly full: boolean
-  /** 0 until the provider has sent it. */
+  /** 0 until the provider has sent the cookie. */
   readonly cookie: bigint
   /** The values after this Paxos version are not applied to the copied keys yet. */
   readonly startVersion: bigint
@@ -35,7 +38,7 @@ export interface SyncProvider {
   readonly full: boolean
   /** Last Paxos version that the peer has been sent. */
   readonly lastCommitted: bigint
-  /** This monitor's last Paxos version when it last answered the peer. */
+  /** This monitor's last Paxos version when it last replied to the peer. */
   readonly newest: bigint
   /** The last key of the store that was sent; undefined at the beginning. */
   readonly lastKey: readonly [prefix: string, key: string] | undefined

@@ -1,6 +1,6 @@
 /**
- * Figures of the cluster among a monitor's counters, which collectd and Telegraf read. Their priority keeps them from the
- * manager, which has them already.
+ * Cluster statistics among a monitor's counters, which collectd and Telegraf read. Their priority is too low for reports to the
+ * manager, which has these statistics already.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit (l_cluster_*), src/mon/MgrStatMonitor.cc MgrStatMonitor::update_logger.
  */
@@ -43,7 +43,7 @@ const ACTIVE = 1n << 1n
 const CLEAN = 1n << 2n
 const PEERING = 1n << 12n
 
-/** Placement groups with all these bits in their state. */
+/** Counts the PGs with all these bits in their state. */
 const pgsIn = (bits: bigint) =>
   ofData(({ numPgByState }) =>
     [...numPgByState].reduce((sum, [state, count]) => sum + ((state & bits) === bits ? count : 0), 0),

@@ -1,6 +1,6 @@
 /**
  * The counters that are counted or measured while the monitor runs, as Ceph names, describes and orders them. The core counts
- * its own work (turn.ts); what happens outside of it, the runtime measures (node/measured.ts).
+ * its own work (turn.ts); the runtime measures what happens outside the core (node/measurements.ts).
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit; src/mon/Paxos.cc Paxos::init_logger; src/msg/async/Stack.h Worker;
  *         src/kv/RocksDBStore.cc RocksDBStore::create_and_open; src/common/PriorityCache.cc; src/common/TrackedOp.cc.
@@ -12,7 +12,7 @@ import { count, duration, gauge, latency, size, type CounterType } from './count
 const { interesting } = COUNTER_PRIORITY
 const { pacific, quincy, reef } = RELEASE
 const bytes = { unit: COUNTER_UNIT.bytes } as const
-/** Neither the manager nor ceph-exporter reads these unless told to. */
+/** Neither the manager nor ceph-exporter reads counters of this priority by default. */
 const local = { priority: 0 } as const
 const worker = { labels: { id: '0' }, since: reef } as const
 const untilPacific = { until: pacific } as const
@@ -44,7 +44,7 @@ export const COUNTER_TABLE = {
   'mon.election_win': count('Elections won', { nick: 'ewon', priority: interesting }),
   'mon.election_lose': count('Elections lost', { nick: 'elst', priority: interesting }),
 
-  // Of release 21, but backups are made in clusters of every release.
+  // Ceph has these counters from release 21 on, but Monclave creates backups in clusters of every release.
   'mon.backup_started': count('Backups that were tried'),
   'mon.backup_success': count('Backups that were made'),
   'mon.backup_failed': count('Backups that failed'),
@@ -53,7 +53,7 @@ export const COUNTER_TABLE = {
   'paxos.start_peon': count('Starts in peon role'),
   'paxos.restart': count('Restarts'),
   'paxos.refresh': count('Refreshes'),
-  // Of the whole step: the services read the new values, and subscribers are sent the new maps.
+  // The duration of the whole step: the services read the new values, and subscribers are sent the new maps.
   'paxos.refresh_latency': latency('Refresh latency'),
   'paxos.begin': count('Started and handled begins'),
   'paxos.begin_keys': size('Keys in transaction on begin'),
@@ -62,7 +62,7 @@ export const COUNTER_TABLE = {
   'paxos.commit': count('Commits', { nick: 'cmt' }),
   'paxos.commit_keys': size('Keys in transaction on commit'),
   'paxos.commit_bytes': size('Data in transaction on commit', bytes),
-  // Until the commit is in the store. Clients do not wait for that write, and it may wait some milliseconds for the next one.
+  // The time until the commit is in the store. Clients do not wait for that write, and it may wait some milliseconds for the next one.
   'paxos.commit_latency': latency('Commit latency', { nick: 'clat' }),
   'paxos.collect': count('Peon collects'),
   'paxos.collect_keys': size('Keys in transaction on peon collect'),

@@ -27,7 +27,7 @@ interface More extends Offered {
   readonly labels?: Readonly<Record<string, string>>
 }
 
-/** What is known of a counter without its name and value. */
+/** The description of a counter, without its name and value. */
 export interface CounterType<Of extends 'sum' | 'average' = 'sum' | 'average'>
   extends Required<Pick<More, 'nick' | 'priority' | 'unit'>>, Pick<More, 'labels'>, Offered {
   readonly description: string
@@ -50,7 +50,7 @@ const typeOf =
 
 const { time, u64, average, counter } = COUNTER_KIND
 
-/** Only grows. */
+/** A counter that only increases. */
 export const count = typeOf('sum', u64 | counter)
 export const gauge = typeOf('sum', u64)
 export const duration = typeOf('sum', time)
@@ -77,7 +77,7 @@ export const amountJson = (kind: number, amount: Amount): Json => {
   return { avgcount, sum: secondsJson(sum), avgtime: secondsJson(avgcount === 0 ? 0 : sum / avgcount) }
 }
 
-/** Readers take the number of an average twice, to see whether it has changed in between. */
+/** The count of an average is written twice: readers compare the two to detect a change in between. */
 export const writeAmount = (w: Writer, kind: number, amount: Amount): void => {
   const write = (value: number): void =>
     w.u64(BigInt(Math.round((kind & time) === 0 ? value : value * NS_PER_MS)))

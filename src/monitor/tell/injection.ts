@@ -1,12 +1,12 @@
 /**
- * The arguments of `injectargs`: options as on a command line, several in one text, or in several.
+ * The arguments of `injectargs`: options as on a command line, where one string may hold several options.
  *
  * Source: ceph src/common/config.cc md_config_t::injectargs.
  */
 import { settingIn, type Setting } from '../../config/argument.ts'
 
 interface Injected extends Setting {
-  /** The word that names the option, as it was typed. */
+  /** The token that names the option, as it was typed. */
   readonly word: string
 }
 

@@ -1,4 +1,7 @@
-/** Requests that have no answer yet, and what each waits for, in Ceph's words. Source: ceph src/mon/MonOpRequest.h; src/mon/PaxosService.h wait_for_readable and its neighbours. */
+/**
+ * Requests that have no reply yet, and what each waits for, with Ceph's event names. Source: ceph src/mon/MonOpRequest.h;
+ * src/mon/PaxosService.h wait_for_readable and its neighbours.
+ */
 import { type Instant } from '../steady-clock.ts'
 import type { JsonRecord } from '../../base/json.ts'
 import { mapped, type Work } from '../../base/work.ts'
@@ -17,7 +20,7 @@ interface Waiting {
   readonly isForwarded?: boolean
 }
 
-/** In the order in which they came. */
+/** The requests in the order of their arrival. */
 export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]> => {
   const { waiters, routed, mgrClient } = state
   const waiting: readonly Waiting[] = [

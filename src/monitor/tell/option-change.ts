@@ -22,7 +22,7 @@ const NOT_OBSERVED = '(not observed, change may require restart) '
  * `NAME = 'VALUE' ` for an option whose run-time value has changed, even if the value in force has not. Empty for debug
  * levels.
  *
- * Differs (timing): after a change of some options the reply says "not observed, change may require restart", in Ceph's words,
+ * Differs (timing): For some options, `config set` and `injectargs` reply "not observed, change may require restart" as in Ceph,
  *          but this monitor applies the change at once.
  * Differs (output): `config set` and `injectargs` for one monitor reply with the option's new value; Ceph 18 and 20 print `''`.
  * Source: ceph src/common/config_obs_mgr.h ObserverMgr::for_each_change; src/common/config_values.cc set_value.

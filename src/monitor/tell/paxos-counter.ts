@@ -45,11 +45,11 @@ const writingOf = (event: PaxosEvent['_tag'], { then, durable }: StoreEffect): W
   if (event === 'HandleBegin' || then?._tag === 'BeginWritten') return BEGIN
   if (then?._tag === 'CommitWritten') return COMMIT
   if (event === 'HandleCollect') return COLLECT
-  // Committed values of others need no sync, a proposal number does.
+  // Committed values from peers are written without a sync, and a new proposal number with one.
   return durable ? NEW_PN : STORE_STATE
 }
 
-/** Where the time is counted that this write takes. */
+/** The counter to which the duration of this write is added. */
 export const latencyOf = (event: PaxosEvent, effect: StoreEffect): AveragePath =>
   writingOf(event._tag, effect).latency
 
@@ -66,7 +66,7 @@ const countWrite = (turn: Turn, event: PaxosEvent['_tag'], effect: StoreEffect):
 const bytesOf = ({ ops }: StoreEffect): number =>
   ops.reduce((sum, op) => sum + ('value' in op ? op.value.length : 0), 0)
 
-/** Committed values for a peer that lacks them, and a value that may have been committed. */
+/** Counts the committed values that are sent to a peer that lacks them, and a value that may have been committed. */
 const countSent = (
   turn: Turn,
   event: PaxosEvent['_tag'],

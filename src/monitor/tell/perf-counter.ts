@@ -27,7 +27,7 @@ import { STATE_COUNTERS } from './state-counter.ts'
 import { averageOf, counterOf, type Tally } from './tally.ts'
 
 export interface PerfCounter extends PerfCounterType, Offered {
-  /** Of its group; only `counter dump` shows groups with labels. */
+  /** The labels of the counter's group; only `counter dump` shows groups with labels. */
   readonly labels?: Readonly<Record<string, string>>
   readonly value: (state: MonitorState) => Amount
 }
@@ -53,13 +53,13 @@ const COUNTERS: readonly PerfCounter[] = [
   })),
 ].sort((a, b) => byBytes(splitPath(a)[0], splitPath(b)[0]))
 
-/** Those that a monitor of the cluster's release has. */
+/** The counters that a monitor of the cluster's release has. */
 export const countersOf = (state: MonitorState): readonly PerfCounter[] => {
   const release = releaseOf(state)
   return COUNTERS.filter((counter) => isOffered(counter, release))
 }
 
-/** Sets the counters of a group, or of `all`, back to 0, but no gauges; false for an unknown group. */
+/** Sets the counters of a group, or of `all`, back to 0, except for gauges; false for an unknown group. */
 export const resetCounters = (turn: Turn<'counter'>, group: string): boolean => {
   const isOf = (path: string): boolean => group === 'all' || path.startsWith(`${group}.`)
   if (!COUNTERS.some(({ path }) => isOf(path))) return false

@@ -53,7 +53,7 @@ export const perfGroups = (
     selection,
   )
 
-/** All groups as `counter dump` shows them. No two groups have the same name and other labels. */
+/** All groups as `counter dump` shows them. No two groups have the same name and different labels. */
 export const labelledGroups = (state: MonitorState, shown: Shown): Json => {
   const counters = countersOf(state)
   const labels = new Map(counters.map((one) => [splitPath(one)[0], one.labels ?? {}]))

@@ -14,7 +14,7 @@ import type { PerfCounter } from './perf-counter.ts'
 
 const local = { priority: 0 } as const
 
-/** The memory of unanswered requests. */
+/** The bytes that pending requests hold, and their limit. */
 const throttle = (option: LimitOption): readonly PerfCounter[] => [
   {
     path: `throttle-${option}.val`,

@@ -13,7 +13,7 @@ export interface Tally {
 export interface CounterState extends Tally {
   /** What the runtime has measured since the process started. */
   readonly measured: Tally
-  /** The part of it that `perf reset` has taken away. */
+  /** The values of `measured` at the last `perf reset`, which are subtracted from it. */
   readonly forgotten: Tally
 }
 
@@ -39,6 +39,6 @@ export const withAmounts = (
 export const counterOf = ({ counters, measured, forgotten }: CounterState, path: CounterPath): number =>
   (counters[path] ?? 0) + (measured.counters[path] ?? 0) - (forgotten.counters[path] ?? 0)
 
-/** The core counts a path, or the runtime measures it. */
+/** Each average is measured either by the core or by the runtime, never by both. */
 export const averageOf = ({ averages, measured, forgotten }: CounterState, path: AveragePath): Average =>
   averages[path] ?? minus(measured.averages[path] ?? NO_AVERAGE, forgotten.averages[path] ?? NO_AVERAGE)

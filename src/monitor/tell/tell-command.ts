@@ -13,13 +13,13 @@ import type { Turn } from '../turn.ts'
 export type ToldOwner = 'option' | 'quorum' | 'sync' | 'counter'
 export type TellTurn = Turn<ToldOwner>
 
-/** An answer, or the work after which backup/ answers. */
+/** A reply, or the work after which backup/ sends the reply. */
 export type Told = Output | { readonly after: BackupWork }
 
 interface Source<S extends string> extends Offered {
   /** Literal words, then parameters; see service/command-signature.ts. */
   readonly signature: S
-  /** Empty for what `help` does not list. */
+  /** Empty for commands that `help` does not list. */
   readonly help: string
   /** Level of its lines in the audit log. Undefined for commands that every kind of daemon has: they are not audited. */
   readonly audit?: LogLevel

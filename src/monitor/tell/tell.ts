@@ -1,5 +1,5 @@
 /**
- * Requests to this one monitor: `ceph tell mon.X`, `ceph ping mon.X`, and the admin socket. They are answered even without a
+ * Requests to this one monitor: `ceph tell mon.X`, `ceph ping mon.X`, and the admin socket. They are served even without a
  * quorum.
  *
  * Source: ceph src/mon/Monitor.cc do_admin_command, handle_tell_command, handle_ping; src/common/admin_socket.cc.
@@ -37,13 +37,13 @@ const answerTell = (turn: TellTurn, { audit, answer }: TellCommand, command: Com
   return outcome
 }
 
-/** The answer to a command of clients before Nautilus, which send it as one to the quorum. */
+/** The reply to a `ceph tell` of a client older than Octopus, which sends it as an ordinary MMonCommand. */
 export const answerOldClient = (turn: TellTurn, session: Session, parsed: ParsedCommand): Output => {
   const outcome = answerTold(turn, session, parsed)
   return 'after' in outcome ? failed(ERRNO.ENOTSUP, 'this command needs a newer client') : outcome
 }
 
-/** The answer to a command from a client that may use `ceph tell`. */
+/** The reply to a command from a client that may use `ceph tell`. */
 const answerTold = (turn: TellTurn, session: Session, parsed: ParsedCommand): Told => {
   const found = findTell(parsed, releaseOf(turn.state))
   if (E.isLeft(found)) return found.left
@@ -81,7 +81,7 @@ const authorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): To
     : answerTold(turn, session, command)
 }
 
-/** The status report that answers `ceph ping`. */
+/** The status report in the reply to `ceph ping`. */
 export const pong = (turn: Turn): string => {
   const health = healthJson(healthOf(contextOf(turn)), false)
   return formatJson({ health, mon_status: monStatusJson(turn.state, turn) }, true)

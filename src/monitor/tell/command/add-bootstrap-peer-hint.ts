@@ -1,4 +1,7 @@
-/** `add_bootstrap_peer_hint IP[:PORT]`; without a port, both of Ceph's are tried. Source: ceph src/mon/Monitor.cc Monitor::_add_bootstrap_peer_hint. */
+/**
+ * `add_bootstrap_peer_hint IP[:PORT]`; without a port, both of Ceph's default ports are tried. Source: ceph src/mon/Monitor.cc
+ * Monitor::_add_bootstrap_peer_hint.
+ */
 import {
   ADDR_TYPE,
   type EntityAddr,

@@ -1,4 +1,7 @@
-/** `backup`: copies this monitor's data directory to a new directory in mon_backup_path, and says which. All releases have it here. */
+/**
+ * `backup`: copies this monitor's data directory to a new directory in mon_backup_path, and returns its path. Monclave offers it in every
+ * release.
+ */
 import { tellCommand } from '../tell-command.ts'
 
 export const backup = tellCommand({

@@ -42,7 +42,7 @@ export const dumpHistoricOpsByDuration = tellCommand({
   answer: answerInOrder((a, b) => msOf(b) - msOf(a)),
 })
 
-/** The spaces are Ceph's. */
+/** Ceph's text has the same run of spaces. */
 export const NOT_TRACKED =
   'op_tracker tracking is not enabled now, so no ops are tracked currently, even those get stuck.         ' +
   'please enable "mon_enable_op_tracker", and the tracker will start to track new ops received afterwards.'

@@ -1,8 +1,8 @@
 /**
  * `dump_historic_slow_ops`: the last requests that were slow.
  *
- * Differs (output): even when requests are tracked, Ceph's answer to `dump_historic_slow_ops` adds that they are not; this
- *          monitor's does not.
+ * Differs (output): Ceph's reply to `dump_historic_slow_ops` says that op tracking is not enabled even when it is; this monitor says
+ *          so only when tracking is off.
  * Source: ceph src/common/TrackedOp.cc OpHistory::dump_slow_ops; src/mon/Monitor.cc Monitor::do_admin_command.
  */
 import { done, prettyOutput } from '../../../service/reply.ts'

@@ -1,4 +1,6 @@
-/** `log flush`: the write of a line begins when it is logged, and the admin socket replies when it has ended. */
+/**
+ * `log flush`: needs no action. A line's write begins when it is logged, and the admin socket replies only after that write has finished.
+ */
 import { prettyOutput } from '../../../service/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 

@@ -1,4 +1,4 @@
-/** `ops`, or `dump_ops_in_flight`: requests that have no answer yet. */
+/** `ops`, or `dump_ops_in_flight`: requests that have no reply yet. */
 import { afterwards } from '../../../base/work.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { longReply, longStructured } from '../../../service/long-reply.ts'

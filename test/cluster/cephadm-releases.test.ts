@@ -1,4 +1,4 @@
-/** Newer releases of cephadm deploy monitors. Its programs are those that tools/ci/ceph-root has unpacked. */
+/** Newer releases of cephadm deploy monitors. The cephadm programs are those that tools/ci/ceph-root has unpacked. */
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -31,7 +31,7 @@ for (const suite of ['trixie', 'forky'])
 
     if (suite !== 'forky') return
     // As its upgrade to release 20 does it. Source: ceph src/pybind/mgr/cephadm/upgrade.py _rotate_mgr_mon_auth_keys.
-    it('gives the monitors a new key and deploys them again, while the quorum stays', async function () {
+    it('gives the monitors a new key and redeploys them without losing the quorum', async function () {
       if (!existsSync(program)) this.skip()
       const machine = await CephadmMachine.start(cephadm)
       const names = ['a', 'b', 'c']

@@ -39,7 +39,7 @@ const libraryMount = async (): Promise<string> => {
   return `--bind-ro=${known(path, 'the library')}:/var/cache/monclave/${name}`
 }
 
-describe('a cluster made by the commands of docs/deploying.md, with a real systemd', () => {
+describe('a cluster created by the commands of docs/deploying.md, with a real systemd', () => {
   let machine: ChildProcess
   let init = ''
 
@@ -109,7 +109,7 @@ describe('a cluster made by the commands of docs/deploying.md, with a real syste
     assert.equal(run('stat --format %U /proc/$(systemctl show -p MainPID --value ceph-mon@a)'), 'ceph')
   })
 
-  it('has another leader when the first one is stopped, and the first one again when it is started', async () => {
+  it('elects another leader when the first one is stopped, and the first one again when it is restarted', async () => {
     run('systemctl reload ceph-mon@a; systemctl stop ceph-mon@a')
     assert.equal(shown('Result', 'a'), 'success')
     await until(() => shown('StatusText', 'b') === 'leader, quorum b,c of a,b,c', 'another leader', BOOT_MS)
@@ -117,7 +117,7 @@ describe('a cluster made by the commands of docs/deploying.md, with a real syste
     await until(() => isWhole('a'), 'a quorum of all', BOOT_MS)
   })
 
-  it('is complete again after systemd has restarted a monitor that hangs', async () => {
+  it('has a full quorum again after systemd has restarted a monitor that hangs', async () => {
     const dropIn = '/run/systemd/system/ceph-mon@a.service.d'
     run(
       `mkdir -p ${dropIn}; printf '[Service]\\nWatchdogSec=3\\nRestartSec=1\\n' >${dropIn}/soon.conf; systemctl daemon-reload`,

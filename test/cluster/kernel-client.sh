@@ -2,7 +2,7 @@
 # A running Linux kernel's rbd and CephFS clients (ms_mode legacy, crc, secure) against three monitors of Monclave or Ceph.
 # usage, as root on Debian (amd64):
 #   kernel-client.sh make GUEST [DEB...]        unpacks Debian's kernel, or the kernel packages DEB..., and makes an initramfs
-#   kernel-client.sh run GUEST DIR [CEPH_MON]   makes a cluster in the new folder DIR, boots GUEST, checks, ends everything
+#   kernel-client.sh run GUEST DIR [CEPH_MON]   makes a cluster in the new directory DIR, boots GUEST, checks, ends everything
 #     CEPH_MON  the monitor's program, such as bin/ceph-mon; without it, Ceph's own
 #     TTL=50           seconds that service tickets last; those for monitors last twice as long
 # needs: apt-get install --no-install-recommends qemu-system-x86 cpio kmod xz-utils iproute2 jq ceph ceph-mds
@@ -145,7 +145,7 @@ map() { # map POOL IMAGE MODE
     "grep -lx $2 /sys/bus/rbd/devices/*/name | cut -d/ -f6 >/tmp/$2"
 }
 unmap() { guest "echo \$(cat /tmp/$1) force >/sys/bus/rbd/remove_single_major"; }
-mount_at() { # mount_at FOLDER MODE
+mount_at() { # mount_at DIRECTORY MODE
   guest "mkdir -p $1 && mount -t ceph $(mons "$2"):/ $1" \
     "-o name=files,secret=$FS_KEY,ms_mode=$2,mds_namespace=${FS:-files},noshare,recover_session=clean"
 }

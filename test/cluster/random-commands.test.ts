@@ -1,4 +1,4 @@
-/** Only in `make check-cluster`. */
+/** Real OSDs and an MDS survive random monitor commands. Runs only in `make check-cluster`. */
 import assert from 'node:assert/strict'
 import { runWithDaemons } from '../../tools/differential/with-daemons.ts'
 import { cephReleases } from '../../tools/harness/real/ceph-release.ts'

@@ -43,7 +43,7 @@ describe('rocks-kv on a full disk', () => {
     return kv.commit(transactionOf([...ops, put('p', 'last', Buffer.from(String(n)))]), { sync: true })()
   }
 
-  it('reports the error, refuses later writes, and has all acknowledged ones when there is space again', async () => {
+  it('reports the error, refuses later writes, and has all acknowledged writes when there is space again', async () => {
     kv = await right(openKv(path, { create: true }))
     const results: E.Either<StoreError, void>[] = []
     while (!results.some(E.isLeft)) {

@@ -27,7 +27,7 @@ const metrics = async (): Promise<string> => {
 }
 
 describe('the HTTP server of a monitor', () => {
-  it('gives metrics that pass promtool check metrics', async function () {
+  it('serves metrics that pass promtool check metrics', async function () {
     // promtool is in Debian's package `prometheus`.
     if (spawnSync('promtool', ['--version']).status !== 0) this.skip()
     const text = await metrics()

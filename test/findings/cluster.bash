@@ -1,4 +1,4 @@
-# What the scripts of this folder share: Ceph's own monitors on 127.0.0.1, in a temporary folder, without authentication.
+# What the scripts of this directory share: Ceph's own monitors on 127.0.0.1, in a temporary directory, without authentication.
 # PORT is the first of four ports. A script ends with 0 if it has shown its finding, with 3 if Ceph has behaved otherwise.
 set -eEuo pipefail
 trap 'echo "line $LINENO failed: $BASH_COMMAND" >&2' ERR

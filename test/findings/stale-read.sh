@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# A leader that is cut off answers with an old value
+# A leader that is cut off replies with an old value
 #
-# A leader renews its own lease without waiting for an answer, until it gives up after 10 to 13 s. If one of the others calls an
+# A leader renews its own lease without waiting for a reply, until it gives up after 10 to 13 s. If one of the others calls an
 # election at once, for example because it has been restarted, they have a new leader after 5 s. Until the old one gives up, its
 # clients do not see writes that have been acknowledged.
 #
@@ -17,7 +17,7 @@ at() {
   ceph --mon-host-override "v2:127.0.0.1:$((PORT + $1))" --connect-timeout 10 --rados-mon-op-timeout 10 "${@:2}" 2>/dev/null
 }
 at 0 config-key set key old
-# A leader that waits for answers to a proposal renews no lease.
+# A leader that waits for replies to a proposal renews no lease.
 proposals() { grep -c 'begin for' "$DIR/a.log"; }
 is_idle() { before=$(proposals) && sleep 4 && (($(proposals) == before)); }
 eventually is_idle

@@ -2,7 +2,7 @@
 # Two monitors win the same election
 #
 # A monitor may change its vote to a better candidate, and both candidates count it. Only the first victory that reaches
-# the voter has a quorum that answers, so the other leader commits nothing. But both call themselves the leader of one epoch.
+# the voter has a quorum that replies, so the other leader commits nothing. But both call themselves the leader of one epoch.
 #
 # Model: MonElection-two-leaders
 # Seen in: 16 18 20

@@ -1,4 +1,4 @@
-/** Checks that every monitor of a quorum has all that was acknowledged to the clients of kill-client.py. */
+/** Checks that every monitor of a quorum has every write that was acknowledged to the clients of kill-client.py. */
 import assert from 'node:assert/strict'
 import {
   inventedReads,

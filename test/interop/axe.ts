@@ -1,4 +1,4 @@
-/** Finds a page's barriers for people with a screen reader, a keyboard or weak eyes, as far as axe can detect them. */
+/** Finds a page's accessibility problems (screen reader, keyboard, low vision), as far as axe can detect them. */
 import axe, { type AxeResults } from 'axe-core'
 import type { Page } from 'playwright-core'
 

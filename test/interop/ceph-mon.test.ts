@@ -1,5 +1,5 @@
 /**
- * Compares our `ceph-mon` program with the real one: folders, exit codes and output must be the same. Needs `make build`.
+ * Compares our `ceph-mon` program with the real one: directories, exit codes and output must be the same. Needs `make build`.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
@@ -129,7 +129,7 @@ describe('our ceph-mon, compared with the real one', () => {
       ...['--monmap', at('monmap'), '--keyring', at('keyring')],
     )
 
-  it('creates a data folder with the same contents', async () => {
+  it('creates a data directory with the same contents', async () => {
     assert.deepEqual(mkfs(OURS, at('ours')), { code: 0, text: '' })
     assert.deepEqual(mkfs(REAL, at('real')), { code: 0, text: '' })
     assert.deepEqual(await contentsOf(at('ours', 'store.db')), await contentsOf(at('real', 'store.db')))
@@ -139,7 +139,7 @@ describe('our ceph-mon, compared with the real one', () => {
     }
   })
 
-  it('creates the store in a folder that contains only `kv_backend`', () => {
+  it('creates the store in a directory that contains only `kv_backend`', () => {
     for (const [i, program] of [OURS, REAL].entries()) {
       const data = at(`named-${i}`)
       mkdirSync(data)
@@ -204,7 +204,7 @@ describe('our ceph-mon, compared with the real one', () => {
     assert.deepEqual(own, real.text.split('\n'))
   })
 
-  it('prints no error when the reader of its output has ended', () => {
+  it('prints no error when the reader of its output has exited', () => {
     const script = '"$0" -c "$1" -i x --show-config | true'
     assert.deepEqual(run('sh', '-c', script, OURS, conf), { code: 0, text: '' })
   })
@@ -223,7 +223,7 @@ describe('our ceph-mon, compared with the real one', () => {
     assert.deepEqual(ours, real.text === '' ? { ...real, text: ours.text } : real)
   })
 
-  it('extracts monmaps from the folders of both programs, and injects one with the same result', async () => {
+  it('extracts monmaps from the directories of both programs, and injects one with the same result', async () => {
     for (const program of [OURS, REAL])
       for (const data of ['ours', 'real']) {
         const args = ['-c', conf, '-i', 'a', '--mon-data', at(data), '--extract-monmap', at('extracted')]
@@ -263,7 +263,7 @@ describe('our ceph-mon, compared with the real one', () => {
     [OURS, 'ours', 'ours runs on the other one after the real one'],
   ] as const)
     it(`${what}, in the background, and stops on SIGTERM`, async () => {
-      // Other users can read the folder that the real one makes; ours warns about this the first time.
+      // Other users can read the directory that the real one makes; ours warns about this the first time.
       const warning = program === OURS && data === 'real' ? /^-1 mon_data \S+ had mode 0755: .*\n$/ : /^$/
       const started = run(program, '-c', conf, '-i', 'a', '--mon-data', at(data))
       assert.equal(started.code, 0)

@@ -200,7 +200,7 @@ describe('authentication and capabilities, compared with the real monitor', () =
   })
 
   for (const mode of ['crc', 'secure'])
-    it(`a client with only ${mode} mode is served; a monitor that requires secure mode answers like the real one`, async () => {
+    it(`a client with only ${mode} mode is served; a monitor that requires secure mode replies like the real one`, async () => {
       const seen = at('ours').log('a').length
       assert.equal(at('ours').ceph(['--ms_mon_client_mode', mode, 'mon', 'stat']).code, 0)
       const isLogin = (line: string): boolean =>

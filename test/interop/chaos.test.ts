@@ -7,7 +7,8 @@
  * CHAOS_SECONDS is the time during which new faults begin (default 45), CHAOS_SEED repeats a run's choices,
  * CHAOS_MONITORS names the implementations (`ours,ours,ours`), CHAOS_FAULTS selects the faults whose title contains it,
  * and CHAOS_SETTINGS adds lines to ceph.conf, separated by `;`. With real monitors a stale read is possible, and 15 s
- * without a write are usual. CHAOS_FAULT_SECONDS is the longest duration of a fault (default 4.5). The folder with logs and history is kept when a run fails or CHAOS_SETTINGS is set.
+ * without a write are usual. CHAOS_FAULT_SECONDS is the longest duration of a fault (default 4.5). The directory with logs and history is
+ * kept when a run fails or CHAOS_SETTINGS is set.
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -115,7 +116,7 @@ describe(`a quorum whose monitors are killed, stopped and cut off (CHAOS_SEED=${
     }
   })
 
-  it('answers every request without an error', async () => {
+  it('replies to every request without an error', async () => {
     assert.deepEqual(await client.stop(), { hanging: [], failures: [] })
     history = client.history()
     assert.deepEqual(refusals(history), [])

@@ -1,6 +1,6 @@
 /**
  * One of our monitors and one of Ceph's handle the same commands. Afterwards their cluster logs must have the same text,
- * both in answers to clients and in the file.
+ * both in replies to clients and in the file.
  *
  * Each command is sent only when the log has the lines of the previous one, so the order of a channel's lines is fixed.
  * Two differences are intended: our monitor collects lines before it writes them (mon_client_log_interval), so lines of

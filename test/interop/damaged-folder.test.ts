@@ -1,6 +1,6 @@
 /**
- * A monitor that cannot run, because its folder is damaged or in use or its port is taken, must say why and exit with 1,
- * as the real one does. It must leave the folder unchanged, so that an operator can repair it.
+ * A monitor that cannot run, because its directory is damaged or in use or its port is taken, must report why and exit with 1,
+ * as the real one does. It must leave the directory unchanged, so that an operator can repair it.
  */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -131,15 +131,15 @@ describe('a monitor that cannot run', () => {
   }
 
   for (const { what, apply, says } of DAMAGES)
-    it(`exits with 1 and says why if its folder has ${what}`, () => {
+    it(`exits with 1 and reports why if its directory has ${what}`, () => {
       apply(cluster.dataFolder('a'), cluster)
       const ours = run('ours')
       assert.match(ours.text, says)
       assert.deepEqual([ours.code, run('real').code], [1, 1])
     })
 
-  // The real one treats an unreadable table as a folder that mkfs did not finish.
-  it('exits with 1 and says why if the tables of its store are unreadable', () => {
+  // The real one treats an unreadable table as a directory that mkfs did not finish.
+  it('exits with 1 and reports why if the tables of its store are unreadable', () => {
     const store = join(cluster.dataFolder('a'), 'store.db')
     execFileSync('ceph-kvstore-tool', ['rocksdb', store, 'compact'], { stdio: 'ignore' })
     for (const path of files(store, /\.sst$/)) {
@@ -151,7 +151,7 @@ describe('a monitor that cannot run', () => {
     assert.equal(code, 1)
   })
 
-  it('exits with 1 and says why if there is no keyring', () => {
+  it('exits with 1 and reports why if there is no keyring', () => {
     rmSync(join(cluster.dataFolder('a'), 'keyring'))
     renameSync(join(cluster.folder, 'keyring'), join(cluster.folder, 'no-keyring'))
     try {
@@ -163,7 +163,7 @@ describe('a monitor that cannot run', () => {
     }
   })
 
-  it('exits with 1 if another monitor uses its folder, and leaves that one running', () => {
+  it('exits with 1 if another monitor uses its directory, and leaves that one running', () => {
     for (const as of IMPLEMENTATIONS) {
       const [command, args] = cluster.program('a', as)
       execFileSync(command, [...args])
@@ -184,7 +184,7 @@ describe('a monitor that cannot run', () => {
     }
   })
 
-  it('exits with 1 and says why if its port is in use, and leaves its store unchanged', async () => {
+  it('exits with 1 and reports why if its port is in use, and leaves its store unchanged', async () => {
     const before = await readStore(join(cluster.dataFolder('a'), 'store.db'))
     const listener = createServer().listen(PORT, '127.0.0.1')
     await once(listener, 'listening')

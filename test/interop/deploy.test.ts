@@ -91,7 +91,7 @@ describe('a monitor as a systemd service', () => {
     assert.match(clusterLog, /^cluster \S+ mon\.a \(mon\.0\) .*\[INF\] mkfs /)
   })
 
-  it('runs under the unit of Ceph’s packages, which does not let it compile, and says how to change that', async () => {
+  it('runs under the unit of Ceph’s packages, which forbids JIT compilation, and explains how to change that', async () => {
     const at = (name: string): string => join(folder, name)
     const places = ['--mon-data', at('mon.a'), '--run-dir', folder, '--log-file', at('slow-log')]
     const withoutCompiling = join(import.meta.dirname, 'no-compiling.py')
@@ -143,7 +143,7 @@ describe('monitors in containers', () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  /** Arguments of `unshare` that mount the image's folders as one container sees them, and run its command. */
+  /** Arguments of `unshare` that mount the image's directories as one container sees them, and run its command. */
   const inContainer = (name: string, command: string): readonly string[] => {
     const mounts = Object.entries({
       conf: '/etc/ceph',

@@ -1,4 +1,4 @@
-/** A monitor whose logs are blocked, whose store fails or is damaged: it goes on if it can, and says what happened. */
+/** A monitor whose logs are blocked, or whose store fails or is damaged, keeps running if it can, and reports what happened. */
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import * as fs from 'node:fs'
@@ -86,7 +86,7 @@ describe('a monitor', () => {
     ['ceph.log', [], /a marker/],
     ['trace', ['--monclave-trace=$run_dir/trace'], /\n\n\{/],
   ] as const)
-    it(`serves, loses nothing and can end while nobody reads its ${name}`, async () => {
+    it(`serves, loses nothing and can exit while nobody reads its ${name}`, async () => {
       const pipe = pipeAt(name)
       await start(['--debug-mon=10', ...options])
       pipe.fill()
@@ -100,7 +100,7 @@ describe('a monitor', () => {
       assert.match(textOf(name === 'stderr' ? 'mon.a.log' : 'stderr'), report)
     })
 
-  it('goes on when the disk of its trace is full', async () => {
+  it('keeps running when the disk of its trace is full', async () => {
     fs.writeFileSync(at('trace'), '')
     fs.truncateSync(at('trace'), 1 << 30)
     await start([`--monclave-trace=${at('trace')}`])
@@ -140,7 +140,7 @@ describe('a monitor', () => {
     await assertFatal(/Corruption/)
   })
 
-  it('reports a damaged write-ahead log, and not a whole one', async () => {
+  it('reports a damaged write-ahead log, but not an intact one', async () => {
     await start()
     await stop('SIGKILL')
     await start()

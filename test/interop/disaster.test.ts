@@ -1,4 +1,7 @@
-/** Sixty light OSDs, their manager and their clients after a power failure of everything. `make bench-disaster` does it with thousands. */
+/**
+ * Sixty light OSDs, their manager and their clients after a power failure of everything. `make bench-disaster` does the same with
+ * thousands.
+ */
 import assert from 'node:assert/strict'
 import { DISASTERS, endure, FIRST_START, type Scene } from '../../tools/bench/endure.ts'
 import { Fleet } from '../../tools/light/fleet.ts'
@@ -34,7 +37,7 @@ describe('a cluster of sixty OSDs @nightly', function () {
     cluster?.stop()
   })
 
-  it('serves all again after a power failure, with no election once its quorum is whole', async () => {
+  it('serves all daemons and clients again after a power failure, with no election once its quorum is complete', async () => {
     assert.ok(cluster !== undefined && fleet !== undefined)
     const scene: Scene = {
       cluster,

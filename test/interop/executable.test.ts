@@ -35,12 +35,12 @@ describe('without Node.js and network', () => {
     if (root !== '') rmSync(root, { recursive: true })
   })
 
-  it('a truncated executable says so, and leaves nothing', () => {
+  it('a truncated executable reports that it is truncated, and leaves no files behind', () => {
     assert.match(run('head -c 1000000 monclave >cut; sh ./cut --version', 1), /must have been copied whole/)
     assert.deepEqual(cached(), [])
   })
 
-  it('the executable is either program by its name, also when both unpack it at once after a killed start, and then serves other users', () => {
+  it('the executable acts as either program depending on its name, even when both unpack it at once after a killed start, and then works for other users', () => {
     // The first process of the namespace ends, and so all others are killed.
     run('./monclave --version & until ls var/cache/monclave/*/* >/dev/null 2>&1; do :; done')
     assert.match(cached().join(), /\.unpacking\./)
@@ -69,7 +69,7 @@ describe('without Node.js and network', () => {
       assert.match(said, /^planted\n\d\S+\n$/)
     })
 
-  it('the executable does not unpack where another user can write, and says why', () => {
+  it('the executable does not unpack where another user can write, and reports why', () => {
     const said = run(
       'mkdir -m 777 open; mount -t tmpfs -o ro none var/cache; XDG_CACHE_HOME=/open HOME=/open ./monclave -v',
       1,
@@ -78,7 +78,7 @@ describe('without Node.js and network', () => {
     assert.deepEqual(readdirSync(join(root, 'open')), [])
   })
 
-  it("a project's NODE_OPTIONS reach the command of `monclave run`, and stop no process of Monclave", () => {
+  it("a project's NODE_OPTIONS reach the command of `monclave run`, and break no process of Monclave", () => {
     const options = '--require ./missing.js --max-old-space-size=900'
     const said = run(`export NODE_OPTIONS='${options}'; ./monclave run -n 1 -- printenv NODE_OPTIONS
       ./monclave run --detach -n 1 --dir apart; ./monclave stop --dir apart
@@ -94,7 +94,7 @@ describe('without Node.js and network', () => {
     assert.doesNotMatch(said, /failed to bind/)
   })
 
-  it('the .deb has no file of another package, runs a cluster, and is removed without remains', () => {
+  it('the .deb has no file of another package, runs a cluster, and is removed without leftovers', () => {
     const dpkg = 'dpkg --root=/target --force-script-chrootless --force-depends --log=/dev/null'
     run(`rm -r /var/cache/monclave; mkdir -p /target/var/lib/dpkg; ${dpkg} -i monclave_*.deb`)
     assert.equal(

@@ -62,7 +62,7 @@ describe('a quorum of ours', () => {
       }
     }
 
-    it('is logged by the peon: parsed, allowed, routed, preprocessed, forwarded, answered', () => {
+    it('is logged by the peon: parsed, allowed, routed, preprocessed, forwarded, replied', () => {
       inOrder(
         () => peon ?? [],
         [
@@ -78,7 +78,7 @@ describe('a quorum of ours', () => {
       )
     })
 
-    it('is logged by the leader: prepared, proposed, encoded, persisted, refreshed, published, answered', () => {
+    it('is logged by the leader: prepared, proposed, encoded, persisted, refreshed, published, replied', () => {
       inOrder(
         () => leader,
         [

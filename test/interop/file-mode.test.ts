@@ -18,7 +18,7 @@ const OTHERS = 0o077
 
 const modeOf = (path: string): string => (statSync(path).mode & 0o7777).toString(8)
 
-/** The files in `folder`, and the folder itself, to which other users have any access. */
+/** The files in `folder`, and the directory itself, to which other users have any access. */
 const openIn = (folder: string): readonly string[] =>
   ['.', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })].filter(
     (name) => (statSync(join(folder, name)).mode & OTHERS) !== 0,
@@ -54,7 +54,7 @@ describe('the files of a monitor', () => {
   const mkfs = (as: Implementation): string =>
     monitor('022', ['--mkfs', '--monmap', at('monmap'), '--keyring', at('keyring')], as)
 
-  /** Runs the monitor until `during` has ended; returns its log lines about the folder's mode. */
+  /** Runs the monitor until `during` has ended; returns its log lines about the directory's mode. */
   const started = async (
     umask: string,
     args: readonly string[],
@@ -74,7 +74,7 @@ describe('the files of a monitor', () => {
       .filter((line) => /had mode|may read/.test(line))
   }
 
-  it('are inaccessible to other users in the data folder, from --mkfs on', async () => {
+  it('are inaccessible to other users in the data directory, from --mkfs on', async () => {
     assert.deepEqual(openIn(data()), [])
     const silent = await started('022', ['--compact'], () => {
       for (let i = 0; i < 3; i++) cluster.ok(['config-key', 'set', `key${i}`, 'x'.repeat(60_000)])
@@ -85,7 +85,7 @@ describe('the files of a monitor', () => {
     assert.deepEqual(openIn(data()), [])
   })
 
-  it('are inaccessible to other users if the data folder existed before --mkfs', () => {
+  it('are inaccessible to other users if the data directory existed before --mkfs', () => {
     rmSync(data(), { recursive: true })
     mkdirSync(data())
     chmodSync(data(), 0o755)
@@ -93,7 +93,7 @@ describe('the files of a monitor', () => {
     assert.deepEqual(openIn(data()), [])
   })
 
-  it('outside the data folder have the mode that the umask gives them', async () => {
+  it('outside the data directory have the mode that the umask gives them', async () => {
     const names = ['mon.a.log', 'mon.a.pid', 'ceph-mon.a.asok', 'extracted']
     for (const [umask, expected] of [
       ['022', ['644', '644', '755', '644']],

@@ -41,7 +41,7 @@ describe('the check of what clients have read', () => {
     assert.ok(isStale(write('1', 0, 2), write('2', 3, 4), read('1', 5, 6)))
   })
 
-  it('a read is invented if no write of its value had begun', () => {
+  it('a read is reported as invented if no write of its value had begun', () => {
     assert.equal(inventedReads([write('1', 0, 1), read('2', 2, 3)]).length, 1)
     assert.equal(inventedReads([write('1', 2, 3), read('1', 0, 1)]).length, 1)
     assert.equal(inventedReads([write('1', 0, 3), read('1', 1, 2), read(null, 0, 1)]).length, 0)

@@ -1,4 +1,4 @@
-/** What a hostile peer sends before it has authenticated, and what the log says when it is dropped. */
+/** What a hostile peer sends before it has authenticated, and the log message with which the monitor drops it. */
 import { crc32c } from '../../src/codec/crc32c.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { encodeBanner, OUR_BANNER } from '../../src/net/msgr2/banner.ts'

@@ -262,7 +262,7 @@ describe('a quorum of ours with hostile peers', () => {
     const id = fsid()
     const port = known(ports[2], 'a port')
     const deaf = await openRawSession(port, clientOf('reader'))
-    // The answer repeats the command twice.
+    // The reply repeats the command twice.
     const echoed = 'x'.repeat(1_000_000)
     const count = (1.4 * UNSENT_BYTES_MAX) / (2 * echoed.length)
     for (let i = 1; i <= count; i++) deaf.write(messageBytesOf({ ...command(echoed, id), seq: BigInt(i) }))

@@ -36,8 +36,8 @@ const SETTINGS = [
   'debug monc = 10',
 ]
 /**
- * Without a quorum, an OSD requests the same tickets repeatedly. Once there is a quorum, all answers arrive together.
- * Each is sealed under the session key at the time of its request, which the first answer has already replaced.
+ * Without a quorum, an OSD requests the same tickets repeatedly. Once there is a quorum, all replies arrive together.
+ * Each is sealed under the session key at the time of its request, which the first reply has already replaced.
  */
 const RENEWED_TWICE =
   /verify_service_ticket_reply decode_decrypt failed|could not verify service_ticket reply/

@@ -1,9 +1,10 @@
 """Loads a quorum through librados while its monitors are killed. usage: kill-client.py CONF HISTORY SEED [SOCKET...]
 
-Every request and its answer is a line of JSON in the file HISTORY: what was done, when it was sent and answered
+Every request and its reply is a line of JSON in the file HISTORY: what was done, when it was sent and replied to
 (CLOCK_MONOTONIC, seconds), with what result. A request has no deadline: librados takes it to another monitor until
-it is answered. Two clients keep to each monitor whose admin socket is named: one reads, one writes. A line on stdin, or its
-end, stops the load; then every request under way must still be answered. The last line on stdout is {"hanging": [what was never answered]}.
+it gets a reply. Two clients keep to each monitor whose admin socket is named: one reads, one writes. A line on stdin, or its
+end, stops the load; then every request under way must still get a reply. The last line on stdout is
+{"hanging": [the requests without a reply]}.
 """
 import json
 import os
@@ -95,7 +96,7 @@ def read(name, pause):
         time.sleep(pause)
 
 
-# librados looks for another monitor when one does not answer.
+# librados looks for another monitor when one does not reply.
 MOVED_S = 1
 
 

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers'
 import { parseHistory, type Line } from '../../tools/harness/contract/register-history.ts'
 
 interface Ended {
-  /** Requests that were never answered. */
+  /** Requests that never got a reply. */
   readonly hanging: readonly unknown[]
   readonly failures: readonly string[]
 }
@@ -29,12 +29,12 @@ export class KillClient {
     this.output = text(this.child.stdout)
   }
 
-  /** The size of the history, which grows as requests are answered. */
+  /** The size of the history, which grows as replies arrive. */
   progress(): number {
     return statSync(this.path, { throwIfNoEntry: false })?.size ?? 0
   }
 
-  /** Stops the load and waits until all requests are answered. */
+  /** Stops the load and waits until all requests have a reply. */
   async stop(): Promise<Ended> {
     this.child.stdin?.end()
     if (this.child.exitCode === null) await once(this.child, 'exit')
@@ -45,7 +45,7 @@ export class KillClient {
     this.child.kill('SIGKILL')
   }
 
-  /** The requests that have been answered so far. */
+  /** The requests that have got a reply so far. */
   history(): readonly Line[] {
     const whole = readFileSync(this.path, 'utf8')
     return parseHistory(whole.slice(0, whole.lastIndexOf('\n') + 1))

@@ -4,7 +4,7 @@
  *
  * KILL_SECONDS is the time during which new rounds begin (default 40), KILL_SEED repeats a run's choices (not the timing
  * of the processes), KILL_MONITORS names the implementations (`ours,ours,ours`; each may be `real`), and KILL_SETTINGS
- * adds lines to ceph.conf. A run that fails keeps its folder and prints its path.
+ * adds lines to ceph.conf. A run that fails keeps its directory and prints its path.
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -115,7 +115,7 @@ describe(`monitors killed under load (KILL_SEED=${seed}) @nightly`, function () 
     console.log(`      ${monitors.killCount} kills (${rounds}), ${comparedCount} stores compared`)
   })
 
-  it('answer every request without an error', async () => {
+  it('reply to every request without an error', async () => {
     assert.deepEqual(await client.stop(), { hanging: [], failures: [] })
     history = client.history()
     assert.deepEqual(refusals(history), [])
@@ -129,7 +129,7 @@ describe(`monitors killed under load (KILL_SEED=${seed}) @nightly`, function () 
     assert.deepEqual(staleReads(history), [])
   })
 
-  it('give no id twice', () => {
+  it('assign no id twice', () => {
     assert.deepEqual(givenTwice(history), [])
   })
 

@@ -4,7 +4,7 @@
  * write may be missing on any of them. Copies are made slow: thousands of keys, a few per message.
  *
  * KILL_SECONDS adds random rounds to each cluster for that time (default 0), KILL_SEED repeats a run's choices (not the
- * timing of the processes). A run that fails keeps its folder and prints its path.
+ * timing of the processes). A run that fails keeps its directory and prints its path.
  */
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'

@@ -12,7 +12,7 @@ import type { QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { readStore } from './store-agreement.ts'
 
 /**
- * What a monitor has to copy: everything, because its folder is new (`emptied`) or it was down too long (`trimmed`), or
+ * What a monitor has to copy: everything, because its directory is new (`emptied`) or it was down too long (`trimmed`), or
  * only the versions that it has missed (`recent`).
  */
 export type Copy = 'emptied' | 'trimmed' | 'recent'
@@ -138,7 +138,7 @@ export class KilledCopy {
     return hit(doomed, isWhole)
   }
 
-  // Reads a copy of the folder, so that only the monitor itself opens the original.
+  // Reads a copy of the directory, so that only the monitor itself opens the original.
   private async storeLeftBy(name: string): Promise<StoreView> {
     const folder = mkdtempSync(join(this.cluster.folder, 'left-'))
     cpSync(this.cluster.dataFolder(name), folder, { recursive: true })

@@ -1,6 +1,6 @@
 /**
- * Kills the programs that change a stopped monitor's folder with SIGKILL, at seeded random times. After a killed --mkfs,
- * the next --mkfs must make a complete folder from whatever was left, and until then no monitor may start on it. After a
+ * Kills the programs that change a stopped monitor's directory with SIGKILL, at seeded random times. After a killed --mkfs,
+ * the next --mkfs must create a complete directory from whatever was left, and until then no monitor may start on it. After a
  * killed --inject-monmap or --compact, the store must have either its old or its new state.
  *
  * KILL_SEED repeats a run's choices (not the timing of the processes).
@@ -27,7 +27,7 @@ const START_MS_MAX = 60_000
 const HITS_MIN = 3
 const DEATHS_MAX = 80
 
-describe(`programs killed while they change a data folder (KILL_SEED=${seed})`, function () {
+describe(`programs killed while they change a data directory (KILL_SEED=${seed})`, function () {
   skipAfterFailure(this)
   const random = new Random(seed)
   let cluster: QuorumCluster
@@ -133,7 +133,7 @@ describe(`programs killed while they change a data folder (KILL_SEED=${seed})`, 
     console.log(`      ${text()}`)
   }
 
-  it('--mkfs: whenever it was killed, the next --mkfs leaves a complete folder', async () => {
+  it('--mkfs: at whatever point it was killed, the next --mkfs leaves a complete directory', async () => {
     const files = ['--monmap', join(cluster.folder, 'monmap'), '--keyring', join(cluster.folder, 'keyring')]
     const mkfs = ['--mkfs', ...files]
     const whole = await contents(kept('made'))
@@ -172,7 +172,7 @@ describe(`programs killed while they change a data folder (KILL_SEED=${seed})`, 
     })
   })
 
-  it('--mkfs: a folder that another program left incomplete stays unchanged, and the error says what to do', () => {
+  it('--mkfs: a directory that another program left incomplete stays unchanged, and the error names the remedy', () => {
     rmSync(data(), { recursive: true })
     mkdirSync(data())
     writeFileSync(join(data(), 'keyring'), '')

@@ -129,7 +129,7 @@ describe('a store on which our monitor and the real one take turns until they ar
     })
   }
 
-  it('every request is answered without an error, and no read returns a lost or overwritten value', async () => {
+  it('every request gets a reply without an error, and no read returns a lost or overwritten value', async () => {
     monitors.start('a')
     assert.deepEqual(await client.stop(), { hanging: [], failures: [] })
     const history: readonly Line[] = client.history()

@@ -61,7 +61,7 @@ describe('startCluster with an OSD and a manager', () => {
     assert.deepEqual(placeOfObject(map, 'data', 'object'), { pg: pgid, osds: acting, primary: acting[0] })
   })
 
-  it('starts the daemons again with their data if it is given the same folder', async () => {
+  it('starts the daemons again with their data if it is given the same directory', async () => {
     await cluster!.stop()
     cluster = await startCluster({ folder, inProcess: true })
     assert.equal(rados('ls').trim(), 'object')

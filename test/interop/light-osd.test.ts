@@ -1,4 +1,4 @@
-/** Compares the light daemons, which the tests with thousands of OSDs use, with what real ones send to their monitor. */
+/** Compares the light daemons, which the tests with thousands of OSDs use, with real daemons: both must send the same to their monitor. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -65,7 +65,7 @@ describe('a light daemon', () => {
     assert.deepEqual(life, recorded('osd-life'))
   })
 
-  it('asks for what a real manager asks for, and has modules of the same size', async () => {
+  it('requests the same data as a real manager, and has modules of the same size', async () => {
     manager.start()
     assert.deepEqual(await managerLifeOf(cluster, recording, LIGHT_MANAGER), recorded('manager-life'))
     assert.ok(manager.isAvailable)

@@ -1,12 +1,12 @@
 /**
- * The list of lines that our monitor and Ceph's must answer alike: the text files in `lines/`, in the order of their
+ * The list of lines that our monitor and Ceph's must reply to in the same way: the text files in `lines/`, in the order of their
  * names.
  *
  * ```text
  * ## a title        begins a group; after it the whole state is compared
  * # a remark
  * osd stat          what one types after `ceph`
- * ~ because         the answers to the next line differ, and why
+ * ~ because         the replies to the next line differ, and why
  * ? because         only names and types of fields are compared in the next line's JSON, and why
  * ! because         only the next line's error code is compared, and why
  * ```
@@ -16,7 +16,7 @@ import { join } from 'node:path'
 
 export interface Line {
   readonly text: string
-  /** Why the answers differ. */
+  /** Why the replies differ. */
   readonly differs?: string
   /** Why only the shape of the JSON is compared. */
   readonly shape?: string

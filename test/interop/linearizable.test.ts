@@ -12,7 +12,7 @@ const read = (value: string | null, from: number, to: number): Line => ({
 
 const hasOrder = (...lines: readonly Line[]): boolean => conflicts(lines).length === 0
 
-/** Tries every order: the definition itself. */
+/** Checks linearizability by its definition: tries every order. */
 const hasOrderByTrial = (left: readonly Line[], current: string | null = null): boolean =>
   left.length === 0 ||
   left.some((next, i) => {
@@ -23,7 +23,7 @@ const hasOrderByTrial = (left: readonly Line[], current: string | null = null): 
     return hasOrderByTrial(rest, next.value)
   })
 
-describe('the check that clients have seen one order', () => {
+describe('the linearizability check', () => {
   it('finds a write that took effect twice, before and after its acknowledgement', () => {
     assert.ok(!hasOrder(write('1', 0, 7), write('2', 10, 11), read('1', 30, 31)))
     // Both effects of the first write are before its acknowledgement.
@@ -37,12 +37,12 @@ describe('the check that clients have seen one order', () => {
     assert.ok(hasOrder(write('1', 0, 9), write('2', 1, 2), read('2', 3, 4), read('1', 5, 6)))
   })
 
-  it('knows that a key has no value before its first write', () => {
+  it('assumes that a key has no value before its first write', () => {
     assert.ok(hasOrder(read(null, 0, 1), write('1', 0, 2)))
     assert.ok(!hasOrder(write('1', 0, 1), read(null, 2, 3)))
   })
 
-  it('agrees with a trial of every order', () => {
+  it('agrees with a brute-force search of all orders', () => {
     const time = fc.integer({ min: 0, max: 12 })
     const access = fc.record({
       isWrite: fc.boolean(),

@@ -1,13 +1,13 @@
 """Asks several clusters the same lines at the same time. usage: lines-client.py CONF...
 
 A request is a line of JSON on stdin, a list of [line, names], where a line is what one types after `ceph` and names are
-of the formats that it is asked for. The answer is a line with a list for each cluster: for each line its answers, each
+of the formats that it is asked for. The reply is a line with a list for each cluster: for each line its replies, each
 [code, text, data] as librados gives them, that is before `ceph` makes output and exit code of them.
 
-Words of a line beside the command: `-i FILE` sends that file of the folder `lines`, or what an earlier `-o FILE` kept;
+Words of a line beside the command: `-i FILE` sends that file of the directory `lines`, or what an earlier `-o FILE` kept;
 `tell mon.a` and `daemon mon.a` ask one monitor, by message or by its admin socket. A line that begins with { is sent as
 it is. The arguments are typed by ceph_argparse, as `ceph` does it; obsolete commands, which `ceph` hides, are sent too.
-Where they do not fit, nothing is sent, and the code is null. A monitor that does not answer ends the program.
+Where they do not fit, nothing is sent, and the code is null. A monitor that does not reply ends the program.
 """
 import contextlib
 import errno

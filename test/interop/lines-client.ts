@@ -15,7 +15,7 @@ export type LineFormat = 'plain' | 'json' | 'xml'
 export type LineAnswer = readonly [code: number | null, text: string, data: string]
 
 export interface LinesClient {
-  /** Returns, for each cluster and each line, one answer per format. A line that changes something is sent only once. */
+  /** Returns, for each cluster and each line, one reply per format. A line that changes something is sent only once. */
   readonly ask: (
     lines: readonly (readonly [line: string, formats: readonly LineFormat[]])[],
   ) => Promise<readonly (readonly (readonly LineAnswer[])[])[]>

@@ -126,7 +126,7 @@ describe('membership of a quorum of ours', () => {
   })
 })
 
-describe('a second monitor that is made like the first, with the same ceph.conf', () => {
+describe('a second monitor that is created like the first, with the same ceph.conf', () => {
   let quorum: Watched
 
   before(async function () {
@@ -138,7 +138,7 @@ describe('a second monitor that is made like the first, with the same ceph.conf'
   after(() => endAll(quorum, ['a']))
 
   for (const made of ['ours', 'real'] as const)
-    it(`creates no cluster of its own while the first is stopped, if its folder was made by ${made}`, async () => {
+    it(`creates no cluster of its own while the first is stopped, if its directory was created by ${made}`, async () => {
       const run = (as: typeof made, ...args: readonly string[]) => {
         const common = ['-c', quorum.cluster.conf, '-i', `by-${made}`]
         const [program] = quorum.cluster.program('a', as)

@@ -144,7 +144,7 @@ describe('the messenger and real 16.2.15 programs', () => {
     await until(() => own.of('AuthAttemptClosed').length > 0, 'the end of the attempt')
   })
 
-  it('a legacy client is dropped, and the log says why', async () => {
+  it('a legacy client is dropped, and the log reports why', async () => {
     const own = keep(await listeningPeer({ type: 'mon', num: 0n, silent: true }))
     const port = portOf(known(own.messenger.addrs[0], 'an address'))
     const cli = execFile('ceph', ['-c', mon.conf, '-m', `v1:127.0.0.1:${port}`, 'mon', 'stat'])

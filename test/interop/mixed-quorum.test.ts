@@ -30,7 +30,7 @@ const withoutSetting = ({ conf }: QuorumCluster, name: string): void => {
   writeFileSync(conf, lines.filter((line) => !line.startsWith(`${name.replaceAll('_', ' ')} =`)).join('\n'))
 }
 
-/** A session of client.admin that sends commands without waiting for their answers. */
+/** A session of client.admin that sends commands without waiting for their replies. */
 const legacyAdmin = async (cluster: QuorumCluster, port: number) => {
   const session = await LegacySession.open(port)
   const key = known(parseCryptoKey(cluster.ok(['auth', 'get-key', 'client.admin']).trim()), 'a key')
@@ -129,7 +129,7 @@ for (const [title, port, monitors] of ARRANGEMENTS)
     })
 
     if (ours > 0)
-      it('forwards more requests than its window holds, because the real leader answers its barriers', async () => {
+      it('forwards more requests than its window holds, because the real leader replies to its barriers', async () => {
         const { election_epoch: epoch } = await waitForQuorum(cluster)
         const addrs = Array.from(
           { length: 2 * MONITOR_LIMITS.forwardWindow },
@@ -146,7 +146,7 @@ for (const [title, port, monitors] of ARRANGEMENTS)
       })
 
     it('has the same bytes in every store, according to `mon scrub`', async () => {
-      // A commit between a request and its answer makes the leader start the scrub again.
+      // A commit between a request and its reply makes the leader start the scrub again.
       cluster.ok(['config', 'set', 'mon', 'mon_scrub_timeout', '10'])
       cluster.ok(['mon', 'scrub'])
       const scrubbed = (): string => cluster.ok(['log', 'last', '50', 'debug', 'cluster'])

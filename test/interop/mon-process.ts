@@ -1,6 +1,6 @@
 /**
  * Runs the monitors of a quorum as child processes in the foreground. They can be killed at any time, and are watched
- * until they end.
+ * until they exit.
  */
 import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
@@ -50,7 +50,7 @@ export class MonProcesses {
     await Promise.all(ends)
   }
 
-  /** Undefined while the monitor does not answer. */
+  /** Undefined while the monitor does not reply. */
   async status(name: string): Promise<MonStatus | undefined> {
     return this.isRunning(name) ? monStatus(this.cluster.adminSocket(name)) : undefined
   }

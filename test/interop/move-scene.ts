@@ -1,4 +1,4 @@
-/** The addresses of all monitors change at once. Runs in a network of its own; see move.test.ts. */
+/** The addresses of all monitors change at once. This scenario runs in its own network namespace; see move.test.ts. */
 import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 
-/** False without CAP_SYS_ADMIN, as for other users than root and in a plain container. */
+/** False without CAP_SYS_ADMIN, as for users other than root, and in a plain container. */
 export const haveNamespaces = (): boolean => {
   const isAllowed = spawnSync('unshare', ['--mount', '--net', 'true']).status === 0
   if (!isAllowed)

@@ -1,5 +1,5 @@
 /**
- * A monitor whose network fails and works again. TCP repeats a lost packet after ever longer times, and would notice late
+ * A monitor whose network fails and works again. TCP retransmits a lost packet with exponential backoff, and would notice late
  * that the network works.
  */
 import assert from 'node:assert/strict'
@@ -20,7 +20,7 @@ const START_MS_MAX = 20_000
 /** `unshare` with these options gives a program networks of its own, without privileges. */
 const ALONE = ['--map-root-user', '--net', '--mount']
 
-describe('a network that fails', () => {
+describe('a network outage', () => {
   let folder: string
   let network: ChildProcess | undefined
 

@@ -1,4 +1,4 @@
-/** Removes from the answers of two clusters what always differs between them, so that the rest can be compared. */
+/** Removes from the replies of two clusters what always differs between them, so that the rest can be compared. */
 
 const REPLACED: readonly (readonly [RegExp, string])[] = [
   [/\b(?!00000000-)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g, 'UUID'],
@@ -17,7 +17,7 @@ const REPLACED: readonly (readonly [RegExp, string])[] = [
   [/,"cmd\d+":\{"sig":\["mon","set-min-release",.*\}(?=\}\s*$)/g, ''],
 ]
 
-/** `folder` is the cluster's, which its answers may name. */
+/** `folder` is the cluster's, which its replies may name. */
 export const normalised = (text: string, folder: string): string =>
   REPLACED.reduce(
     (known, [pattern, name]) => known.replaceAll(pattern, name),

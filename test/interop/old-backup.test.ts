@@ -1,6 +1,6 @@
 /**
- * The only monitor starts again from an old copy of its folder while the OSDs run. They obey its osdmap as soon as that is newer
- * than theirs, and delete the pools that it lacks. So it must not make new ones.
+ * The only monitor starts again from an old copy of its directory while the OSDs run. The OSDs adopt its osdmap as soon as it is newer than
+ * theirs, and delete the pools that it lacks. So the monitor must not commit new osdmaps.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -50,7 +50,7 @@ describe('a monitor that starts from an old backup', () => {
     cluster.stop()
   })
 
-  it('changes no osdmap, says why, and the OSD keeps the pools that it does not know', async () => {
+  it('changes no osdmap and reports why, and the OSD keeps the pools that the monitor does not know', async () => {
     await createPool('older')
     const [folder, copy] = [cluster.dataFolder('a'), `${cluster.folder}/copy`]
     cluster.kill('a')
@@ -70,7 +70,7 @@ describe('a monitor that starts from an old backup', () => {
     assert.equal(groups(), 2 * GROUPS)
   })
 
-  it('lets the OSD delete them once it is told to accept that', async () => {
+  it('lets the OSD delete these pools once the operator accepts the loss', async () => {
     cluster.ok(['config', 'set', 'mon', 'monclave_accept_older_osdmap', '0'])
     const change = (): boolean => {
       for (const flag of ['set', 'unset']) cluster.ok(['osd', flag, 'noout'])

@@ -1,6 +1,6 @@
 /**
- * Runs the commands of docs/operating.md on a quorum of three on this machine. Everything is in one folder: it contains
- * /etc and /var, `systemctl` is a script that starts what the units say, and the page's example addresses are replaced by
+ * Runs the commands of docs/operating.md on a quorum of three on this machine. Everything is in one directory: it contains
+ * /etc and /var, `systemctl` is a script that starts what the units specify, and the page's example addresses are replaced by
  * ports of this machine.
  */
 import assert from 'node:assert/strict'
@@ -185,7 +185,7 @@ describe('the commands of docs/operating.md', () => {
     rmSync(root, { recursive: true })
   })
 
-  it('replace a real monitor with one of ours, and tell it from the others', async () => {
+  it('replace a real monitor with one of ours, and distinguish it from the others', async () => {
     assert.equal(isOurs('a'), false)
     follow(REPLACE, 0)
     await quorumOf([true, false, false])

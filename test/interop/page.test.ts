@@ -97,7 +97,7 @@ describe('the live page of a monitor', () => {
     assert.deepEqual(complaints, [])
   })
 
-  it('says when its own monitor does not answer', async () => {
+  it('shows when its own monitor does not reply', async () => {
     const page = await browser!.newPage()
     await page.goto(PAGE)
     await headline(page, 'in quorum')

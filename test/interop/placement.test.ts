@@ -121,7 +121,7 @@ describe('placements that match those of Ceph', () => {
       sameLines(ours, placementLines(theirs))
     })
 
-  it('at least a million in total', () => {
+  it('number at least a million in total', () => {
     for (const compare of notRun) compare()
     assert.ok(count >= 1_000_000, `${count} placements were compared`)
   })

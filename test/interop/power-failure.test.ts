@@ -1,5 +1,5 @@
 /**
- * All processes of a cluster end at the same moment, as when the power fails, and start again: the cluster works as before.
+ * All processes of a cluster die at the same moment, as when the power fails, and start again: the cluster works as before.
  * The OSDs keep their data on disk.
  */
 import assert from 'node:assert/strict'
@@ -102,12 +102,12 @@ describe('a whole cluster after a power failure', () => {
     checkData()
   })
 
-  it('does so when only the monitors were killed', async () => {
+  it('also recovers when only the monitors were killed', async () => {
     await fail(cluster.names, [])
     checkData()
   })
 
-  it('does so when a third of it was killed', async () => {
+  it('also recovers when one monitor and one OSD were killed', async () => {
     await fail(['a'], [['osd', '0']])
     checkData()
   })

@@ -2,7 +2,7 @@
 
 Connects COUNT times to each monitor whose admin socket is named: a client takes any monitor, so each connects until it
 has the one that it is for. Each line on stdin is a list of commands, in JSON; they are dealt out to the connections in
-turn and asked at once. The answer is a line with a list of monitor's number, command's number, code, output and text.
+turn and asked at once. The reply is a line with a list of monitor's number, command's number, code, output and text.
 """
 import json
 import os

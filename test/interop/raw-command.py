@@ -1,6 +1,6 @@
 """Sends commands to one monitor, as old clients do with all of them. usage: raw-command.py CONF ADMIN_SOCKET JSON...
 
-A client takes any monitor, so it connects until the one with that admin socket has its session. The answers are a list
+A client takes any monitor, so it connects until the one with that admin socket has its session. The replies are a list
 of JSON on stdout: code, text and data of each command, a character for each byte.
 """
 import json

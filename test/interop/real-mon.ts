@@ -1,4 +1,4 @@
-/** One real ceph-mon in a temporary folder, for tests that need a real peer. */
+/** One real ceph-mon in a temporary directory, for tests that need a real peer. */
 import { execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -15,7 +15,7 @@ const RECORDER_BYTES = 16 << 20
 describe('the recording of a cluster with an OSD and a manager', function () {
   this.timeout(600_000)
 
-  it('replays as recorded from every file on, and has none of their keys', async function () {
+  it('replays as recorded starting from any of its files, and contains none of the daemons’ keys', async function () {
     if (!haveCeph()) this.skip()
     const folder = mkdtempSync(join(tmpdir(), 'recording-'))
     const options = { monclave_recorder: folder, monclave_recorder_size: RECORDER_BYTES }

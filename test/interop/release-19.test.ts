@@ -2,7 +2,7 @@
  * Tests clusters of releases of which no programs are available, 17 and 19, with a monitor of the next release: the cluster
  * keeps its release, so that its own monitors could return.
  *
- * The real monitor takes over one of our folders. A new one of 20.2.4 cannot join a cluster whose monmap has no cipher policy: it
+ * The real monitor takes over one of our directories. A new one of 20.2.4 cannot join a cluster whose monmap has no cipher policy: it
  * compares the monmap with its own encoding, and probes again for ever.
  */
 import assert from 'node:assert/strict'

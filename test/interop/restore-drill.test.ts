@@ -1,6 +1,6 @@
 /**
- * The only monitor of a cluster with two OSDs and CephFS is lost. A seed draws what has changed since the backup, what is down,
- * what the operator types, and the order of the starts. The operator does what the plan and the health checks say, and then every
+ * The only monitor of a cluster with two OSDs and CephFS is lost. A seed selects what has changed since the backup, what is down,
+ * what the operator types, and the order of the starts. The operator does what the plan and the health checks advise, and then every
  * acknowledged object and file must be there.
  *
  * DRILL_SEEDS="1 2 3" runs these seeds with the oldest and the newest installed release of Ceph. DRILL_EPOCHS is the number
@@ -234,7 +234,7 @@ class Drill {
   }
 }
 
-describe('the drill of a restore', function () {
+describe('a restore drill', function () {
   this.timeout(4 * CLIENT_MS_MAX)
   for (const [which, index, usual] of [
     ['oldest', 0, '13 34'],

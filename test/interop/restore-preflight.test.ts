@@ -1,4 +1,7 @@
-/** `monclave restore` one step beside the documented path, with the backup and the vault of an earlier release. */
+/**
+ * Tests `monclave restore` in situations that deviate slightly from the documented procedure, with the backup and the vault of an earlier
+ * release.
+ */
 import assert from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -85,7 +88,7 @@ describe('monclave restore', () => {
   })
   afterEach(() => fs.rmSync(root, { recursive: true }))
 
-  it('restores that backup whole', async () => {
+  it('restores the backup of an earlier release completely', async () => {
     restore(0, at('backups'))
     const { osdmap, keys, values } = await restored()
     assert.deepEqual(
@@ -94,7 +97,7 @@ describe('monclave restore', () => {
     )
   })
 
-  it('restores that vault with every osdmap that it has, with any key of the file, and makes the parent directory', async () => {
+  it('restores the vault of an earlier release with all its osdmaps, with any key of the key file, and creates the parent directory', async () => {
     monclave(0, 'vault', 'key', at('keys'))
     fs.appendFileSync(at('keys'), fs.readFileSync(at('vault.key')))
     assert.match(restore(0, at('vault'), '--key', at('keys')), /the vault lacks the osdmaps before 3/)
@@ -104,7 +107,7 @@ describe('monclave restore', () => {
     assert.deepEqual(fs.readdirSync(at('mon')), ['a'])
   })
 
-  it('leaves a backup that is named by a link as it is, and keeps a data directory that is a link', () => {
+  it('leaves a backup behind a symbolic link unchanged, and keeps a data directory that is a symbolic link', () => {
     for (const name of ['mon', 'disk']) fs.mkdirSync(at(name))
     fs.symlinkSync(backup, at('latest'))
     fs.symlinkSync('../disk/a', at('mon/a'))
@@ -120,7 +123,7 @@ describe('monclave restore', () => {
     assert.match(restore(1, at('backups')), /has no backup of mon\.a of cluster 1111/)
   })
 
-  it('refuses while the store in place is open', async () => {
+  it('refuses while the existing store is open', async () => {
     fs.cpSync(backup, at('mon/a'), { recursive: true })
     await inScope(async ({ open }) => {
       await open(at('mon/a/store.db'), { readOnly: false })
@@ -128,7 +131,7 @@ describe('monclave restore', () => {
     })
   })
 
-  it('refuses while a monitor runs that only mon_host knows, and watches for it afterwards', async () => {
+  it('refuses while a monitor runs that only mon_host lists, and watches for that monitor afterwards', async () => {
     const server = createServer((socket) => socket.destroy()).listen(PORT, '127.0.0.1')
     await once(server, 'listening')
     try {
@@ -140,7 +143,7 @@ describe('monclave restore', () => {
     assert.ok((await restored()).values.get('monclave/lost-monitors')?.includes(`:${PORT}/`))
   })
 
-  it('gives no number twice, and warns of the newer store in place', async () => {
+  it('reuses no global id or fsmap epoch, and warns that the existing store is newer', async () => {
     restore(0, backup)
     const first = await restored()
     const said = restore(0, backup, '--accept-loss')
@@ -190,7 +193,7 @@ describe('monclave restore', () => {
     assert.match(restore(0, backup, '--accept-loss'), /made 2026-12-28T18:05:2/)
   })
 
-  it('takes a log that ends within a commit if the manifest proves that it was copied so', async () => {
+  it('accepts a write-ahead log that ends within a commit if the manifest proves that it was copied that way', async () => {
     await append(join(backup, 'store.db'))
     const log = filesOf(backup).findLast((name) => name.endsWith('.log')) ?? ''
     fs.truncateSync(join(backup, log), 200)
@@ -213,7 +216,7 @@ describe('monclave restore', () => {
     )
   })
 
-  it('has backups and vaults that were synced likewise', function () {
+  it('has sources that are durable too: backups and vault objects are synced in the same way', function () {
     if (spawnSync('strace', ['-V']).status !== 0) this.skip()
     const writer = join(import.meta.dirname, '../unit/backup/write-once.ts')
     const calls = syncsOf(at('calls'), [process.execPath, '--import=tsx', writer, backup, at('new')])
@@ -222,7 +225,7 @@ describe('monclave restore', () => {
     for (const parent of [root, at('new')]) assert.ok(calls.includes(`sync ${parent}`), parent)
   })
 
-  it('gives the directory to the owner of its parent, also if root has fetched the backup', () => {
+  it('makes the owner of the parent directory the owner of the data directory, even if root has fetched the backup', () => {
     fs.mkdirSync(at('mon'))
     if (process.getuid?.() === 0) fs.chownSync(at('mon'), 1234, 1234)
     restore(0, backup)

@@ -1,4 +1,4 @@
-/** The only monitor makes a backup, goes on, and is lost with its folder; `monclave restore` makes it again. */
+/** The only monitor creates a backup, keeps running, and is lost with its directory; `monclave restore` recreates it. */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, readdirSync, rmSync } from 'node:fs'
@@ -63,7 +63,7 @@ describe('a cluster that loses its only monitor', () => {
     assert.match(text, /^mon\.a can be reached: a backup is only for the loss of all monitors/)
   })
 
-  it('has everything again after `monclave restore` with a stopped OSD: the newer pool, and the object in it', async () => {
+  it('regains the newer pool and its object after `monclave restore` with a stopped OSD', async () => {
     const folder = cluster.dataFolder('a')
     cluster.kill('a')
     daemons.kill('osd', '0', 'SIGTERM')
@@ -102,7 +102,7 @@ describe('a cluster that loses its only monitor', () => {
     assert.equal((JSON.parse(status0) as { num_pgs: number }).num_pgs, 2 * GROUPS)
   })
 
-  it('keeps that OSD down after an override, when its epoch has been overtaken', async () => {
+  it('keeps an OSD with lost osdmaps down after an override, even when the new epochs have overtaken its own', async () => {
     cluster.kill('a')
     daemons.kill('osd', '0', 'SIGTERM')
     await daemons.ended('osd', '0')

@@ -10,7 +10,7 @@ export interface S3Access {
   readonly secret: string
 }
 
-/** The answer's body; rejects unless the request succeeds. */
+/** The reply's body; rejects unless the request succeeds. */
 export const askS3 = async (
   { url, key, secret }: S3Access,
   method: 'GET' | 'PUT',

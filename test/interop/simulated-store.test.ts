@@ -1,6 +1,6 @@
 /**
  * Ceph's own monitors continue a cluster from what simulated monitors of ours have left on their disks, after a power failure of
- * all. So the simulation also answers for the keys that only other programs read.
+ * all. So the simulation is also checked for the keys that only other programs read.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -57,7 +57,7 @@ describe('real monitors on the disks of simulated ones', () => {
 
   // The first value is the monmap, the second has all other maps.
   for (const version of [1n, 2n])
-    it(`finish a cluster whose power failed when the leader had committed version ${version}`, async () => {
+    it(`complete the creation of a cluster whose power failed when the leader had committed version ${version}`, async () => {
       const simulated = new Cluster({ size: 3, seed: 1, firstStore })
       for (const mon of simulated.mons) mon.start()
       await simulated.until(() => simulated.mon(0).state.paxos.stored.lastCommitted >= version)

@@ -42,14 +42,14 @@ describe('a cluster with simulated OSDs', () => {
     assert.equal((await cluster.simulation.start('osd.2', '3')).up, 12)
   })
 
-  it('fills a pool, and refuses what it does not know', async () => {
+  it('fills a pool, and refuses an amount that does not fit and an unknown host', async () => {
     await cluster.simulation.fill('data', '3T')
     await untilPgs(/3\.0 TiB data, 9\.0 TiB used/)
     await assert.rejects(cluster.simulation.fill('data', '101%'), /does not fit/)
     await assert.rejects(cluster.simulation.stop('host99'), /'host99' is neither a simulated OSD/)
   })
 
-  it('gives a client errors, also after its keys have rotated', async () => {
+  it('returns errors to a client’s requests to OSDs, also after the service keys have rotated', async () => {
     await until(
       'three keys have expired',
       () => performance.now() > startedMs + 4 * TICKET_SECONDS * 1000,

@@ -1,4 +1,4 @@
-/** Configurations of existing clusters that a monitor meets when it replaces one of Ceph's. */
+/** Configurations of existing clusters that a monitor encounters when it replaces one of Ceph's. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'

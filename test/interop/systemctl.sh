@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What docs/operating.md asks of systemctl, without systemd and in the folder $ROOT: a monitor is started as the unit in
+# What docs/operating.md asks of systemctl, without systemd and in the directory $ROOT: a monitor is started as the unit in
 # /etc/systemd/system says, else as the unit of Ceph's package does, by the user who runs this.
 set -euo pipefail
 [ "$1" != daemon-reload ] || exit 0

@@ -1,6 +1,6 @@
 /**
  * Tests tickets that are too old, tickets with which a client reconnects, and replayed handshakes, on one of our monitors
- * and one of Debian's at the same time, each with its own real client. Both must give the same answers.
+ * and one of Debian's at the same time, each with its own real client. Both must give the same replies.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -119,7 +119,7 @@ describe('tickets, compared with the real monitor', () => {
       const answered: string[] = []
       const reception = (client: SessionClient, i: number): readonly string[] =>
         receptionOf(client.log().slice(asleep[i]))
-      // A command sent before the client has checked its connection may still be answered over the old one.
+      // A command sent before the client has checked its connection may still get its reply over the old one.
       for (const client of clients) client.signal('SIGCONT')
       const isRefused = (): boolean =>
         clients.map(reception).every((lines) => lines.some((line) => line.startsWith('_finish_auth')))
@@ -254,7 +254,7 @@ describe('tickets, compared with the real monitor', () => {
 
 /**
  * Connects as a monitor, with the key that all monitors share. Returns the two parts that were sent, and an alternative
- * to the second: the first authorizer again, which does not answer the challenge.
+ * to the second: the first authorizer again, which does not respond to the challenge.
  */
 const comeAsMonitor = async (
   cluster: QuorumCluster,

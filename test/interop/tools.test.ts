@@ -8,7 +8,7 @@ import { haveNamespaces } from './namespaces.ts'
 const MACHINE = join(import.meta.dirname, 'machine.sh')
 const NAMESPACES = ['--mount', '--net', '--pid', '--mount-proc', '--fork', '--kill-child']
 
-describe('a monitor is deployed as by', () => {
+describe('a monitor is deployed in the same way as by', () => {
   before(function () {
     if (!haveNamespaces()) this.skip()
   })

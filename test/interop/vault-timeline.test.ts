@@ -1,4 +1,7 @@
-/** A vault that fails from its start; and one that runs through a mistaken restore, and meets the monitor from before it again. */
+/**
+ * Tests a vault that fails from its start, and one that runs during a mistaken restore and later meets the monitor from before that
+ * restore.
+ */
 import assert from 'node:assert/strict'
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -33,7 +36,7 @@ describe('a vault that cannot write its first base', () => {
     cluster.stop()
   })
 
-  it('tells the cluster that it has started, and that it is up to date only once it is', async () => {
+  it('reports to the cluster that it has started, but not that it is up to date until it is', async () => {
     const reports = (): string => cluster.ok(['config-key', 'dump', 'monclave/vault/'])
     await until('the failure', () => vault.said().includes('cannot be written'), vault.said, 40_000)
     await until('the report of its start', () => /: "started \d{4}-/.test(reports()), reports, 40_000)
@@ -42,7 +45,7 @@ describe('a vault that cannot write its first base', () => {
   })
 })
 
-describe('a vault of a cluster that is set back by a restore', () => {
+describe('a vault of a cluster that is rolled back by a restore', () => {
   let cluster: QuorumCluster
   let vault: Vault
   let place: string
@@ -79,11 +82,11 @@ describe('a vault of a cluster that is set back by a restore', () => {
     cluster.stop()
   })
 
-  it('needed consent to replace the newer store', () => {
+  it('required confirmation to replace the newer store', () => {
     assert.match(plan, /^WARNING .* is \d+ commits newer than the backup[^]*add --accept-loss/m)
   })
 
-  it('lets no second vault into its directory', () => {
+  it('admits no second vault to its directory', () => {
     assert.match(monclave(1, ...vault.args), /another vault writes to/)
   })
 
@@ -105,7 +108,7 @@ describe('a vault of a cluster that is set back by a restore', () => {
     assert.deepEqual(readdirSync(place), before)
   })
 
-  it('brings back the timeline before the mistake, and follows the one that begins there', async () => {
+  it('restores the timeline before the mistake, and follows the new timeline that begins there', async () => {
     restore(0, place, '--key', vault.key, '--timeline', '1', '--yes', '--accept-loss')
     cluster.start('a')
     assert.deepEqual(ok('auth ls').match(/client\.(?:late|revoked|other)/g), ['client.late'])

@@ -10,7 +10,7 @@ import { firstPort } from './ports.ts'
 import { haveCeph } from './real-mon.ts'
 
 const SECRET = 'not-to-be-saved'
-/** That the monitor answers each to a key with `allow r` shows that they are reads. */
+/** That the monitor serves each to a key with `allow r` shows that they are reads. */
 const READS = [
   'mon_getmap',
   'osd getmap',

@@ -1,4 +1,4 @@
-/** Three OSDs, a manager, a metadata server with a file system, and clients that write all the time: what disasters happen to. */
+/** Three OSDs, a manager, a metadata server with a file system, and clients that write all the time: the cluster for tests of disasters. */
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'

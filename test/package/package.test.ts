@@ -104,7 +104,7 @@ describe('the package', function () {
     assert.match(stdout, /mon: 3 daemons, quorum a,b,c/)
   })
 
-  it('says where the project is', () => {
+  it('names the project’s repository', () => {
     const text = readFileSync(join(project, 'node_modules/monclave/package.json'), 'utf8')
     const { scripts, repository, homepage, bugs } = JSON.parse(text) as Readonly<Record<string, unknown>>
     // npm warns of scripts.
@@ -137,7 +137,7 @@ describe('the package', function () {
     )
   })
 
-  it('runs a cluster that the stock ceph reaches', async function () {
+  it('runs a cluster that the stock ceph client can connect to', async function () {
     if ((await run('sh', ['-c', 'command -v ceph || true'])).stdout === '') this.skip()
     assert.match(
       await inProject('npx', 'monclave', 'run', '--', 'ceph', '-s'),

@@ -7,12 +7,12 @@ import { KINDS } from '../../tools/mutant/kinds.ts'
 const mutants = KINDS.flatMap((kind) => kind.mutants)
 
 describe('the bugs of `make mutants`', () => {
-  it('each change a text that the source has', () => {
+  it('each replace a text that exists in the source', () => {
     const stale = mutants.filter(({ file, from }) => !readFileSync(`src/${file}`, 'utf8').includes(from))
     assert.deepEqual(stale, [])
   })
 
-  it('have different names, and finder.json has only those, with tests that exist', () => {
+  it('have distinct names, and finder.json lists only these names, with test files that exist', () => {
     const names = mutants.map(({ name }) => name)
     assert.equal(new Set(names).size, names.length)
     assert.deepEqual(

@@ -13,7 +13,7 @@ import {
 const sources = readSources()
 
 describe('the proofs', () => {
-  it('and their specifications are those that `make prove` last accepted', () => {
+  it('are unchanged, as are their specifications, since `make prove` last accepted them', () => {
     assert.ok(sources.has('MonLease.tla') && sources.has('MonRead.tla'))
     assert.deepEqual(
       hashesOf(sources),
@@ -33,7 +33,7 @@ describe('the proofs', () => {
     }
   })
 
-  it('take nothing for granted but their stated assumptions', () => {
+  it('assume nothing beyond their stated assumptions', () => {
     assert.deepEqual([...sources.values()].flatMap(unprovedIn), [])
   })
 

@@ -1,4 +1,7 @@
-/** What the leader of three does for one command: counted in a simulated quorum, and its system calls beside those of ceph-mon. */
+/**
+ * Counts the work that the leader of three monitors does for one command in a simulated quorum, and compares its system calls with those of
+ * ceph-mon.
+ */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'

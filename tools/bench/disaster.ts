@@ -6,12 +6,12 @@
  *     [--runs N]
  *
  * The OSDs, the clients and the manager are light ones (tools/light), which behave towards monitors like real ones. There are half as many
- * clients as OSDs unless N says otherwise. A row that is not over after --limit seconds, 1200 by default, is given up and
- * shows how far it came. The next rows are then left out, because they would begin with a broken cluster.
+ * clients as OSDs unless --clients is given. A row that is not over after --limit seconds, 1200 by default, is aborted and shows its
+ * progress. The next rows are then left out, because they would begin with a broken cluster.
  *
  * With --pools, that many pools of 8,192 placement groups are created after the first start.
  *
- * With --runs, the two kinds of monitors take that many turns, each with a new cluster; see runs.ts.
+ * With --runs, the two kinds of monitors alternate for that many runs, each with a new cluster; see runs.ts.
  */
 import { parseArgs } from 'node:util'
 import { Fleet } from '../light/fleet.ts'

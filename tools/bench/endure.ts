@@ -57,7 +57,7 @@ const THIRD = { every: 3, clientsToo: false } as const
 const CLIENTS = { every: 0, clientsToo: true } as const
 /** How long a power failure lasts. */
 const DARK_MS = 2000
-/** Until peers that were thought silent answer again. */
+/** Until peers that were thought silent reply again. */
 const SILENT_MS = 8000
 /** As long as no OSD is down, the disaster has not begun. An overloaded leader waits five minutes longer for beacons. */
 const LOSS_MS = 600_000
@@ -74,7 +74,7 @@ const startMonitors = async ({ cluster }: Scene): Promise<void> => {
   await Promise.all(cluster.names.map((name) => promisify(execFile)(...cluster.program(name))))
 }
 
-/** What the monitors answer; undefined while there is no quorum. */
+/** The monitors' reply; undefined while there is no quorum. */
 const answerTo = async ({ cluster }: Scene, words: readonly string[]): Promise<unknown> => {
   const args = ['-c', cluster.conf, '--connect-timeout', '5', ...words, '-f', 'json']
   try {
@@ -121,7 +121,7 @@ export const FIRST_START: Disaster = {
 
 export const POOL_PGS = 8192
 
-/** Not a disaster either. A pool has the flag `creating` until the primaries of all its placement groups have answered. */
+/** Not a disaster either. A pool has the flag `creating` until the primaries of all its PGs have replied. */
 export const poolCreation = (pools: number): Disaster => ({
   title: `${pools * POOL_PGS} placement groups are created`,
   restartsMonitors: false,

@@ -1,6 +1,6 @@
 /**
- * `make bench-library`: measures how long `startCluster` takes until its quorum answers, and `stop` until all monitors
- * have ended. The first cluster of a program needs new processes or threads; each later one reuses those of the one
+ * `make bench-library`: measures how long `startCluster` takes until its quorum replies, and `stop` until all monitors
+ * have exited. The first cluster of a program needs new processes or threads; each later one reuses those of the one
  * before.
  */
 import { now } from '../../src/node/os/clock.ts'

@@ -1,4 +1,4 @@
-/** What load.py measures: requests of one kind through librados. */
+/** Runs load.py, which measures requests of one kind through librados. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -21,7 +21,7 @@ export const rateText = ({ perSecond, p50Ms, p99Ms }: Pick<Load, 'perSecond' | '
 const LOADER = join(import.meta.dirname, 'load.py')
 
 /**
- * Runs load.py, which defines the names of `kind`; each client sends its next request when the last one is answered. The
+ * Runs load.py, which defines the names of `kind`; each client sends its next request when the last one has its reply. The
  * clients connect to `monitor` if given, otherwise to any monitor.
  */
 export const load = (

@@ -82,7 +82,7 @@ const writeMap = (count: number): string => {
 
 const milliseconds = (figure: number): Cell => ({ text: `${figure.toFixed(1)} ms`, figure })
 
-/** How long the answer to a command takes. */
+/** How long the reply to a command takes. */
 const commandRow = (title: string, kind = title, target = '<= 1 x'): Row => ({
   title,
   target,

@@ -1,4 +1,4 @@
-/** One outcome for several runs of a disaster. On a busy machine, single times differ by a quarter. */
+/** Combines several runs of a disaster into one outcome. On a busy machine, single times differ by a quarter. */
 import { known } from '../../src/base/assert.ts'
 import { medianBy } from '../harness/median.ts'
 import type { Outcome } from './endure.ts'

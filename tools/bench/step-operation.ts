@@ -1,4 +1,4 @@
-/** What operators do to a large cluster as a whole: the last rows of `make bench-steps`. */
+/** Operator commands that affect a whole large cluster: the last rows of `make bench-steps`. */
 import { crushMapBytes } from '../../src/map/crush/codec.ts'
 import { OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
 import { OSDS_PER_HOST, RACK_OSDS } from '../harness/simulated/large-cluster.ts'

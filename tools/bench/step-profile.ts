@@ -1,4 +1,4 @@
-/** Where single steps spent their time: a profile of a whole run, cut to the steps that are of interest. */
+/** Shows where single steps spent their time: a profile of a whole run, restricted to the steps of interest. */
 import type { Profiler } from 'node:inspector'
 import { Session } from 'node:inspector/promises'
 import { PerformanceObserver } from 'node:perf_hooks'

@@ -1,6 +1,6 @@
 /**
- * `make bench-steps`: plays disasters of a large cluster to a simulated quorum of three, and prints the longest steps of
- * each. While a monitor is in a step it answers nobody, and after a second of silence the others depose it. A step is measured
+ * `make bench-steps`: runs disasters of a large cluster against a simulated quorum of three, and prints the longest steps of
+ * each. While a monitor is in a step it handles no messages, and after a second of silence the others depose it. A step is measured
  * by the processor time of its thread. Stores are in memory; the messenger and the time slices of jobs are not measured.
  *
  *   npx tsx tools/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--pools 200]

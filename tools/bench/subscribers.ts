@@ -76,7 +76,7 @@ export const spreadMs = async (cluster: QuorumCluster, count: number): Promise<n
   const { epoch } = JSON.parse(cluster.ok(['osd', 'stat', '-f', 'json'])) as { readonly epoch: number }
   const what = new Map([['osdmap', { start: BigInt(epoch) + 1n, onetime: false }]])
   const subscribe = encodeMessage({ _tag: 'MMonSubscribe', what, hostname: 'bench' }, { tid: 0n })
-  // The monitor answers this after it has handled the subscription.
+  // The monitor replies to this after it has handled the subscription.
   const question = encodeMessage({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' }, { tid: 1n })
   const connections: number[] = []
   while (connections.length < count) {

@@ -61,7 +61,7 @@ const parts = await build({
     'src/library/map.ts',
     'src/library/monclave.ts',
   ],
-  // In the folder of the programs, so that paths relative to the source files are also valid in dist/.
+  // In the directory of the programs, so that paths relative to the source files are also valid in dist/.
   chunkNames: 'cli/[name]-[hash]',
   splitting: true,
   format: 'esm',

@@ -20,7 +20,7 @@ const TYPES = {
 }
 const COMMON = ['src', 'package.json', 'package-lock.json']
 
-// Folders are left out: programs that run in them, such as the model checker, add and remove files of their own.
+// Directories are left out: programs that run in them, such as the model checker, add and remove files of their own.
 const filesIn = (path) =>
   statSync(path).isDirectory()
     ? readdirSync(path, { recursive: true, withFileTypes: true })

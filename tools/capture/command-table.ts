@@ -7,7 +7,7 @@
  *
  * STORE.DB is the store of a monitor that was started once and stopped, without any manager. The tables in the repository
  * come from ceph-mon 16.2.15 (Debian 16.2.15+ds): a recorded mon-mon stream, a store, and a running monitor. Later releases
- * are marked by hand in the table of src/service/mgr/. command-table-20.json has the rows with which ceph-mon 20.2.4 answers
+ * are marked manually in the table of src/service/mgr/. command-table-20.json has the rows with which ceph-mon 20.2.4 replies to
  * `{"prefix": "get_command_descriptions"}`, those of the manager first.
  */
 import * as E from 'fp-ts/lib/Either.js'

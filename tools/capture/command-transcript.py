@@ -1,11 +1,11 @@
 #!/usr/bin/python3
-"""Runs the commands of a transcript against a running cluster and writes down what it answers.
+"""Runs the commands of a transcript against a running cluster and writes down its replies.
 
     tools/capture/command-transcript.py ceph.conf test/fixture/service/kv.json
 
 A transcript is {"origin", "steps": [{"cmd", "input"?, "code", "text", "data"}]}: each command is sent as it stands,
 without the checks that the `ceph` program makes first, in order, to a cluster that was just made. The transcripts in
-the repository were answered by ceph-mon 16.2.15 (Debian 16.2.15+ds).
+the repository were recorded from ceph-mon 16.2.15 (Debian 16.2.15+ds).
 """
 import json
 import sys

@@ -4,7 +4,7 @@
  *   node --import=tsx tools/capture/option-table.ts /path/to/ceph-mon.a.asok > src/config/options.json
  *
  * The table in the repository comes from ceph-mon 16.2.15 (Debian 16.2.15+ds). `config help` lists all options except the
- * debug levels of subsystems; those come from `config show` of a monitor that sets none of them. Ceph tells whether an
+ * debug levels of subsystems; those come from `config show` of a monitor that sets none of them. Ceph reveals whether an
  * option is observed only when it is set, so each option is set to its current value.
  */
 import { pipe } from 'fp-ts/lib/function.js'

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs the commands of an osdmap transcript against a running cluster and writes down what it answers.
+"""Runs the commands of an osdmap transcript against a running cluster and writes down its replies.
 
     tools/capture/osdmap-transcript.py ceph.conf test/fixture/service/osdmap/weight-set.ndjson
 

@@ -1,6 +1,6 @@
 /**
- * Checks the folder rules of src/README.md: which folder may import which, no cycles, and no use of the operating system in
- * pure folders.
+ * Checks the directory rules of src/README.md: which directory may import which, no cycles, and no use of the operating system in
+ * pure directories.
  */
 const PURE = [
   'base',
@@ -23,7 +23,7 @@ const PURE_PATHS = [
   '^src/store/(changes|disk|key|long-range|transaction|unread|view)[.]ts$',
 ]
 
-// What each folder may import besides itself and base/; node/ and the folders after it may import all of these.
+// What each directory may import besides itself and base/; node/ and the directories after it may import all of these.
 const MAY_IMPORT = {
   base: [],
   codec: [],

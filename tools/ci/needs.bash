@@ -1,4 +1,4 @@
-# Sourced by the other scripts in this folder: what the tests need besides Node.js, and whether it is installed.
+# Sourced by the other scripts in this directory: what the tests need besides Node.js, and whether it is installed.
 # shellcheck disable=SC2034
 
 CEPH_RELEASE=16.2
@@ -25,7 +25,7 @@ have_watch_programs() {
   for program in "${WATCH_PROGRAMS[@]}"; do command -v "$program" >/dev/null || return 1; done
 }
 
-# Creates a folder with the programs of each newer release, and prints a line for each release that is not available.
+# Creates a directory with the programs of each newer release, and prints a line for each release that is not available.
 make_newer_ceph() {
   local suite said
   for suite in "${NEWER_SUITES[@]}"; do

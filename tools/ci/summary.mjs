@@ -5,7 +5,7 @@
  *   record FILE CODE     completes the results of a step that has ended
  *   skip FILE WHY        records a step that could not run
  *   note FILE LINES      records lines that are printed before the total, and are not counted
- *   sum FOLDER           prints what failed and what was skipped, then the total; sets the exit code
+ *   sum DIRECTORY        prints what failed and what was skipped, then the total; sets the exit code
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'

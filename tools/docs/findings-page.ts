@@ -1,4 +1,4 @@
-/** docs/findings.md, made of the comments with which the scripts in test/findings/ begin. */
+/** Generates docs/findings.md from the comments with which the scripts in test/findings/ begin. */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 

@@ -23,7 +23,7 @@ const resultsIn = (page: string): string => page.slice(page.indexOf('<!-- result
 interface Work {
   readonly part: string
   readonly works: string
-  /** Test files or folders of tests. */
+  /** Test files or directories of tests. */
   readonly shownBy: readonly string[]
 }
 

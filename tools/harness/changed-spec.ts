@@ -1,4 +1,4 @@
-/** The specification with a change that the code does not have. */
+/** A copy of the specification with a change that the code does not have. */
 import { ok } from 'node:assert/strict'
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

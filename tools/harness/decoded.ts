@@ -1,4 +1,4 @@
-/** Decoding in tests: the value, or a failed assertion that says what was wrong with the bytes. */
+/** Decoding in tests: the value, or a failed assertion that describes what was wrong with the bytes. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeDecodeError } from '../../src/codec/error.ts'

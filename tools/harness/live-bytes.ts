@@ -1,4 +1,4 @@
-/** What stays in memory: counted after a garbage collection, or found by following an object's fields. */
+/** Measures retained memory: it is counted after a garbage collection, or found by following an object's fields. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'

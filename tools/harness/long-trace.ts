@@ -4,7 +4,7 @@ import { join } from 'node:path'
 
 const RECORDED = join(import.meta.dirname, '..', '..', 'traces', 'leader-and-peon-killed')
 
-/** Writes traces with at least `eventsMin` events to a folder; returns the number of events. */
+/** Writes traces with at least `eventsMin` events to a directory; returns the number of events. */
 export const writeLongTrace = (folder: string, eventsMin: number): number => {
   const texts = readdirSync(RECORDED).map(
     (name) => [name, readFileSync(join(RECORDED, name), 'utf8')] as const,

@@ -1,4 +1,4 @@
-/** The item in the middle by its figure; of two in the middle, the higher one. */
+/** The item with the median value; of two middle items, the higher one. */
 import { known } from '../../src/base/assert.ts'
 
 export const medianBy = <A>(items: readonly A[], figureOf: (item: A) => number): A =>

@@ -1,5 +1,5 @@
 /**
- * Messages recorded between Ceph 16.2.15 programs, for tests: whole streams in crc mode from the folder that
+ * Messages recorded between Ceph 16.2.15 programs, for tests: whole streams in crc mode from the directory that
  * CEPH_OBJECT_CORPUS names, split into messages by the frame list beside each stream.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
@@ -14,7 +14,7 @@ export interface RecordedMessage {
   readonly raw: RawMessage
 }
 
-/** Folder of the streams; undefined when the environment names no corpus. */
+/** Directory of the streams; undefined when the environment names no corpus. */
 export const wireFolder = (): string | undefined => {
   const corpus = process.env['CEPH_OBJECT_CORPUS']
   return corpus === undefined || !existsSync(join(corpus, 'wire')) ? undefined : join(corpus, 'wire')

@@ -1,4 +1,4 @@
-/** What a test and the processes with its light daemons tell each other. */
+/** The messages between a test and the processes that run its light daemons. */
 import type { MOSDMap } from '../../src/message/osd-map.ts'
 
 export interface FleetPlan {
@@ -18,7 +18,7 @@ export interface FleetPlan {
 export type FleetOrder =
   /** Every OSD, every second, every third, …, or none for 0. The manager goes with every OSD. */
   | { readonly _tag: 'Start' | 'Kill'; readonly every: number; readonly clientsToo: boolean }
-  /** Each OSD finds that this many others are silent. They answer again after `forMs`. */
+  /** Each OSD finds that this many others are silent. They reply again after `forMs`. */
   | { readonly _tag: 'LosePeers'; readonly peers: number; readonly forMs: number }
   /** Osdmaps that an OSD of another process has received: OSDs share them. */
   | { readonly _tag: 'Maps'; readonly message: MOSDMap }

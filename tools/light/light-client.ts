@@ -1,6 +1,6 @@
 /**
  * A client that does what librados does when a program opens a cluster: it logs in, fetches the maps, and asks for the newest
- * epoch, which only a monitor in a quorum answers. It does the last again in every new session.
+ * epoch, which only a monitor in a quorum provides. It repeats that request in every new session.
  */
 import type { EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
@@ -21,7 +21,7 @@ export class LightClient {
     this.monitors = monitors
   }
 
-  /** Whether a monitor has answered in this session. */
+  /** Whether a monitor has replied in this session. */
   get isServed(): boolean {
     return this.hasMap && this.hasAnswer && this.link?.isConnected === true
   }

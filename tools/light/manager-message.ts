@@ -1,4 +1,4 @@
-/** What a manager tells the monitors, of the size that a real one's has. */
+/** The messages that a light manager sends to the monitors, with the sizes of a real manager's. */
 import { encoded } from '../../src/codec/writer.ts'
 import type { ModuleInfo, ModuleOption } from '../../src/map/mgr-map/module-info.ts'
 import {

@@ -90,7 +90,7 @@ const story = (messages: readonly Message[]): readonly string[] => {
     (text, i) =>
       // The client inside the OSD asks again when another epoch arrives before its first complete map.
       text !== rest[i - 1] &&
-      // A timer asks for a new map if the answer to the boot takes longer than a second.
+      // A timer asks for a new map if the reply to the boot takes longer than a second.
       !(text === NEXT_MAP && rest[i - 1] === 'MOSDBoot'),
   )
   return [...once, ...logged.map(({ msg }) => `logs: ${msg.replace(/e\d+/g, 'eN')}`)]

@@ -1,6 +1,6 @@
 /**
- * The process behind recording.ts. usage: recording-proxy.ts PORT TARGET FOLDER. Forwards connections from PORT to TARGET,
- * both on loopback, and appends what each connecting side sends to a file of its own in FOLDER. Any message to it cuts all
+ * The process behind recording.ts. usage: recording-proxy.ts PORT TARGET DIR. Forwards connections from PORT to TARGET,
+ * both on loopback, and appends what each connecting side sends to a file of its own in DIR. Any message to it cuts all
  * connections.
  */
 import { appendFileSync } from 'node:fs'

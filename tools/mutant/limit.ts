@@ -1,4 +1,4 @@
-/** Bugs around the core, at limits and in an operator's procedures. Each was in a release, and stopped or misled a cluster. */
+/** Bugs outside the core, at limits and in an operator's procedures. Each was in a release, and stopped or misled a cluster. */
 import { inFile, type MutantKind, world } from './mutant.ts'
 
 export const LIMITS: MutantKind = {

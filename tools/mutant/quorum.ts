@@ -1,4 +1,4 @@
-/** Bugs of elections, Paxos, what joins the two, changing monmaps and repeated requests. */
+/** Bugs of elections, Paxos, the code that connects the two, changing monmaps and repeated requests. */
 import { inFile, type MutantKind, world } from './mutant.ts'
 
 const bootstrap = inFile('monitor/quorum/bootstrap.ts')

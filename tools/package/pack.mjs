@@ -49,7 +49,7 @@ const git = (...args) => {
   }
 }
 
-/** Empty when there is none; a folder inside another project's checkout has not the address of that project. */
+/** Empty when there is none; a directory inside another project's checkout does not have the address of that project. */
 const origin = () => {
   const top = git('rev-parse', '--show-toplevel')
   return top !== '' && realpathSync(top) === realpathSync('.') ? git('remote', 'get-url', 'origin') : ''

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Runs a program on a host of its own: network, mounts and processes. `/etc/ceph` and `/run/ceph` begin empty,
 # and end with the program, like all processes that it leaves behind.
-# usage: unshare --net --mount --pid --fork --mount-proc alone.sh FOLDER COMMAND...
+# usage: unshare --net --mount --pid --fork --mount-proc alone.sh DIRECTORY COMMAND...
 set -e
 folder=$1
 shift

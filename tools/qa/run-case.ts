@@ -1,4 +1,4 @@
-/** Runs one case with a given monitor on a host of its own, and tells how it ended. */
+/** Runs one case with a given monitor on a host of its own, and reports its outcome. */
 import { spawn } from 'node:child_process'
 import {
   chmodSync,
@@ -25,7 +25,7 @@ const MONITOR: Readonly<Record<Implementation, string>> = {
   ours: resolve(import.meta.dirname, '../../bin/ceph-mon'),
   real: '/usr/bin/ceph-mon',
 }
-/** Where Debian has Ceph's plugins, which the scripts expect in one folder. */
+/** Where Debian has Ceph's plugins, which the scripts expect in one directory. */
 const LIBRARIES = '/usr/lib/x86_64-linux-gnu'
 const PLUGINS = ['ceph/erasure-code', 'rados-classes']
 const SPACES = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child']
@@ -37,7 +37,7 @@ const link = (folder: string, name: string, program: string): void => {
   symlinkSync(program, join(folder, name))
 }
 
-/** The folder of a case: programs that come first in PATH, Ceph's plugins, and everything that the case writes. */
+/** The directory of a case: programs that come first in PATH, Ceph's plugins, and everything that the case writes. */
 const prepare = (folder: string, as: Implementation): void => {
   rmSync(folder, { recursive: true, force: true })
   const [bin, lib] = [join(folder, 'bin'), join(folder, 'lib')]

@@ -1,4 +1,4 @@
-/** The tables that `make qa` prints: every case, the sums by script folder, and why the others do not pass. */
+/** The tables that `make qa` prints: every case, the sums by script directory, and why the others do not pass. */
 import { aligned } from '../harness/aligned.ts'
 import type { QaCase } from './case.ts'
 import type { Result } from './run-case.ts'

@@ -16,7 +16,7 @@ const RECORDER_BYTES = 4 << 20
 const FAULTS_PER_RUN = 2
 const CLIENTS = 3
 const VALUE_BYTES_MAX = 16_000
-/** Answered before each fault and after the last, however slow the machine is. */
+/** Requests that get their reply before each fault and after the last, however slow the machine is. */
 const COMMANDS_BETWEEN = 100
 
 type Fault = (cluster: Cluster, victim: string, pause: () => Promise<void>) => Promise<void>

@@ -3,7 +3,8 @@
  *
  *   npx tsx tools/replay/main.ts [--runs 100] [--seed 1]
  *
- * A seed chooses faults and commands; what the processes make of them differs every time. The recording of a run that fails is kept.
+ * A seed chooses faults and commands; the resulting behaviour of the processes differs every time. The recording of a run that fails is
+ * kept.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

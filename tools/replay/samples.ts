@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Reader } from '../../src/codec/reader.ts'
 
-/** With these, Node.js lists its compiled and interpreted functions in `jit-PID.dump` in its working folder. */
+/** With these, Node.js lists its compiled and interpreted functions in `jit-PID.dump` in its working directory. */
 export const NODE_OPTIONS = '--perf-prof --interpreted-frames-native-stack'
 
 /** For each second of processor time; a prime, so that the samples do not keep step with a timer. */
@@ -120,7 +120,7 @@ const filesByLine = (isRecording: boolean): readonly string[] => {
   return files
 }
 
-/** Samples all threads of the processes for `seconds`, also in the kernel. `folder` is their working folder. Errors: those of `perf`. */
+/** Samples all threads of the processes for `seconds`, also in the kernel. `folder` is their working directory. Errors: those of `perf`. */
 export const record = async (pids: readonly string[], seconds: number, folder: string): Promise<void> => {
   const args = `record -q -N -B -g -k monotonic -e cpu-clock -F ${SAMPLES_PER_SECOND} -p ${pids.join()} -o perf.data sleep ${seconds}`
   const perf = spawn('perf', args.split(' '), { cwd: folder, stdio: 'inherit' })

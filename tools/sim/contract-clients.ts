@@ -70,7 +70,7 @@ export class ContractClients {
     this.follow()
   }
 
-  /** When the faults have ended: every request is answered, and the history with a last read of everything is linearizable. */
+  /** When the faults have ended: every request gets a reply, and the history with a last read of everything is linearizable. */
   async check(name: string): Promise<void> {
     const { topics } = this.workload
     const drain = (): Promise<void> =>

@@ -1,5 +1,5 @@
 /**
- * The limits and rare branches that a run has reached. A simulation that finds nothing shows little unless it has been there, so
+ * The limits and rare branches that a run has reached. A simulation that finds nothing shows little unless it has reached them, so
  * `make sim` lists those that none of its runs has reached.
  */
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'

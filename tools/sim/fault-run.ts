@@ -1,6 +1,6 @@
 /**
  * A cluster under random faults, while clients write and read. Every read that starts after a write was acknowledged must find
- * that write, on any monitor, unless a lease of Ceph's rule has outlasted an election there. No step may break a rule of rule/.
+ * that write, on any monitor, unless a lease of Ceph's rule has outlasted an election there. No step may violate an invariant of rule/.
  */
 import assert from 'node:assert/strict'
 import { known } from '../../src/base/assert.ts'
@@ -29,7 +29,7 @@ import type { World } from './world.ts'
 const TURN_MS = 10
 /** The longest write of a disk when the faults have ended. */
 const SOUND_WRITE_MS = 60
-/** A healthy majority must answer so many writes, one after another, in this time. */
+/** A healthy majority must acknowledge so many writes, one after another, in this time. */
 const LIVE = { writes: 10, ms: 180_000 }
 /** Times of day are whole milliseconds. */
 const ROUNDING_MS = 2

@@ -1,4 +1,4 @@
-/** What can happen to a simulated cluster, and what its operator can do. */
+/** The faults that can happen to a simulated cluster, and the actions of its operator. */
 import assert from 'node:assert/strict'
 import { known } from '../../src/base/assert.ts'
 import { rank as toRank } from '../../src/base/brand.ts'

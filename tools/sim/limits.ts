@@ -1,6 +1,6 @@
 /**
- * Each seed makes some limits very small, so that a run of seconds meets what production meets once a year. A drawn limit is raised
- * until the relations of src/node/limits.ts hold.
+ * Each seed makes some limits very small, so that a run of seconds reaches situations that production reaches once a year. A randomly
+ * chosen limit is raised until the relations of src/node/limits.ts hold.
  */
 import { brokenRelation, LIMITS, type Limits } from '../../src/node/limits.ts'
 import type { Random } from '../harness/random.ts'

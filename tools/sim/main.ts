@@ -4,7 +4,7 @@
  *   npx tsx tools/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N] [--limit SECONDS] [--log]
  *
  * With `--runs N` instead of the time, it ends after N seeds of each kind. Without `--seed` the seeds are new ones. A run that
- * takes longer than the limit is ended, and has failed. `--log` prints the options and limits of each run, and its monitors' logs.
+ * takes longer than the limit is killed, and counts as failed. `--log` prints the options and limits of each run, and its monitors' logs.
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'

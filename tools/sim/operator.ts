@@ -1,7 +1,7 @@
 /**
  * Disasters, and what docs/backup.md tells the operator to do after them. The decisions and the new store are those of `monclave recover`
- * and `restore`; their files and their questions to OSDs are left out. Afterwards the cluster must serve with all its monitors, and
- * each acknowledged write is there unless its loss was announced.
+ * and `restore`; their files and their queries to OSDs are left out. Afterwards the cluster must serve with all its monitors, and
+ * each acknowledged write must be present unless its loss was announced.
  */
 import assert from 'node:assert/strict'
 import { known } from '../../src/base/assert.ts'

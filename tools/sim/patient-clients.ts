@@ -1,6 +1,6 @@
 /**
- * Clients that behave like those of librados: a request without a reply is sent again, under its number and from the same address,
- * through another monitor until it is answered. They write and read a few keys again and again, and record a history that can be checked.
+ * Clients that behave like those of librados: a request without a reply is sent again, with the same tid and from the same address,
+ * through another monitor until it gets a reply. They write and read a few keys again and again, and record a history that can be checked.
  */
 import assert from 'node:assert/strict'
 import { conflicts } from '../harness/contract/linearizable.ts'
@@ -73,7 +73,7 @@ export class PatientClients {
     for (const { client } of this.patients) client.closeAll()
   }
 
-  /** What no quorum may answer: reads of a value that no client wrote, and those that no order of the writes explains. */
+  /** Replies that no quorum may give: reads of a value that no client wrote, and those that no order of the writes explains. */
   private checkHistory(): void {
     // A write that was never acknowledged may have been committed.
     const open = this.patients.flatMap(({ request }) =>

@@ -1,6 +1,7 @@
 /**
- * A client as that of librados: it sends a request again, under the same number, at one monitor after another until it has the
- * reply. A monitor does not always notice that it has left, a request may be late, and a reply may be lost with its connection.
+ * A client that behaves like librados: it resends a request, with the same tid, to one monitor after another until it has the
+ * reply. A monitor does not always notice that the client has disconnected, a request may be late, and a reply may be lost with its
+ * connection.
  */
 import { messageOf, outcomeIn } from '../harness/contract/message.ts'
 import type { Operation } from '../harness/contract/violation.ts'

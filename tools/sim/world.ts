@@ -1,6 +1,6 @@
 /**
- * The worlds of random runs. A kind of world leans on one subject, and its seed draws the rest: a run with a few kinds of faults
- * goes deeper than one with all of them. In `all` and `live` the seed draws from everything.
+ * The worlds of random runs. A kind of world focuses on one subject, and its seed chooses the rest: a run with a few kinds of faults
+ * goes deeper than one with all of them. In `all` and `live` the seed chooses from everything.
  */
 import { ELECTION_STRATEGY } from '../../src/map/mon-map/mon-map.ts'
 import { Random } from '../harness/random.ts'

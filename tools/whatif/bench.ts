@@ -4,7 +4,7 @@
  *
  *   npx tsx tools/whatif/bench.ts [--osds 4000] [--runs 3] [--keep DIRECTORY]
  *
- * The dumps in the directory of `--keep` are made once, and stay.
+ * The dumps in the directory of `--keep` are generated once, and kept.
  */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'

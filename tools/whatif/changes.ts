@@ -1,4 +1,4 @@
-/** Random changes for the judge: the words for `monclave whatif`, and how the same is done to the real cluster. */
+/** Random changes for the judge: the arguments for `monclave whatif`, and how the same is done to the real cluster. */
 import { join } from 'node:path'
 import type { Random } from '../harness/random.ts'
 import { until } from '../harness/real/daemons.ts'

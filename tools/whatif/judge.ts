@@ -1,5 +1,5 @@
 /**
- * `make whatif-judge`: predicts random changes with a read-only key, makes them in a cluster of Ceph's own daemons, and compares.
+ * `make whatif-judge`: predicts random changes with a read-only key, applies them to a cluster of Ceph's own daemons, and compares.
  * It fails if a placement or the number of inactive or undersized PGs differs, and prints the errors of objects and bytes.
  *
  *   npx tsx tools/whatif/judge.ts [--release 16|18|20] [--rounds N] [--first N] [--seed N] [--save DIRECTORY]

@@ -1,5 +1,5 @@
 /**
- * `make simulation-judge`: starts a cluster of Ceph's own daemons and a simulation like it, makes the same faults in both while
+ * `make simulation-judge`: starts a cluster of Ceph's own daemons and a simulation modelled on it, injects the same faults into both while
  * backfill is held and then running, and compares the state, the OSDs and the counts of each PG. It takes about ten minutes.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -73,7 +73,7 @@ describe('auth types of the object corpus', () => {
   })
 
   for (const [type, reencode] of Object.entries(TYPES))
-    it(`${type} is read whole and written to the same bytes`, () => {
+    it(`${type} is decoded completely and re-encoded to the same bytes`, () => {
       const blobs = blobsOf(type)
       assert(blobs.length > 0, 'no blobs')
       for (const { name, bytes } of blobs) {

@@ -6,7 +6,7 @@ import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-me
 import { RECORDED_SHA256 } from '../../unit/service/recorded-descriptions.ts'
 
 describe('command descriptions', () => {
-  it('equal the recorded answers', function () {
+  it('equal the recorded replies', function () {
     const folder = wireFolder()
     if (folder === undefined) this.skip()
     const answers = recordedMessages(folder).flatMap(({ raw }) => {

@@ -66,7 +66,7 @@ describe('recorded streams of 16.2.15', () => {
     }
   })
 
-  it('are all there', () => {
+  it('are all present', () => {
     assert(names.length >= STREAMS_MIN, `${names.length} streams, expected ${STREAMS_MIN}`)
   })
 

@@ -165,7 +165,7 @@ describe('recorded handshakes', () => {
       }
     })
 
-    it("give both secrets, and the connecting side's signature verifies with the session key", () => {
+    it("yield both secrets, and the connecting side's signature verifies with the session key", () => {
       const counted = { client: 0, mon: 0, none: 0 }
       for (const name of names) {
         const stream = readWireStream(name)

@@ -111,7 +111,7 @@ describe('the fields of MMonPaxos', function () {
       assert.deepEqual(filled(ourLines(), op), filled(recorded, op))
     })
 
-  it('that COMMIT sets are the same as recorded: a number after BEGIN, and none for a peon that catches up', () => {
+  it('that COMMIT sets are the same as recorded: a proposal number after BEGIN, and none for a peon that catches up', () => {
     const commits = ourLines().filter(({ op }) => op === 'COMMIT')
     assert.deepEqual(filled(commits, 'COMMIT'), filled(recorded, 'COMMIT'))
     assert.ok(recorded.some(({ op, pn, versions }) => op === 'COMMIT' && pn === 0n && versions.length === 6))

@@ -1,4 +1,4 @@
-/** Maps of release 20 as JSON, as its own programs print them. release-20.test.ts says where the corpus is. */
+/** Maps of release 20 as JSON, as its own programs print them. release-20.test.ts describes where the corpus is. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-/** Ceph's type names, as the corpus spells its folders, and their codecs. */
+/** Ceph's type names, as the corpus spells its directories, and their codecs. */
 import { decoded } from '../../../tools/harness/decoded.ts'
 import type { Reader } from '../../../src/codec/reader.ts'
 import * as addr from '../../../src/codec/type/entity-addr.ts'

@@ -150,7 +150,7 @@ describe(`the commands of ${PAGE}`, () => {
     assert.match(follow('monclave vault check'), /1 file systems/)
   })
 
-  it('bring back everything after all monitors and their folders are destroyed', async () => {
+  it('restore everything after all monitors and their directories are destroyed', async () => {
     ok('osd pool create photos 4')
     rados('put', 'cat', '-')
     for (const line of [
@@ -180,7 +180,7 @@ describe(`the commands of ${PAGE}`, () => {
     assert.deepEqual(instancesOf(cluster), instances)
   })
 
-  it('go on when two of three monitors are lost', async () => {
+  it('restore service when two of three monitors are lost', async () => {
     for (const name of ['b', 'c']) {
       cluster.makeFurther(name, 'ours')
       const [program, args] = cluster.program(name)
@@ -205,7 +205,7 @@ describe(`the commands of ${PAGE}`, () => {
     assert.deepEqual(instancesOf(cluster), instances)
   })
 
-  it('bring back a pool that was removed', () => {
+  it('restore a pool that was removed', () => {
     photosId = /^(\d+) photos$/m.exec(ok('osd lspools'))?.[1] ?? ''
     follow('ceph config set mon monclave_pool_trash')
     assert.ok(follow('ceph osd pool rm').includes(commandOf('ceph osd pool rename')))

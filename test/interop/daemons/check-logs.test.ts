@@ -43,7 +43,7 @@ for (const [at, release] of cephReleases().entries())
       assert.match(stdout, /values committed: [1-9]\d+\n[^]*\nconforms\n$/)
     })
 
-    it('refuses them with the file and the line when a peon accepts under another number', () => {
+    it('rejects the logs, naming file and line, when a peon accepts under another proposal number', () => {
       const [, file = ''] = logFiles(cluster)
       const lines = cluster.log('b').split('\n')
       const changed = lines.findIndex((line) => line.includes('accepting value for '))

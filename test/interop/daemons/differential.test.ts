@@ -1,4 +1,4 @@
-/** Our monitor beside each installed release of Ceph's: cases that random commands rarely reach, and a seed. */
+/** Compares our monitor with each installed release of Ceph's: cases that random commands rarely reach, and one seeded random sequence. */
 import assert from 'node:assert/strict'
 import { SINCE } from '../../../src/map/release-rule.ts'
 import { OSD_STEPS, OUTAGE, STRETCH_STEPS } from '../../../tools/differential/generate.ts'
@@ -19,7 +19,7 @@ const texts = (findings: readonly Finding[]): readonly string[] =>
   findings.map(({ kind, detail, steps }) => `${kind}: ${detail} ${JSON.stringify(steps.at(-1))}`)
 
 describe('the differential tester', () => {
-  it('excuses only differences that have a note in docs/divergence.md', () => {
+  it('tolerates only differences that have a note in docs/divergence.md', () => {
     const unlisted = [...REFUSALS, ...REWORDINGS, ...DIFFERENCES].filter(
       ({ file }) => !NOTES.some((note) => note.file === file),
     )

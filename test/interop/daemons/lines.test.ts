@@ -29,7 +29,7 @@ const SETTINGS = [
   '[client]',
   'admin socket =',
   'rados mon op timeout = 20',
-  // Ceph's client sometimes takes a keepalive that is answered at once for one that is 136 years late. It then connects
+  // Ceph's client sometimes takes a keepalive that is acknowledged at once for one that is 136 years late. It then connects
   // again and sends its command twice.
   'mon client ping timeout = 0',
 ]
@@ -115,7 +115,7 @@ describe('the list of command lines', () => {
   })
 })
 
-describe('answers to command lines, compared with those of Ceph', () => {
+describe('replies to command lines, compared with those of Ceph', () => {
   let clusters: readonly [real: QuorumCluster, ours: QuorumCluster]
   let client: LinesClient
 

@@ -78,7 +78,7 @@ describe('real managers with a quorum of ours', () => {
     writeFileSync(join(folder, 'counters', '__init__.py'), 'from .module import Module\n')
   }
 
-  /** Sends commands to a monitor, even those for a manager; returns the answers. */
+  /** Sends commands to a monitor, even those for a manager; returns the replies. */
   const raw = (mon: string, commands: readonly Readonly<Record<string, unknown>>[]): readonly RawAnswer[] => {
     const script = join(import.meta.dirname, '../raw-command.py')
     const texts = commands.map((command) => JSON.stringify(command))
@@ -132,8 +132,8 @@ describe('real managers with a quorum of ours', () => {
     assert.match(cluster.ok(['balancer', 'status']), /"active": true/)
   })
 
-  it('our monitors answer commands for the manager in the same way as a real one', async () => {
-    // The manager adds a warning to its answers until it has waited for OSDs.
+  it('our monitors reply to commands for the manager in the same way as a real one', async () => {
+    // The manager adds a warning to its replies until it has waited for OSDs.
     while (!cluster.ok(['osd', 'perf', '-f', 'json']).includes('"pg_ready":true'))
       await new Promise((wake) => setTimeout(wake, 300))
     const commands = [

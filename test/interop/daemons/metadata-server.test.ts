@@ -94,7 +94,7 @@ describe('real metadata servers with a quorum of ours', () => {
     assert.equal(through('/greeting'), 'hello')
   })
 
-  it('answer commands of clients', () => {
+  it('reply to commands of clients', () => {
     const sessions = JSON.parse(cluster.ok(['tell', 'mds.0', 'session', 'ls'])) as readonly unknown[]
     assert.equal(sessions.length, fuse === undefined ? 0 : 1)
   })

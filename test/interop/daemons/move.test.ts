@@ -1,4 +1,4 @@
-/** The machines of all monitors get other addresses at once, in a cluster whose daemons and clients go on running. */
+/** The machines of all monitors change their addresses at once, in a cluster whose daemons and clients keep running. */
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -10,7 +10,7 @@ import { haveCeph } from '../real-mon.ts'
 const ALONE = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc']
 
 describe('monitors whose machines have all moved @nightly', () => {
-  it('serve at their new addresses, list the OSDs that lack them, and take these along at a former one', async function () {
+  it('serve at their new addresses, list the OSDs that lack them, and pass them on to these OSDs at a former address', async function () {
     if (!haveCeph()) this.skip()
     if (spawnSync('unshare', [...ALONE, 'ip', 'link']).status !== 0) {
       console.log('      skipped: needs ip and the permission to create networks')

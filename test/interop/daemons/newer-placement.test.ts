@@ -1,6 +1,6 @@
 /**
- * Compares our results for random maps with those of the newest Ceph's own tools: where multi-step retry (MSR) rules put
- * a placement group, and how evenly the reads of pools are spread over their OSDs.
+ * Compares our results for random maps with those of the newest Ceph's own tools: where multi-step retry (MSR) rules place a PG, and how
+ * evenly the reads of pools are spread over their OSDs.
  */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -115,7 +115,7 @@ const balancesOf = (dump: string): readonly unknown[] =>
   )
 
 const newer = ({ version, programs }: CephRelease): void =>
-  void describe(`placements as the tools of ${version} make them`, () => {
+  void describe(`placements equal those that the tools of ${version} compute`, () => {
     let folder = ''
     before(() => {
       folder = mkdtempSync(join(tmpdir(), 'placement-'))
@@ -130,7 +130,7 @@ const newer = ({ version, programs }: CephRelease): void =>
       return path
     }
 
-    it('by multi-step retry (MSR) rules', () => {
+    it('for multi-step retry (MSR) rules', () => {
       for (let seed = 0; seed < MAPS; seed++) {
         const random = new Random(seed)
         const map = withMsrRules(randomCrushMap(random, 'straw2', TUNABLES_JEWEL))
@@ -157,7 +157,7 @@ const newer = ({ version, programs }: CephRelease): void =>
       }
     })
 
-    it('with the same read balance of each pool', () => {
+    it('in the read balance of each pool', () => {
       const found = Array.from({ length: 2 * MAPS }, (_, seed) => {
         const map = smallOsdMap(new Random(seed))
         const theirs = runProgram(programs, 'osdmaptool', [written(osdMapBytes(map)), '--dump', 'json'])

@@ -100,7 +100,7 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
     })
 
     it('has the same bytes in its store as the others, according to `mon scrub`', async () => {
-      // Longer than a monitor can be silent in the quorum: Ceph's leader mistakes a late answer for one to its next
+      // Longer than a monitor can be silent in the quorum: Ceph's leader mistakes a late reply for one to its next
       // request.
       cluster.ok(['config', 'set', 'mon', 'mon_scrub_timeout', '10'])
       cluster.ok(['mon', 'scrub'])
@@ -124,7 +124,7 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
 
     // Once for each release.
     if (place === 0)
-      it('can take over the data folder of a real monitor, which can then take it back', async () => {
+      it('can take over the data directory of a real monitor, which can then take it back', async () => {
         for (const as of ['ours', programs] as const) {
           cluster.kill('b', 'SIGTERM')
           await waitForQuorum(cluster, ['a', 'c'])

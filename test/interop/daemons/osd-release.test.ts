@@ -1,6 +1,6 @@
 /**
  * Tests real OSDs of several releases in a cluster that was raised from release 16 to 20. The release that the osdmap
- * requires decides which OSDs may boot, and the cluster log must say why the others may not.
+ * requires decides which OSDs may boot, and the cluster log must explain why the others may not.
  */
 import assert from 'node:assert/strict'
 import { type CephRelease, cephReleases } from '../../../tools/harness/real/ceph-release.ts'

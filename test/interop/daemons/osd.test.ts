@@ -67,7 +67,7 @@ describe('a real ceph-osd with a quorum of ours', () => {
     assert.match(cluster.ok(['osd', 'tree']), /\n 0 +\S+ +\S+ +osd\.0 +up +1\.00000 +1\.00000/)
   })
 
-  it('creates the placement groups of a new pool, and serves clients', () => {
+  it('creates the PGs of a new pool, and serves clients', () => {
     cluster.ok(['osd', 'pool', 'create', 'data', '8'])
     rados(['put', 'greeting', '-'], 'hello')
     assert.equal(rados(['get', 'greeting', '-']), 'hello')

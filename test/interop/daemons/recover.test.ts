@@ -1,4 +1,4 @@
-/** Two monitors of three are lost, and `monclave recover` lets the third go on. */
+/** Two of three monitors are lost, and `monclave recover` lets the third continue alone. */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../../../tools/harness/real/daemons.ts'
@@ -40,7 +40,7 @@ describe('monclave recover with one of three monitors', () => {
     assert.match(recover(1, 'a', '--yes'), /in a quorum|a majority is left/)
   })
 
-  it('refuses while a monitor only hangs, and while a majority is left', async () => {
+  it('refuses while a monitor merely hangs, and while a majority is left', async () => {
     cluster.ok(['config-key', 'set', 'last', 'acknowledged'])
     cluster.kill('b', 'SIGSTOP')
     await untilState('c', /probing|electing/)
@@ -57,11 +57,11 @@ describe('monclave recover with one of three monitors', () => {
     )
   })
 
-  it('needs no --lost for two of three that do not run, as in earlier versions', () => {
+  it('needs no --lost for two of three monitors that are not running, as in earlier versions', () => {
     assert.match(recover(0, 'c', '--accept-loss'), /Nothing has been changed/)
   })
 
-  it('says its plan first, and then makes a quorum of one with every acknowledged write', () => {
+  it('prints its plan first, and then forms a quorum of one with every acknowledged write', () => {
     // mon.b hung, and how long mon.c waited for it depends on the machine's load.
     assert.match(
       recover(0, 'c', '--accept-loss', '--lost', 'a', 'b'),
@@ -124,7 +124,7 @@ describe('monclave recover after two of three monitors were killed under load', 
     }
   }
 
-  it('loses no acknowledged write, whichever is left', async function () {
+  it('loses no acknowledged write, whichever monitor survives', async function () {
     if (!haveCeph()) this.skip()
     const times: number[] = []
     for (let seed = 0; seed < ROUNDS; seed++) {
@@ -176,7 +176,7 @@ describe('monclave recover with two of five monitors', () => {
   })
 })
 
-describe('monclave recover with a monitor that the others went on without', () => {
+describe('monclave recover with a monitor that was not in the last quorum', () => {
   let cluster: QuorumCluster
   const refusal = (): string =>
     monclave(1, 'recover', '--id', 'c', '-c', cluster.conf, '--yes', '--lost', 'a', 'b')
@@ -202,7 +202,7 @@ describe('monclave recover with a monitor that the others went on without', () =
     assert.match(refusal(), /on without it\. .*add --accept-loss/)
   })
 
-  it('refuses the monitor that has left, which lacks later writes', () => {
+  it('refuses the monitor that has left the quorum, which lacks later writes', () => {
     cluster.ok(['config-key', 'set', 'earlier', 'yes'])
     cluster.ok(['--admin-daemon', cluster.adminSocket('c'), 'quorum', 'exit'])
     cluster.kill('c')

@@ -102,7 +102,7 @@ describe('a stretched cluster @nightly', () => {
         const before = words[1]?.startsWith('set') === true ? await monmapEpoch() : undefined
         const { code, stdout, stderr } = await ask(words)
         lines.push(comparable(`${words.join(' ')} -> ${code}\n${stdout}${stderr}`))
-        // Monitors answer before they propose a new monmap.
+        // Monitors reply before they propose a new monmap.
         while (code === 0 && before !== undefined && before === (await monmapEpoch())) await sleep(50)
       }
     }

@@ -89,7 +89,7 @@ describe('a cluster with three OSDs', () => {
     cluster.stop()
   })
 
-  it('trims its osdmaps although elections come in between', async () => {
+  it('trims its osdmaps despite intervening elections', async () => {
     for (let round = 0; round < 3; round++) {
       makeEpochs(4 * KEPT)
       for (const word of ['exit', 'enter']) ok(`--admin-daemon ${cluster.adminSocket('c')} quorum ${word}`)
@@ -97,7 +97,7 @@ describe('a cluster with three OSDs', () => {
     }
   })
 
-  it('names the stopped OSD that keeps them, in health, report and metrics, until it is back', async () => {
+  it('names the stopped OSD that prevents trimming, in health, report and metrics, until it is back', async () => {
     await stop('1')
     makeEpochs(10 * KEPT)
     const sentence = /osd\.1 is down and in/
@@ -112,7 +112,7 @@ describe('a cluster with three OSDs', () => {
     assert.doesNotMatch(await metrics(), /^monclave_osdmap_trim_held.* 1$/m)
   })
 
-  it('keeps a pool in the trash through a namesake, a restart of all OSDs and another leader', async () => {
+  it('keeps a pool in the trash across a new pool of the same name, a restart of all OSDs and a leader change', async () => {
     ok('config set mon monclave_pool_trash 3600')
     const { stderr } = cluster.ceph('osd pool rm photos photos --yes-i-really-really-mean-it'.split(' '))
     const trashed = /\.trash\.\d+\.photos/.exec(stderr)?.[0] ?? stderr

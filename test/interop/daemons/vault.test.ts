@@ -1,4 +1,4 @@
-/** All monitors and their folders are destroyed; `monclave restore` makes one from the vault and the running OSD. */
+/** All monitors and their directories are destroyed; `monclave restore` creates a monitor from the vault and the running OSD. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { cpSync, readdirSync, rmSync, truncateSync } from 'node:fs'
@@ -60,7 +60,7 @@ for (const [i, as] of (['ours', 'real'] as const).entries())
       await vault.catchUp()
     })
 
-    it('brings back keys, settings and file systems; the running OSD adds the pool that the vault has missed', () => {
+    it('restores keys, settings and file systems; the running OSD supplies the pool that the vault has missed', () => {
       vault.kill()
       ok('osd pool create newer 1')
       rados(['-p', 'newer', 'put', 'object', '-'], 'new')

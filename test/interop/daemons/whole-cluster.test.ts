@@ -27,7 +27,7 @@ describe('a whole cluster that one command starts', function () {
 
   const conf = (): string => join(folder, 'cluster', 'ceph.conf')
 
-  /** The command lines of all processes that name the cluster's folder. */
+  /** The command lines of all processes that name the cluster's directory. */
   const processes = (): readonly string[] =>
     readdirSync('/proc').flatMap((pid) => {
       if (!/^\d+$/.test(pid)) return []

@@ -1,4 +1,4 @@
-# Source: ceph src/vstart.sh. Three monitors run in the background, with all their files in one folder.
+# Source: ceph src/vstart.sh. Three monitors run in the background, with all their files in one directory.
 source "$(dirname "$0")/common.bash"
 mkdir -p /tmp/build/{out,dev} && cd /tmp/build
 cat >ceph.conf <<END

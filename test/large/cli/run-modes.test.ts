@@ -68,7 +68,7 @@ describe('monclave run for scripts', () => {
     }
   })
 
-  it('says that the command does not exist, as a shell does', () => {
+  it('reports a command that does not exist, as a shell does', () => {
     const { status, stderr } = monclave(['run', ...ONE, '--', 'no-such-command'])
     assert.equal(status, 127)
     assert.match(stderr, /^no-such-command cannot be started: .*No such file/m)
@@ -91,7 +91,7 @@ describe('monclave run for scripts', () => {
     const again = monclave(['run', '--detach', '--dir', cluster])
     assert.equal(again.status, 1)
     assert.match(again.stdout, /running already.*\nTo stop it: monclave stop --dir/)
-    // Clusters on one machine have monitors of the same name, and would remove each other's backups from one folder.
+    // Clusters on one machine have monitors of the same name, and would remove each other's backups from one directory.
     assert.equal(monclave(['ceph', '-d', cluster, 'tell', 'mon.a', 'backup']).status, 0)
     assert.equal(readdirSync(join(cluster, 'backup/mon.a')).length, 1)
     const pid = readFileSync(join(cluster, 'mon.a.pid'), 'utf8').trim()
@@ -133,7 +133,7 @@ describe('monclave run for scripts', () => {
     assert.throws(() => readFileSync(join(others, 'monclave.pid')), /ENOENT/)
   })
 
-  it('wait says at once what a cluster lacks that runs without its daemons', async () => {
+  it('wait reports at once what is missing in a cluster that runs without its daemons', async () => {
     const env = { ...process.env, PATH: folder }
     const running = spawn(process.execPath, ['bin/monclave', 'run', '--dir', cluster, '--osds', '1'], {
       env,
@@ -157,7 +157,7 @@ describe('monclave run for scripts', () => {
     assert.throws(() => process.kill(pid, 0), /ESRCH/)
   })
 
-  it('goes on when a shell ends that may have started it in the background', () => {
+  it('keeps running when a shell exits that may have started it in the background', () => {
     const waiting = [
       "sh -c 'monclave' 'run'",
       '/bin/sh -ec monclave run && true',
@@ -175,7 +175,7 @@ describe('monclave run for scripts', () => {
     assert.deepEqual(others.filter(isWaitingShell), [])
   })
 
-  it('wait says when there is no cluster', () => {
+  it('wait reports when there is no cluster', () => {
     const { status, stderr } = monclave(['wait', '--dir', join(folder, 'none'), '--timeout', '0'])
     assert.equal(status, 1)
     assert.match(stderr, /^no cluster is running in \S+ after 0 s; start one with: monclave run --dir/)

@@ -1,4 +1,4 @@
-/** What signals do to `monclave run -- COMMAND`. A terminal sends Ctrl-C to the process group, as these tests do. */
+/** Tests the effect of signals on `monclave run -- COMMAND`. A terminal sends Ctrl-C to the process group, as these tests do. */
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -79,7 +79,7 @@ describe('monclave run with a command', () => {
       ['the process group', -1],
       ['the launcher alone', 1],
     ] as const)
-      it(`lets it clean up after exactly one ${signal}, if that is sent to ${whom}`, async () => {
+      it(`lets the command clean up after exactly one ${signal}, if that is sent to ${whom}`, async () => {
         const { pids, ended } = await start(node(CLEANS_UP))
         process.kill(sign * launcher, signal)
         assert.deepEqual(await ended, { code: 5, lines: [signal, 'cleaned up p'] })

@@ -1,4 +1,4 @@
-/** Cases of docs/guarantees.md that random runs meet only now and then. */
+/** Cases of docs/guarantees.md that random runs rarely reach. */
 import assert from 'node:assert/strict'
 import { known } from '../../../src/base/assert.ts'
 import { withNonce } from '../../../src/codec/type/entity-addr.ts'
@@ -62,7 +62,7 @@ const valueOf = (quorum: SimulatedQuorum): string =>
   quorum.ask(0, { prefix: 'config-key get', key: 'k' }).data
 
 describe('writes that arrive together', () => {
-  it('do not bring a removed key back', () => {
+  it('do not resurrect a removed key', () => {
     const [add, ...commands] = ['add', 'rm', 'caps'].map((verb) => ({
       prefix: `auth ${verb}`,
       entity: 'client.x',
@@ -71,7 +71,7 @@ describe('writes that arrive together', () => {
     assert.deepEqual(together([add!], commands).codes, [0, -2])
   })
 
-  it('do not make a file system of a removed pool', () => {
+  it('do not create a file system on a removed pool', () => {
     const fsNew = { prefix: 'fs new', fs_name: 'f', metadata: 'm', data: 'p' }
     assert.deepEqual(together([create('m'), create('p')], [REMOVE_P, fsNew]).codes, [0, -2])
   })
@@ -80,7 +80,7 @@ describe('writes that arrive together', () => {
     assert.deepEqual(together([], [create('p', 8), create('q', 8)]).codes, [0, -34])
   })
 
-  it('use up no snapshot id for the removal of one that a removal has used up', () => {
+  it('consume no snapshot id to remove a snapshot whose id an earlier removal has consumed', () => {
     const op = (name: keyof typeof POOL_OP, snapId = 0): Fields => ({
       prefix: POOL_OP_PREFIX,
       op: POOL_OP[name],
@@ -126,7 +126,7 @@ describe('writes that arrive together', () => {
     assert.deepEqual([...last.state.services.osdmap.map.poolNames.values()], ['p300'])
   })
 
-  it('are named in the table of shared writes as they are in that of commands', () => {
+  it('have the same prefixes in the table of shared writes as in the command table', () => {
     const prefixes = monCommands(RELEASE.tentacle).map(({ signature }) => prefixOf(signature))
     assert.deepEqual(
       [...SHARING.keys()].filter((prefix) => !prefixes.includes(prefix)),
@@ -197,7 +197,7 @@ describe('a change of the monmap', () => {
     assert.deepEqual(client.answers(1n), [])
   })
 
-  it('leaves no stored scores of a removed rank to a monitor that restarts', () => {
+  it('leaves no stored connection scores of a removed rank for a restarted monitor to load', () => {
     const quorum = formed()
     quorum.crash(0)
     ask(quorum, 1, { prefix: 'mon rm', name: 'c' })
@@ -222,7 +222,7 @@ describe('a change of the monmap', () => {
 })
 
 describe('a client that moves to a monitor which is cut off', () => {
-  it('does not get its former options back', () => {
+  it('does not receive its outdated options again', () => {
     const quorum = formed()
     quorum.partition(2)
     ask(quorum, 0, { prefix: 'config set', who: 'client', name: 'rbd_cache', value: 'false' })
@@ -239,7 +239,7 @@ describe('a client that moves to a monitor which is cut off', () => {
 })
 
 describe('a majority of five monitors', () => {
-  it('serves although the lowest rank reaches only one of them', () => {
+  it('serves clients although the lowest rank reaches only one of them', () => {
     const quorum = formed({}, 5)
     quorum.crash(4)
     for (const other of [1, 2]) quorum.cutPair(0, other)
@@ -250,7 +250,7 @@ describe('a majority of five monitors', () => {
   })
 })
 
-describe('the checker of histories', () => {
+describe('the history checker', () => {
   it('allows an old value during a write, and not after it', () => {
     const write = { fields: set('k', 'v'), fromMs: 0, toMs: 2, outcome: '0 set k' }
     const read = {

@@ -91,7 +91,7 @@ describe('a program with a cluster in its threads', () => {
   }
 
   for (const last of ["process.kill(process.pid, 'SIGKILL')", 'process.exit()'])
-    it(`leaves no cluster folder behind after ${last}`, async () => {
+    it(`leaves no cluster directory behind after ${last}`, async () => {
       const { folder, ended } = await startProgram(last)
       await ended
       await until(() => !existsSync(folder), 'the end of its folder')

@@ -19,7 +19,7 @@ const writeFor = (quorum: SimulatedQuorum, totalMs: number): void => {
 
 const blocked = (quorum: SimulatedQuorum): number => quorum.mon(0).state.services.osdmap.map.blocklist.size
 
-describe('a leader that always has a proposal under way', () => {
+describe('a leader that always has a proposal in progress', () => {
   it('still does the periodic work of its services', () => {
     const quorum = busyQuorum(0)
     assert.equal(blocked(quorum), 1)
@@ -28,7 +28,7 @@ describe('a leader that always has a proposal under way', () => {
   })
 
   // Otherwise each of thousands of events would begin that work, and be put off with it.
-  it('waits for the disk in that work with one event, and handles all others meanwhile', () => {
+  it('delays only one event while that work waits for the disk, and handles all other events meanwhile', () => {
     const quorum = busyQuorum(Number.MIN_VALUE)
     const leader = quorum.mon(0)
     const { epoch } = leader.state.quorum

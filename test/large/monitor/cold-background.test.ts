@@ -22,7 +22,7 @@ describe('a scrub of data that is not in memory', () => {
     ['leader', 0],
     ['peon', 2],
   ] as const)
-    it(`holds up neither the commits nor the leases of a ${role}, and compares each key once`, () => {
+    it(`delays neither the commits nor the leases of a ${role}, and compares each key once`, () => {
       const quorum = new SimulatedQuorum({ ...COLD_SETTINGS, options: { mon_scrub_max_keys: '50' } })
       const lives = livesOf(quorum)
       start(quorum)

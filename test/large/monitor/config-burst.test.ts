@@ -16,7 +16,7 @@ const set = (osd: number, value: number) => ({
 
 type Commands = readonly Readonly<Record<string, unknown>>[]
 
-/** Sends all commands at once, in their order; gives their results. */
+/** Sends all commands at once, in their order; returns their results. */
 const resultsOf = (quorum: SimulatedQuorum, commands: Commands): readonly number[] => {
   const client = quorum.client(0)
   const { connection } = client
@@ -60,7 +60,7 @@ const valuesOf = (quorum: SimulatedQuorum): readonly string[] =>
 describe('when every OSD stores an option', () => {
   const OSDS = Array.from({ length: 1500 }, (_, osd) => osd)
 
-  it('few commits hold a version for each command, to which the database can be reset', () => {
+  it('a few commits hold one config version for each command, and the database can be reset to each', () => {
     const quorum = started()
     const first = quorum.mon(0).state.services.config.lastCommitted
     const commits = atOnce(
@@ -115,7 +115,7 @@ describe('when every OSD stores an option', () => {
       assert.ok(Math.max(...steps.map(({ length }) => length)) < OSDS.length / 4)
     })
 
-  it('two resets at once both end, and a reset of thousands of options is shown and undone whole', () => {
+  it('two concurrent resets both finish, and a reset of thousands of options is shown and undone completely', () => {
     const quorum = started()
     atOnce(
       quorum,
@@ -139,7 +139,7 @@ describe('when every OSD stores an option', () => {
     assert.deepEqual(valuesOf(quorum), all)
   })
 
-  it('more resets at once than jobs may run all end', () => {
+  it('all resets finish even if there are more of them than the limit of concurrent jobs', () => {
     const quorum = started()
     atOnce(
       quorum,
@@ -155,7 +155,7 @@ describe('when every OSD stores an option', () => {
     )
   })
 
-  it('commands about one option, and a reset, see what came before them', () => {
+  it('commands about one option, and a reset, see the effects of earlier commands', () => {
     const quorum = started()
     const first = Number(quorum.mon(0).state.services.config.lastCommitted)
     atOnce(quorum, [
@@ -170,7 +170,7 @@ describe('when every OSD stores an option', () => {
     assert.deepEqual(valuesOf(quorum), ['osd.0=1'])
   })
 
-  it('one more change does not read the others again', () => {
+  it('a further change does not re-read the other options', () => {
     const quorum = started()
     atOnce(
       quorum,
@@ -188,7 +188,7 @@ describe('when every OSD stores an option', () => {
 })
 
 describe('an option for each of a thousand hosts', () => {
-  it('is kept in the order in which a monitor that starts reads it, through changes and removals', () => {
+  it('stays in the order in which a restarted monitor would read it, across changes and removals', () => {
     const quorum = started()
     const hosts = Array.from({ length: 1000 }, (_, i) => `osd/host:h${(i * 7) % 1000}`)
     atOnce(

@@ -19,7 +19,7 @@ const crushOf = (quorum: SimulatedQuorum) => quorum.mon(0).state.services.osdmap
 describe('changes of a large CRUSH map', () => {
   afterEach(() => mock.restoreAll())
 
-  it('rebuild the trees of classes once, however many OSDs they name', () => {
+  it('rebuild the shadow trees of device classes once, however many OSDs they name', () => {
     const quorum = started(1)
     const before = crushOf(quorum)
     const made = mock.method(CrushDraft.prototype, 'putBucket')
@@ -41,7 +41,7 @@ describe('changes of a large CRUSH map', () => {
     assert.equal(raised.mock.callCount(), 0)
   })
 
-  it('have a step each, also if they have waited together to read', () => {
+  it('each take a separate step, even if they have waited together for a map version', () => {
     const quorum = started(3)
     const edits = mock.method(CrushDraft.prototype, 'done')
     let most = 0
@@ -67,7 +67,7 @@ describe('changes of a large CRUSH map', () => {
 })
 
 describe('a change that a CRUSH map cannot hold', () => {
-  it('is refused, and the changes that wait with it are made', () => {
+  it('is refused, and the other changes that wait with it are applied', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     const map = largeMap(16, 8)
     const typeNames = new Map([...map.crush.typeNames, [70_000, 'huge']])

@@ -1,4 +1,4 @@
-/** Commands that show the metadata of all OSDs. Counted are the entries that a step reads from the disk. */
+/** Commands that show the metadata of all OSDs. The tests count the entries that a step reads from the disk. */
 import assert from 'node:assert/strict'
 import { STEP_ITEMS_MAX } from '../../../src/base/work.ts'
 import { encodeStringMap } from '../../../src/codec/type/string-map.ts'
@@ -92,7 +92,7 @@ describe('the metadata of thousands of OSDs', () => {
     assert.equal(require().code, 0)
   })
 
-  it('is complete and in the order of the ids, although reads miss', () => {
+  it('is complete and in the order of the ids, although reads miss the cache', () => {
     const quorum = clusterOf(0.002)
     const expected = Array.from({ length: OSDS }, (_, id) => ({ id, ...fieldsOf(id) }))
     assert.deepEqual(outputOf(quorum, { prefix: 'osd metadata', format: 'json' }), expected)

@@ -23,7 +23,7 @@ const clusterOf = (osds: number): SimulatedQuorum => {
   return quorum
 }
 
-/** The answer to a command, and how many further steps have worked on it. */
+/** The reply to a command, and how many further steps have worked on it. */
 const inSteps = (
   quorum: SimulatedQuorum,
   fields: Readonly<Record<string, unknown>>,
@@ -50,7 +50,7 @@ describe('a long output', () => {
     ['table', /\| osd_info:osds:osdmap:uuid\[/g],
     ['table-kv', /key::osd_info:osds:osdmap:uuid\[/g],
   ] as const)
-    it(`is made in several steps in the format ${format}`, () => {
+    it(`is produced in several steps in the format ${format}`, () => {
       const { data, steps } = inSteps(clusterOf(500), { prefix: 'osd dump', format })
       const text = data.toString()
       assert.equal(text.match(pattern)?.length, 500)
@@ -58,7 +58,7 @@ describe('a long output', () => {
       assert.ok(data.length / steps < 300_000, `${data.length} bytes in ${steps} steps`)
     })
 
-  describe('of what a cluster has for each OSD or client', () => {
+  describe('with an entry for each OSD or client', () => {
     const COUNT = 2000
     let quorum: SimulatedQuorum
     before(() => {
@@ -83,7 +83,7 @@ describe('a long output', () => {
       [{ prefix: 'osd blocklist ls' }, /\| 10\.9\.0\.1:0\/\d+ /g],
       [{ prefix: 'log last', num: COUNT, channel: 'audit' }, /\| audit /g],
     ] as const)
-      it(`is made in several steps: ${fields.prefix}`, () => {
+      it(`is produced in several steps: ${fields.prefix}`, () => {
         const { data, steps } = inSteps(quorum, { ...fields, format: 'table' })
         assert.equal(data.toString().match(pattern)?.length, COUNT)
         assert.ok(steps > 0, `${steps} steps`)
@@ -120,7 +120,7 @@ describe('a long output', () => {
       ])
     })
 
-  it('of `ceph tell` is also made by a monitor that has no store yet, up to a limit', () => {
+  it('of `ceph tell` is also produced by a monitor that has no store yet, up to a limit', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     quorum.start(0)
     for (let i = 0; i < 500; i++) quorum.client(0)
@@ -177,7 +177,7 @@ describe('a long output', () => {
     assert.match(dump, /^\{"epoch":10,.*\}\n$/)
   })
 
-  it('is made in several steps, once for all who ask', () => {
+  it('is produced in several steps, once for all requesters', () => {
     const quorum = clusterOf(1000)
     const expected = formatJson(finished(osdMapDump(quorum.mon(0).state.services.osdmap.map)), true)
     pauseJobs(quorum)
@@ -193,7 +193,7 @@ describe('a long output', () => {
     assert.equal(quorum.mon(0).state.nextJob, nextJob + 1)
   })
 
-  it('is shared only with small requests; a large one waits where its bytes are counted', () => {
+  it('is shared only among small requests; a large request waits in a queue that counts its bytes', () => {
     const quorum = clusterOf(1000)
     const resume = pauseJobs(quorum)
     const client = quorum.client(0)
@@ -220,7 +220,7 @@ describe('a long output', () => {
     quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
   })
 
-  it('waits while too many others are under way, and a short one does not', () => {
+  it('waits while too many others are in progress, and a short output does not', () => {
     const quorum = clusterOf(1000)
     const client = quorum.client(0)
     const resume = pauseJobs(quorum)
@@ -245,7 +245,7 @@ describe('a long output', () => {
     assert.deepEqual(running, ['output', 'output', 'input'])
   })
 
-  it('is begun again if the store is replaced meanwhile', () => {
+  it('is restarted if the store is replaced meanwhile', () => {
     const quorum = clusterOf(1000)
     const mon = quorum.mon(0)
     pauseJobs(quorum)

@@ -21,7 +21,7 @@ const REQUESTS = 3 * WINDOW
 const isCommand = (message: Message): message is MForward =>
   message._tag === 'MForward' && message.embedded.message.type === MMonCommand.type
 
-/** A quorum, and the most forwarded requests that were ever on their way from the peon to its leader. */
+/** A quorum, and the highest number of forwarded requests that were in flight from the peon to its leader. */
 const watched = () => {
   const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
   quorum.startAll()
@@ -54,7 +54,7 @@ const watched = () => {
 }
 
 describe('a peon with thousands of requests for its leader', () => {
-  it('sends one window at a time, in their order, and all are answered', () => {
+  it('sends one window at a time, in their order, and all get a reply', () => {
     const { quorum, forwards, write, expectAll } = watched()
     quorum.stop(LEADER)
     const tids = write(REQUESTS)
@@ -93,7 +93,7 @@ describe('a peon with thousands of requests for its leader', () => {
     assert.ok(most <= WINDOW + 2, `${most} requests and barriers waited`)
   })
 
-  it('does not take the reply of another peon for that of its leader', () => {
+  it('does not mistake the reply of another peon for that of its leader', () => {
     const { quorum, write } = watched()
     quorum.stop(LEADER)
     write(WINDOW + 1)
@@ -134,7 +134,7 @@ describe('a peon with thousands of requests for its leader', () => {
       assert.equal(beacons, 1)
     })
 
-  it('repeats a barrier that was lost', () => {
+  it('resends a barrier that was lost', () => {
     const { quorum, write, expectAll } = watched()
     const peon = quorum.mon(PEON)
     const { epoch } = peon.state.quorum
@@ -143,7 +143,7 @@ describe('a peon with thousands of requests for its leader', () => {
     assert.equal(peon.state.quorum.epoch, epoch)
   })
 
-  it('counts large ones by their size', () => {
+  it('counts large requests towards the window by their size', () => {
     const { quorum, forwards, write, expectAll } = watched()
     quorum.stop(LEADER)
     const tids = write(WINDOW / 8, 'v'.repeat(60_000))

@@ -182,7 +182,7 @@ describe('a long input', () => {
     assert.equal(quorum.mon(0).state.services.config.map.byId.size, SECTIONS)
   })
 
-  it('of mkfs is read in several steps, and a new leader begins again', () => {
+  it('of mkfs is read in several steps, and a new leader starts over', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 3, options: {} })
     // These lines take work only while they are read.
     const keyring = Buffer.from(`${entryOf(0)}${'# a remark\n'.repeat(100_000)}${entryOf(1)}`)

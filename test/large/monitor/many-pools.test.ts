@@ -1,4 +1,4 @@
-/** Counted is how often the devices of a CRUSH bucket are listed. */
+/** The tests count how often the devices of a CRUSH bucket are listed. */
 import assert from 'node:assert/strict'
 import { OSD_STATE, POOL_FLAG } from '../../../src/map/osd-map/constant.ts'
 import { emptyIncremental } from '../../../src/map/osd-map/incremental.ts'
@@ -21,7 +21,7 @@ const watched = (): { readonly map: OsdMap; readonly walks: () => number } => {
   return { map, walks: () => walks }
 }
 
-describe('the devices of a rule that many pools have', () => {
+describe('the devices of a rule that many pools use', () => {
   it('are listed once to find the pools of a nearly full OSD', () => {
     const { map, walks } = watched()
     const osds = map.osds.map((osd, id) =>
@@ -36,7 +36,7 @@ describe('the devices of a rule that many pools have', () => {
     assert.ok(walks() <= 2, `${walks()} times`)
   })
 
-  it('are listed once to check the groups of many new pools', () => {
+  it('are listed once to check the PGs of many new pools', () => {
     const { map, walks } = watched()
     const { context, state } = freshOsdmap()
     const committed = { ...context.committed, osdmap: { ...state, map } }

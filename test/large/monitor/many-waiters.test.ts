@@ -14,7 +14,7 @@ const setKey = (val: string): Message => ({
 })
 
 describe('many requests that wait for a quorum', () => {
-  it('are handled one a step, in their order, and before later ones', () => {
+  it('are handled one per step, in order, and before later requests', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 3, options: {} })
     const mon = quorum.mon(0)
     quorum.start(0)
@@ -44,7 +44,7 @@ describe('many requests that wait for a quorum', () => {
     assert.equal(quorum.ask(0, { prefix: 'config-key get', key: 'x' }).data, 'late')
   })
 
-  it('are not gone through again for each round of probes and each step of an election', () => {
+  it('are not reprocessed for each round of probes and each step of an election', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 3, options: {} })
     const mon = quorum.mon(0)
     quorum.start(0)

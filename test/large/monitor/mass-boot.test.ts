@@ -1,4 +1,4 @@
-/** What the start of many OSDs costs everybody else: osdmap epochs. */
+/** Tests how many osdmap epochs the boot of many OSDs causes, which all other daemons and clients must process. */
 import assert from 'node:assert/strict'
 import { known } from '../../../src/base/assert.ts'
 import { printLocation } from '../../../src/map/crush/location.ts'
@@ -42,7 +42,7 @@ const asOsd = (quorum: SimulatedQuorum, osd: number, fields: Readonly<Record<str
 }
 
 describe('in a cluster of a thousand OSDs', () => {
-  it('none is marked down for late beacons while they keep the leader busy, and the silent ones are afterwards', () => {
+  it('no OSD is marked down for late beacons while OSDs keep the leader busy, and the silent ones are marked down afterwards', () => {
     const quorum = allDown({ mon_osd_report_timeout: '10', mon_osd_min_up_ratio: '0' })
     boot(quorum, 0)
     quorum.until(() => countUpOsds(mapOf(quorum)) === 1)
@@ -72,7 +72,7 @@ describe('in a cluster of a thousand OSDs', () => {
     { prefix: 'osd set', key: 'noout' },
     { prefix: 'config-key set', key: 'k', val: 'v' },
   ])
-    it(`${fields.prefix} does not wait while boots are gathered`, () => {
+    it(`${fields.prefix} does not wait while boots are batched`, () => {
       const quorum = allDown()
       boot(quorum, 0)
       quorum.until(() => countUpOsds(mapOf(quorum)) === 1)
@@ -84,7 +84,7 @@ describe('in a cluster of a thousand OSDs', () => {
       assert.ok(quorum.now - began < 100, `${quorum.now - began} ms`)
     })
 
-  it("an OSD that starts where it was gets an operator's answers, and causes no epoch", () => {
+  it('an OSD that starts at its previous CRUSH location gets the same replies as an operator, and causes no new epoch', () => {
     const quorum = allDown()
     for (const fields of [classCommand(9), classCommand(9, 'ssd'), placeCommand(9)]) {
       const { epoch } = mapOf(quorum)
@@ -106,7 +106,7 @@ describe('in a cluster of a thousand OSDs', () => {
     assert.deepEqual([sent.length, new Set(sent).size], [30, 3])
   })
 
-  it('an OSD that starts on another host is moved, and one without a class gets it', () => {
+  it('an OSD that starts on another host is moved, and one without a class is assigned one', () => {
     const quorum = allDown()
     assert.equal(asOsd(quorum, 9, placeCommand(9, 'host7')).result, 0)
     assert.equal(printLocation(mapOf(quorum).crush, 9), 'root=default,rack=rack0,host=host7')
@@ -118,7 +118,7 @@ describe('in a cluster of a thousand OSDs', () => {
 })
 
 describe('when thousands of OSDs boot at the same moment', () => {
-  it('an epoch that is full is not held back, because a larger one would take a long step', () => {
+  it('a full batch of boots is committed without delay, because a larger epoch would take a long step', () => {
     const quorum = allDown({}, 2000)
     boot(quorum, 0)
     quorum.until(() => countUpOsds(mapOf(quorum)) === 1)

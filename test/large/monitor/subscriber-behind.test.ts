@@ -92,7 +92,7 @@ describe('a subscriber that lacks many versions', () => {
     assert.deepEqual(epochs, numbers(2, epoch - 1))
   })
 
-  it('gets the changes of config-key in chunks, and one large prefix a step', () => {
+  it('gets the changes of config-key in chunks, and one large prefix per step', () => {
     const quorum = formed()
     quorum.ask(0, { prefix: 'config-key set', key: 'first', val: '' })
     const start = quorum.mon(0).state.services.kv.lastCommitted + 1n
@@ -119,7 +119,7 @@ describe('a subscriber that lacks many versions', () => {
     assert.ok(of('key').length > 1 && of('key').every(({ incremental }) => incremental))
   })
 
-  it('is forgotten when it leaves', () => {
+  it('is forgotten when it disconnects', () => {
     const quorum = formed()
     for (let i = 0; i < 4; i++) writeLines(quorum, i * LINES)
     const mon = quorum.mon(0)
@@ -135,8 +135,8 @@ describe('a subscriber that lacks many versions', () => {
   })
 })
 
-describe('what many subscribers get', () => {
-  it('is one message for all who follow the cluster log at a level', () => {
+describe('the update for many subscribers', () => {
+  it('is one shared message for all subscribers of the cluster log at a level', () => {
     const quorum = formed()
     const clients = numbers(0, 50).map(() => quorum.client(0))
     for (const client of clients) client.subscribe('log-info', 0n)

@@ -46,7 +46,7 @@ describe('a flood of messages from clients', () => {
     await mon.messenger.shutdown()()
   })
 
-  it('does not hold up the message of a peer monitor that comes after it', async () => {
+  it('does not delay the message of a peer monitor that comes after it', async () => {
     const peer = await listeningPeer({ type: 'mon', num: 1n })
     try {
       const connection = peer.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
@@ -66,7 +66,7 @@ describe('a flood of messages from clients', () => {
     }
   })
 
-  it('arrives whole and in order, also from clients that send much, or leave at once', async () => {
+  it('arrives complete and in order, also from clients that send much or disconnect at once', async () => {
     const [small, large] = [bytesOf(), bytesOf(Buffer.alloc(UNREAD_BYTES_MAX / 4))]
     for (const [i, socket] of sockets.entries())
       if (i % 10 === 9) socket.resume().end(i % 20 === 9 ? small : large)

@@ -82,7 +82,7 @@ describe('the memory of connections', () => {
     }
   })
 
-  it('a throttled client is not read, and a daemon is', async () => {
+  it('the socket of a throttled client is not read, but that of a daemon is', async () => {
     const mon = await listeningPeer({ type: 'mon', num: 0n, throttle: () => 3_600_000 })
     peers.push(mon)
     const [client, osd] = [await connect(mon, { type: 'client' }), await connect(mon, { type: 'osd' })]

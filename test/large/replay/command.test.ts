@@ -71,7 +71,7 @@ describe('a recording', () => {
     assert.equal(statSync(at('page.html')).mode & 0o777, 0o600)
   })
 
-  it('shows what an option would have changed, and that step by itself', () => {
+  it('shows what an option would have changed, and can show that step alone', () => {
     const { code, out } = replay('run', '--option', 'mon max pool pg num = 32')
     assert.equal(code, 1, out)
     const [, step = ''] = /^ {2}step (\d+), .*\n {4}differs in its /m.exec(out) ?? []
@@ -119,7 +119,7 @@ describe('a recording', () => {
     }
   })
 
-  it('keeps to its size, and replays from the oldest file that is left', async () => {
+  it('stays within its size limit, and replays from the oldest remaining file', async () => {
     const cluster = await startCluster({
       monitors: 1,
       options: { monclave_recorder: at('full'), monclave_recorder_size: RECORDER_BYTES },
@@ -145,7 +145,7 @@ describe('a recording', () => {
     assert.ok(assertFolderReplays(at('dump'), [], RECORDER_BYTES).stepCount > 20)
   })
 
-  it('that cannot be written is named in the log, and the monitor works', async () => {
+  it('that cannot be written is reported in the log, and the monitor keeps working', async () => {
     writeFileSync(at('file'), '')
     const cluster = await startCluster({ monitors: 1, options: { monclave_recorder: at('file', 'below') } })
     try {

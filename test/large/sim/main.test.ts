@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 
-describe('a number with which nothing would be tested', () => {
+describe('a numeric option with which nothing would be tested', () => {
   for (const [program, option, value] of [
     ['sim', 'minutes', 'ten'],
     ['mutant', 'jobs', '0'],

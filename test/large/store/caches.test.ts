@@ -1,6 +1,6 @@
 /**
- * The view's contract on the real store while its caches are full and its loads are late: whatever is cached, loaded, being
- * loaded or not on disk yet, a read shows the last write, or misses.
+ * The view's contract on the real store while its caches are full and its loads are late: whether the data is cached, loaded, being loaded
+ * or not on disk yet, a read returns the last write, or misses.
  */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -84,7 +84,7 @@ describe('a store with full caches and late loads', () => {
     return right(openRocksKv(holdingBack(library.right, held), path, { create: true }))
   }
 
-  it('shows the last write in every read that does not miss', async () => {
+  it('returns the last write in every read that does not miss the cache', async () => {
     const counts = { shown: 0, missed: 0, overlapped: 0, overtaken: 0 }
     for (let seed = 1; seed <= SEEDS; seed++) {
       const random = new Random(seed)

@@ -1,4 +1,4 @@
-/** `monclave check-logs` on recorded logs of Ceph's own monitors, and on copies that are cut or changed. */
+/** `monclave check-logs` on recorded logs of Ceph's own monitors, and on copies that are truncated or changed. */
 import assert from 'node:assert/strict'
 import { EXIT } from '../../../conformance/cli/check-result.ts'
 import { checked, checkedFiles } from '../../unit/ceph-log/checked.ts'
@@ -78,7 +78,7 @@ describe('check-logs', () => {
     return text
   }
 
-  it('reads logs with the line ends of Windows as it reads the originals', async () => {
+  it('reads logs with the line endings of Windows as it reads the originals', async () => {
     const { code, text } = await checked(logs.map((lines) => lines.map((line) => `${line}\r`)))
     assert.equal(code, EXIT.conforms, text)
     assert.equal(countOf(text, 'steps of Paxos'), countOf((await checked(logs)).text, 'steps of Paxos'))
@@ -140,7 +140,7 @@ describe('check-logs', () => {
     assert.match(await refusal(lost, A, at + 1), /valuePn after the step is none, the model has 300/)
   })
 
-  it('names the answer of a peon that has lost its accepted value at a restart', async () => {
+  it('names the reply of a peon that has lost its accepted value at a restart', async () => {
     const shares = find(logs[C], /sharing our accepted but uncommitted value/)
     const lines = logs[C] ?? []
     const bootstrap = lines.findLastIndex((line, at) => at < shares && line.endsWith(' bootstrap'))
@@ -202,7 +202,7 @@ describe('check-logs', () => {
     assert.deepEqual(await checked(changed), await checked(logs))
   })
 
-  it('does not pass a change of the monmap, and checks the times before and after it', async () => {
+  it('does not report success across a change of the monmap, but checks the periods before and after it', async () => {
     const at = find(logs[A], /\(leader\).* handle_accept /, 60)
     const changed = replaced(A, at, /@0/, () => '@1')
     const { code, text } = await checked(changed)
@@ -213,7 +213,7 @@ describe('check-logs', () => {
     assert.equal((await checked(changed, { since })).code, EXIT.conforms)
   })
 
-  it('stops at the first monmap if a monitor that was heard before is not in it', async () => {
+  it('stops at the first monmap if a monitor that sent messages earlier is not in it', async () => {
     const since = timeOf(logs[B]?.[find(logs[B], /handle_lease on /, 10)])
     const smaller = logs.map((lines) => lines.filter((line) => !line.startsWith('2: ')))
     const { code, text } = await checked(smaller, { since })
@@ -221,7 +221,7 @@ describe('check-logs', () => {
     assert.ok(countOf(text, 'steps of Paxos') > 50, text)
   })
 
-  it('does not pass elections of another strategy', async () => {
+  it('does not report success for elections of another strategy', async () => {
     const { code, text } = await checked(
       replaced(C, find(logs[C], /defer to /), /$/, () => ', disallowed_leaders='),
     )
@@ -229,7 +229,7 @@ describe('check-logs', () => {
     assert.equal(countOf(text, 'steps of elections;'), 0)
   })
 
-  it('says what is wrong with its input', async () => {
+  it('reports what is wrong with its input', async () => {
     const [file = ''] = recordedFiles(recordedVersions()[0] ?? '')
     const quiet = edited(B, (lines) => lines.filter((line) => !line.includes('.paxos(')))
     const [a = [], b = []] = logs

@@ -1,4 +1,4 @@
-/** The model checker itself judges a real trace of Paxos. Needs Java and its jar; skips without them. */
+/** The model checker itself judges a real trace of Paxos. Needs Java and the model checker's jar; the tests are skipped without them. */
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -51,7 +51,7 @@ describe('the model checker', function () {
     deepEqual([beyond, refused], [[], []])
   })
 
-  it('is asked about a whole run by the check of conformance', async () => {
+  it('is run on a whole trace by the conformance check', async () => {
     const check = new PaxosCheck(true)
     await check.trace('the run', perNode, NAMES, 0, 1)
     const { text } = check.outcome('')
@@ -87,7 +87,7 @@ describe('the model checker', function () {
     ok(takenCount < lineCount)
   })
 
-  it('is asked about a term that one member never begins, and about timeouts', async () => {
+  it('is run on a term that one member never begins, and on timeouts', async () => {
     const traced = new TracedQuorum(1, { monclave_strict_lease: 'false' })
     const { quorum } = traced
     quorum.crash(0)

@@ -12,7 +12,7 @@ import { baseOf, shift } from '../../../conformance/election/rebase.ts'
 import { simulate } from '../../../conformance/election/simulate.ts'
 import { equalScores } from '../../../src/election/scores.ts'
 
-/** What the world can do: action and resulting world, epochs lowered by `base`. */
+/** The possible steps of a world: each action and its resulting world, with epochs lowered by `base`. */
 const behaviour = (world: ElectionWorld, base: number): readonly string[] =>
   movesOf(world, [equalScores(world.mon.length)])
     .map((move) => `${JSON.stringify(move)}\t${worldText(shift(applyMove(world, move), base))}`)

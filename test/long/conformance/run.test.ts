@@ -1,8 +1,8 @@
-/** `make conformance` fails when it has not checked. */
+/** `make conformance` fails when it could not check its traces. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 
-describe('the check of conformance fails', () => {
+describe('the conformance check fails', () => {
   for (const [when, args, why] of [
     ['without the model checker', ['--simulated', '--seeds', '1'], /TLC needs Java/],
     ['without a run', ['--no-graph', '--simulated', '--seeds', '0'], /only 0 arrows/],

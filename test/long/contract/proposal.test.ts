@@ -29,7 +29,7 @@ const historyOf = (topics: readonly Topic[]): readonly Operation[] => {
 describe('concurrent commands', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.
   for (const topic of ALL_TOPICS)
-    it(`on the topic "${topic}" are linearizable, and each kind succeeds`, () => {
+    it(`on the topic "${topic}" are linearizable, and each kind of command succeeds`, () => {
       const history = historyOf([topic])
       assertLinearizable(history, [topic], topic)
       const succeeded = new Set(

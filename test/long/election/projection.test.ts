@@ -1,5 +1,5 @@
 /**
- * The code and the specification span one graph, and the statechart is its projection on one monitor's mode.
+ * The code and the specification have the same state graph, and the statechart is its projection on one monitor's mode.
  *
  * Both are exhaustive under the bounds below. Needs Java and the model checker's jar; skips without them.
  */

@@ -70,14 +70,14 @@ describe('a monitor that is sent commands', function () {
       () => mutate(random, crushmap),
     ])()
 
-  it('answers each one exactly once, whatever its arguments, without an internal error', () => {
+  it('replies to each one exactly once, whatever its arguments, without an internal error', () => {
     fuzz('commands', 1500, (random, run) => {
       if (run % COMMANDS_PER_CLUSTER === 0) monitor.state = fresh
       send('MMonCommand', [hostileCommand(random, MON_SIGNATURES)], input(random))
     })
   })
 
-  it('answers each tell command exactly once, without an internal error', () => {
+  it('replies to each tell command exactly once, without an internal error', () => {
     fuzz('tell commands', 500, (random) => {
       send('MCommand', [hostileCommand(random, TELL_SIGNATURES)], input(random))
     })
@@ -93,7 +93,7 @@ describe('a monitor that is sent commands', function () {
     })
   })
 
-  it('answers text that is not a command within the time limit', () => {
+  it('replies to text that is not a command within the time limit', () => {
     for (const text of HOSTILE_TEXTS)
       for (const kind of ['MMonCommand', 'MCommand'] as const) {
         const tookMs = cpuMsOf(() => {
@@ -103,7 +103,7 @@ describe('a monitor that is sent commands', function () {
       }
   })
 
-  it('answers a command in a hundred thousand pieces', () => {
+  it('replies to a command in a hundred thousand fragments', () => {
     const pieces = ['{"prefix":"mon ', 'stat"', ...Array<string>(100_000).fill(' '), '}']
     send('MMonCommand', pieces, Buffer.alloc(0))
   })

@@ -1,11 +1,11 @@
-/** Memory follows the live data: operations that leave the cluster as large as it was leave its monitors so too. */
+/** Memory use follows the live data: operations that do not grow the cluster's state must not grow its monitors' memory. */
 import assert from 'node:assert/strict'
 import { type ChildProcess, fork } from 'node:child_process'
 import { join } from 'node:path'
 import { type Measured, OPERATIONS } from '../../unit/monitor/kept-bytes.ts'
 
 const N = 15
-/** Remembered answers expire, but later than this test ends. */
+/** Remembered replies expire, but later than this test ends. */
 const ANSWER_BYTES_MAX = 500
 /** Short lists that fill up, such as the last lines of the log and the slowest requests. */
 const FILLING_BYTES_MAX = 300_000
@@ -21,7 +21,7 @@ const STEADY_HEAP = [
   '--no-flush-bytecode',
 ]
 
-describe(`a leader and a peon keep no more after ${10 * N} operations than after ${N} @nightly`, () => {
+describe(`a leader and a peon retain no more memory after ${10 * N} operations than after ${N} @nightly`, () => {
   let child: ChildProcess
 
   before(() => {

@@ -46,7 +46,7 @@ const monBehindRelay = async (num: bigint, mode: Mode): Promise<readonly [TestPe
 const losses = ({ log }: TestPeer): number =>
   log.filter((line) => line.startsWith('socket to a monitor lost')).length
 
-describe('a lossless session under load, through a network that is cut again and again', () => {
+describe('a lossless session under load, through a network that is cut repeatedly', () => {
   for (const mode of ['crc', 'secure'] satisfies Mode[])
     it(`loses nothing, repeats nothing, and keeps the order, ${mode}`, async () => {
       const [one, relayOfOne] = await monBehindRelay(0n, mode)

@@ -1,4 +1,4 @@
-/** Recordings of simulated quorums under random faults, and of a large cluster, replay as recorded from every file on. */
+/** Recordings of simulated quorums under random faults, and of a large cluster, replay as recorded starting from any file. */
 import assert from 'node:assert/strict'
 import { countUpOsds } from '../../../src/map/osd-map/osd-map.ts'
 import { bootAt, largeMap, osdPeer } from '../../../tools/harness/simulated/large-cluster.ts'
@@ -27,7 +27,7 @@ describe('the recording of a simulated quorum replays', () => {
       assertAllReplay(lives, 97)
     })
 
-  it('while hundreds of OSDs of a thousand boot, and long outputs are made', () => {
+  it('while hundreds of OSDs of a thousand boot, and long outputs are produced', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 3, writeMsMax: [4, 4, 4] })
     const lives = livesOf(quorum)
     const map = () => quorum.mon(0).state.services.osdmap.map

@@ -1,4 +1,4 @@
-/** Copies of one key a chunk, over a slow network and onto a slow disk, while clients write: every timer fires during one. */
+/** Store copies with one key per chunk, over a slow network and onto a slow disk, while clients write: every timer fires during a copy. */
 import assert from 'node:assert/strict'
 import { FaultRun } from '../../../tools/sim/fault-run.ts'
 import type { Monitor } from '../../../tools/sim/system/monitor.ts'
@@ -45,8 +45,8 @@ const grow = async (run: FaultRun, mon: Monitor): Promise<number> => {
 const copiesOf = ({ cluster }: FaultRun, { name }: Monitor): number =>
   cluster.log.filter((line) => line.includes(`mon.${name}@`) && line.includes('store sync (full)')).length
 
-describe('a store copy that takes long', () => {
-  it('ends at its first try, while a monitor alone grows to three and to five', async () => {
+describe('a slow store copy', () => {
+  it('completes at the first attempt, while a single monitor grows to a quorum of three and of five', async () => {
     const run = await alone(1, 1)
     run.cluster.network.lateness = { chance: 1, msMax: 30 }
     // Keys that only make the copy long.
@@ -59,7 +59,7 @@ describe('a store copy that takes long', () => {
     await run.settle()
   })
 
-  it('begins again when the provider has trimmed values that it has not sent yet', async () => {
+  it('restarts when the provider has trimmed values that it has not sent yet', async () => {
     const run = await alone(1, 1, 10)
     const [provider, mon] = [run.cluster.mon(0), run.cluster.mon(1)]
     const writer = run.cluster.client().at(run.cluster.mon(0))
@@ -84,7 +84,7 @@ describe('a store copy that takes long', () => {
   })
 
   // A monitor alone syncs each commit, and its store is ahead of Paxos meanwhile.
-  it('is right at whichever point of a commit it begins and ends, from a monitor alone', async () => {
+  it('from a single monitor is correct at whichever point of a commit it begins and ends', async () => {
     for (let seed = 2; seed <= 13; seed++) {
       // In one chunk, the services' keys are read in the same step as the last version.
       const run = await alone(seed, seed % 2 === 0 ? 3 : 2000)

@@ -1,6 +1,6 @@
 /**
- * Whole clusters under random faults, while clients write and read: a few seeds of each kind of world. No step breaks a rule of
- * rule/, no acknowledged write is lost, every later read finds it, and all monitors agree when the faults end. `make sim` runs
+ * Whole clusters under random faults, while clients write and read: a few seeds of each kind of world. No step violates an invariant of
+ * tools/sim/rule/, no acknowledged write is lost, every later read finds it, and all monitors agree when the faults end. `make sim` runs
  * new seeds.
  */
 import assert from 'node:assert/strict'
@@ -54,11 +54,11 @@ for (const kind of WORLD_KINDS)
     const bySeed = new Map<number, readonly string[]>()
 
     for (const seed of seeds)
-      it(`keep every rule with seed ${seed} of ${count}`, async () =>
+      it(`satisfy every invariant with seed ${seed} of ${count}`, async () =>
         void bySeed.set(seed, await reachedIn(kind, seed)))
 
     if (reaches.length > 0)
-      it('reach its subject', async () => {
+      it('reach the coverage points of that world', async () => {
         const reached: string[] = []
         for (const seed of seeds) reached.push(...(bySeed.get(seed) ?? (await reachedIn(kind, seed))))
         assert.deepEqual(

@@ -27,7 +27,7 @@ describe('a simulated cluster with small limits', function () {
   this.timeout(0) // Bounded by steps, however busy the machine is.
 
   for (const [fault, points, more] of SCENARIOS)
-    it(`serves after the fault ${fault}`, async () => {
+    it(`serves clients after the fault ${fault}`, async () => {
       let missing = points
       for (let seed = 1; missing.length > 0; seed++) {
         assert.ok(seed <= SEEDS_MAX, `never reached: ${missing.join(', ')}`)
@@ -43,7 +43,7 @@ describe('a simulated cluster with small limits', function () {
       }
     })
 
-  it('repeats its run for a seed, step by step', async () => {
+  it('repeats its run exactly for the same seed', async () => {
     const stepsOf = async (seed: number): Promise<readonly string[]> => {
       const world = worldOf('large', seed)
       const run = new FaultRun(world)

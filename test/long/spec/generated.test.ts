@@ -8,7 +8,7 @@ import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 describe('the generated statecharts', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.
 
-  it('are what the specifications give', async function () {
+  it('equal those derived from the specifications', async function () {
     if (E.isLeft(await tla2toolsJar())) this.skip()
     for (const [path, text] of await chartFiles())
       assert.equal(readFileSync(path, 'utf8'), text, `${path} is stale: run make generate`)

@@ -1,4 +1,4 @@
-/** A run of TLC that is ended and continued finds what an unbroken one finds. Needs Java and the model checker's jar. */
+/** A run of TLC that is stopped and resumed has the same result as an uninterrupted one. Needs Java and the model checker's jar. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -33,7 +33,7 @@ describe('a long run of a model @nightly', function () {
     return [status, stdout.toString()]
   }
 
-  it('continues from its checkpoint, also with another number of workers, ends with all states, and begins the next model', () => {
+  it('resumes from its checkpoint, also with another number of workers, finds all states, and begins the next model', () => {
     const model = 'MonElection'
     const distinct = manifest.models.find(({ name }) => name === model)?.distinct
     // TLC writes its first checkpoint after three seconds, when it has a fraction of these states.
@@ -46,7 +46,7 @@ describe('a long run of a model @nightly', function () {
     assert.equal(status, 0)
   })
 
-  it('does not continue behind a violation', () => {
+  it('does not resume after a violation', () => {
     const first = sit('MonRecover-mutant-AcceptedDropped', 60, 1)
     const second = sit('MonRecover-mutant-AcceptedDropped', 60, 1)
     for (const [status, output] of [first, second]) {

@@ -12,7 +12,7 @@ const prlimit = (...args: readonly string[]): string =>
   execFileSync('prlimit', [`--pid=${process.pid}`, ...args], { encoding: 'utf8' }).trim()
 
 describe('a store whose process has no file descriptor left', () => {
-  it('refuses flushes and compactions, and goes on writing', async function () {
+  it('refuses flushes and compactions, and continues to write', async function () {
     if (process.platform !== 'linux') this.skip()
     const directory = mkdtempSync(join(tmpdir(), 'no-descriptor-'))
     const library = await rocksdbLibrary()

@@ -1,5 +1,5 @@
 /**
- * The real store under a power failure, without one: strace records what a writer has written and synced when it acknowledges a
+ * Simulates a power failure for the real store: strace records what a writer has written and synced when it acknowledges a
  * commit, and the store is opened with only that much of its log, and with a torn end.
  */
 import assert from 'node:assert/strict'
@@ -101,7 +101,7 @@ describe('a store after a power failure', () => {
   }
 
   for (const [title, endOf] of Object.entries(ends))
-    it(`has every acknowledged transaction, and none in part, when ${title}`, async () => {
+    it(`has every acknowledged transaction, and no partial one, when ${title}`, async () => {
       const random = new Random(1)
       const log = readFileSync(join(path, recorded.log))
       // For each sync, the acknowledgement that promises most.

@@ -39,7 +39,7 @@ describe('the container', () => {
     assert.equal(found(textOf('compose.yml'), /^ *(build):$/gm).length, 1)
   })
 
-  it('has all that the package is built from', () => {
+  it('has all files that the package is built from', () => {
     const given = found(textOf('Dockerfile.dockerignore'), /^!(.+)$/gm)
     const lists = found(
       readFileSync('tools/build/prepare.mjs', 'utf8'),

@@ -6,7 +6,7 @@ import { projectFiles } from '../../../tools/harness/project-files.ts'
 
 const files = projectFiles()
 const pages = files.filter((path) => path.endsWith('.md') && !path.startsWith('test/fixture/'))
-/** Files, and the folders that they are in. */
+/** Files, and the directories that they are in. */
 const places = new Set(
   files.flatMap((path) => path.split('/').map((_, i, parts) => parts.slice(0, i + 1).join('/'))),
 )

@@ -66,7 +66,7 @@ describe('the table of health checks in docs/watching.md', () => {
   const OF_CEPH =
     /^MON_(CLOCK_SKEW|DISK_BIG|DISK_CRIT|DISK_LOW|DOWN|LOCATION_NOT_SET|MSGR2_NOT_ENABLED|NETSPLIT)$/
 
-  it("has each check of monitors that the services raise, except Ceph's", () => {
+  it("lists each health check about monitors that the services raise, except Ceph's own", () => {
     const raised = projectFiles()
       .filter((path) => path.startsWith('src/service/'))
       .flatMap((path) => readFileSync(path, 'utf8').match(/(?<=')MON_[A-Z\d_]+(?=')/g) ?? [])
@@ -77,11 +77,11 @@ describe('the table of health checks in docs/watching.md', () => {
 })
 
 describe('the notes about differences from Ceph', () => {
-  it('are whole sentences', () => {
+  it('are complete sentences', () => {
     for (const { file, text } of NOTES) assert.match(text, /^\S.{10,}\.$/s, `${file}: ${text}`)
   })
 
-  it(`say their effect in brackets: 'Differs (refuses): …', or ${[...EFFECTS.keys()].join(', ')}`, () => {
+  it(`state their effect in parentheses: 'Differs (refuses): …', or ${[...EFFECTS.keys()].join(', ')}`, () => {
     const unclassed = NOTES.filter(({ effect }) => !EFFECTS.has(effect))
     assert.deepEqual(
       unclassed.map(({ file, text }) => `src/${file}: ${text}`),

@@ -1,4 +1,4 @@
-/** A rename by search and replace may put an identifier into a sentence. */
+/** Detects identifiers that a rename by search and replace has put into sentences. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { projectFiles } from '../../../tools/harness/project-files.ts'
@@ -9,7 +9,7 @@ const PAGES = /^src\/(watch|report)\/.*\.html$|^src\/(report\/page|cli|launch|li
 const TEXT = /'[^'\n]*'|`[^`\n]*`|>[^<>{}=\n]*<\//g
 
 describe('the sentences of the pages and programs', () => {
-  it('have no identifier of the source', () => {
+  it('contain no identifier from the source code', () => {
     const sources = projectFiles().filter((path) => /^src\/.*\.(ts|html)$/.test(path))
     const textOf = (path: string): string =>
       readFileSync(path, 'utf8').replace(/\/\*[^]*?\*\/|(^|\s)\/\/.*/g, '')

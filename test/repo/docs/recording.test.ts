@@ -10,7 +10,7 @@ const screenOf = (...pieces: readonly (readonly [at: number, text: string])[]): 
 }
 
 describe('a recorded terminal', () => {
-  it('knows when each text appeared and when it was overwritten', () => {
+  it('records when each text appeared and when it was overwritten', () => {
     const screen = screenOf([1, '5 s'], [2, '\r6 s'], [3, '\r   \rdone\r\n$ '])
     assert.deepEqual(screen.shown(), [
       { row: 0, text: '5 s', from: 1, until: 2 },

@@ -11,7 +11,7 @@ import { listenAdminSocket, type AdminSocket } from '../../../src/admin/socket.t
 const folder = mkdtempSync(join(tmpdir(), 'asok-'))
 const path = join(folder, 'ceph-mon.a.asok')
 
-// Sends the pieces one after the other; returns the whole answer, or undefined when the server closes without one.
+// Sends the chunks one after the other; returns the whole reply, or undefined when the server closes without one.
 const exchange = (...pieces: readonly Buffer[]): Promise<Buffer | undefined> =>
   new Promise((resolve) => {
     const chunks: Buffer[] = []
@@ -60,7 +60,7 @@ describe('the admin socket', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('takes JSON that ends in a newline or in byte 0', async () => {
+  it('accepts JSON that ends in a newline or in byte 0', async () => {
     assert.equal(await payload(text('{"prefix":"0"}\n')), 'did 0')
     const request = '{"prefix":"a b","format":"json","x":[1]}'
     const args = new Map([['x', [1]]])
@@ -68,7 +68,7 @@ describe('the admin socket', () => {
     assert.deepEqual(requests.at(-1), { prefix: 'a b', format: 'json', args, text: request })
   })
 
-  it('takes a request in pieces', async () => {
+  it('accepts a request that arrives in chunks', async () => {
     assert.equal(await payload(text('{"pre'), text('fix":"0"}'), text('\n')), 'did 0')
   })
 
@@ -85,7 +85,7 @@ describe('the admin socket', () => {
     )
   })
 
-  // Each as ceph-mon 16.2.15 answers.
+  // The replies are those of ceph-mon 16.2.15.
   const refusals: readonly [string, string][] = [
     ['abc', 'invalid json'],
     ['[]', 'invalid json'],
@@ -93,7 +93,7 @@ describe('the admin socket', () => {
     ['{"prefix":7}', 'invalid json, missing format and/or prefix'],
   ]
   for (const [request, why] of refusals)
-    it(`answers ${JSON.stringify(request)} with: ${why}`, async () => {
+    it(`replies to ${JSON.stringify(request)} with: ${why}`, async () => {
       assert.equal(await payload(text(`${request}\n`)), `ERROR: (22) Invalid argument\n${why}\n`)
       assert.deepEqual(requests, [])
     })
@@ -133,7 +133,7 @@ describe('the admin socket', () => {
     assert.equal(await silent, undefined)
   })
 
-  it('answers the client function, which fails when there is no socket', async () => {
+  it('replies to the client function, which fails when there is no socket', async () => {
     const answer = await askAdminSocket(path, { prefix: 'version', format: 'json' })()
     assert.ok(E.isRight(answer))
     assert.equal(answer.right.toString(), 'did version')

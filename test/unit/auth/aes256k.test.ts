@@ -32,7 +32,7 @@ const SAMPLES: readonly (readonly [confounder: string, plaintext: string, cipher
 ]
 
 describe('the cipher of keys of type aes256k', () => {
-  it('gives the samples of RFC 8009', () => {
+  it('reproduces the test vectors of RFC 8009', () => {
     for (const [confounder, plaintext, ciphertext] of SAMPLES) {
       const encrypted = encryptAes256k(SECRET, 2, hex(confounder), hex(plaintext))
       assert.equal(encrypted.toString('hex'), ciphertext)
@@ -40,7 +40,7 @@ describe('the cipher of keys of type aes256k', () => {
     }
   })
 
-  it('reads what it has written, of any length', () => {
+  it('decrypts what it has encrypted, at any length', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         const encrypted = encryptAes256k(SECRET, 0x30, Buffer.alloc(16, 1), Buffer.from(bytes))

@@ -144,7 +144,7 @@ describe('a client is refused', () => {
     )
   })
 
-  it('with EACCES when its ticket is so old that the key has rotated away', () => {
+  it('with EACCES when its ticket is so old that the key has been rotated out', () => {
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.MGR))
     const late = NOW + 6 * 72 * HOUR_MS
     const { data } = SERVER.keys
@@ -160,13 +160,13 @@ describe('a client is refused', () => {
     assert.equal(refusedWith(rotated, reclaim, late), RESULT.EACCES)
   })
 
-  it('with EINVAL when it shows a ticket but claims no global id', () => {
+  it('with EINVAL when it presents a ticket but claims no global id', () => {
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.MGR))
     const oldTicket = secrets.tickets.get(ENTITY_TYPE.auth)
     assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.MGR, { oldTicket })), RESULT.EINVAL)
   })
 
-  it('with EACCES when it repeats an answer to an earlier challenge', () => {
+  it('with EACCES when it replays a response to an earlier challenge', () => {
     const client = entityClient(credentialsOf(ENTRIES.ADMIN), BOTH, entropyFor('client'))
     const request = { peerType: ENTITY_TYPE.client, ...client.request }
     const first = startAuth(SERVER, request, event)
@@ -287,7 +287,7 @@ describe('a peer monitor', () => {
     assert.equal(refusal(continueAuth(SERVER, attempt, request.payload, event).reply), RESULT.EACCES)
   })
 
-  it("is refused with EACCES when it shows a client's mon ticket instead", () => {
+  it("is refused with EACCES when it presents a client's mon ticket instead", () => {
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.ADMIN))
     const ticket = known(secrets.tickets.get(ENTITY_TYPE.mon), 'mon ticket')
     const client = authorizerClient(ticket, secrets.globalId, BOTH, entropyFor('mon'))
@@ -302,7 +302,7 @@ describe('a peer monitor', () => {
 describe('method none', () => {
   const open = withOptions({ clusterMethods: [AUTH_METHOD.none], serviceMethods: [AUTH_METHOD.none] })
 
-  it('lets a client in at once, with all capabilities, in crc mode', () => {
+  it('admits a client at once, with all capabilities, in crc mode', () => {
     const client = entityNoneClient(CLIENT_ADMIN, 0n, BOTH)
     const { step } = converse(open, client, ENTITY_TYPE.client)
     const done = doneReply(step.reply)
@@ -314,7 +314,7 @@ describe('method none', () => {
     assert(E.isRight(client.done(done)))
   })
 
-  it('lets a monitor in', () => {
+  it('admits a monitor', () => {
     const client = authorizerNoneClient(MON_ENTITY, 0n, BOTH)
     assert.equal(doneReply(converse(open, client, ENTITY_TYPE.mon).step.reply).globalId, 0n)
   })

@@ -62,7 +62,7 @@ describe('the first versions of the auth service', () => {
     assert.deepEqual(authFullBytes(right(decodeWhole(decodeAuthFull, FULL_1))), FULL_1)
   })
 
-  it('give the full copy that the real monitor stored', () => {
+  it('yield the full copy that the real monitor stored', () => {
     assert.deepEqual(authFullBytes(afterFirst()), FULL_1)
   })
 
@@ -114,7 +114,7 @@ describe('the first versions of the auth service', () => {
     assert.equal(right(keyServerIncrementalOf(first.data)).op, 'setRotating')
   })
 
-  it('are refused when cut anywhere', () => {
+  it('are refused when truncated anywhere', () => {
     for (let length = 2; length < VALUE_2.length; length++)
       assert(E.isLeft(applyAuthVersion(afterFirst(), 2n, VALUE_2.subarray(0, length))))
   })

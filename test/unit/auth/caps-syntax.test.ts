@@ -95,7 +95,7 @@ describe('syntax of capabilities', () => {
     })
 
   for (const [service, text, words] of REFUSED)
-    it(`${service} '${text}' is refused in Ceph's words`, () => {
+    it(`${service} '${text}' is refused with Ceph's error message`, () => {
       assert.equal(capsProblem(service, text), words)
     })
 

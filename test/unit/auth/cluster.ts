@@ -1,4 +1,4 @@
-/** A small cluster's keys, and handshakes between our own two sides, for tests. */
+/** A small cluster's keys, and handshakes between our own client and server, for tests. */
 import assert from 'node:assert/strict'
 import { inspect } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'

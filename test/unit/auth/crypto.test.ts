@@ -111,7 +111,7 @@ describe('proofs', () => {
 describe('entropy', () => {
   const seed = Buffer.alloc(32, 3)
 
-  it('gives each label bytes of its own, always the same', () => {
+  it('derives separate, reproducible bytes for each label', () => {
     assert.deepEqual(entropyBytes(seed, 'a', 40), entropyBytes(seed, 'a', 40))
     assert.notDeepEqual(entropyBytes(seed, 'a', 40), entropyBytes(seed, 'b', 40))
     assert.notDeepEqual(entropyBytes(seed, 'a', 40), entropyBytes(Buffer.alloc(32, 4), 'a', 40))

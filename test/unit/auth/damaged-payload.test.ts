@@ -40,7 +40,7 @@ describe('damaged payloads', () => {
     }
   })
 
-  it("a flipped bit in a monitor's authorizer is refused, or touches neither keys nor nonce", () => {
+  it("a flipped bit in a monitor's authorizer is refused, or changes neither keys nor nonce", () => {
     const client = monAuthorizerClient(ENTRIES.MON.auth.key, BOTH, 3600, {
       now: NOW,
       entropy: entropyFor('mon'),

@@ -53,7 +53,7 @@ describe('global ids', () => {
     )
   })
 
-  it('need a higher maximum when at most half of the stock is left', () => {
+  it('need a higher maximum when at most half of the preallocated ids are left', () => {
     assert(shouldIncreaseMax({ lastAllocated: 4096n, max: 4096n }, PREALLOC))
     assert(!shouldIncreaseMax({ lastAllocated: 4096n, max: 14096n }, PREALLOC))
     assert(!shouldIncreaseMax({ lastAllocated: 9094n, max: 14096n }, PREALLOC))

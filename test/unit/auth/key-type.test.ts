@@ -102,7 +102,7 @@ describe('types of keys', () => {
     assert.deepEqual([answerTo(committed, false), answerTo(inFile, false)], ['AuthBadMethod', 'AuthDone'])
   })
 
-  it('a monitor can make an authorizer for a manager with service keys of either type', () => {
+  it('a monitor can create an authorizer for a manager with service keys of either type', () => {
     for (const service of [aes, aes256k]) {
       const { keys, options } = serverWith(ADMIN.auth, service, [aes])
       const client = serviceAuthorizerClient(keys, options, ENTITY_TYPE.mgr, {

@@ -90,7 +90,7 @@ describe('MAuth', () => {
     assert.equal(outcome.result, 0)
   })
 
-  it('answers EACCES with an empty list when no requested service has keys', () => {
+  it('replies with EACCES and an empty list when no requested service has keys', () => {
     const { auth, globalId } = adminSession()
     const outcome = ask(CLIENT_ADMIN, ticketRequest(auth, globalId, 0x08))
     assert.equal(outcome.result, RESULT.EACCES)
@@ -99,12 +99,12 @@ describe('MAuth', () => {
     assert.equal(r.remaining, 5)
   })
 
-  it("answers EACCES to an authorizer with another's global id", () => {
+  it("replies with EACCES to an authorizer with another's global id", () => {
     const { auth, globalId } = adminSession()
     assert.equal(ask(CLIENT_ADMIN, ticketRequest(auth, globalId + 3n, 0x35)).result, RESULT.EACCES)
   })
 
-  it('returns tickets only to a client that shows its own auth ticket', () => {
+  it('returns tickets only to a client that presents its own auth ticket', () => {
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.ADMIN))
     const { globalId } = secrets
     for (const [service, ticket] of secrets.tickets) {
@@ -181,7 +181,7 @@ describe('MAuth', () => {
       assert.equal(r.remaining, 0)
     })
 
-    it('only for a client that shows it, on the connection that received the challenge', () => {
+    it('only for a client that presents it, on the connection that received the challenge', () => {
       assert.equal(renew(identity, renewal(NO_TICKET, 0x35)).result, RESULT.EACCES)
       assert.equal(renew({ ...identity, globalId: 4102n }, renewal(old.ticket, 0x35)).result, RESULT.EACCES)
       assert.equal(
@@ -192,12 +192,12 @@ describe('MAuth', () => {
     })
   })
 
-  it('answers EPERM to half a request and EINVAL to an unknown one', () => {
+  it('replies with EPERM to a truncated request and EINVAL to an unknown one', () => {
     assert.equal(ask(OSD_0, Buffer.from([4])).result, RESULT.EPERM)
     assert.equal(ask(OSD_0, Buffer.from([0, 9])).result, RESULT.EINVAL)
   })
 
-  it('answers with an empty payload under method none', () => {
+  it('replies with an empty payload under method none', () => {
     assert.deepEqual(handleMAuth(identityOf(OSD_0), AUTH_METHOD.none, rotatingRequest, context), {
       result: 0,
       payload: Buffer.alloc(0),

@@ -165,7 +165,7 @@ describe('monitor capabilities', () => {
       assert(!can(`allow command abc with arg regex "${expression}"`, { command: 'abc', args: { arg: '' } }))
   })
 
-  it('know the classes and brackets of POSIX expressions', () => {
+  it('support the character classes and bracket expressions of POSIX', () => {
     const matches = (expression: string, arg: string): boolean =>
       can(`allow command abc with arg regex "${expression}"`, { command: 'abc', args: { arg } })
     assert(matches('[[:digit:]]+[[:alpha:]_]', '12_'))

@@ -90,7 +90,7 @@ describe('a refused client is reported to the operator', () => {
     ])
   })
 
-  it('when the key of its ticket has rotated away, with the ids of the present keys', () => {
+  it('when the key of its ticket has been rotated out, with the ids of the current keys', () => {
     assert.deepEqual(told(reclaim(), rotated), [
       'BadTicket',
       'attempt to reclaim global_id 4099 with a ticket sealed with key 2 of service auth, which was rotated out; known keys: 3, 4, 5',
@@ -159,7 +159,7 @@ describe('a refused client is reported to the operator', () => {
     assert.equal(more(Buffer.from([0, 2]))?.why, 'unexpected request 512 instead of a proof')
   })
 
-  it('while a client that is admitted or still challenged is not', () => {
+  it('but a client that is admitted, or is still being challenged, is not', () => {
     assert.equal(authenticate(SERVER, credentialsOf(ENTRIES.ADMIN)).step.refused, undefined)
     const client = entityClient(credentialsOf(ENTRIES.ADMIN), BOTH, entropyFor('client'))
     const first = startAuth(SERVER, { peerType: ENTITY_TYPE.client, ...client.request }, EVENT)
@@ -219,7 +219,7 @@ describe('a session whose tickets are not renewed is reported to the operator', 
     })
   const rotatingKeys = Buffer.from([0, 4])
 
-  it('when the key of its auth ticket has rotated away', () => {
+  it('when the key of its auth ticket has been rotated out', () => {
     assert.equal(why(CLIENT_ADMIN, ticketRequest(4)), undefined)
     assert.equal(
       why(CLIENT_ADMIN, ticketRequest(4), rotated),

@@ -63,7 +63,7 @@ describe('the settings of a bucket', () => {
       assert.deepEqual([endpoint, region, forcePathStyle], expected)
     })
 
-  it('keep the server that the address names', async () => {
+  it('keep the server that the URL names', async () => {
     const { endpoint } = await settings({ AWS_PROFILE: 'plain' }, 'https://named.test/bucket')
     assert.equal(endpoint, 'https://named.test')
   })

@@ -1,4 +1,4 @@
-/** A folder that RocksDB's own BackupEngine has written, with the files that Ceph 21 adds. */
+/** A directory that RocksDB's own BackupEngine has written, with the files that Ceph 21 adds. */
 import koffi from 'koffi'
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -57,7 +57,7 @@ describe('a backup in the format of Ceph 21', () => {
     })
   })
 
-  it('becomes a data folder with the newest version', async () => {
+  it('becomes a data directory with the newest version', async () => {
     writeFileSync(join(backups, 'keyring.2'), 'key')
     assert.ok(isOfEngine(backups))
     const path = join(folder, 'data')
@@ -72,7 +72,7 @@ describe('a backup in the format of Ceph 21', () => {
     await right(kv.close)
   })
 
-  it('is refused if the newest is damaged, and not replaced by the one before', async () => {
+  it('is refused if the newest version is damaged, without falling back to the previous one', async () => {
     writeFileSync(join(backups, 'keyring.1'), 'key')
     writeFileSync(join(backups, 'meta', '2'), 'damaged')
     assert.match(JSON.stringify(await extract()), /backup 2 is damaged/)

@@ -1,5 +1,5 @@
 /**
- * A backup and a vault that release e9d1515 made of a cluster with the one monitor a. The backup has the key and the pool `early`
+ * A backup and a vault that release e9d1515 created from a cluster with the one monitor a. The backup has the key and the pool `early`
  * and the config-key `kept`; the vault also has the key and the pool `late`. osd.0 was created and never started.
  */
 import { execFileSync } from 'node:child_process'

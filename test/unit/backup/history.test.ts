@@ -1,4 +1,4 @@
-/** The osdmaps of a restored store, and what its monitor does with OSDs. Titles name the must-fail models of spec/MonRestore.tla. */
+/** The osdmaps of a restored store, and how its monitor treats OSDs. Titles name the must-fail models of spec/MonRestore.tla. */
 import assert from 'node:assert/strict'
 import { contentsOf } from '../../../src/backup/contents.ts'
 import { reconcile } from '../../../src/backup/file-systems.ts'
@@ -129,14 +129,14 @@ describe('after a restore', () => {
     assert.ok(osdIsUp(map(), 1))
   })
 
-  it('a gap outlasts a further restore, until an OSD with the older maps closes it', () => {
+  it('a gap persists across a further restore, until an OSD with the older maps fills it', () => {
     restore(join([onlyNewest()]))
     assert.deepEqual(heldOf(join([], false, store())), [1])
     const history = join([mapsIn(end, 'osd.0')], false, store())
     assert.deepEqual([history.first, heldOf(history)], [1, []])
   })
 
-  it('no osdmap is made until every OSD has reported, across restarts (NoWait, OneConfirms)', () => {
+  it('no osdmap is committed until every OSD has reported, across restarts (NoWait, OneConfirms)', () => {
     restore(join([]), { awaited: [0, 1] })
     const { epoch } = map()
     assert.equal(setFlag(), EBUSY)
@@ -149,7 +149,7 @@ describe('after a restore', () => {
     assert.doesNotMatch(health(), /MON_OSDMAP/)
   })
 
-  it('an OSD with a newer map confirms nothing', () => {
+  it('an OSD with a newer map does not confirm the restored osdmap', () => {
     restore(join([]), { awaited: [0] })
     boot(0, map().epoch + 1)
     restart()
@@ -168,7 +168,7 @@ describe('after a restore', () => {
       assert.doesNotMatch(ok('config-key ls'), /unconfirmed/)
     })
 
-  it('an OSD speaks only for itself, and a cluster in service waits only for running ones (HalfSpeaksForAll)', () => {
+  it('an OSD’s maps confirm only that OSD, and a cluster in service waits only for running OSDs (HalfSpeaksForAll)', () => {
     const read = [{ ...mapsIn(end, 'osd.0'), osd: 0 }]
     const guards = (history: History, listening?: ReadonlySet<number>) => {
       const { awaited, absent } = guardsOf(backup, history, read, listening)
@@ -216,7 +216,7 @@ describe('after a restore', () => {
     ['osd purge-actual', { id: 1, yes_i_really_mean_it: true }],
     ['osd destroy-actual', { id: 1, yes_i_really_mean_it: true }],
   ] as const)
-    it(`an OSD that gets the number of an absent one at once after ${prefix} is not taken for it`, () => {
+    it(`an OSD that reuses the id of an absent one right after ${prefix} is not mistaken for it`, () => {
       restore(join([mapsIn(end, 'osd.0')]), { absent: new Map([[1, map().epoch]]), held: [1] })
       assert.match(health(), /MON_OSDMAP_FORKED.*MON_OSDMAP_GAP/s)
       ok(prefix, fields)
@@ -225,7 +225,7 @@ describe('after a restore', () => {
       assert.doesNotMatch(health(), /MON_OSDMAP/)
     })
 
-  it('equal epochs of two timelines are told apart', () => {
+  it('equal epochs of two timelines are distinguished', () => {
     restore(join([]))
     createPools('x', 'y', 'z')
     const osd = mapsIn(end, 'osd.0')

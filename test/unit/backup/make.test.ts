@@ -1,4 +1,4 @@
-/** Backups of a data folder whose store is in use; test/interop/restore.test.ts starts Ceph's monitor from one. */
+/** Backups of a data directory whose store is in use; test/interop/restore.test.ts starts Ceph's monitor from one. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import {
@@ -90,7 +90,7 @@ describe('a backup', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('of another cluster in the same folder is not removed', async () => {
+  it('of another cluster in the same directory is not removed', async () => {
     const [foreign, own] = [NOON - 2 * HOUR, NOON - HOUR]
     for (const time of [foreign, own]) await run({}, time)
     const manifest = join(target(), backupName('a', foreign), 'backup.json')
@@ -109,13 +109,13 @@ describe('a backup', () => {
     assert.deepEqual(readdirSync(target()).sort(), [...before, backupName('a', NOON)])
   })
 
-  it('is the newest one also after the clock went back', async () => {
+  it('counts as the newest even after the clock was set back', async () => {
     await run({}, NOON + HOUR)
     await run({ keep: { last: 1, hourly: 0, daily: 0 } })
     assert.deepEqual(readdirSync(target()), [backupName('a', NOON)])
   })
 
-  it('is made although there is a recent one, if that has other ranks', async () => {
+  it('is created despite a recent one if the MDS ranks have changed since', async () => {
     for (const [i, ranks] of ['home=1', 'home=1', 'home=2'].entries())
       await run({ make: { unlessSinceMs: 0 }, ranks }, NOON + i)
     assert.deepEqual(readdirSync(target()).sort(), [backupName('a', NOON), backupName('a', NOON + 2)])
@@ -136,7 +136,7 @@ describe('a backup', () => {
     assert.deepEqual(readdirSync(target()), [backupName('a', NOON - HOUR)])
   })
 
-  it('is a whole data folder with every finished commit, and commits continue', async () => {
+  it('is a complete data directory with every finished commit, and commits continue', async () => {
     await write('1')
     const running = run()
     const later = write('2')
@@ -155,14 +155,14 @@ describe('a backup', () => {
     assert.match(readFileSync(join(made.path, 'backup.json'), 'utf8'), /"store.db\/CURRENT": 16/)
   })
 
-  it('is not made when there is a recent one, and then the time of that one is known', async () => {
+  it('is skipped when a recent one exists, whose time is then reported', async () => {
     await run()
     const outcome = await run({ make: { unlessSinceMs: NOON - HOUR } }, NOON + MINUTE)
     assert.deepEqual([outcome.made, outcome.newestMs], [undefined, NOON])
     assert.equal(readdirSync(target()).length, 1)
   })
 
-  it('removes what an interrupted one has left, and old backups by the rules', async () => {
+  it('removes the leftovers of an interrupted backup, and old backups according to the retention rules', async () => {
     mkdirSync(join(target(), 'a-2026-12-20T12-00-00.000Z.unfinished', 'store.db'), { recursive: true })
     mkdirSync(join(target(), 'b-2026-12-20T12-00-00.000Z.unfinished'))
     for (const i of [0, 1]) await run({}, NOON + i)
@@ -174,7 +174,7 @@ describe('a backup', () => {
     ])
   })
 
-  it('that cannot be made leaves nothing, and says why', async () => {
+  it('that fails leaves no files behind, and reports why', async () => {
     const full = await run({ availMin: 100 })
     assert.match(
       full.failure ?? '',

@@ -27,26 +27,26 @@ describe('the recovery of one of five monitors', () => {
     assert.equal(refusal(d, { lost: ALL }), 'none')
   })
 
-  it('does not take a second survivor that is stopped for lost', () => {
+  it('does not mistake a second survivor that is stopped for a lost monitor', () => {
     assert.match(
       refusal({ name: 'd', is: 'not running' }, { acceptLoss: true }),
       /perhaps not lost.*--lost a b c d$/,
     )
   })
 
-  it('is left to the survivor with the newest data', () => {
+  it('must be run on the survivor with the newest data', () => {
     assert.match(refusal({ name: 'd', is: 'alive', version: 51n }), /recover with mon\.d$/)
     assert.equal(refusal({ name: 'd', is: 'alive', version: 50n }, { lost: ['a', 'b', 'c'] }), 'none')
   })
 
-  it('does not remove a monitor that answers', () => {
+  it('does not remove a monitor that replies', () => {
     assert.match(
       refusal({ name: 'd', is: 'alive', version: 50n }, { lost: ['d'] }),
       /named as lost, but answers/,
     )
   })
 
-  it('needs consent when OSDs show that the others went on', () => {
+  it('needs confirmation when OSDs show that the other monitors continued without it', () => {
     assert.match(
       refusal({ name: 'd', is: 'not running' }, { lost: ALL }, 8),
       /OSDs have osdmap 8.*--accept-loss$/,

@@ -35,7 +35,7 @@ describe('the store of a restored backup', () => {
     quorum.wait(1000)
   })
 
-  it('lets its monitor go on alone, with the newest osdmap and with higher numbers for all else', () => {
+  it('lets its monitor continue alone, with the newest osdmap and with higher versions of everything else', () => {
     const { services, store: newest } = stateOf(0)
     const { map } = services.osdmap
     const history = joinHistories({ name: 'backup', store: backup }, [mapsIn(newest, 'osd.0')], false)
@@ -83,7 +83,7 @@ describe('the store of a restored backup', () => {
     assert.equal(create('newest'), 0)
   })
 
-  it('is copied by a monitor that is made anew', () => {
+  it('is copied by a newly created monitor', () => {
     quorum.crash(0)
     const store = quorum.mon(0).disk.crash(quorum.random)
     const both = removeMon(firstMonmap, 'c')

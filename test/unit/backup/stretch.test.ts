@@ -1,4 +1,4 @@
-/** A stretched cluster after `recover` or `restore` has removed monitors. */
+/** Tests a stretched cluster after `recover` or `restore` has removed monitors. */
 import assert from 'node:assert/strict'
 import { stretchRows } from '../../../src/backup/stretch.ts'
 import { itemIdOfName } from '../../../src/map/crush/location.ts'
@@ -77,7 +77,7 @@ describe('a site whose monitors were removed', () => {
     assert.deepEqual(harness.state.map.stretchMode, { ...BOTH, degraded: 1, recovering: 1 })
   })
 
-  it('has its OSDs served by the other monitors, until it has one again', () => {
+  it('has its OSDs served by the other monitors, until it has a monitor again', () => {
     const harness = keep(['a'])
     const served = (osd: number): readonly string[] =>
       harness.context.monmap.ranks.filter((name) =>
@@ -90,14 +90,14 @@ describe('a site whose monitors were removed', () => {
 })
 
 describe('a stretched cluster whose tiebreaker was removed', () => {
-  it('takes other monitors first, and then the tiebreaker, which does not lead', () => {
+  it('accepts other monitors first, and then the tiebreaker, which does not lead', () => {
     const harness = keep(['a'])
     add(harness, 'b', 'west')
     add(harness, 'c', 'third')
     assert.deepEqual(harness.context.monmap.disallowedLeaders, new Set(['c']))
   })
 
-  it('takes a tiebreaker of another name', () => {
+  it('accepts a tiebreaker with another name', () => {
     const harness = keep(['a'])
     add(harness, 'f', 'fourth')
     assert.equal(stretch(harness, { prefix: 'mon set_new_tiebreaker', name: 'f' }).code, 0)
@@ -105,11 +105,11 @@ describe('a stretched cluster whose tiebreaker was removed', () => {
   })
 })
 
-describe('the monitors that are left', () => {
+describe('the remaining monitors', () => {
   const leaders = (map: MonMap, names: readonly string[]): readonly string[] =>
     names.filter((name) => !isDisallowed(withOnlyMons(map, names), name))
 
-  it('may lead again if none of them could, except the tiebreaker', () => {
+  it('may lead again if all of them were disallowed, except the tiebreaker', () => {
     const marked = { ...stretchedSites().context.monmap, stretchMarkedDownMons: new Set(['b']) }
     assert.deepEqual(leaders(marked, ['b', 'c']), ['b'])
     assert.deepEqual(leaders(marked, ['a', 'b']), ['a'])
@@ -136,7 +136,7 @@ describe('the plan of recover and restore', () => {
     assert.equal(plan(twoSites(), 'a'), '')
   })
 
-  it('names the site that has gone on alone', () => {
+  it('names the site that has continued alone', () => {
     const harness = stretchedSites()
     useQuorum(harness, [0, 2])
     loseWest(harness)

@@ -94,7 +94,7 @@ describe('the chains of a vault', () => {
     assert.equal(numbers(), '1/2 1/1 1/0')
   })
 
-  it('take no abandoned timeline after a restart, even one that they never followed', async () => {
+  it('accept no abandoned timeline after a restart, even one that they never followed', async () => {
     await started().base(FSID, [...FIRST, 'a', 'b'], [], markOf(0))
     for (const lineage of [FIRST, [...FIRST, 'a']])
       await assert.rejects(started().base(FSID, lineage, [], markOf(9)), Abandoned)
@@ -116,7 +116,7 @@ describe('the chains of a vault', () => {
     await assert.rejects(base({ list: () => Promise.resolve([]) }), /is not listed/)
   })
 
-  it('begin anew when their base has vanished', async () => {
+  it('start over when their base has vanished', async () => {
     const writer = started()
     await writer.base(FSID, FIRST, [], markOf(0))
     objects.clear()

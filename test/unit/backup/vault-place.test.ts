@@ -25,7 +25,7 @@ const stored: Reply = (response) => response.setHeader('etag', 'e').end()
 const denied: Reply = (response) =>
   response.writeHead(403).end('<Error><Code>AccessDenied</Code><Message>No way</Message></Error>')
 
-describe('the place of a vault', () => {
+describe('the location of a vault', () => {
   let root: string
   let port: number
   let replies: Reply[]
@@ -61,7 +61,7 @@ describe('the place of a vault', () => {
   afterEach(() => rmSync(root, { recursive: true }))
   after(() => server.close().closeAllConnections())
 
-  it('is never a directory that only looks like an address', async () => {
+  it('is never a directory that only looks like a URL', async () => {
     for (const where of ['gs://bucket/x', 's3:/bucket', 'host:vault'])
       await assert.rejects(placeAt(where, {}), /is neither s3:/)
   })
@@ -74,7 +74,7 @@ describe('the place of a vault', () => {
     await assert.rejects(place.write('o', Buffer.alloc(1)), /was removed or unmounted/)
   })
 
-  it('is a bucket by either kind of address, and gets a checksum and the session token', async () => {
+  it('is a bucket with either form of URL, and receives a checksum and the session token', async () => {
     for (const where of ['s3://bucket/x', `http://127.0.0.1:${port}/bucket/x`])
       await (await bucket({ AWS_SESSION_TOKEN: 'token' }, where)).write('o', Buffer.from('abc'))
     assert.deepEqual(paths(), ['/bucket/x/o', '/bucket/x/o'])
@@ -82,7 +82,7 @@ describe('the place of a vault', () => {
     assert.equal(requests[0].headers['x-amz-security-token'], 'token')
   })
 
-  it('gets a large object without Expect, which proxies and some gateways do not answer', async () => {
+  it('receives a large object without the Expect header, which proxies and some gateways do not reply to', async () => {
     await (await bucket()).write('o', Buffer.alloc(3 * 2 ** 20))
     assert.deepEqual(
       requests.map(({ headers }) => headers.expect),
@@ -110,7 +110,7 @@ describe('the place of a vault', () => {
     assert.match(requests[3]?.url ?? '', /uploadId=u/)
   })
 
-  it('aborts only the unfinished uploads with the given start, even if the server lists others', async () => {
+  it('aborts only the unfinished uploads with the given prefix, even if the server lists others', async () => {
     const uploads = ['x/own.1', 'x/other', 'y/own.1'].map(
       (key) => `<Upload><Key>${key}</Key><UploadId>u</UploadId></Upload>`,
     )
@@ -179,7 +179,7 @@ describe('the place of a vault', () => {
     }
   })
 
-  it('takes renewed credentials from a file, and is refused without any', async () => {
+  it('reads renewed credentials from a file, and is refused without any', async () => {
     const env = { AWS_ACCESS_KEY_ID: undefined, AWS_PROFILE: 'vault' }
     await assert.rejects(bucket(env), /needs AWS_ACCESS_KEY_ID .* or keys under \[vault\]/)
     const save = (id: string): void =>
@@ -210,7 +210,7 @@ describe('the place of a vault', () => {
     'a page that is cut': [page(['a', 'b']).slice(0, -54)],
     'a page that repeats': [page(['a'], 'one'), page(['a'], 'one')],
   }))
-    it(`does not take ${what} for a listing`, async () => {
+    it(`does not mistake ${what} for a listing`, async () => {
       replies = pages
       await assert.rejects((await bucket()).list(''), /cannot list the objects in bucket bucket/)
     })
@@ -224,7 +224,7 @@ describe('the place of a vault', () => {
     assert.equal(String(await (await bucket()).read('o')), 'whole')
   })
 
-  it('resumes a download as long as it makes progress, and gives up after five attempts without', async () => {
+  it('resumes a download as long as it makes progress, and gives up after five attempts without progress', async () => {
     const text = 'abcdefgh'
     const from =
       (at: number, bytes: number): Reply =>
@@ -245,7 +245,7 @@ describe('the place of a vault', () => {
     assert.equal(requests.length, 5)
   })
 
-  it('says why the server refuses', async () => {
+  it('reports why the server refuses', async () => {
     replies = [denied]
     await assert.rejects((await bucket()).read('o'), /cannot read o in bucket bucket: AccessDenied: No way/)
   })

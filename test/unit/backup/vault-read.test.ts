@@ -16,7 +16,7 @@ describe('a vault with two timelines', () => {
   before(async () => (directory = await mkdtemp(join(tmpdir(), 'monclave-vault-'))))
   after(() => rm(directory, { recursive: true }))
 
-  it('gives the chosen one, and beside an older one the newest', async () => {
+  it('is read at its newest timeline by default; an older one is returned together with the newest', async () => {
     const [where, key] = [join(directory, 'vault'), join(directory, 'key')]
     const identity = await generateIdentity()
     await writeFile(key, identity)

@@ -79,7 +79,7 @@ describe('the writes of a vault', () => {
     assert.deepEqual(await written(), ['a'])
   })
 
-  it('go on without the right to abort uploads, and say so', async () => {
+  it('continue without permission to abort uploads, and report that', async () => {
     await poll(await queueTo({ abortUploads: () => Promise.reject(new Error('denied')) }), 'a')
     assert.equal(said[0], 'denied')
     assert.deepEqual(await written(), ['a'])

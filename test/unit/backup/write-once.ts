@@ -1,4 +1,4 @@
-/** write-once.ts DATA TARGET: makes a backup of a data directory and an object of a vault, for a test that watches the system calls. */
+/** write-once.ts DATA TARGET: creates a backup of a data directory and an object of a vault, for a test that watches the system calls. */
 import { join } from 'node:path'
 import { backUp } from '../../../src/backup/make/back-up.ts'
 import { placeAt } from '../../../src/backup/vault/place.ts'

@@ -77,7 +77,7 @@ describe('drive', () => {
     assert.equal(locked.context.total, 0)
   })
 
-  it('answers an unexpected event with the same state and no effects', () => {
+  it('returns the same state and no effects for an unexpected event', () => {
     const [locked] = initial({ price: 50 })
     const [after, effects] = next(locked, { type: 'Pushed' })
     assert.equal(after.value, 'locked')

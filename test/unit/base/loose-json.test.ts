@@ -12,7 +12,7 @@ describe('JSON as Ceph reads it', () => {
     assert.deepEqual(readJson('{"a":1,"a":2,}'), E.right({ a: 2 }))
   })
 
-  it('may have line ends in strings, other escapes, and other spellings of numbers', () => {
+  it('may have line breaks in strings, other escapes, and other spellings of numbers', () => {
     assert.deepEqual(readJson('["a\nb","\\x41\\u0042\\q"]'), E.right(['a\nb', 'AB']))
     assert.deepEqual(readJson('[+5,.5,5.,007,-.5e1]'), E.right([5, 0.5, 5, 7, -5]))
   })
@@ -21,7 +21,7 @@ describe('JSON as Ceph reads it', () => {
     assert.deepEqual(strictJson('{"a":1.0,"b":10,"c":+2.50,}'), E.right('{"a":1.0,"b":10,"c":2.50}'))
   })
 
-  it('is refused with the position of what is wrong', () => {
+  it('is refused with the position of the error', () => {
     const faults: readonly (readonly [text: string, line: number, column: number, what: string])[] = [
       ['', 1, 1, 'a value is expected'],
       ['{,}', 1, 2, 'a name in double quotes is expected'],

@@ -44,11 +44,11 @@ describe('the byte order of text', () => {
   })
 })
 
-describe('a map with further entries', () => {
+describe('a map that is extended with further entries', () => {
   const entries = (from: number, count: number, value: string) =>
     Array.from({ length: count }, (_, i) => [from + i, value] as const)
 
-  it('has the later value of a key in its first place, and is copied only for at least as many as it has', () => {
+  it('keeps a repeated key at its first position with the later value, and is copied only if the new entries are at least as many as the old', () => {
     const old = entries(0, 100, 'old')
     const map = SharedMap.of(old)
     for (const count of [1, 99, 100, 1000]) {

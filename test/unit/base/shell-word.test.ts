@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { shellWord } from '../../../src/base/shell-word.ts'
 
-describe('a word for a shell', () => {
+describe('an argument that is quoted for a shell', () => {
   it('reaches the program unchanged', () => {
     const words = [
       '',

@@ -66,7 +66,7 @@ describe('the files of check-logs', () => {
       assert.equal(countsIn(await checkedFiles(files)), counts)
     })
 
-  it('get no verdict if they are JSON of an unknown form', async () => {
+  it('are refused if they are JSON of an unknown form', async () => {
     const { code, text } = await checkedFiles(
       written({ 'a.log': asJson(textOf(a), 'line'), 'b.log': textOf(b) }),
     )
@@ -89,21 +89,21 @@ describe('the files of check-logs', () => {
     assert.match(said.text, /ceph-mon\.a\.log: empty, left out/)
   })
 
-  it('are found in a folder, beside the logs of other daemons', async () => {
+  it('are found in a directory, beside the logs of other daemons', async () => {
     rotated()
     written({ 'ceph.audit.log': 'a line\n', 'ceph-osd.0.log.1.xz': Buffer.from('fd377a585a00', 'hex') })
     mkdirSync(join(folder, 'mon.a'))
     assert.equal(countsIn(await checkedFiles([folder])), counts)
   })
 
-  it('are found in a folder by their lines, if they have other names', async () => {
+  it('are found in a directory by their lines, if they have other names', async () => {
     written({ 'first.txt': textOf(a), 'second.txt': textOf(b), notes: 'a line\n' })
     const said = await checkedFiles([folder])
     assert.equal(countsIn(said), counts)
     assert.match(said.text, /notes: no lines of a ceph-mon, left out/)
   })
 
-  it('are refused with the remedy', async () => {
+  it('are refused with a message that names the remedy', async () => {
     const packed = gzipSync(textOf(a))
     for (const [said, pattern] of [
       [await checkedFiles([folder]), /has no log of a ceph-mon; name the files/],

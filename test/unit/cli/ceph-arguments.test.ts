@@ -9,7 +9,7 @@ const parsed = (line: string): CephArguments => {
 }
 
 describe('the arguments of monclave ceph', () => {
-  it('have options anywhere among the words of the command', () => {
+  it('may have options anywhere among the words of the command', () => {
     assert.deepEqual(parsed('-m 127.0.0.1:3300 osd pool ls -f json --connect-timeout=5'), {
       help: false,
       monHost: '127.0.0.1:3300',

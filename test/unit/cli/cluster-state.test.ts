@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describeStep, isDone, stepsOf, type ClusterState } from '../../../src/launch/cluster-state.ts'
 
-describe('what a starting cluster waits for', () => {
+describe('the wait for a starting cluster', () => {
   const STATE: ClusterState = {
     ready: { mgr: 1, osd: 3, mds: 1 },
     hasFileSystem: false,
@@ -13,7 +13,7 @@ describe('what a starting cluster waits for', () => {
   const described = (state: Partial<ClusterState>, counts = COUNTS): readonly string[] =>
     stepsOf({ ...STATE, ...state }, counts).map((step) => `${isDone(step) ? '+' : '-'} ${describeStep(step)}`)
 
-  it('is every daemon, the file system and all placement groups', () => {
+  it('includes every daemon, the file system and all PGs', () => {
     assert.deepEqual(described({}), [
       '- 1 of 2 managers',
       '+ 3 of 3 OSDs up and in',
@@ -23,7 +23,7 @@ describe('what a starting cluster waits for', () => {
     ])
   })
 
-  it('includes the placement groups while their number is unknown', () => {
+  it('includes the PGs while their number is unknown', () => {
     assert.equal(described({ pgs: undefined }).at(-1), '- 0 of ? PGs active+clean')
   })
 

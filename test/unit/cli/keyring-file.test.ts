@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { readKeyring } from '../../../src/client/keyring-file.ts'
 
 describe('a keyring file', () => {
-  it('without a last line end is refused for that reason', () => {
+  it('without a final newline is refused for that reason', () => {
     const folder = mkdtempSync(join(tmpdir(), 'keyring-'))
     const path = join(folder, 'keyring')
     writeFileSync(path, '[mon.]\nkey = AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA==')

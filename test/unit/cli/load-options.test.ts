@@ -54,7 +54,7 @@ describe('loading options', () => {
     assert.deepEqual([options.float('mon_lease'), options.int('paxos_trim_min')], [6, 90])
   })
 
-  it('reads the file in the data folder when there is no other', () => {
+  it('reads the file in the data directory when there is no other', () => {
     writeFileSync(join(folder, 'config'), '[global]\nmon lease = 4\n')
     const { options, confPath: path } = loaded(['-i', 'a', '--cluster', 'none', '--mon-data', folder], {
       HOME: folder,
@@ -81,7 +81,7 @@ describe('loading options', () => {
     )
   })
 
-  it('puts the arguments behind -- after all others', () => {
+  it('puts the arguments after -- after all others', () => {
     assert.deepEqual(argumentsOf({ CEPH_ARGS: '-f -- x' }, ['-i', 'a']), ['-f', '-i', 'a', '--', 'x'])
   })
 

@@ -23,7 +23,7 @@ import {
   socketProblem,
 } from '../../../src/launch/local-cluster.ts'
 
-describe('a new cluster in a folder', () => {
+describe('a new cluster in a directory', () => {
   const parent = mkdtempSync(join(tmpdir(), 'cluster-'))
   after(() => {
     rmSync(parent, { recursive: true })
@@ -36,7 +36,7 @@ describe('a new cluster in a folder', () => {
     assert.deepEqual([modeOf('new', 'cluster'), modeOf('new', 'cluster', 'keyring')], [0o700, 0o600])
   })
 
-  it('keeps the mode of a folder that already exists', () => {
+  it('keeps the mode of a directory that already exists', () => {
     mkdirSync(join(parent, 'made'))
     chmodSync(join(parent, 'made'), 0o750)
     assert.ok(E.isRight(createCluster(join(parent, 'made'), 1, 3300)))
@@ -50,7 +50,7 @@ describe('a new cluster in a folder', () => {
     assert.deepEqual(readdirSync(folder), ['monmap'])
   })
 
-  it('quotes values outside ASCII: when new, moved, set, or written by an earlier release', () => {
+  it('quotes non-ASCII values in ceph.conf: when it is new, moved, changed, or written by an earlier release', () => {
     const [former, folder] = [join(parent, 'jürgen x'), join(parent, 'ø')]
     const conf = join(folder, 'ceph.conf')
     const unquoted = (path: string) => readFileSync(path, 'utf8').match(/^[^"\n]*\P{ASCII}.*/gmu)
@@ -76,7 +76,7 @@ describe('a new cluster in a folder', () => {
     )
   })
 
-  it('has paths of sockets that fit the system', () => {
+  it('has socket paths within the system’s length limit', () => {
     const made = createCluster(join(parent, 'sockets'), 1, 3300)
     assert.ok(E.isRight(made))
     for (const [platform, bytes] of [
@@ -92,7 +92,7 @@ describe('a new cluster in a folder', () => {
     }
   })
 
-  it('blames the file system for a failed OSD only if that is a BlueStore of enough bytes', () => {
+  it('blames the file system for a failed OSD only if the OSD is a BlueStore of sufficient size', () => {
     assert.match(
       storeRemedy({ kind: 'bluestore', bytes: 1n << 30n }).join(),
       /^Its directory must be on a file system/,
@@ -104,7 +104,7 @@ describe('a new cluster in a folder', () => {
     assert.deepEqual(storeRemedy({ kind: 'memstore', bytes: 1n }), [])
   })
 
-  it('uses the data in its new place after it was moved', () => {
+  it('uses the data in its new location after it was moved', () => {
     const [former, folder] = [join(parent, 'former'), join(parent, 'moved')]
     assert.ok(E.isRight(createCluster(former, 1, 3300)))
     renameSync(former, folder)

@@ -15,7 +15,7 @@ describe('the planned daemons of a cluster', () => {
     assert.equal(planned(['ceph.conf', 'mon.a', 'osd.0.log']), '| |')
   })
 
-  it('are those in its folder, and new ones up to the requested number', () => {
+  it('are those in its directory, and new ones up to the requested number', () => {
     assert.equal(planned(['osd.0', 'osd.2', 'mgr.x', 'mds.a']), 'x | 0 2 | a')
     assert.equal(planned(['osd.0', 'osd.2', 'mgr.x'], { osd: 4, mgr: 2 }), 'x y | 0 2 1 3 |')
   })

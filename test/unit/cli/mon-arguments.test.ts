@@ -25,7 +25,7 @@ describe('the arguments of ceph-mon', () => {
     assert.ok(E.isLeft(parseMonArguments(['-n', 'a'])))
   })
 
-  it('set any option, with dashes or underscores, with = or a blank', () => {
+  it('set any option, with dashes or underscores, with = or a space', () => {
     const args = parsed('--mon-lease=7', '--mon_data', '/x', '--paxos-min', '5', '--log-file=')
     assert.deepEqual(args.settings, [
       ['mon_lease', '7'],
@@ -35,7 +35,7 @@ describe('the arguments of ceph-mon', () => {
     ])
   })
 
-  it('set a boolean without a value, with one, or with one as the next word', () => {
+  it('set a boolean without a value, with one, or with one as the next argument', () => {
     const args = parsed(
       '--mon-allow-pool-delete',
       '--no-log-to-file',
@@ -73,7 +73,7 @@ describe('the arguments of ceph-mon', () => {
     assert.equal(parsed('-n=mon.b').id, 'b')
   })
 
-  it('know the short names', () => {
+  it('include the short option names', () => {
     const args = parsed('-f', '-M', 'map', '-m', '1.2.3.4', '-k', 'ring', '--bind', '5.6.7.8')
     assert.deepEqual(args.settings, [
       ['daemonize', 'false'],
@@ -85,7 +85,7 @@ describe('the arguments of ceph-mon', () => {
     assert.ok(parsed('-d').settings.some(([name, text]) => name === 'log_to_stderr' && text === 'true'))
   })
 
-  it('keep unknown words, and everything after --, for the caller', () => {
+  it('keep unknown arguments, and everything after --, for the caller', () => {
     assert.deepEqual(parsed('--bogus', 'word', '-i', 'a', '--', '-f').rest, ['--bogus', 'word', '-f'])
   })
 

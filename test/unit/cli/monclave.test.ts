@@ -1,4 +1,4 @@
-/** What the `monclave` program says about itself. */
+/** Tests the version and the help that the `monclave` program prints. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -8,7 +8,7 @@ import { wholeProgram } from '../../../conformance/cli/program.ts'
 const SUMMARY_CHARACTERS_MAX = 100
 
 describe('monclave', () => {
-  it('says the version of its package, and the commit of its build', () => {
+  it('prints the version of its package, and the commit of its build', () => {
     const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string }
     const { stdout } = spawnSync(process.execPath, ['bin/monclave', '--version'], { encoding: 'utf8' })
     assert.equal(stdout, `${version}+commit.${readFileSync('dist/commit', 'utf8')}`)

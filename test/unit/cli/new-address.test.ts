@@ -10,7 +10,7 @@ const at = (ip: string, port = 3300): EntityAddrvec =>
 const OLD = '192.0.2.1'
 const [NEW, OTHER, PEER] = ['198.51.100.1', '198.51.100.9', '198.51.100.2']
 
-/** Where a monitor that the monmap has at OLD goes, on a machine with the addresses `local`. */
+/** The new address of a monitor that the monmap lists at OLD, on a machine with the addresses `local`. */
 const goesTo = async (
   local: readonly string[],
   hosts: readonly EntityAddrvec[],
@@ -47,7 +47,7 @@ describe('a monitor whose address is no longer on its machine', () => {
       assert.equal(await goesTo(...scene), undefined)
     })
 
-  it('asks the system which addresses it has', async () => {
+  it('queries the system for its addresses', async () => {
     assert.deepEqual(await Promise.all(['127.0.0.1', OLD].map(isLocalIp)), [true, false])
   })
 })

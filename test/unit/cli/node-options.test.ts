@@ -59,7 +59,7 @@ describe('the options with which Node.js is started', () => {
     ],
     [2, '0::/mon', 'mon/memory.max', 'mon/memory.high', 'max'],
   ] as const)
-    it(`let the heap take the hard limit of a cgroup of version ${version}, unless NODE_OPTIONS has a size`, () => {
+    it(`let the heap use the hard limit of a cgroup of version ${version}, unless NODE_OPTIONS has a size`, () => {
       const heapWith = (hard: string | number, soft: string | number, given = ''): string | undefined => {
         for (const [path, text] of [
           ['proc/meminfo', 'MemTotal:  8388608 kB'],
@@ -83,7 +83,7 @@ describe('the options with which Node.js is started', () => {
       )
     })
 
-  it('are known to every release that gets them', () => {
+  it('are passed only to the releases of Node.js with which they were tested', () => {
     for (const major of TRIED) {
       assert.ok(optionsOf(major).length > 0)
       assert.ok(nodeOptions(major).length > 0)

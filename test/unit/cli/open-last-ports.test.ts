@@ -33,7 +33,7 @@ describe('the ports of a monitor’s previous process', () => {
     ['-i=a', `-c=${conf}`],
     ['-i', 'c', '-c', '/dev/null', '--default-mon-data=/d/$id'],
   ])
-    it(`are read from the data folder that the options give: ${args.join(' ').replaceAll(folder, '')}`, () => {
+    it(`are read from the data directory that the options specify: ${args.join(' ').replaceAll(folder, '')}`, () => {
       const parsed = parseMonArguments(args)
       assert.ok(E.isRight(parsed))
       const loaded = loadOptions(parsed.right, {})

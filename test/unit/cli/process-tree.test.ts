@@ -10,7 +10,7 @@ describe('the list of processes', () => {
     assert.equal(own(processesInProc())?.parent, process.ppid)
   })
 
-  it('is the same by ps, if that is installed', function () {
+  it('is the same as that of ps, if ps is installed', function () {
     if (!existsSync('/bin/ps')) this.skip()
     assert.equal(own(processesOfPs())?.parent, process.ppid)
     if (process.platform === 'linux') assert.deepEqual(own(processesOfPs()), own(processesInProc()))

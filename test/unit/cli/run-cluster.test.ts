@@ -39,7 +39,7 @@ describe('monclave run', () => {
   const isUp = (said: string): boolean => said.includes('Ctrl-C stops')
   const dir = (name: string): readonly string[] => ['--dir', join(folder, name)]
 
-  it('starts a quorum that answers commands, and stops it on Ctrl-C', async () => {
+  it('starts a quorum that replies to commands, and stops it on Ctrl-C', async () => {
     const port = await freePort(3)
     let status = ''
     let metrics = ''
@@ -48,7 +48,7 @@ describe('monclave run', () => {
         encoding: 'utf8',
       }).stdout
       const [, page = ''] = /mon\.a {2}(http:\S+)/.exec(text) ?? []
-      // Answered when the line is committed.
+      // The reply comes when the line is committed.
       spawnSync(process.execPath, ['bin/monclave', 'ceph', '-d', join(folder, 'cluster'), 'log', 'a line'])
       metrics = await (await fetch(`${page}metrics`)).text()
     })
@@ -66,7 +66,7 @@ describe('monclave run', () => {
     }
   })
 
-  it('starts a cluster in a moved folder, and suggests monclave ceph when Ceph’s client is missing', async () => {
+  it('starts a cluster in a moved directory, and suggests monclave ceph when Ceph’s client is missing', async () => {
     renameSync(join(folder, 'cluster'), join(folder, 'moved'))
     const { said, code } = await run(dir('moved'), isUp, undefined, { ...process.env, PATH: '' })
     assert.match(said, /^this cluster was moved from \S+\/cluster; /m)
@@ -75,7 +75,7 @@ describe('monclave run', () => {
     assert.equal(existsSync(join(folder, 'cluster')), false)
   })
 
-  it('creates the data folders that an interrupted start left missing or incomplete', async () => {
+  it('creates the data directories that an interrupted start left missing or incomplete', async () => {
     const moved = join(folder, 'moved')
     for (const name of ['mon.b', 'mon.c']) rmSync(join(moved, name), { recursive: true })
     mkdirSync(join(moved, 'mon.c', 'store.db.mkfs'), { recursive: true })

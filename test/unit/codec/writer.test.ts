@@ -18,7 +18,7 @@ describe('the output of a writer', () => {
     for (const room of [1, 304, 400, 100_000]) assert.deepEqual(write(room), write())
   })
 
-  it('takes one buffer of its own size, once a value of that size has been written', () => {
+  it('allocates one buffer of its own size, once a value of that size has been written', () => {
     const write = (): Buffer =>
       encoded((w) => w.array(Array<string>(100).fill('a field of metadata'), (out, text) => out.string(text)))
     const { length } = write()
@@ -46,7 +46,7 @@ describe('the output of a writer', () => {
     assert.deepEqual([outer, text('de'), text(''), large].map(String), ['abc', 'de', '', 'x'.repeat(100_000)])
   })
 
-  it('has the same envelope in several pieces as in one', () => {
+  it('has the same envelope whether it is written in several chunks or in one', () => {
     const pieces = versionedPieces(3, 1, [Buffer.from('ab'), Buffer.from('c')], 1)
     const joined = Buffer.concat([...pieces, Buffer.from('d')])
     const whole = encoded((w) => {

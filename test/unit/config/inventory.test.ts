@@ -43,7 +43,7 @@ describe('the options that Ceph’s monitor reads', () => {
     )
   })
 
-  it('are described as ignored if they are', () => {
+  it('are described as ignored in their help if they have no effect', () => {
     for (const name of ignored) assert.match(OPTIONS.get(name)?.desc ?? '', /^Monclave's monitors ignore/)
   })
 })

@@ -61,7 +61,7 @@ describe('the tables of options', () => {
     assert.doesNotThrow(() => [...OPTIONS.values()].map(defaultValue))
   })
 
-  it('give release 17 the options of 18, and release 19 also those that its later versions brought', () => {
+  it('give release 17 the options of 18, and release 19 also those that its later versions added', () => {
     const names = (release: number): readonly string[] => [...optionsIn(release).keys()]
     assert.deepEqual(names(17), names(18))
     assert.deepEqual(

@@ -1,4 +1,4 @@
-/** The parts of `make check` that need no Java. `make ci` runs the whole. */
+/** The parts of `make check` that need no Java. `make ci` runs all of it. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { CHECKS, JOBS } from '../../../conformance/check/checks.ts'

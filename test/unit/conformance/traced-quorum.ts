@@ -1,4 +1,4 @@
-/** A simulated quorum of three that leaves traces, and in which a monitor dies while it copies a store. */
+/** A simulated quorum of three that writes traces, and in which a monitor dies while it copies a store. */
 import { ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { traceLine } from '../../../src/trace/record.ts'

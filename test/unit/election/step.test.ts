@@ -13,7 +13,7 @@ const info = (connectionFeatures = 0xffn, release = 16): PeerInfo => ({
   metadata: new Map([['hostname', `host-${release}`]]),
 })
 
-/** Runs events one after the other; the effects are those of the last. */
+/** Runs events one after the other; returns the effects of the last event. */
 const run = (
   start: ElectionState,
   ...events: readonly ElectionEvent[]
@@ -172,14 +172,14 @@ describe('election step', () => {
     deepEqual(effects, [])
   })
 
-  it('joins the newer epoch of a worse candidate without voting for it', () => {
+  it('joins the newer epoch of a less preferred candidate without voting for it', () => {
     const [toZero] = run(boot(2), START, propose(0, 1))
     const [state, effects] = run(toZero, propose(1, 3))
     deepEqual(view(state), { mode: 'deferring', epoch: 3, leaderAcked: 0, quorum: [], leader: null })
     deepEqual(tags(effects), ['JoinElection', 'PersistEpoch'])
   })
 
-  it('answers a proposal from a higher rank in a newer epoch with its own candidacy in a later epoch', () => {
+  it('replies to a proposal from a higher rank in a newer epoch with its own candidacy in a later epoch', () => {
     equal(run(boot(0), START, propose(1, 5))[0].epoch, 7)
   })
 
@@ -206,7 +206,7 @@ describe('election step', () => {
     deepEqual([state.mode, state.epoch], ['candidate', 7])
   })
 
-  it('proposes again to a worse candidate that has not voted for it', () => {
+  it('proposes again to a less preferred candidate that has not voted for it', () => {
     const persisted = { _tag: 'EpochPersisted', epoch: epoch(5) } as const
     const [candidate] = run(boot(1, 4), START, persisted)
     for (const lesser of [propose(2, 5), propose(2, 3), propose(0, 3)]) {

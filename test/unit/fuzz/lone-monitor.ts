@@ -1,6 +1,6 @@
 /**
  * A monitor, alone in its quorum, whose disk writes complete at once. Everything that a message causes, up to the committed maps and the
- * encoded answers, happens before `handle` returns. Its state is a value, so a test can restore it at no cost.
+ * encoded replies, happens before `handle` returns. Its state is a value, so a test can restore it at no cost.
  */
 import assert from 'node:assert/strict'
 import type { AuthIdentity } from '../../../src/auth/contract.ts'

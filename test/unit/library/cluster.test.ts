@@ -29,7 +29,7 @@ describe('a cluster that a program has started', () => {
     assert.equal(existsSync(dirname(cluster.conf)), false)
   })
 
-  it('has a quorum of three that answers commands', async () => {
+  it('has a quorum of three that replies to commands', async () => {
     const status = await cluster.command('status')
     assert.equal(status.fsid, cluster.fsid)
     assert.deepEqual(status.quorum_names, ['a', 'b', 'c'])
@@ -86,7 +86,7 @@ describe('a cluster that a program has started', () => {
     assert.equal(changed.typeNames.get(12), 'planet')
   })
 
-  it('returns the answers to common commands as parsed values', async () => {
+  it('returns the replies to common commands as parsed values', async () => {
     const tree = await cluster.command('osd tree')
     assert.deepEqual([tree.nodes[0]?.name, tree.nodes[0]?.type], ['default', 'root'])
     assert.deepEqual((await cluster.command('mon dump')).quorum, [0, 1, 2])
@@ -172,7 +172,7 @@ describe('a cluster with invalid settings', () => {
 })
 
 linuxOnly('prctl, to resume the monitor').describe('a program that is killed', () => {
-  it('leaves no cluster folder behind, even if a monitor is paused', async () => {
+  it('leaves no cluster directory behind, even if a monitor is paused', async () => {
     const script = `
       const { startCluster } = await import(${JSON.stringify(LIBRARY.href)})
       const cluster = await startCluster({ monitors: 2 })

@@ -6,7 +6,7 @@ import { digestJson } from '../../../src/map/pg-map-digest/dump.ts'
 import { decodeFrom } from '../../../src/codec/reader.ts'
 import { fixture } from '../../fixture/fixture.ts'
 
-describe("the manager's sums", () => {
+describe("the sums in the manager's digest", () => {
   it('are shown as by a real monitor', () => {
     const digest = decodeFrom(decodePgMapDigest, fixture('map/digest.bin'))
     assert.ok(E.isRight(digest))

@@ -19,7 +19,7 @@ import { RELEASE, releaseName, releaseOfName } from '../../../src/codec/type/rel
 const MON_FEATURES_16 = 0xffn
 
 describe('features', () => {
-  it('that select the encoding of an OSDMap are the ones that live incrementals carry', () => {
+  it('that select the encoding of an OSDMap are the ones that the incrementals of a running cluster carry', () => {
     assert.equal(OSDMAP_FEATURES, 0x0f00088010212a04n)
   })
 

@@ -6,7 +6,7 @@ import { mapFeaturesOf } from '../../../src/map/osd-map/map-form.ts'
 import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
 
 /**
- * The first incremental, which contains all of `map` and repeats its ratios, and the bytes of both. `modified` is the time
+ * The first incremental, which contains all of `map` and repeats its ratios, and the encoded bytes of both. `modified` is the time
  * of the proposal, shortly after the map was created.
  */
 export const initialIncremental = (

@@ -50,7 +50,7 @@ describe('decodeMessage', () => {
     }
   })
 
-  it('keeps a message of an unknown type as it came', () => {
+  it('keeps a message of an unknown type unchanged', () => {
     const strange = raw({ type: 4242, front: Buffer.from('abc') })
     const message = right(strange)
     assert.deepEqual(message, { _tag: 'UnknownMessage', raw: strange })

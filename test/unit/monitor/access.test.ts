@@ -1,4 +1,4 @@
-/** What a session may do, by the capability of the key that it has proved. */
+/** Tests what a session may do, depending on the capability of the key with which it has authenticated. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { type EntityAuth, entryOf } from '../../../src/auth/entity-auth.ts'
@@ -236,7 +236,7 @@ describe('a monitor that checks capabilities', () => {
       assert.equal(command(admin, fields), -22, JSON.stringify(fields))
   })
 
-  describe('answers', () => {
+  describe('serves', () => {
     const ASKS: readonly (readonly [need: string, message: Message, answer: Message['_tag']])[] = [
       ['pg r', { _tag: 'MStatfs', ...OF_CLUSTER, pool: undefined }, 'MStatfsReply'],
       [

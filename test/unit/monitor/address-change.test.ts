@@ -34,13 +34,13 @@ describe('a monitor that gets other addresses', () => {
     'no v1 address any more': 'v2:127.0.0.1:6804',
   }
   for (const [what, addrs] of Object.entries(places)) {
-    it(`starts again there while it runs: ${what}`, () => {
+    it(`restarts at the new addresses while it runs: ${what}`, () => {
       const quorum = formed(1)
       move(quorum, 'c', addrs)
       assert.match(endOf(quorum), AT_OTHER_PLACE)
     })
 
-    it(`starts again there when it was down: ${what}`, () => {
+    it(`restarts at the new addresses when it was down: ${what}`, () => {
       const quorum = formed(2)
       quorum.crash(2)
       quorum.until(() => quorum.isQuorum(0, 1))
@@ -50,7 +50,7 @@ describe('a monitor that gets other addresses', () => {
     })
   }
 
-  it('starts again there when it was removed and added under the same name, and has another rank', () => {
+  it('restarts at the new addresses when it was removed and added under the same name, and has another rank', () => {
     const quorum = formed(3)
     quorum.crash(2)
     quorum.until(() => quorum.isQuorum(0, 1))
@@ -63,7 +63,7 @@ describe('a monitor that gets other addresses', () => {
     assert.match(endOf(quorum), AT_OTHER_PLACE)
   })
 
-  it('ends for good when its name is no longer in the monmap', () => {
+  it('exits permanently when its name is no longer in the monmap', () => {
     const quorum = formed(4)
     quorum.crash(2)
     quorum.until(() => quorum.isQuorum(0, 1))
@@ -82,7 +82,7 @@ describe('a monitor that was down while all others moved', () => {
     quorum.crash(2)
     quorum.until(() => quorum.isQuorum(0, 1))
     quorum.ask(0, { prefix: 'mon set-weight', name: 'a', weight: 1 })
-    // In the monmap that it has, the others are where nobody answers any more.
+    // In the monmap that it has, the others are where nobody listens any more.
     const old = ['a', 'b'].reduce((map, name, i) => replaceMon(map, monInfo(name, addrsOf(10 + i))), monmap)
     const kept = put('monmap', String(old.epoch), monMapBytes(old))
     quorum.start(2, store.apply(transactionOf([kept])))

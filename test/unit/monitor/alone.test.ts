@@ -1,4 +1,4 @@
-/** A monitor that is the only one. */
+/** Tests a cluster with a single monitor. */
 import assert from 'node:assert/strict'
 import { firstStore } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -10,7 +10,7 @@ describe('a monitor that is alone in its first monmap', () => {
     return quorum
   }
 
-  it('creates a cluster when no other monitor in mon_host answers', () => {
+  it('creates a cluster when no other monitor in mon_host replies', () => {
     const quorum = knowingEachOther()
     quorum.until(() => quorum.isQuorum(0), 5000)
   })
@@ -29,7 +29,7 @@ describe('a monitor that is alone in its first monmap', () => {
 })
 
 describe('a single monitor', () => {
-  it('answers a write only when its commit is on disk, so that ceph-mon also finds the value', () => {
+  it('replies to a write only when its commit is on disk, so that ceph-mon also finds the value', () => {
     const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
     quorum.startAll()
     quorum.until(() => quorum.isQuorum(0))

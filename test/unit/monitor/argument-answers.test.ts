@@ -17,7 +17,7 @@ describe('a monitor that gets arguments of other types than its commands have', 
     return [result, said, data.toString()]
   }
 
-  it('answers what ceph-mon 16.2.15 has answered', () => {
+  it('replies as ceph-mon 16.2.15 did', () => {
     ask('{"prefix": "osd pool create", "pool": "typed", "pg_num": 1}')
     const answers = ANSWERS.map(({ command }) => {
       const [code, text] = ask(command)
@@ -27,7 +27,7 @@ describe('a monitor that gets arguments of other types than its commands have', 
     assert.equal(ask('{"prefix": "osd pool ls"}')[2], 'typed\n')
   })
 
-  it('answers in the formats that only librados offers, in the bytes of ceph-mon 16.2.15', () => {
+  it('replies in the formats that only librados offers, with the same bytes as ceph-mon 16.2.15', () => {
     const pools = (format: string): string => ask(`{"prefix": "osd lspools", "format": "${format}"}`)[2]
     const border = '+------------------------+-------------------------+\n'
     const table = `${border}| pool:pools:poolnum[0]  | pool:pools:poolname[0]  |\n${border}| 1                      | typed                   |\n${border}`
@@ -41,21 +41,21 @@ describe('a monitor that gets arguments of other types than its commands have', 
     )
   })
 
-  it('deletes a pool when the flag is given by its own word', () => {
+  it('deletes a pool when the confirmation flag is given as its literal text', () => {
     const word = '"--yes-i-really-really-mean-it"'
     const deletion = `{"prefix": "osd pool delete", "pool": "typed", "pool2": "typed", "yes_i_really_really_mean_it": ${word}}`
     assert.deepEqual(ask(deletion), [0, "pool 'typed' removed", ''])
     assert.equal(ask('{"prefix": "osd pool ls"}')[2], '')
   })
 
-  it('takes a whole number for one with a fraction', () => {
+  it('accepts an integer for a floating-point argument', () => {
     const blocklist =
       '{"prefix": "osd blocklist", "blocklistop": "add", "addr": "10.0.0.9:0/1", "expire": 60}'
     assert.equal(ask(blocklist)[0], 0)
     assert.match(ask('{"prefix": "osd blocklist ls"}')[2], /^10\.0\.0\.9:0\/1 /)
   })
 
-  it('sets an option for the daemon that is meant, whatever blanks are around its name', () => {
+  it('sets an option for the intended daemon, whatever white space surrounds its name', () => {
     const set = (who: string): number =>
       ask(JSON.stringify({ prefix: 'config set', who, name: 'mon_max_pg_per_osd', value: '253' }))[0]
     const sections = (): readonly string[] =>
@@ -100,7 +100,7 @@ describe('a monitor that gets arguments of other types than its commands have', 
     assert.match(ask('{"prefix": "config dump"}')[2], /mon_max_pg_per_osd +251/)
   })
 
-  it('makes an OSD with its key when a line end follows the key, and none when the file is damaged', () => {
+  it('creates an OSD with its key when a newline follows the key, and no OSD when the file is damaged', () => {
     const uuid = '{"prefix": "osd new", "uuid": "22222222-2222-3333-4444-555555555555"}'
     const secrets = JSON.stringify({ cephx_secret: `${KEY}\n` })
     assert.equal(ask(uuid, Buffer.from(secrets.slice(0, -1)))[0], -22)

@@ -1,4 +1,4 @@
-/** When a monitor makes backups, whom it answers, and what it says when it cannot. */
+/** Tests when a monitor creates backups, how it replies to backup commands, and what it reports when a backup fails. */
 import assert from 'node:assert/strict'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
 import { backupEnded, requestBackup, scheduleBackups } from '../../../src/monitor/backup/backup.ts'
@@ -55,7 +55,7 @@ const scheduled = (...args: Parameters<typeof turnAt>): readonly string[] => {
 }
 
 describe('scheduled backups', () => {
-  it('are made every mon_backup_interval, and old ones are removed then', () => {
+  it('are created every mon_backup_interval, and old ones are removed then', () => {
     const made = { ...NO_BACKUPS, newestMs: START }
     assert.deepEqual(scheduled(START, NO_BACKUPS), ['one, clean'])
     assert.deepEqual(scheduled(START + HOUR - 1, made), [])
@@ -63,7 +63,7 @@ describe('scheduled backups', () => {
     assert.deepEqual(scheduled(START, NO_BACKUPS, { mon_backup_interval: '0' }), [])
   })
 
-  it('are made once when the ranks of a file system change', () => {
+  it('are created once when the ranks of a file system change', () => {
     const filesystems = new Map([[1n, { mdsMap: { fsName: 'home', in: new Set([0, 1]) } }]])
     const turn = turnAt(START, { ...NO_BACKUPS, newestMs: START, ranks: 'home=1' }, {}, 'peon', filesystems)
     scheduleBackups(turn)
@@ -72,22 +72,22 @@ describe('scheduled backups', () => {
     assert.deepEqual([orders(turn), turn.state.backup.ranks], [['one, clean'], 'home=2'])
   })
 
-  it('are made after the clock was set back', () => {
+  it('are created after the clock was set back', () => {
     assert.deepEqual(scheduled(START, { ...NO_BACKUPS, newestMs: START + 1 }), ['one, clean'])
   })
 
-  it('are made only by members of the quorum', () => {
+  it('are created only by members of the quorum', () => {
     assert.deepEqual(scheduled(START, NO_BACKUPS, {}, 'peon'), ['one, clean'])
     assert.deepEqual(scheduled(START, NO_BACKUPS, {}, 'probing'), [])
   })
 
-  it('are tried again ten minutes after a failure', () => {
+  it('are retried ten minutes after a failure', () => {
     const failed = { ...NO_BACKUPS, triedMs: START, failure: 'full' }
     assert.deepEqual(scheduled(START + 599_999, failed), [])
     assert.deepEqual(scheduled(START + 600_000, failed), ['one, clean'])
   })
 
-  it('leave the old ones to mon_backup_cleanup_interval if it is set', () => {
+  it('leave the removal of old backups to mon_backup_cleanup_interval if it is set', () => {
     const changes = { mon_backup_cleanup_interval: '86400' }
     const made = { ...NO_BACKUPS, newestMs: START }
     assert.deepEqual(scheduled(START + HOUR, made, changes), ['one, keep'])
@@ -97,7 +97,7 @@ describe('scheduled backups', () => {
 })
 
 describe('commands for backups', () => {
-  it('are carried out one after another, and each is answered when it is done', () => {
+  it('are carried out one after another, and each gets its reply when it is done', () => {
     const turn = turnAt(START, NO_BACKUPS)
     requestBackup(turn, 'backup', { _tag: 'AdminSocket', id: 1 })
     requestBackup(turn, 'cleanup', { _tag: 'AdminSocket', id: 2 })
@@ -146,7 +146,7 @@ describe('the health of backups', () => {
       ),
     )[0]?.[1].detail[0]
 
-  it('is good while the newest is at most two intervals old, or none is wanted', () => {
+  it('is good while the newest backup is at most two intervals old, or backups are disabled', () => {
     assert.equal(detail({ newestMs: START }, START + 2 * HOUR), undefined)
     assert.equal(detail({}, START), undefined)
     assert.equal(detail({ failure: 'x' }, START, '0'), undefined)

@@ -3,7 +3,7 @@ import { itemsOf } from '../../../src/base/fifo.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe("a monitor's own lines for the cluster log", () => {
-  it('tell who has changed something, even in a flood of reads', () => {
+  it('record who has changed something, even during a flood of reads', () => {
     const quorum = new SimulatedQuorum({ size: 1, seed: 1, options: { mon_client_log_interval: '60' } })
     quorum.startAll()
     quorum.until(() => quorum.isQuorum(0))

@@ -24,7 +24,7 @@ describe('clients whose data is not in memory', () => {
     ['leader', 0],
     ['peon', 2],
   ] as const)
-    it(`do not hold up the messages with which a ${role} returns to the quorum that they have waited for`, () => {
+    it(`do not delay the messages with which a ${role} returns to the quorum that they have waited for`, () => {
       const quorum = started()
       for (const mon of quorum.mons) quorum.crash(mon.index)
       quorum.start(index)
@@ -52,7 +52,7 @@ describe('clients whose data is not in memory', () => {
     ['leader', 0],
     ['peon', 2],
   ] as const)
-    it(`do not hold up the commit after which OSDs that boot at a ${role} get the maps that they have missed`, () => {
+    it(`do not delay the commit after which OSDs that boot at a ${role} get the maps that they have missed`, () => {
       const quorum = new SimulatedQuorum(COLD_SETTINGS)
       const lives = livesOf(quorum)
       const map = () => quorum.mon(0).state.services.osdmap.map
@@ -70,7 +70,7 @@ describe('clients whose data is not in memory', () => {
       for (const life of lives) assertReplays(new Recording(life, { stepsPerFile: 97 }).files(), 'a monitor')
     })
 
-  it('do not hold up the connection of the peon that has forwarded their commands, which keep their order', () => {
+  it('do not block the connection of the peon that has forwarded their commands, which keep their order', () => {
     const quorum = new SimulatedQuorum(COLD_SETTINGS)
     const lives = livesOf(quorum)
     quorum.startAll()

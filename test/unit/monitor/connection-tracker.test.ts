@@ -26,13 +26,13 @@ const exchanged = (...all: readonly ConnectionTracker[]): readonly ConnectionTra
   all.map((one) => all.reduce(receivePeerReport, one))
 
 describe('a connection score', () => {
-  it('begins at 1 and stays there while the peer answers', () => {
+  it('begins at 1 and stays there while the peer replies', () => {
     const met = reportLive(tracker(0), 1, 0)
     assert.equal(scoreOf(met, 1), 1)
     assert.equal(scoreOf(reportLive(met, 1, 3), 1), 1)
   })
 
-  it('falls while the peer is silent and rises when it answers, both by a share of twice the half-life', () => {
+  it('falls while the peer is silent and rises when it replies, both at a rate set by twice the half-life', () => {
     const silent = reportDead(tracker(0), 1, 1)
     assert.equal(scoreOf(silent, 1), 1 * 0.9 - 0.1)
     assert.ok(!isLive(silent, 1))

@@ -10,7 +10,7 @@ import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quor
 
 const PREFIX = 'config-key set'
 
-/** Puts a bug into a service while `run` runs. */
+/** Injects a bug into a service while `run` runs. */
 const withMistake = (where: 'update' | 'encode', run: () => void): void => {
   const { kv } = SERVICES
   const { known } = goodCommand({ prefix: PREFIX })
@@ -32,7 +32,7 @@ const withMistake = (where: 'update' | 'encode', run: () => void): void => {
 
 describe('a request whose handler has a bug', () => {
   for (const where of ['update', 'encode'] as const)
-    it(`in its ${where} step is answered with EIO, changes nothing, and does not stop the monitor`, () => {
+    it(`in its ${where} step gets EIO, changes nothing, and does not stop the monitor`, () => {
       const monitor = new LoneMonitor()
       const connection = monitor.connect(adminPeer(1))
       const set = (key: string): readonly number[] => {

@@ -72,7 +72,7 @@ describe('an election by connectivity', () => {
     assert.ok(totalScore(own, 0) < totalScore(own, 2) && totalScore(own, 0) > 1.9)
   })
 
-  it('ends while connections fail and recover, and afterwards', () => {
+  it('completes while connections fail and recover, and afterwards', () => {
     const quorum = formed(5, 2, 'connectivity')
     for (let round = 0; round < 5; round++) {
       for (const [one, other] of [

@@ -104,13 +104,13 @@ describe('a write that a peon of Ceph sends again without a name', () => {
     assert.equal(runsAgain(NAMELESS, NAMELESS), false)
   })
 
-  it('is not taken for that of a key with other capabilities, nor a named one for that of another name', () => {
+  it('is not mistaken for a write by a key with other capabilities, nor is a named write mistaken for one of another name', () => {
     assert.equal(runsAgain(A, { caps: 'allow *' }), true)
     assert.equal(runsAgain(NAMELESS, { name: 'client.c', caps: 'allow *' }), true)
     assert.equal(runsAgain(A, { ...A, name: 'client.b' }), true)
   })
 
-  it('is recognized while at most 64 keys have its capabilities, and their copies of it at most 1 MiB', () => {
+  it('is recognized as long as at most 64 keys have its capabilities, and one copy of it per key totals at most 1 MiB', () => {
     const alike = (count: number) => ({
       'client.a': WRITER,
       ...Object.fromEntries(Array.from({ length: count - 1 }, (_, i) => [`client.${i}`, WRITER])),
@@ -136,7 +136,7 @@ describe('a daemon’s message that a peon of Ceph sends again without a name', 
   const OSD = { src: { type: ENTITY_TYPE.osd, num: 0n }, addrs: [addrOf(0, 0)] }
   const MGR = { src: { type: ENTITY_TYPE.mgr, num: 4100n }, caps: 'allow profile mgr' }
 
-  it('is an OSD’s only if it has the capabilities of that OSD’s key', () => {
+  it('counts as an OSD’s message only if it has the capabilities of that OSD’s key', () => {
     const { quorum, forward, read } = clusterWith({ 'osd.0': 'allow profile osd', 'client.a': 'allow rwx' })
     quorum.ask(LEADER, { prefix: 'osd create' })
     forward({ ...OSD, caps: 'allow rwx' }, bootOf(0))
@@ -153,7 +153,7 @@ describe('a daemon’s message that a peon of Ceph sends again without a name', 
     assert.match(read({ prefix: 'log last', channel: 'audit' }), /from='osd.0 ' entity='' .*noout/)
   })
 
-  it('has its log lines kept, if a key of their name has its capabilities', () => {
+  it('has its log lines kept if the key that they name has the sender’s capabilities', () => {
     const { forward, read } = clusterWith({ 'mgr.x': MGR.caps, 'client.a': WRITER })
     const entries = ['mgr.x', 'client.a'].map((name, i) => ({
       name: known(parseEntityName(name), name),

@@ -166,7 +166,7 @@ describe('a peer monitor that sends invalid messages', () => {
     }
   }
 
-  it('cannot make a monitor run out of epochs', () => {
+  it('cannot exhaust a monitor’s election epochs', () => {
     for (const epoch of [U32_MAX, U32_MAX - 1, U32_MAX - 2, 2 ** 31 + 1]) {
       const state = withPeer(quorum, 1, 0)
       const after = send(quorum, state, election({ epoch }))
@@ -191,7 +191,7 @@ describe('a peer monitor that sends invalid messages', () => {
     assert.equal(send(quorum, calling, won).phase, 'peon')
   })
 
-  it('cannot make a monitor run out of proposal numbers or versions', () => {
+  it('cannot exhaust a monitor’s proposal numbers or versions', () => {
     const huge = { pn: U64_MAX, uncommittedPn: U64_MAX, lastCommitted: U64_MAX, firstCommitted: U64_MAX }
     for (const op of Object.values(PAXOS_OP))
       for (const [name, value] of Object.entries(huge))

@@ -1,4 +1,4 @@
-/** Operations that leave a cluster as large as it was. As a child process, this measures what monitors keep after them. */
+/** Operations that do not grow a cluster's state. Run as a child process, this file measures the memory that monitors retain after them. */
 import assert from 'node:assert/strict'
 import { known } from '../../../src/base/assert.ts'
 import { countUpOsds } from '../../../src/map/osd-map/osd-map.ts'
@@ -22,7 +22,7 @@ type Operation = (quorum: SimulatedQuorum, i: number) => void
 const commands =
   (all: (i: number) => readonly Readonly<Record<string, unknown>>[]): Operation =>
   (quorum, i) => {
-    // Only the answers to a client with a nonce are remembered.
+    // Only the replies to a client with a nonce are remembered.
     const client = quorum.client(i % 2, { addrs: [{ ...adminPeer(1).socketAddr, nonce: i + 1 }] })
     for (const fields of all(i)) {
       const tid = client.command(fields)

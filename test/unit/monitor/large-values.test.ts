@@ -27,7 +27,7 @@ const formed = (size: number, more: Readonly<Record<string, string>> = {}): Simu
   return quorum
 }
 
-/** Sends all writes at once; returns their results. Each is in its Paxos value twice. */
+/** Sends all writes at once; returns their results. Each write appears twice in its Paxos value. */
 const write = (quorum: SimulatedQuorum, index: number, sizes: readonly number[]): readonly number[] => {
   const client = quorum.client(index)
   const tids = sizes.map((bytes, i) =>
@@ -49,7 +49,7 @@ const watchValues = (quorum: SimulatedQuorum, ...ops: readonly number[]): readon
 
 describe('a proposal', () => {
   for (const [index, role] of ['leader', 'peon'].entries())
-    it(`is closed by the bytes of the requests that the ${role} has received`, () => {
+    it(`is limited by the bytes of the requests that the ${role} has received`, () => {
       const quorum = formed(2)
       const sizes = watchValues(quorum, PAXOS_OP.BEGIN)
       const writes = Array.from({ length: 20 }, () => 0.75 * MIB)
@@ -61,11 +61,11 @@ describe('a proposal', () => {
       assert.ok(largest > BATCH_BYTES_MAX && largest <= 2 * BATCH_BYTES_MAX, sizes.join())
     })
 
-  it('takes a write just below the limit of a value', () => {
+  it('accepts a write just below the size limit of a Paxos value', () => {
     assert.deepEqual(write(formed(1), 0, [VALUE_BYTES_MAX / 2 - MIB / 16]), [0])
   })
 
-  it('refuses a write that fits no value with EFBIG, but not the writes before and after it', () => {
+  it('refuses a write that fits into no Paxos value with EFBIG, but not the writes before and after it', () => {
     const quorum = formed(1)
     assert.deepEqual(write(quorum, 0, [1, 1, VALUE_BYTES_MAX / 2, 1]), [0, 0, -ERRNO.EFBIG, 0])
     assert.equal(quorum.ask(0, { prefix: 'config-key ls' }).data.match(/k\d/g)?.join(), 'k0,k1,k3')
@@ -105,7 +105,7 @@ describe('a monitor that lacks only a few versions', () => {
   })
 })
 
-describe('a monitor that comes to an election without a probe', () => {
+describe('a monitor that enters an election without probing', () => {
   const resume = (
     index: number,
     writes: readonly number[],
@@ -131,12 +131,12 @@ describe('a monitor that comes to an election without a probe', () => {
   }
   const TOO_LARGE = [SHARE_BYTES_MAX / 4, SHARE_BYTES_MAX / 4 + 1]
 
-  it('as a leader is made to copy values that are too large for one message', () => {
+  it('as a leader is forced to copy values that are too large for one message', () => {
     const { sentBack, copies, sharedBytes } = resume(0, TOO_LARGE)
     assert.deepEqual([sentBack, copies, sharedBytes < MIB], [2, 1, true])
   })
 
-  it('as a peon is made to copy them too', () => {
+  it('as a peon is forced to copy them too', () => {
     // It has missed the last election, and is called to the next one.
     const { sentBack, copies, sharedBytes } = resume(2, TOO_LARGE, (quorum) => {
       for (const other of [0, 1]) quorum.lose(other, 2)
@@ -152,7 +152,7 @@ describe('a monitor that comes to an election without a probe', () => {
     assert.deepEqual([sentBack, copies, sharedBytes > SHARE_BYTES_MAX - MIB], [0, 0, true])
   })
 
-  it('is told a version that makes it copy if it is a monitor of Ceph', () => {
+  it('is sent a version that triggers a store copy if it is a monitor of Ceph', () => {
     const told: bigint[] = []
     resume(0, TOO_LARGE, (quorum) => {
       const last = quorum.mon(0).state.paxos.stored.lastCommitted
@@ -172,7 +172,7 @@ describe('a monitor that comes to an election without a probe', () => {
     assert.deepEqual(told, [11n])
   })
 
-  it('gets them in one message if it comes again without having copied', () => {
+  it('gets them in one message if it returns without having copied', () => {
     const { sentBack, copies, sharedBytes } = resume(0, TOO_LARGE, (quorum) => {
       // With this floor it copies from no peer.
       const mon = quorum.mon(0)
@@ -285,7 +285,7 @@ describe('the reply to a probe of a monitor of Ceph', () => {
     return Number(last - told) + config.options.int('paxos_max_join_drift')
   }
 
-  it('names a version that makes it copy what is too large for one message', () => {
+  it('names a version that triggers a store copy if the missing values are too large for one message', () => {
     assert.deepEqual(
       [-MIB, 0, 1].map((moreBytes) => versionsShared(moreBytes)),
       [10, 2, 1],

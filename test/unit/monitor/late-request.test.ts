@@ -1,5 +1,5 @@
 /**
- * A client whose monitor stops answering sends its request again to another monitor. The first copy may still be on its way
+ * A client whose monitor stops replying sends its request again to another monitor. The first copy may still be in flight
  * to the leader: it must not take effect after the client has written something else.
  */
 import assert from 'node:assert/strict'

@@ -4,7 +4,7 @@ import { encodeMessage } from '../../../src/message/message.ts'
 import type { MRoute } from '../../../src/message/route.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
-describe('replies that a deposed leader has routed to a peon before that restarted', () => {
+describe('replies that a deposed leader has routed to a peon before the peon restarted', () => {
   it('reach no client of the new process, however late they arrive', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     const routes: MRoute[] = []

@@ -1,4 +1,4 @@
-/** What `monclave recover` reads to tell the survivor of the last quorum from a monitor that had left before. */
+/** What `monclave recover` reads to distinguish the survivor of the last quorum from a monitor that had left before. */
 import assert from 'node:assert/strict'
 import { acceptedOps } from '../../../src/backup/recover/recover.ts'
 import { type Fate, whyNot } from '../../../src/backup/recover/verdict.ts'
@@ -9,7 +9,7 @@ import type { StoreView } from '../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe('a monitor that has lost its quorum', () => {
-  it('is a survivor of the last one, until it hears that the others have gone on', () => {
+  it('counts as a survivor of the last quorum, until it learns that the others have formed a new one', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     quorum.startAll()
     quorum.until(() => quorum.isQuorum(0, 1, 2))
@@ -52,12 +52,12 @@ describe('the survivor of three monitors', () => {
     ['leader', 0],
     ['peon', 2],
   ] as const) {
-    it(`needs no consent as a ${role} that saw the others die`, () => {
+    it(`needs no confirmation as a ${role} that saw the others die`, () => {
       loseAllBut(index)
       assert.equal(verdictOf(index).refusal, 'none')
     })
 
-    it(`needs consent if it had withdrawn as a ${role} because of its disk`, () => {
+    it(`needs confirmation if it had withdrawn as a ${role} because of its disk`, () => {
       quorum.mon(index).disk.syncMs = 3000
       assert.equal(quorum.ask(1, { prefix: 'config-key set', key: 'k', val: 'v' }).code, 0)
       assert.ok(isWithdrawn(quorum.mon(index).state))
@@ -66,7 +66,7 @@ describe('the survivor of three monitors', () => {
       assert.match(verdictOf(index).refusal, /did not see its last quorum end.*--accept-loss/)
     })
 
-    it(`claims nothing of the time in which it was paused as a ${role} (LeftEarlier)`, () => {
+    it(`does not count the time in which it was paused as a ${role} as time in the quorum (LeftEarlier)`, () => {
       const pausedMs = quorum.stampOf(quorum.mon(index)).now
       quorum.suspend(index)
       assert.equal(quorum.ask(1, { prefix: 'config-key set', key: 'k', val: 'v' }).code, 0)
@@ -79,7 +79,7 @@ describe('the survivor of three monitors', () => {
     })
   }
 
-  it('needs consent if it withdrew during an election', () => {
+  it('needs confirmation if it withdrew during an election', () => {
     const { disk } = quorum.mon(2)
     disk.syncMs = 3000
     quorum.crash(0)
@@ -90,13 +90,13 @@ describe('the survivor of three monitors', () => {
     assert.match(verdictOf(2).refusal, /did not see its last quorum end/)
   })
 
-  it('needs consent with the record of a version that wrote one at a withdrawal too', () => {
+  it('needs confirmation if its record is from an earlier version, which also wrote one on withdrawal', () => {
     loseAllBut(2)
     const older = transactionOf([erase('monitor', 'left_quorum_involuntarily_at')])
     assert.match(verdictOf(2, (store) => store.apply(older)).refusal, /ran an earlier version.*--accept-loss/)
   })
 
-  it('needs consent if its quorum ended before it was brought up to date (NotUpToDate)', () => {
+  it('needs confirmation if its quorum ended before it was brought up to date (NotUpToDate)', () => {
     quorum.crash(2)
     quorum.ask(0, { prefix: 'config-key set', key: 'k', val: 'v' })
     quorum.start(2)
@@ -105,7 +105,7 @@ describe('the survivor of three monitors', () => {
     assert.match(verdictOf(2).refusal, /did not see its last quorum end/)
   })
 
-  it('keeps the value that it has only accepted (AcceptedDropped)', () => {
+  it('keeps a value that it has accepted but not committed (AcceptedDropped)', () => {
     quorum.client(0).command({ prefix: 'config-key set', key: 'accepted', val: 'v' })
     quorum.until(() => quorum.mon(2).state.paxos.stored.accepted?.value.includes('accepted') === true)
     assert.ok(acceptedOps(quorum.mon(2).state.store).some(({ key }) => key === 'accepted'))

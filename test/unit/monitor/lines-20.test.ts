@@ -1,5 +1,5 @@
 /**
- * Commands as operators type them. A simulated quorum of release 20 must answer them as ceph-mon 20.2.4 did
+ * Commands as operators type them. A simulated quorum of release 20 must reply to them as ceph-mon 20.2.4 did
  * (test/fixture/service/lines-20.json): with the same error codes, texts, and changes of JSON keys since release 16, except
  * for the commands listed here. The recorded cluster had a manager, two metadata servers and three OSDs; ours has only OSDs.
  */
@@ -16,7 +16,7 @@ interface Recorded {
   readonly goneKeys?: readonly string[]
 }
 
-/** Commands that are answered differently, by reason. */
+/** Commands that get different replies, by reason. */
 const DIFFERENT: Readonly<Record<string, readonly string[]>> = {
   'we serve no NVMe-oF gateways': ['nvme-gw '],
   'a simulated monitor has no data folder that was made some day': ['mon metadata '],
@@ -89,7 +89,7 @@ const isSame = ({ code, text, newKeys = [], goneKeys = [] }: Recorded, answer: A
       !goneKeys.some((key) => answer.keys.has(key))
 
 describe('a quorum of release 20', () => {
-  it(`answers ${recorded.length} commands like ceph-mon 20.2.4, except those listed with a reason`, () => {
+  it(`replies to ${recorded.length} commands like ceph-mon 20.2.4, except those listed with a reason`, () => {
     const cluster = new LineCluster({
       mon_allow_pool_delete: 'true',
       mon_allow_pool_size_one: 'true',

@@ -1,4 +1,4 @@
-/** Lines as operators type them, and what monitors of a simulated cluster answer. */
+/** Command lines as operators type them, and the replies of a simulated cluster's monitors. */
 import * as E from 'fp-ts/lib/Either.js'
 import { known } from '../../../src/base/assert.ts'
 import { commandOfWords } from '../../../src/client/command-words.ts'
@@ -84,7 +84,7 @@ export class LineCluster {
     const tid = client.command({ ...command.right, ...(format === undefined ? {} : { format }) })
     this.quorum.until(() => client.answers(tid).length > 0, 60_000, `an answer to ${line}`)
     const { result, text, data } = known(client.answers(tid)[0], 'an answer')
-    // A new monmap ends the quorum soon after the answer.
+    // A new monmap ends the quorum soon after the reply.
     if (line.startsWith('mon ')) this.quorum.wait(2000)
     this.quorum.until(() => this.quorum.leader() !== undefined)
     return { code: result, text, keys: new Set(keysOf(jsonOf(data.toString()))) }

@@ -1,4 +1,4 @@
-/** The shell tells each step which log lines nobody would write. */
+/** The shell passes each step the highest log level that is written, so that the step can omit the other lines. */
 import assert from 'node:assert/strict'
 import { known } from '../../../src/base/assert.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
@@ -22,7 +22,7 @@ const levelsIn = (effects: readonly MonitorEffect[]): readonly number[] =>
   effects.flatMap((effect) => (effect._tag === 'Log' ? [effect.level] : []))
 
 describe('a step with a highest log level', () => {
-  it('leaves out the lines above it, and nothing else', () => {
+  it('omits the lines above that level, and nothing else', () => {
     const { first, events } = lifeWithWrite()
     let state = first
     let leftOut = 0
@@ -41,7 +41,7 @@ describe('a step with a highest log level', () => {
     assert.ok(leftOut > 10)
   })
 
-  it('has all lines from where it changes the options', () => {
+  it('keeps all lines from the point at which it changes the options', () => {
     const { first, events } = lifeWithWrite()
     const turn = new Turn(first, { ...known(events[0], 'an event'), logLevelMax: 5 })
     turn.log(10, 'before')

@@ -1,5 +1,5 @@
 /**
- * Logins over the legacy protocol, as the monitor answers them. The recorded login of a Linux client is replayed, with a new
+ * Logins over the legacy protocol, as the monitor replies to them. The recorded login of a Linux client is replayed, with a new
  * proof for the challenge of this monitor and with the id of this cluster in its requests.
  */
 import assert from 'node:assert/strict'
@@ -101,7 +101,7 @@ describe('a login over the legacy protocol', () => {
     return reply
   }
 
-  it('counts towards overload only once the key is proved', () => {
+  it('counts towards overload only once the client has authenticated', () => {
     const { overloadDrainedMs } = monitor.state.liveness
     ask(2, proof(ask(0, hello()).payload, { ...KEY, secret: Buffer.alloc(16, 1) }))
     assert.equal(monitor.state.liveness.overloadDrainedMs, overloadDrainedMs)
@@ -110,7 +110,7 @@ describe('a login over the legacy protocol', () => {
   })
 
   for (const name of ['kernel-client', 'kernel-client-old'] as const)
-    it(`of a recorded Linux client succeeds, and its requests get the recorded types of answers: ${name}`, () => {
+    it(`of a recorded Linux client succeeds, and its requests get the recorded types of replies: ${name}`, () => {
       const { state, rest } = open(recorded(name, 'c2s'), serverOf())
       assert(state.phase === 'OPEN')
       const [first, second, ...requests] = messagesOf(rest)
@@ -149,7 +149,7 @@ describe('a login over the legacy protocol', () => {
       }
       const shape = ({ type, version, compat, tid }: RawMessage): string =>
         `${type} ${version}/${compat} ${tid}`
-      // The first three answered the login.
+      // The first three were replies to the login.
       const before = messagesOf(answers).slice(3)
       assert.deepEqual(
         monitor.sent.filter((sent) => sent.connection === connection).map(({ raw }) => shape(raw)),
@@ -188,7 +188,7 @@ describe('a login over the legacy protocol', () => {
     assert.match(monitor.closed[0]?.reason ?? '', /must reconnect/)
   })
 
-  it('with damaged bytes is answered, or its connection is closed', () => {
+  it('with damaged bytes gets a reply, or its connection is closed', () => {
     const challenge = ask(0, hello()).payload
     fuzz('damaged logins', 2000, (random, run) => {
       const isProof = run % 2 === 0

@@ -4,7 +4,7 @@ import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quor
 
 describe('a monitor that is low on memory', () => {
   for (const end of ['it has enough again', 'it is down'])
-    it(`is named in the health, and all monitors throttle clients until ${end}`, () => {
+    it(`is named in a health check, and all monitors throttle clients until ${end}`, () => {
       const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
       quorum.startAll()
       quorum.until(() => quorum.isQuorum(0, 1, 2))

@@ -118,7 +118,7 @@ describe('the monitor as a client of the active manager', () => {
       assert.deepEqual(outcome(client, tid), [0, 'late', ''])
     })
 
-    it('again to the next manager, if the first has not answered', () => {
+    it('again to the next manager, if the first has not replied', () => {
       managers.activate('x', 4100n)
       const [client, tid] = ask()
       const first = managers.link()
@@ -153,7 +153,7 @@ describe('the monitor as a client of the active manager', () => {
   })
 
   describe('does not wait forever', () => {
-    it('for an answer', () => {
+    it('for a reply', () => {
       managers.activate('x', 4100n)
       const [client, tid] = ask()
       quorum.happen(quorum.mon(0), { _tag: 'KeepaliveReceived', connection: client.connection })
@@ -197,14 +197,14 @@ describe('the monitor as a client of the active manager', () => {
   })
 
   describe('accepts from the manager', () => {
-    it('no output that is too large for an answer', () => {
+    it('no output that is too large for a reply', () => {
       managers.activate('x', 4100n)
       const [client, tid] = ask()
       managers.say(replyOf(0, '', Buffer.alloc(OUTPUT_BYTES_MAX + 1)), managers.tid())
       assert.equal(outcome(client, tid)?.[0], EFBIG)
     })
 
-    it('no answer without a request, and no message that is not meant for a client', () => {
+    it('no reply without a request, and no message that is not meant for a client', () => {
       managers.activate('x', 4100n)
       const [client, tid] = ask()
       const before = quorum.mon(0).state
@@ -221,7 +221,7 @@ describe('the monitor as a client of the active manager', () => {
       assert.equal(outcome(client, tid), undefined)
     })
 
-    it('answers only over the connection that the monitor opened', () => {
+    it('replies only over the connection that the monitor opened', () => {
       managers.activate('x', 4100n)
       const [client, tid] = ask()
       const stranger = quorum.client(0)

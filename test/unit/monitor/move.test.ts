@@ -27,7 +27,7 @@ const formed = (seed: number): SimulatedQuorum => {
   return quorum
 }
 
-/** Stops all. Returns what starts one with a store in which `moved` are where nobody answers any more. */
+/** Stops all. Returns what starts one with a store in which `moved` are where nobody listens any more. */
 const afterMove = (quorum: SimulatedQuorum, moved: readonly number[]): ((index: number) => void) => {
   const stores = quorum.mons.map(({ state: { store, monmap } }) => {
     const old = moved.reduce((map, i) => {
@@ -77,7 +77,7 @@ describe('monitors that have moved', () => {
       }
     })
 
-  it('need a majority, and take the last one in when it comes', () => {
+  it('need a majority, and admit the last monitor when it starts', () => {
     const quorum = formed(1)
     const start = afterMove(quorum, ALL)
     start(1)
@@ -90,7 +90,7 @@ describe('monitors that have moved', () => {
     quorum.until(() => hasArrived(quorum), 10_000)
   })
 
-  it('arrive although all lose power at any moment of the move', () => {
+  it('complete the move although all lose power at any moment of it', () => {
     for (let ms = 0; ms < 200; ms += 5) {
       const quorum = formed(ms)
       ALL.forEach(afterMove(quorum, ALL))
@@ -101,7 +101,7 @@ describe('monitors that have moved', () => {
     }
   })
 
-  it('answer at their former addresses for 30 days', () => {
+  it('still listen at their former addresses for 30 days', () => {
     const quorum = formed(2)
     ALL.forEach(afterMove(quorum, [0, 1]))
     quorum.until(() => hasArrived(quorum))
@@ -127,7 +127,7 @@ describe('monitors that have moved', () => {
   })
 })
 
-describe('a copy of a monitor that says that it has moved', () => {
+describe('a copy of a monitor that claims to have moved', () => {
   it('does not replace the original, which is in the quorum', () => {
     const quorum = formed(3)
     const { epoch } = quorum.mon(0).state.quorum
@@ -138,7 +138,7 @@ describe('a copy of a monitor that says that it has moved', () => {
     assert.match(quorum.describe(), /two monitors are called mon\.c/)
   })
 
-  it('keeps the original from moving, until it has been quiet for a minute', () => {
+  it('keeps the original from moving, until the copy has been silent for a minute', () => {
     const quorum = formed(4)
     const start = afterMove(quorum, ALL)
     start(0)

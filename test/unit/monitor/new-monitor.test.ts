@@ -1,4 +1,4 @@
-/** Which monmap a monitor takes that has never been in a quorum. */
+/** Tests which monmap a monitor adopts if it has never been in a quorum. */
 import assert from 'node:assert/strict'
 import { monMapBytes, type MonMap } from '../../../src/map/mon-map/mon-map.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
@@ -30,7 +30,7 @@ const epochsOfNew = (quorum: SimulatedQuorum, first: MonMap): readonly number[] 
 }
 
 describe('a new monitor', () => {
-  it('takes a committed monmap instead of its own, and then only newer ones, though a peer is behind', () => {
+  it('adopts a committed monmap instead of its own, and then only newer ones, even if a peer is behind', () => {
     for (const ahead of [0, 50]) {
       const quorum = withOneBehind()
       const { monmap } = quorum.mon(0).state

@@ -1,5 +1,5 @@
 /**
- * A client's write takes effect once, though its client or its peon sends it again, and is answered as it was the first time.
+ * A client's write takes effect once, though its client or its peon sends it again, and gets the same reply as the first time.
  * The same faults are in spec/MonRequest.tla.
  */
 import assert from 'node:assert/strict'
@@ -93,7 +93,7 @@ describe('a write that is sent again', () => {
     })
   }
 
-  it('by a daemon that has the same address after a restart is a new one, and otherwise is not', () => {
+  it('by a daemon with the same address counts as a new write after a restart, and otherwise does not', () => {
     const quorum = formed(7)
     const manager = (mon: number, globalId: bigint): SimulatedClient =>
       quorum.client(mon, {
@@ -117,7 +117,7 @@ describe('a write that is sent again', () => {
     assert.equal(setBy(manager(2, 4200n)), 'old')
   })
 
-  it('is answered as it was the first time', () => {
+  it('gets the same reply as the first time', () => {
     const quorum = formed(4)
     const command = { prefix: 'osd pool create', pool: 'p', pg_num: 1 }
     const answerAt = (mon: number) => {
@@ -132,7 +132,7 @@ describe('a write that is sent again', () => {
     for (const mon of [0, 1, 2]) assert.deepEqual(answerAt(mon), first)
   })
 
-  it('while its value is being proposed waits for it', () => {
+  it('while its value is being proposed waits for that proposal', () => {
     const quorum = formed(5, { monclave_propose_when_idle: 'false', paxos_min_wait: '0.5' })
     const [one, other] = [at(quorum, 0), at(quorum, 0)]
     const requests = [
@@ -149,7 +149,7 @@ describe('a write that is sent again', () => {
     assert.equal(valueOf(quorum), 'newer')
   })
 
-  it('under another number, or by another client, is a new one', () => {
+  it('with another tid, or by another client, counts as a new write', () => {
     const quorum = formed(6)
     const set = (client: SimulatedClient, tid: bigint): void => {
       overwrite(quorum)

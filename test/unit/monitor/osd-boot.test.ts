@@ -67,9 +67,9 @@ describe('an OSD that was killed and starts again while the map still has it up'
   }
 })
 
-describe('an OSD that is marked down before it has heard that it is up', () => {
+describe('an OSD that is marked down before it has learned that it is up', () => {
   for (const onetime of [true, false])
-    it(`gets a message that ends with the map in which it is up, and then the rest, when it subscribes ${onetime ? 'once' : 'for good'}`, () => {
+    it(`gets a message that ends with the map in which it is up, and then the rest, when it subscribes ${onetime ? 'once' : 'continuously'}`, () => {
       const quorum = withOsd(3)
       const { upFrom } = osdOf(quorum.mon(LEADER).state.services.osdmap.map, 0).info
       quorum.ask(LEADER, { prefix: 'osd down', ids: ['0'] })

@@ -22,7 +22,7 @@ const withOsds = (count: number) => {
 }
 
 describe('a message of osdmaps for a subscriber', () => {
-  it('ends with the epoch that reaches osd_map_message_max_bytes, but has two', () => {
+  it('ends with the epoch that reaches osd_map_message_max_bytes, but has at least two epochs', () => {
     const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
     quorum.startAll()
     quorum.until(() => quorum.isQuorum(0))
@@ -69,7 +69,7 @@ describe('a new osdmap', () => {
     assert.ok(osds.some((osd) => osd.all('MOSDMap').at(-1)?.newest === epoch))
   })
 
-  it('is not sent to a client that claims the number and address of an OSD', () => {
+  it('is not sent to a client that claims the id and address of an OSD', () => {
     const { quorum } = withOsds(1)
     const { type, num } = peerOf(0)
     const client = quorum.client(1, { type, num, addrs: [addrOf(0, 0)] })
@@ -126,7 +126,7 @@ describe('a new osdmap', () => {
         .all('MOSDMap')
         .slice(before)
         .flatMap(({ incrementals }) => [...incrementals.keys()])
-      // New maps are also shared with it, with the one before. The answer does not begin again with those that it has.
+      // New maps are also shared with it, with the one before. The reply does not begin again with those that it has.
       assert.ok(
         answered.includes(upFrom) && Math.min(...answered) >= epoch,
         `up in ${upFrom}, gets ${answered.join()}`,

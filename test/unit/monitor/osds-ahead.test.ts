@@ -1,5 +1,5 @@
 /**
- * Monitors whose store is older than the OSDs' maps: an old backup, or a disk that was rolled back. OSDs obey the next map that
+ * Monitors whose store is older than the OSDs' maps: an old backup, or a disk that was rolled back. OSDs adopt the next map that
  * is newer than theirs, and delete the pools that it lacks.
  */
 import assert from 'node:assert/strict'
@@ -47,7 +47,7 @@ describe('a leader whose osdmap is older than that of an OSD', () => {
     ['it', LEADER],
     ['a peon', 2],
   ] as const)
-    it(`makes no new osdmap when the OSD tells ${name}, and says why`, () => {
+    it(`commits no new osdmap when the OSD reports its epoch to ${name}, and reports why`, () => {
       const quorum = withOsds()
       const { epoch } = quorum.mon(LEADER).state.services.osdmap.map
       beacon(quorum, mon, 1, NEWER)
@@ -61,7 +61,7 @@ describe('a leader whose osdmap is older than that of an OSD', () => {
       assert.match(health(quorum), /ceph config set mon monclave_accept_older_osdmap 1\n/)
     })
 
-  it('continues when the OSD is named as one whose map may be lost', () => {
+  it('continues once the operator accepts the loss of that OSD’s map', () => {
     const quorum = withOsds()
     beacon(quorum, LEADER, 0, NEWER)
     beacon(quorum, LEADER, 1, NEWER)
@@ -73,7 +73,7 @@ describe('a leader whose osdmap is older than that of an OSD', () => {
     assert.equal(quorum.ask(LEADER, POOL).code, 0)
   })
 
-  it('lists the OSDs in order, whichever came first', () => {
+  it('lists the OSDs in order, whichever reported first', () => {
     const quorum = withOsds()
     beacon(quorum, LEADER, 1, NEWER)
     beacon(quorum, LEADER, 0, NEWER)
@@ -82,7 +82,7 @@ describe('a leader whose osdmap is older than that of an OSD', () => {
     assert.match(health(quorum), /monclave_accept_older_osdmap 0,1\n/)
   })
 
-  it('still changes what is not in the osdmap', () => {
+  it('still commits changes outside the osdmap', () => {
     const quorum = withOsds()
     beacon(quorum, LEADER, 1, NEWER)
     assert.equal(quorum.ask(LEADER, { prefix: 'config-key set', key: 'k', val: 'v' }).code, 0)
@@ -110,7 +110,7 @@ describe('a client that connects as an OSD', () => {
 })
 
 describe('an OSD that has the newest map before its monitor', () => {
-  it('stops nothing', () => {
+  it('does not block changes of the osdmap', () => {
     const quorum = withOsds()
     const { epoch } = quorum.mon(LEADER).state.services.osdmap.map
     beacon(quorum, LEADER, 1, BigInt(epoch))

@@ -14,12 +14,12 @@ const started = (): SimulatedQuorum => {
 }
 
 describe('a COMMIT that carries the lease instead of the value', () => {
-  it('is not asked for by the vote of an earlier version of Monclave', () => {
+  it('is not requested by the vote of an earlier version of Monclave', () => {
     const r = new Reader(Buffer.concat([Buffer.from('010119000000', 'hex'), Buffer.alloc(25)]))
     assert.deepEqual([decodeLeaseNote(r).unpacks, r.failed], [false, false])
   })
 
-  it('goes only to peons that have asked for it', () => {
+  it('is sent only to peons that have requested it', () => {
     const quorum = started()
     const leader = quorum.mon(0)
     const { lease } = leader.state

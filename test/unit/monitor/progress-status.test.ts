@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { formatJson } from '../../../src/base/json.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
-describe('a number with a fraction', () => {
+describe('a floating-point number', () => {
   it('is in `ceph status -f json` while a recovery is under way', () => {
     const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
     quorum.startAll()
@@ -17,7 +17,7 @@ describe('a number with a fraction', () => {
     assert.match(data, /"progress_events":\{"id":\{"message":"Rebalancing","progress":0\.72727274894714355,/)
   })
 
-  it('fails no output that did not expect one', () => {
+  it('is also printed in an output that did not expect one', () => {
     assert.equal(formatJson({ ratio: 0.25 }), '{"ratio":0.25}')
   })
 })

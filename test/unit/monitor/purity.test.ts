@@ -7,8 +7,8 @@ import { assertPure } from '../../../tools/harness/simulated/purity.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { startWithMap } from './start-with-map.ts'
 
-describe('a step that is made twice', () => {
-  it('gives the same for every event of a run with jobs, subscribers and an election', () => {
+describe('a step that is run twice', () => {
+  it('gives the same result for every event of a run with jobs, subscribers and an election', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1, purityPeriod: 1 })
     startWithMap(quorum, largeMap(300, 8))
     quorum.ask(0, { prefix: 'osd set', key: 'noout' })

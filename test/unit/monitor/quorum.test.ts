@@ -44,7 +44,7 @@ describe('a quorum', () => {
     }
   })
 
-  it('does not form from a minority, which answers no requests', () => {
+  it('does not form from a minority, which serves no requests', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 2 })
     quorum.start(0)
     const client = quorum.client(0)
@@ -55,7 +55,7 @@ describe('a quorum', () => {
     assert.equal(client.received.length, 0)
   })
 
-  it('takes a restarted leader back in one election', () => {
+  it('readmits a restarted leader in one election', () => {
     for (const seed of [...SEEDS, 4, 5, 6]) {
       const quorum = formed(seed)
       quorum.crash(0)
@@ -64,7 +64,7 @@ describe('a quorum', () => {
       quorum.start(0)
       quorum.until(() => quorum.isQuorum(0, 1, 2))
       quorum.wait(20_000)
-      // The restarted monitor calls an election, both members become candidates, and it answers: 4 more epochs, no quorum in
+      // The restarted monitor calls an election, both members become candidates, and it replies: 4 more epochs, no quorum in
       // between.
       assert.ok(quorum.isQuorum(0, 1, 2))
       assert.ok(quorum.mon(0).state.election.epoch <= epoch + 4, `${epoch} → ${quorum.describe()}`)
@@ -83,7 +83,7 @@ describe('a quorum', () => {
 })
 
 describe('a command', () => {
-  it('to any monitor is executed once and answered once', () => {
+  it('to any monitor is executed once and gets one reply', () => {
     const quorum = formed(4)
     for (const { index } of quorum.mons) {
       const client = quorum.client(index)
@@ -111,7 +111,7 @@ describe('a command', () => {
     quorum.until(() => client.answers(tid).length === 1)
   })
 
-  it('to a peon is answered even if the leader dies before it answers', () => {
+  it('to a peon gets a reply even if the leader dies before it replies', () => {
     for (const seed of SEEDS) {
       const quorum = formed(seed)
       const client = quorum.client(2)
@@ -125,7 +125,7 @@ describe('a command', () => {
     }
   })
 
-  it('that was answered survives a power failure after which the leader stays down', () => {
+  it('that was acknowledged survives a power failure after which the leader stays down', () => {
     for (let seed = 1; seed <= 16; seed++) {
       const quorum = new SimulatedQuorum({ size: 3, seed, writeMsMax: [4, 60, 60] })
       quorum.startAll()
@@ -160,7 +160,7 @@ describe('a command', () => {
 })
 
 describe('reads', () => {
-  it('are answered by every monitor with a lease, and not by a monitor without one', () => {
+  it('are served by every monitor with a lease, and not by a monitor without one', () => {
     const quorum = formed(7)
     quorum.ask(0, { prefix: 'config-key set', key: 'a', val: 'b' })
     for (const { index } of quorum.mons) {
@@ -206,7 +206,7 @@ describe('subscriptions', () => {
     for (const client of clients) assert.deepEqual(epochs(client), [first, first + 1, first + 2, first + 3])
   })
 
-  it('with the onetime flag end after their first answer', () => {
+  it('with the onetime flag end after their first reply', () => {
     const quorum = formed(9)
     const client = quorum.client(2)
     client.subscribe('osdmap', 1n, true)

@@ -1,4 +1,4 @@
-/** A store that `ceph-monstore-tool rebuild` has made from the OSDs: it has keys and osdmaps, and a monmap without a release. */
+/** A store that `ceph-monstore-tool rebuild` has built from the OSDs: it has keys and osdmaps, and a monmap without a release. */
 import assert from 'node:assert/strict'
 import { incrementalOf } from '../../../src/auth/auth-incremental.ts'
 import { authIncrementalsWork } from '../../../src/auth/auth-version.ts'

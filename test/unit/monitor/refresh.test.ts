@@ -25,7 +25,7 @@ const commandsOf = (n: number): readonly Readonly<Record<string, unknown>>[] => 
   { prefix: 'log', logtext: [`line ${n}`] },
 ]
 
-/** Fields that say how the state came about. */
+/** Fields that describe the history of the state rather than its content. */
 const HISTORY = new Set(['previousMap', 'previousVersion', 'isReread', 'inactiveSinceMs'])
 
 const plain = (value: unknown): unknown => {

@@ -23,7 +23,7 @@ describe('the release of a quorum', () => {
   const releasesOf = (quorum: SimulatedQuorum): readonly number[] =>
     quorum.mons.map(({ state }) => state.monmap.minMonRelease)
 
-  it('stays the same until a command raises it, and the command asks for confirmation first', () => {
+  it('stays the same until a command raises it, and the command requires confirmation', () => {
     const quorum = formed(61)
     quorum.wait(60_000)
     assert.deepEqual(releasesOf(quorum), [16, 16, 16])
@@ -93,7 +93,7 @@ describe('the release of a quorum', () => {
     assert.match(raise(quorum, 'reef').text, /cannot go back to reef/)
   })
 
-  it('is learned from the refusal by a monitor whose first monmap names none', () => {
+  it('is learned from a refusal by a monitor whose first monmap names no release', () => {
     const quorum = formed(67, { minMonRelease: RELEASE.reef })
     quorum.crash(2)
     quorum.start(2, firstStore(['a', 'b', 'c']))

@@ -29,12 +29,12 @@ const remembered = (sizes: readonly number[]): readonly (readonly number[])[] =>
 describe('remembered replies', () => {
   const HALF = ANSWER_BYTES_MAX / 2
 
-  it('are forgotten from the oldest on when their bytes exceed the limit', () => {
+  it('are evicted oldest first when their bytes exceed the limit', () => {
     assert.deepEqual(remembered([HALF, HALF])[0], [1, 2])
     assert.deepEqual(remembered([HALF, HALF, 1])[0], [2, 3])
   })
 
-  it('that are forgotten leave the store with the next large one, but not with a small one', () => {
+  it('that were evicted are erased from the store with the next large reply, but not with a small one', () => {
     assert.deepEqual(remembered([HALF, HALF, HALF, UNERASED_BYTES_MAX])[1], [2, 3, 4])
     assert.deepEqual(remembered([HALF, HALF, HALF, UNERASED_BYTES_MAX - 100])[1], [1, 2, 3, 4])
   })

@@ -21,7 +21,7 @@ describe('requests that wait for a quorum', () => {
     return { clients, mon, write, paused }
   }
 
-  it('pause their senders at mon_client_bytes, all clients at twice as much, and close none', () => {
+  it('pause their senders at mon_client_bytes and all clients at twice that, and close no session', () => {
     const { clients, mon, write, paused } = begin(LIMIT)
     write(0, 0.9 * LIMIT)
     assert.deepEqual(paused(), [false, false, false])
@@ -36,7 +36,7 @@ describe('requests that wait for a quorum', () => {
     assert.equal(mon.state.waiters.size, 3)
   })
 
-  it('pause the session with more than its share when they are too many, also without a limit of bytes', () => {
+  it('pause a session that exceeds its share when there are too many, even without a byte limit', () => {
     const { mon, write, paused } = begin(0)
     write(0, 1)
     const [waiter] = mon.state.waiters.values()

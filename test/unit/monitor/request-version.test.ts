@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe('a request whose sender has seen a newer version than its monitor', () => {
-  it('is answered only when the monitor has that version', () => {
+  it('gets its reply only when the monitor has that version', () => {
     const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
     quorum.startAll()
     quorum.ask(0, { prefix: 'osd set', key: 'noout' })

@@ -14,7 +14,7 @@ const formed = (size: number, options: Readonly<Record<string, string>> = {}): S
   return quorum
 }
 
-/** What the cluster log says about scrubs. */
+/** The lines about scrubs in the cluster log. */
 const outcomes = (quorum: SimulatedQuorum): readonly string[] =>
   quorum
     .ask(0, { prefix: 'log last', num: 1000, level: 'debug' })
@@ -32,7 +32,7 @@ const corrupt = (quorum: SimulatedQuorum, index: number): void => {
 const COUNTS = /keys \{([^}]*)\}/
 
 describe('mon scrub', () => {
-  it('finds the stores of a quorum equal, part by part, whichever monitor is asked', () => {
+  it('finds the stores of a quorum equal, chunk by chunk, whichever monitor is asked', () => {
     for (const asked of [0, 2]) {
       const quorum = formed(3, { mon_scrub_max_keys: '20' })
       assert.equal(quorum.ask(asked, { prefix: 'mon scrub' }).code, 0)
@@ -48,7 +48,7 @@ describe('mon scrub', () => {
     }
   })
 
-  it("names no empty key, which Ceph's monitors take for the beginning, and answers them as they expect", () => {
+  it("sends no empty key, which Ceph's monitors read as the start of the store, and replies as they expect", () => {
     const quorum = formed(3, { mon_scrub_max_keys: '1', monclave_strict_lease: 'false' })
     const [asked, answers]: [MMonScrub[], MMonScrub[]] = [[], []]
     let repeat = (_message: MMonScrub): void => assert.fail('the peon was not asked')
@@ -99,7 +99,7 @@ describe('mon scrub', () => {
     )
   })
 
-  it("restarts under Ceph's rule when an answer is missing and the stores have changed since the request", () => {
+  it("restarts under Ceph's lease rule when a reply is missing and the stores have changed since the request", () => {
     const quorum = formed(3, { mon_scrub_timeout: '2', monclave_strict_lease: 'false' })
     quorum.ask(0, { prefix: 'mon scrub' })
     const { scrub } = quorum.mon(0).state
@@ -113,7 +113,7 @@ describe('mon scrub', () => {
     assert.match(outcomes(quorum).join('\n'), /^(\[DBG\] scrub ok on 0,1,2: .*\n?){2}$/)
   })
 
-  it('does not mistake a late answer for the answer to a later request', () => {
+  it('does not mistake a late reply for the reply to a later request', () => {
     const quorum = formed(3, {
       mon_scrub_timeout: '2',
       mon_scrub_max_keys: '5',

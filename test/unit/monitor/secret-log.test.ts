@@ -1,4 +1,4 @@
-/** No log contains a secret from the text, the input or the answer of a command, whatever the command's name. */
+/** No log contains a secret from the text, the input or the reply of a command, whatever the command's name. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'

@@ -57,7 +57,7 @@ describe('the report that an OSD has failed', () => {
       quorum.until(() => quorum.mons.every(({ state }) => state.routed.size + state.heldReports.size === 0))
     })
 
-  it('is held for the next leader only up to a size', () => {
+  it('is held for the next leader only up to a size limit', () => {
     const { quorum, osds } = withOsds(LEADER, LEADER, LEADER)
     report(quorum, osds[1])
     quorum.wait(100)
@@ -84,7 +84,7 @@ describe('the report that an OSD has failed', () => {
   })
 })
 
-describe('the report that a placement group was created', () => {
+describe('the report that a PG was created', () => {
   it('counts when the leader loses its quorum before the commit', () => {
     const { quorum, osds } = withOsds(LEADER)
     quorum.ask(LEADER, {

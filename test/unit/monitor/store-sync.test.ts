@@ -139,7 +139,7 @@ describe('a monitor that is behind', () => {
     for (const [i, client] of clients.entries()) assert.equal(client.answers(tids[i]!).length, 1)
   })
 
-  it('ends its copy although the others commit more than a chunk holds for each chunk', () => {
+  it('completes its copy although the others commit more than a chunk of data during each chunk', () => {
     const quorum = formed(5, { ...OPTIONS, paxos_min: '500', mon_sync_max_payload_keys: '1' })
     quorum.crash(2)
     writeMany(quorum, 30)
@@ -176,7 +176,7 @@ describe('a monitor that is behind', () => {
     assert.equal(syncsOf(quorum, 'recent'), 1)
   })
 
-  it('starts its copy again when it dies at any point during the copy', () => {
+  it('restarts its copy when it dies at any point during the copy', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const quorum = formed(seed)
       quorum.crash(2)
@@ -207,7 +207,7 @@ describe('a monitor that is behind', () => {
     rejoin(quorum)
   })
 
-  /** The provider's first answer is on its way. */
+  /** The provider's first reply is on its way. */
   const copying = (seed: number): readonly [SimulatedQuorum, provider: number] => {
     const quorum = formed(seed)
     quorum.crash(2)
@@ -224,14 +224,14 @@ describe('a monitor that is behind', () => {
 
   const COPY_MS_MAX = 15_000
 
-  it('soon asks again when its provider has restarted, and its answer was lost', () => {
+  it('soon retries when its provider has restarted, and its reply was lost', () => {
     const [quorum, provider] = copying(6)
     quorum.crash(provider)
     quorum.start(provider)
     quorum.until(() => quorum.isQuorum(0, 1, 2), COPY_MS_MAX)
   })
 
-  it('soon asks again when the first answer is lost without a trace', () => {
+  it('soon retries when the first reply is silently lost', () => {
     const [quorum, provider] = copying(6)
     quorum.lose(2, provider)
     quorum.until(() => quorum.isQuorum(0, 1, 2), COPY_MS_MAX)
@@ -262,7 +262,7 @@ describe('a monitor that is behind', () => {
     quorum.until(() => quorum.isQuorum(0, 1, 2, 3, 4))
   })
 
-  it('starts again after an ordered copy has emptied its store, although the monmap of mkfs is erased', () => {
+  it('starts again after a forced copy has emptied its store, although the monmap of mkfs is erased', () => {
     const quorum = formed(8, {})
     const stored = quorum.mon(2).state.store
     for (const index of [0, 1, 2]) quorum.crash(index)
@@ -277,7 +277,7 @@ describe('a monitor that is behind', () => {
     rejoin(quorum)
   })
 
-  it('forgets an ordered copy when the leader has sent it everything', () => {
+  it('drops the request for a forced copy when the leader has sent it everything', () => {
     const quorum = formed(8, {})
     quorum.crash(2)
     const { disk } = quorum.mon(2)

@@ -1,4 +1,4 @@
-/** A time of day that is wrong, or is set while a monitor runs. */
+/** Tests a wall clock that is wrong, or is stepped while a monitor runs. */
 import assert from 'node:assert/strict'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -15,14 +15,14 @@ const started = (prepare: (quorum: SimulatedQuorum) => void = () => undefined): 
 
 const healthOf = (quorum: SimulatedQuorum): string => quorum.ask(0, { prefix: 'health' }).data
 
-describe('the time of day', () => {
+describe('the wall clock', () => {
   it('is compared in the first quorum of a new cluster', () => {
     const quorum = started((one) => (one.mon(2).machine.aheadMs = -HOUR_MS))
     assert.match(healthOf(quorum), /clock skew detected on mon\.c/)
   })
 
   for (const aheadMs of [HOUR_MS, -HOUR_MS])
-    describe(`set by ${aheadMs} ms on the leader`, () => {
+    describe(`stepped by ${aheadMs} ms on the leader`, () => {
       it('is reported before the next regular comparison', () => {
         const quorum = started()
         assert.doesNotMatch(healthOf(quorum), /clock skew/)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe('the comparison of clocks', () => {
-  it('begins anew in each quorum, also on a peon that has seen later rounds of an earlier one', () => {
+  it('restarts in each quorum, also on a peon that has seen later rounds of an earlier one', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     quorum.startAll()
     quorum.wait(10_000)

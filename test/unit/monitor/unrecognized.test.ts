@@ -20,7 +20,7 @@ describe('a command for a single monitor', () => {
       assert.equal(ask(client, prefix).result, -ERRNO.EINVAL)
   })
 
-  it('such as mon_status is still answered to a client older than Octopus, but sessions is not', () => {
+  it('such as mon_status is still served to a client older than Octopus, but sessions is not', () => {
     const client = quorum.client(1, { features: FEATURES_16 & ~FEATURE.SERVER_OCTOPUS })
     const { result, data } = ask(client, 'mon_status')
     assert.equal(result, 0)

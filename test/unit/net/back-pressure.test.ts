@@ -65,7 +65,7 @@ describe('back pressure', () => {
     for (const { messenger } of peers.splice(0)) await messenger.shutdown()()
   })
 
-  it('stops at the very message that the node cannot take, and never for a peer monitor', async () => {
+  it('stops at exactly the message that the node cannot accept, and never for a peer monitor', async () => {
     let countMax = 3
     await listen(1, { mustWait: () => countOf('request') >= countMax })
     sendFromEach(400, Buffer.alloc(MB / 10))
@@ -77,7 +77,7 @@ describe('back pressure', () => {
     await assertAllArrive(400)
   })
 
-  it('answers the keepalives of a paused client, and delivers its requests later in their order', async () => {
+  it('acknowledges the keepalives of a paused client, and delivers its requests later in their order', async () => {
     let isPaused = true
     await listen(0, { mustWait: () => isPaused })
     const client = await listeningPeer({ type: 'osd', num: 1n })
@@ -125,7 +125,7 @@ describe('back pressure', () => {
     assert.ok(polls < CLIENTS / 2, `after ${polls} polls`)
   })
 
-  it('notices that a paused client has left, and drops its requests', async () => {
+  it('notices that a paused client has disconnected, and drops its requests', async () => {
     await listen(1, { mustWait: () => true })
     sendFromEach(2)
     sockets[0]!.end()

@@ -76,7 +76,7 @@ for (const mode of ['crc', 'secure'] satisfies readonly Mode[])
       assert.deepEqual(mon.of('ConnectionClosed'), [])
     })
 
-    it('count each when they differ', async () => {
+    it('count separately when they differ', async () => {
       const mon = await listen({ heldBytesMax: 2 * MAP.front.length, stallTimeoutMs: 0 })
       for (const each of await deaf(mon, 4))
         mon.messenger.send(each, { ...MAP, front: Buffer.from(MAP.front) })
@@ -84,7 +84,7 @@ for (const mode of ['crc', 'secure'] satisfies readonly Mode[])
       assert.match(mon.of('ConnectionClosed')[0]?.reason ?? '', /all sockets together/)
     })
 
-    it('reach a peer that reads behind many that do not', async () => {
+    it('reach a peer that reads, even if it is queued behind many that do not', async () => {
       const mon = await listen()
       const slow = await deaf(mon, BLOCKED_MAX + 2)
       const [client, connection] = await reader(mon)

@@ -1,4 +1,4 @@
-/** A host that does not answer a connection attempt, as one that is switched off. */
+/** Tests a host that does not respond to a connection attempt, such as one that is switched off. */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
@@ -19,7 +19,7 @@ const BUSY_SERVER = `
 const QUEUE = 4
 
 linuxOnly('a full queue that ignores connections').describe('a connection attempt', () => {
-  it('is given up and repeated when the host does not answer', async () => {
+  it('is abandoned and retried when the host does not respond', async () => {
     const hold = new Int32Array(new SharedArrayBuffer(4))
     const server = new Worker(BUSY_SERVER, { eval: true, workerData: hold })
     const [port] = (await once(server, 'message')) as readonly unknown[]

@@ -20,7 +20,7 @@ describe('an early port', () => {
     await Promise.all(peers.splice(0).map(({ messenger }) => messenger.shutdown()()))
   })
 
-  it('holds clients until a monitor takes the port, which then serves them and later ones', async () => {
+  it('holds clients until a monitor takes over the port, which then serves them and later ones', async () => {
     const [port = 0] = await freePorts(1)
     const early = known(await EarlyPort.open('127.0.0.1', port), 'the port')
     const addrs = [entityAddr('msgr2', '127.0.0.1', port)]
@@ -39,7 +39,7 @@ describe('an early port', () => {
     await until(() => mon.messages().length === 3, 'three messages')
   })
 
-  it('hands over no client that has left, and what the others have sent', async () => {
+  it('hands over the connected clients with the data that they have sent, but none that has disconnected', async () => {
     const [port = 0] = await freePorts(1)
     const early = known(await EarlyPort.open('127.0.0.1', port), 'the port')
     const sockets = ['leaves', 'stays'].map((text) => {

@@ -42,7 +42,7 @@ describe('the accept queue', () => {
     assert.deepEqual([begun, late?.destroyed], [[], true])
   })
 
-  it('waits at the limit of handshakes, sees who leaves meanwhile, and keeps the banner of one that stays', async () => {
+  it('waits at the limit of handshakes, notices clients that disconnect meanwhile, and keeps the banner of one that stays', async () => {
     limits.handshakesMax = 0
     const [leaving, staying] = [socket().pause(), socket()]
     const heard: string[] = []
@@ -58,7 +58,7 @@ describe('the accept queue', () => {
     assert.deepEqual(heard, ['hello'])
   })
 
-  it('closes the oldest of too many that wait', () => {
+  it('closes the oldest socket when too many are waiting', () => {
     const sockets = arrive(ARRIVALS_MAX + 2)
     assert.deepEqual(
       sockets.flatMap(({ destroyed }, i) => (destroyed ? [i] : [])),

@@ -1,5 +1,5 @@
 /**
- * The connecting side of the legacy protocol for tests, as clients and kernels speak it: bytes are made here, field by
+ * The connecting side of the legacy protocol for tests, as clients and kernels speak it: the bytes are built here, field by
  * field, so that any of them can be wrong.
  */
 import { connect, type Socket } from 'node:net'
@@ -84,7 +84,7 @@ export class LegacySession {
       })
   }
 
-  /** Opens a connection: sends everything that precedes the first message, and reads the answers. */
+  /** Opens a connection: sends everything that precedes the first message, and reads the replies. */
   static async open(port: number, fields: Partial<ConnectFields> = {}): Promise<LegacySession> {
     const session = new LegacySession(port)
     session.socket.write(Buffer.concat([legacyBanner(), legacyConnect(fields)]))
@@ -95,7 +95,7 @@ export class LegacySession {
     return session
   }
 
-  /** The answer to CONNECT, after the banner. */
+  /** The reply to CONNECT, after the banner. */
   async reply(): Promise<Buffer> {
     await this.take(SERVER_BANNER_BYTES)
     return this.take(REPLY_BYTES)
@@ -130,7 +130,7 @@ export class LegacySession {
     }
   }
 
-  /** Logs in as librados and kernels do; returns the last answer. */
+  /** Logs in as librados and kernels do; returns the last reply. */
   async logIn(entityName: EntityName, client: AuthClient, globalId = 0n): Promise<MAuthReply> {
     const hello = encoded((w) => {
       w.u8(1)

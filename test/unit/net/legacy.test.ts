@@ -103,7 +103,7 @@ describe('the legacy protocol', () => {
     assert.deepEqual([back.message.seq, back.message.data.length], [3n, 300_000])
   })
 
-  it('answers keepalives before and after login, and sends none', async () => {
+  it('acknowledges keepalives before and after login, and sends none', async () => {
     const session = await open()
     session.socket.write(unitBytes(KEEPALIVE2))
     assert.deepEqual(await session.next(), { ...KEEPALIVE2, _tag: 'KEEPALIVE2_ACK' })
@@ -196,7 +196,7 @@ describe('the legacy protocol', () => {
     await logged(/message of 65537 bytes exceeds 65536/)
   })
 
-  it('answers a command above the limit with EFBIG, and reads the next one at the limit', async () => {
+  it('replies to a command above the limit with EFBIG, and reads the next one at the limit', async () => {
     const session = await enter()
     for (const [i, bytes] of [FRAME_BYTES_MAX + 1, FRAME_BYTES_MAX].entries())
       session.send({
@@ -246,7 +246,7 @@ describe('the legacy protocol', () => {
     assert.deepEqual(mon.messages().map(textOfMessage), ['first', 'behind a gap'])
   })
 
-  it('ends a login that takes too many messages', async () => {
+  it('aborts a login that takes too many messages', async () => {
     const session = await open()
     for (let i = 0; i < 17; i++) session.send(testMessage(String(i)))
     await session.closed()

@@ -61,7 +61,7 @@ describe('limits of the messenger', () => {
     await until(() => mon.messages().length === 1, 'a word of the monitor')
   })
 
-  it('disconnect a client that sends a message with too long a front', async () => {
+  it('disconnect a client that sends a message whose front segment is too long', async () => {
     const mon = await listen()
     const socket = await openRawSession(portOfPeer(mon), testAuthClient('crc'))
     socket.write(messageBytesOf(testMessage(Buffer.alloc(FRONT_BYTES_MAX + 1))))
@@ -107,12 +107,12 @@ describe('HeldBytes', () => {
     assert.deepEqual(closedAt(1000), [90, 60])
   })
 
-  it('closes them at once beyond twice the limit', () => {
+  it('closes them at once when twice the limit is exceeded', () => {
     for (const bytes of [150, 51]) add(bytes)
     assert.deepEqual(closed, [150])
   })
 
-  it('restarts the timeout when the largest has finished, and while it waits for the monitor', () => {
+  it('restarts the timeout when the largest holder has finished, and while that holder waits for the monitor', () => {
     for (const bytes of [55, 50]) add(bytes)
     held.remove(add(60))
     assert.deepEqual(closedAt(1000), [])
@@ -120,7 +120,7 @@ describe('HeldBytes', () => {
     assert.deepEqual(closedAt(9000), [])
   })
 
-  it('looks at an idle holder only once', () => {
+  it('queries the size of an idle holder only once', () => {
     const sizes = [0, 1000]
     held.add({ bytes: () => sizes.shift() ?? 0, close: (reason) => assert.fail(reason) }, 1)
     for (const bytes of [1, 2]) add(bytes)

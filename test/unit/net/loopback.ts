@@ -91,7 +91,7 @@ export interface TestPeerOptions {
   readonly identity?: number
   /** What else authentication finds. */
   readonly found?: Partial<AuthIdentity>
-  /** Does not answer authentication requests. */
+  /** Does not reply to authentication requests. */
   readonly silent?: boolean
   readonly onEvent?: (event: NetEvent, peer: Messenger) => void
 }

@@ -83,7 +83,7 @@ describe('lossless sessions', () => {
       await end(monitors)
     })
 
-    it(`settle a race of both sides connecting, ${mode}`, async () => {
+    it(`resolve the race when both sides connect at once, ${mode}`, async () => {
       for (let round = 0; round < 5; round++) {
         const monitors = await pair(mode)
         const { low, high } = monitors
@@ -99,7 +99,7 @@ describe('lossless sessions', () => {
       }
     })
 
-    it(`lose, double and reorder nothing when sockets break, ${mode}`, async () => {
+    it(`lose, duplicate and reorder nothing when sockets break, ${mode}`, async () => {
       await fc.assert(
         fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 40 }), async (acts) => {
           const monitors = await pair(mode)
@@ -215,7 +215,7 @@ describe('lossless sessions', () => {
     await end({ low, high })
   })
 
-  it('acknowledge messages even without an answer to send, so that the sender can drop them', async () => {
+  it('acknowledge messages even without a reply to send, so that the sender can drop them', async () => {
     const monitors = await pair('crc')
     const { low, high } = monitors
     const out = join(low, high)
@@ -253,7 +253,7 @@ describe('lossless sessions', () => {
 })
 
 describe('lossless sessions over a network that breaks connections', () => {
-  it('use a new socket when the peer answers no keepalive, and lose nothing', async () => {
+  it('use a new socket when the peer acknowledges no keepalive, and lose nothing', async () => {
     const limits = { keepaliveMs: 100 }
     const behind = await listeningPeer({ type: 'mon', num: 1n, limits })
     const relay = await startRelay(portOf(known(behind.messenger.addrs[0], 'an address')))
@@ -262,7 +262,7 @@ describe('lossless sessions over a network that breaks connections', () => {
     const out = front.messenger.connectTo({ type: MON, addrs: behind.messenger.addrs })
     front.messenger.send(out, testMessage('before'))
     await until(() => behind.messages().length === 1, 'a message')
-    // Longer than the time without an answer after which a socket is replaced: idle peers answer.
+    // Longer than the time without a reply after which a socket is replaced: idle peers reply.
     await new Promise((resolve) => setTimeout(resolve, 5 * limits.keepaliveMs))
     assert.equal(front.of('PeerLost').length, 0)
     relay.stall()

@@ -95,7 +95,7 @@ describe('Messenger', () => {
     assert.equal(printAddr(known(ready?.peer.addrs[0], 'an address')), '127.0.0.1:0/123')
   })
 
-  it('tells its new rank to a client that is logging in while the rank changes', async () => {
+  it('announces its new rank to a client that is logging in while the rank changes', async () => {
     const mon = await listen({
       type: 'mon',
       onEvent: (event, messenger) => {
@@ -108,7 +108,7 @@ describe('Messenger', () => {
     assert.equal(cli.of('ConnectionReady')[0]?.peer.num, 2n)
   })
 
-  it('answers keepalives and reports them', async () => {
+  it('acknowledges keepalives and reports them', async () => {
     const mon = await listen({ type: 'mon', num: 0n })
     const cli = client({ type: 'client' })
     const connection = cli.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
@@ -120,7 +120,7 @@ describe('Messenger', () => {
     assert.equal(mon.of('KeepaliveReceived').length, 1)
   })
 
-  it('refuses a peer that means to reach another address', async () => {
+  it('refuses a peer that intends to reach another address', async () => {
     const mon = await listen({ type: 'mon', num: 0n })
     const cli = client({ type: 'client' })
     const port = portOf(known(mon.messenger.addrs[0], 'an address'))
@@ -282,7 +282,7 @@ describe('Messenger', () => {
     assert.equal(mon.of('ConnectionClosed').length, 0)
   })
 
-  it('says that an address is in use', async () => {
+  it('reports that an address is in use', async () => {
     const mon = await listen({ type: 'mon', num: 0n })
     const other = client({ type: 'mon' })
     const bound = await other.messenger.bind(known(mon.messenger.addrs[0], 'an address'))()

@@ -1,4 +1,4 @@
-/** Which monitors begin the handshakes of a storm at once, and what becomes of the sockets at the others. */
+/** Tests which monitors begin handshakes at once during a connection storm, and what happens to the sockets at the other monitors. */
 import assert from 'node:assert/strict'
 import { Duplex } from 'node:stream'
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises'
@@ -18,11 +18,11 @@ const upTo = (length: number): readonly number[] => Array.from({ length }, (_, i
 /** In the middle of a slot. */
 const middleMs = (slot: number): number => (slot + 0.5) * SLOT_MS
 
-describe('In a storm', () => {
+describe('in a connection storm', () => {
   const accepting = (members: number, absent: number, host: string, nowMs: number): readonly number[] =>
     upTo(members).filter((index) => isAccepting({ index, members, absent }, host, nowMs))
 
-  it('any three monitors of the monmap include one that is accepting, and no more are accepting than that needs', () => {
+  it('any three monitors of the monmap include one that is accepting, and no more are accepting than necessary', () => {
     const sizes = [
       [1, 0, 1],
       [2, 0, 1],
@@ -41,7 +41,7 @@ describe('In a storm', () => {
     assert.ok(isAccepting(NO_MEMBERSHIP, '10.0.0.1', 0))
   })
 
-  it('each monitor has its share of the hosts, and of the time of one host', () => {
+  it('each monitor accepts its share of the hosts, and of each host’s time slots', () => {
     const byHost = upTo(3).flatMap((i) => accepting(3, 0, `10.0.0.${i}`, middleMs(0)))
     const byTime = upTo(3).flatMap((slot) => accepting(3, 0, '10.0.0.1', middleMs(slot)))
     assert.deepEqual([byHost.toSorted(), byTime.toSorted()], [upTo(3), upTo(3)])
@@ -67,7 +67,7 @@ describe('In a storm', () => {
     })
     afterEach(() => staggered.close())
 
-    it('does nothing for clients that leave, and begins for the others after a while, with what they have sent', async () => {
+    it('does no work for clients that disconnect, and begins the handshakes of the others after a delay, with the data that they have sent', async () => {
       const [leaving, staying] = [arrive(), arrive()]
       for (const text of ['ceph ', 'v2']) staying.push(text)
       leaving.push(null)
@@ -81,7 +81,7 @@ describe('In a storm', () => {
       assert.deepEqual(begun, [staying])
     })
 
-    it('lets nobody wait for some time when no client has left', async () => {
+    it('stops delaying handshakes for a while when no client has disconnected', async () => {
       const waited = arrive()
       await sleep(WAIT_MS + 1)
       assert.deepEqual([waited, arrive()], begun)
@@ -90,7 +90,7 @@ describe('In a storm', () => {
       assert.equal(begun.length, 2 + STORM_MIN)
     })
 
-    it('begins at once when the storm is over, and when too many wait', () => {
+    it('begins handshakes at once when the storm is over, and when too many sockets wait', () => {
       upTo(ARRIVALS_MAX + 1).map(arrive)
       assert.equal(begun.length, 1)
       staggered.close()
@@ -99,7 +99,7 @@ describe('In a storm', () => {
       assert.equal(begun.length, 2)
     })
 
-    it('closes the sockets that wait when it ends', async () => {
+    it('closes the waiting sockets when it shuts down', async () => {
       const socket = arrive()
       staggered.close()
       await sleep(WAIT_MS + 1)

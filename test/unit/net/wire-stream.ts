@@ -1,8 +1,8 @@
 /**
- * Recorded streams of real Ceph programs, read frame by frame: one folder a connection, `c2s.bin` what the
+ * Recorded streams of real Ceph programs, read frame by frame: one directory per connection, `c2s.bin` what the
  * connecting side sent, `s2c.bin` what the accepting side sent, `info.json` with the derived keys.
  *
- * The recordings are named by CEPH_OBJECT_CORPUS (its folder `wire`); `wireStreams()` is empty without it.
+ * The recordings are named by CEPH_OBJECT_CORPUS (its directory `wire`); `wireStreams()` is empty without it.
  */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
@@ -79,7 +79,7 @@ export const readWireStream = (name: string, chunkBytes = Infinity): WireStream 
   return readStreamFolder(join(wireFolder, name), name, chunkBytes)
 }
 
-/** Like `readWireStream`, for a folder anywhere. */
+/** Like `readWireStream`, for a directory anywhere. */
 export const readStreamFolder = (folder: string, name: string, chunkBytes = Infinity): WireStream => {
   const info = JSON.parse(readFileSync(join(folder, 'info.json'), 'utf8')) as Info
   const secret = hex(info.connection_secret_hex)

@@ -50,7 +50,7 @@ describe('the compiled code of a script', () => {
     assert.equal(answer(), 'script.cjs1')
   })
 
-  it('is made anew when it is damaged', async () => {
+  it('is regenerated when it is damaged', async () => {
     const [codePath = ''] = codePaths()
     const whole = readFileSync(codePath)
     const damaged = Buffer.from(whole.map((byte, at) => (at % 50 === 49 ? byte ^ 0xff : byte)))

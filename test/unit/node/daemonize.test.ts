@@ -15,7 +15,7 @@ describe('the pid file', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('is deleted when its process ends', () => {
+  it('is deleted when its process exits', () => {
     const path = join(folder, 'mon.a.pid')
     const remove = writePidFile(path)
     assert.equal(readFileSync(path, 'utf8'), `${process.pid}\n`)

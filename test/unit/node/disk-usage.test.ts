@@ -35,7 +35,7 @@ describe('DiskMeter', () => {
     assert.equal((await measured()).storeBytes, 1123)
   })
 
-  it('says why a folder cannot be looked at', async () => {
+  it('reports why a directory cannot be measured', async () => {
     const usage = await new DiskMeter(join(folder, 'nowhere')).measure()
     assert.ok(E.isLeft(usage) && /ENOENT/.test(usage.left))
   })

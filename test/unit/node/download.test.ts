@@ -118,7 +118,7 @@ describe('a download', () => {
     assert.ok(!refused.left.includes('user'))
   })
 
-  it('logs in to a mirror with the password of its URL or of MVNW_PASSWORD, and no message has it', async () => {
+  it('logs in to a mirror with the password of its URL or of MVNW_PASSWORD, and no message contains the password', async () => {
     let status = 200
     const seen: unknown[] = []
     const port = await serve(({ url, headers }, response) => {
@@ -141,7 +141,7 @@ describe('a download', () => {
     assert.ok(E.isLeft(refused) && !refused.left.includes('rd'), JSON.stringify(refused))
   })
 
-  it('follows redirects, but gives the password to no other server', async () => {
+  it('follows redirects, but sends the password to no other server', async () => {
     const seen: unknown[] = []
     const other = await serve(({ headers }, response) => {
       seen.push(headers.authorization)
@@ -154,7 +154,7 @@ describe('a download', () => {
     assert.deepEqual(seen, [undefined])
   })
 
-  it('reads a repository in a folder, such as that of Maven', async () => {
+  it('reads a repository in a directory, such as that of Maven', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'repository-'))
     mkdirSync(join(folder, JAR, '..'), { recursive: true })
     writeFileSync(join(folder, JAR), 'before the part after')
@@ -216,7 +216,7 @@ describe('the proxy for a URL', () => {
 describe('the cache', () => {
   const home = '/home/one'
 
-  it('is one for all projects of a user, and is also searched where others save files', () => {
+  it('is shared by all projects of a user, and the machine-wide cache is searched too', () => {
     const own = cacheDirectories('thing', { xdgCacheHome: undefined, home, isRoot: false })
     assert.deepEqual(own.slice(0, 2), ['/home/one/.cache/monclave', '/var/cache/monclave'])
     const named = cacheDirectories('thing', { xdgCacheHome: '/fast', home, isRoot: false })

@@ -8,8 +8,8 @@ const numbersOf = (limits: Limits): ReadonlyMap<string, unknown> => {
   return new Map(Object.entries({ ...monitor, ...net, ...store, ...events, ...others }))
 }
 
-describe('the limits that a simulation draws', () => {
-  it('keep all relations', () => {
+describe('the limits that a simulation chooses at random', () => {
+  it('satisfy all relations between limits', () => {
     for (let seed = 1; seed <= 200; seed++)
       assert.equal(brokenRelation(drawLimits(new Random(seed), seed / 200)), undefined)
   })

@@ -17,7 +17,7 @@ import { mustRead, type StoreMiss } from '../../../src/store/unread.ts'
 
 const RANGE: StoreMiss = { _tag: 'StoreMiss', key: 'k', of: 'range' }
 
-/** A queue in which the events of the connections in `missing` need the disk, and a disk that loads only when told to. */
+/** A queue in which the events of the connections in `missing` need the disk, and a disk that loads only on request. */
 const setUp = (isStarted = true, nextMiss = () => RANGE) => {
   const missing = new Set<number>()
   const handled: string[] = []
@@ -56,7 +56,7 @@ const received = (connection: number, bytes: number): UnstampedEvent => {
 }
 
 describe('a queue that is scheduled', () => {
-  it('runs once however often it was scheduled, lets other events in after each time slice, and outpaces them', () => {
+  it('runs once however often it was scheduled, lets other events in after each time slice, and gets more time the more of them arrive', () => {
     const handled: string[] = []
     const deferred: (() => void)[] = []
     const queue: EventQueue = new EventQueue({

@@ -1,4 +1,7 @@
-/** Prints what `fetchUrl` gives for the URL in the arguments. A process of its own, as Node.js reads certificates at its start. */
+/**
+ * Prints what `fetchUrl` returns for the URL in the arguments. It runs as a separate process, because Node.js reads certificates at its
+ * start.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 import { fetchUrl } from '../../../src/node/download.ts'
 

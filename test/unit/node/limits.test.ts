@@ -4,7 +4,7 @@ import { assertLimitRelations, LIMITS } from '../../../src/node/limits.ts'
 describe('the relations between limits', () => {
   it('hold in production', () => assert.doesNotThrow(() => assertLimitRelations(LIMITS)))
 
-  it('name the one that is broken', () => {
+  it('are reported by name when one is violated', () => {
     const { monitor, net } = LIMITS
     const largeValue = { ...LIMITS, monitor: { ...monitor, valueBytesMax: net.frameBytesMax } }
     assert.throws(() => assertLimitRelations(largeValue), /a value fits a client's frame/)

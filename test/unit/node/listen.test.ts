@@ -29,7 +29,7 @@ const listen = async (failures: number, bindAddrs: readonly EntityAddr[], ranks 
 }
 
 describe('a monitor that begins to listen', () => {
-  it('tries again after ms_bind_retry_delay, and says so', async () => {
+  it('retries after ms_bind_retry_delay, and logs the retry', async () => {
     const { problem, waitsMs, lines } = await listen(2, [V2, V1])
     assert.deepEqual([problem, waitsMs], [undefined, [5000, 5000]])
     assert.match(lines[0] ?? '', /^unable to bind to v2:127\.0\.0\.1:3300.*; trying again in 5 s$/)

@@ -41,7 +41,7 @@ describe('the log', () => {
     assert.equal(logTime(0), '1970-01-01T00:00:00.000+0000')
   })
 
-  it('tells the highest level that it writes or gathers for the core, also after new options', async () => {
+  it('reports the highest level that it writes or gathers for the core, also after options change', async () => {
     const logger = loggerOf(optionsWith({ debug_ms: '30' }))
     assert.equal(logger.levelMax(), 5)
     for (const subsystem of ['mon', 'paxos', 'auth'])
@@ -71,7 +71,7 @@ describe('the log', () => {
     assert.deepEqual(texts().slice(1, -1), ['5 line 7', '5 line 8', '5 line 9'])
   })
 
-  it('goes on in a new file after reopen', async () => {
+  it('continues in a new file after reopen', async () => {
     const logger = loggerOf(optionsWith({}))
     logger.log('mon', 0, 'before')
     await logger.flush()

@@ -19,7 +19,7 @@ describe('the memory policy', () => {
       all.includes(action),
     ).length
 
-  it('does not collect while the monitor is busy; releases once when it is idle, and again only after it has grown', () => {
+  it('does not collect garbage while the monitor is busy; releases memory once when it is idle, and again only after it has grown', () => {
     assert.equal(count('Trim', 600, {}), 10)
     assert.equal(count('DropCaches', 600, {}), 2)
     assert.equal(count('Collect', 1000, {}), 0)
@@ -28,13 +28,13 @@ describe('the memory policy', () => {
     assert.equal(count('DropCaches', 1000, { load: 0, bytes: 130 }), 1)
   })
 
-  it('has no shortage if a release helps', () => {
+  it('reports no shortage if releasing memory helps', () => {
     assert.equal(count('DropCaches', 2, { optionBytes: 90 }), 1)
     assert.equal(count('Exit', 100, { optionBytes: 90, bytes: 70 }), 0)
     assert.equal(policy.shortage, undefined)
   })
 
-  it('has a shortage from 80 % of the lower limit down to 70 %, and releases once a minute meanwhile', () => {
+  it('reports a shortage from 80 % of the lower limit until usage falls to 70 %, and releases memory once a minute meanwhile', () => {
     const limits = { optionBytes: 200, cgroupBytes: 100 }
     assert.equal(count('DropCaches', 600, { ...limits, bytes: 80 }), 10)
     assert.deepEqual(policy.shortage, { bytes: 80, limitBytes: 100, limit: 'cgroup' })
@@ -44,7 +44,7 @@ describe('the memory policy', () => {
     assert.equal(policy.shortage, undefined)
   })
 
-  it('has a shortage from 80 % of the limit of the heap, although the cgroup has room', () => {
+  it('reports a shortage from 80 % of the limit of the heap, although the cgroup has room', () => {
     count('Exit', 100, { cgroupBytes: 1000, heapBytes: 39, heapLimitBytes: 50 })
     const below = policy.shortage
     assert.equal(count('Exit', 100, { cgroupBytes: 1000, heapBytes: 40, heapLimitBytes: 50 }), 0)

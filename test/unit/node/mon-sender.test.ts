@@ -23,7 +23,7 @@ describe('messages to peer monitors', () => {
     assert.deepEqual(sent, [1])
   })
 
-  it('wait for the durable writes ordered before them, and for no later ones', () => {
+  it('wait for the durable writes requested before them, and for no later ones', () => {
     const { sender, sent, message } = newSender()
     sender.post(message(1))
     sender.writeOrdered(ordered(10))

@@ -15,7 +15,7 @@ describe('the output file of a command on the admin socket', () => {
   const answer = (wanted: string, format: string, run = () => Promise.resolve(output('{"a":1}'))) =>
     answerIntoFile(testOptions({ tmp_dir: folder }), { wanted, format }, run)
 
-  it('has the output, and the answer names it', async () => {
+  it('contains the output, and the reply names it', async () => {
     const path = join(folder, 'out')
     const { data } = await answer(path, 'json')
     assert.deepEqual(JSON.parse(data.toString()), { path, result: 0, output: '', len: 7 })
@@ -28,7 +28,7 @@ describe('the output file of a command on the admin socket', () => {
     assert.equal(statSync(path).mode & 0o777, 0o600)
   })
 
-  it('keeps the command from running when it cannot be written, or is not to be JSON', async () => {
+  it('keeps the command from running when it cannot be written, or when the format is not JSON', async () => {
     const run = () => Promise.reject(new Error('has run'))
     const unwritten = await answer(join(folder, 'none/out'), 'json', run)
     assert.match(unwritten.text, /none\/out' could not be written: .*No such file/)

@@ -16,7 +16,7 @@ import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const modeOf = (path: string): number => statSync(path).mode & 0o7777
 
-describe('a folder with keys in it', () => {
+describe('a directory with keys in it', () => {
   let folder: string
   const at = (...names: readonly string[]): string => join(folder, ...names)
 

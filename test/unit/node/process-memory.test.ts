@@ -4,7 +4,7 @@ import { until } from '../net/loopback.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 linuxOnly('RssAnon and malloc_trim').describe('the memory of the process', () => {
-  it('shrinks after a collection was started', async () => {
+  it('shrinks after a garbage collection was started', async () => {
     const BYTES = 128 << 20
     const held = [Buffer.alloc(BYTES, 1)]
     // Now the buffer is old, and only a full collection frees it.

@@ -66,14 +66,14 @@ describe('a recording whose snapshot is too large', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('keeps the last file that can be replayed, and says what to change', async () => {
+  it('keeps the last file that can be replayed, and reports what to change', async () => {
     const { recorder, log } = await overfilled(folder)
     await recorder.close()
     assert.ok(assertFolderReplays(folder, [], SIZE).stepCount > 20)
     assert.match(log.join('\n'), /pauses .*raise monclave_recorder_size/)
   })
 
-  it('goes on with a new snapshot when the monitor is smaller again', async () => {
+  it('continues with a new snapshot when the monitor is smaller again', async () => {
     const { recorder, happen, fill, stepCount } = await overfilled(folder)
     happen({ _tag: 'ConnectionClosed', connection: CLIENT, reason: '' })
     await fill(5, 30_000)

@@ -19,7 +19,7 @@ const BEFORE = Buffer.alloc(500, 'before')
 const JAR = Buffer.concat([BEFORE, DEFLATED, Buffer.alloc(300, 'after')])
 const FILE = { name: 'thing.so', offset: BEFORE.length, length: DEFLATED.length, sha256: sha256Of(CONTENT) }
 
-describe('a file out of a jar of a Maven repository', () => {
+describe('a file from a jar in a Maven repository', () => {
   const variables = ['MVNW_REPOURL', 'MONCLAVE_ROCKSDB'] as const
   const before = new Map(variables.map((name) => [name, process.env[name]]))
   let server: Server
@@ -74,7 +74,7 @@ describe('a file out of a jar of a Maven repository', () => {
     assert.match(await whyNot({ ...FILE, sha256: 'f00' }), /sha256 is .*, expected f00; not used/)
   })
 
-  it('is not used when it was cut short', async () => {
+  it('is not used when it was truncated', async () => {
     answer = (_request, response) => {
       response.writeHead(206, { 'content-length': FILE.length })
       response.write(DEFLATED.subarray(0, 20), () => response.destroy())
@@ -98,7 +98,7 @@ describe('a file out of a jar of a Maven repository', () => {
     assert.match(await whyNot(), /^http:.*thing-1\.2\.jar: .*ECONNREFUSED/)
   })
 
-  it('is kept in the first folder that can be written', async () => {
+  it('is kept in the first directory that can be written', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'download-'))
     const [unusable, usable] = [join(folder, 'file', 'cache'), join(folder, 'cache')]
     writeFileSync(join(folder, 'file'), '')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 
-/** A process with a call in libuv's pool that never ends: it reads from a pipe that stays empty. */
+/** A process with a call in libuv's pool that never returns: it reads from a pipe that stays empty. */
 const PROGRAM = `
   import koffi from 'koffi'
   import { handleSignals } from './src/node/os/signals.ts'
@@ -14,7 +14,7 @@ const PROGRAM = `
 `
 
 describe('the second signal to stop', () => {
-  it('ends a process whose calls to the store have not returned', async () => {
+  it('terminates a process whose calls to the store have not returned', async () => {
     const child = spawn(process.execPath, ['--import=tsx', '--input-type=module', '--eval', PROGRAM], {
       stdio: ['pipe', 'pipe', 'inherit'],
     })

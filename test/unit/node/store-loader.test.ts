@@ -61,7 +61,7 @@ describe('a load of missed data', () => {
       assert.equal((await loaded(event)).isUrgent, isUrgent)
     })
 
-  it('is in the log when it was urgent and slow', async () => {
+  it('is logged when it was urgent and slow', async () => {
     assert.deepEqual((await loaded(from(PEER), SLOW_MS)).lines, [
       `slow disk: a peer's MMonGetMap has waited ${SLOW_MS} ms for data of 'osdmap'`,
     ])

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { errnoText } from '../../../src/node/os/system-error.ts'
 
-describe('an error of the system', () => {
-  it('has the words of Linux only where its number means the same', () => {
+describe('a system error', () => {
+  it('has the message of Linux only where its errno means the same', () => {
     const error = (errno: number, message: string) => ({ errno, message })
     const again = error(-35, 'EAGAIN: resource temporarily unavailable, read')
     assert.equal(errnoText(again, 'darwin'), again.message)

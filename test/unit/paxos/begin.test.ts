@@ -105,7 +105,7 @@ describe('BEGIN', () => {
     )
   })
 
-  it('with a smaller number than the promised one is ignored', () => {
+  it('with a smaller proposal number than the promised one is ignored', () => {
     const [state, effects] = steps(storeWith(1n, 5n, putU64('paxos', 'accepted_pn', 302n)), [
       follows(B),
       heard(A, PAXOS_OP.BEGIN, {
@@ -118,7 +118,7 @@ describe('BEGIN', () => {
     assert.deepEqual(effects, [])
   })
 
-  it('with a wrong number, version or value makes the peon bootstrap', () => {
+  it('with a wrong proposal number, version or value makes the peon bootstrap', () => {
     const fits = { lastCommitted: v(5n), pn: pn(100n), values: new Map([[v(6n), value('six')]]) }
     const bad = [
       { ...fits, pn: pn(200n) },
@@ -142,7 +142,7 @@ describe('BEGIN', () => {
     assert.deepEqual(earlier.proposing?.acceptedBy, [])
   })
 
-  it('that a crash left on disk is loaded again with its number', () => {
+  it('that a crash left on disk is loaded again with its proposal number', () => {
     const state = loadPaxos(storeWith(1n, 5n, ...acceptedOps(6n, 100n, 'six')))
     assert.deepEqual(state.stored.accepted, { pn: 100n, value: value('six') })
     const stale = loadPaxos(storeWith(1n, 5n, ...acceptedOps(5n, 100n, 'v5')))

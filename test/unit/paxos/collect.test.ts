@@ -21,7 +21,7 @@ import {
 } from './fixture.ts'
 
 describe('COLLECT', () => {
-  it('is sent to every peon with a new number, after the number is on disk', () => {
+  it('is sent to every peon with a new proposal number, after the number is on disk', () => {
     const [state, effects] = steps(storeWith(1n, 5n), [leads()])
     assert.equal(state.mode, 'leader.recovering')
     assert.deepEqual(tags(effects), ['Store', 'Send', 'Send', 'StartTimer'])
@@ -47,7 +47,7 @@ describe('COLLECT', () => {
     assert.deepEqual(effects.at(-1), { _tag: 'StartTimer', timer: 'collect', ms: 10_000 })
   })
 
-  it('is answered after the promise is on disk', () => {
+  it('gets its reply after the promise is on disk', () => {
     const [state, effects] = steps(storeWith(1n, 5n), [
       follows(B),
       heard(A, PAXOS_OP.COLLECT, { firstCommitted: v(1n), lastCommitted: v(5n), pn: pn(200n) }),
@@ -62,7 +62,7 @@ describe('COLLECT', () => {
     assert.equal(last.message.values.size, 0)
   })
 
-  it('with a number that is too small is answered with the promised one, and nothing is written', () => {
+  it('with a proposal number that is too small gets a reply with the promised one, and nothing is written', () => {
     const [, effects] = steps(storeWith(1n, 5n, putU64('paxos', 'accepted_pn', 302n)), [
       follows(B),
       heard(A, PAXOS_OP.COLLECT, { firstCommitted: v(1n), lastCommitted: v(5n), pn: pn(200n) }),
@@ -71,7 +71,7 @@ describe('COLLECT', () => {
     assert.equal(sent(effects)[0]?.message.pn, 302n)
   })
 
-  it('is answered with the values that the leader lacks', () => {
+  it('gets a reply with the values that the leader lacks', () => {
     const [, effects] = steps(storeWith(1n, 5n), [
       follows(B),
       heard(A, PAXOS_OP.COLLECT, { firstCommitted: v(1n), lastCommitted: v(3n), pn: pn(200n) }),
@@ -85,7 +85,7 @@ describe('COLLECT', () => {
     )
   })
 
-  it('is answered with the uncommitted value under the number it was accepted with', () => {
+  it('gets a reply with the uncommitted value under the proposal number it was accepted with', () => {
     const [, effects] = steps(storeWith(1n, 5n, ...acceptedOps(6n, 100n, 'six')), [
       follows(B),
       heard(A, PAXOS_OP.COLLECT, { firstCommitted: v(1n), lastCommitted: v(5n), pn: pn(200n) }),
@@ -96,7 +96,7 @@ describe('COLLECT', () => {
     assert.equal(last.message.pn, 200n)
   })
 
-  it('of a leader that is behind is answered with the uncommitted value too', () => {
+  it('of a leader that is behind gets a reply with the uncommitted value too', () => {
     const [, effects] = steps(storeWith(1n, 5n, ...acceptedOps(6n, 100n, 'six')), [
       follows(B),
       heard(A, PAXOS_OP.COLLECT, { firstCommitted: v(1n), lastCommitted: v(4n), pn: pn(200n) }),
@@ -105,7 +105,7 @@ describe('COLLECT', () => {
     assert.equal(sent(effects)[0]?.message.uncommittedPn, 100n)
   })
 
-  it('of a leader that is ahead is answered without the uncommitted value', () => {
+  it('of a leader that is ahead gets a reply without the uncommitted value', () => {
     const [, effects] = steps(storeWith(1n, 5n, ...acceptedOps(6n, 100n, 'six')), [
       follows(B),
       heard(A, PAXOS_OP.COLLECT, { firstCommitted: v(1n), lastCommitted: v(7n), pn: pn(200n) }),

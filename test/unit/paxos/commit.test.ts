@@ -59,7 +59,7 @@ describe('COMMIT', () => {
     ])
   })
 
-  it('does not count an ACCEPT with another number or version, or a second one from the same peon', () => {
+  it('does not count an ACCEPT with another proposal number or version, or a second one from the same peon', () => {
     for (const stray of [
       { ...accept, pn: pn(100n) },
       { ...accept, lastCommitted: v(4n) },
@@ -75,7 +75,7 @@ describe('COMMIT', () => {
     assert.deepEqual(twice.proposing?.acceptedBy, [B])
   })
 
-  it('is sent to the peons with the number and the value, then the services refresh', () => {
+  it('is sent to the peons with the proposal number and the value, then the services refresh', () => {
     const [state, effects] = steps(view, [...accepted, { _tag: 'CommitWritten', ...DONE }])
     assert.equal(state.mode, 'leader.refresh')
     assert.deepEqual(stored(state), { firstCommitted: 1n, lastCommitted: 6n })
@@ -88,7 +88,7 @@ describe('COMMIT', () => {
     assert.deepEqual([...(commit?.message.values ?? [])], [[6n, value('six')]])
   })
 
-  it('is followed by the clients’ answers, a lease, and an active leader', () => {
+  it('is followed by the clients’ replies, a lease, and an active leader', () => {
     const [state, effects] = steps(view, [
       ...accepted,
       { _tag: 'CommitWritten', ...DONE },

@@ -1,4 +1,4 @@
-/** States to start from, and what to look at in effects. */
+/** Initial states for the Paxos tests, and helpers that inspect effects. */
 import { epoch, proposalNumber, rank, version, type Rank } from '../../../src/base/brand.ts'
 import type { PaxosEffect, PaxosStep } from '../../../src/paxos/effect.ts'
 import { messageEvent, type PaxosEvent, type Term } from '../../../src/paxos/event.ts'

@@ -41,7 +41,7 @@ describe('LAST', () => {
     ])
   })
 
-  it('with a higher number makes the leader start again with an even higher one', () => {
+  it('with a higher proposal number makes the leader start again with an even higher one', () => {
     const [state, effects] = steps(storeWith(1n, 5n), [
       leads(),
       heard(B, PAXOS_OP.LAST, at(5n, { pn: pn(302n) })),
@@ -57,7 +57,7 @@ describe('LAST', () => {
     )
   })
 
-  it('for an earlier number is not counted', () => {
+  it('for an earlier proposal number is not counted', () => {
     const [state] = steps(storeWith(1n, 5n), [
       leads(),
       heard(B, PAXOS_OP.LAST, at(5n, { pn: pn(302n) })),
@@ -67,7 +67,7 @@ describe('LAST', () => {
     assert.equal(state.stored.acceptedPn, 400n)
   })
 
-  it('from a peon that is behind leads to a COMMIT with number 0 and the missing values, at each LAST', () => {
+  it('from a peon that is behind leads to a COMMIT with proposal number 0 and the missing values, at each LAST', () => {
     const [, effects] = steps(storeWith(1n, 5n), [leads(), heard(B, PAXOS_OP.LAST, at(3n))])
     const [commit] = sent(effects)
     assert.equal(commit?.to, B)
@@ -118,7 +118,7 @@ describe('LAST', () => {
     assert.equal(sent(effects)[0]?.message.pn, 200n)
   })
 
-  it('with the higher uncommitted number decides which uncommitted value is proposed, in either order', () => {
+  it('with the higher uncommitted proposal number decides which uncommitted value is proposed, in either order', () => {
     const low = { values: new Map([[v(6n), value('low')]]), uncommittedPn: pn(101n) }
     const high = { values: new Map([[v(6n), value('high')]]), uncommittedPn: pn(102n) }
     for (const [first, second] of [
@@ -134,7 +134,7 @@ describe('LAST', () => {
     }
   })
 
-  it('does not replace the leader’s own uncommitted value with one that has a smaller number', () => {
+  it('does not replace the leader’s own uncommitted value with one that has a smaller proposal number', () => {
     const low = { values: new Map([[v(6n), value('low')]]), uncommittedPn: pn(101n) }
     const [state] = steps(
       storeWith(1n, 5n, putU64('paxos', 'accepted_pn', 102n), ...acceptedOps(6n, 102n, 'own')),

@@ -10,7 +10,7 @@ describe('proposal numbers', () => {
     assert.equal(newProposalNumber(proposalNumber(302n), rank(1)), 401n)
   })
 
-  it('are greater than the last one, and identify the monitor that made them', () => {
+  it('are greater than the last one, and identify the monitor that generated them', () => {
     fc.assert(
       fc.property(fc.bigInt(0n, 1n << 60n), fc.integer({ min: 0, max: 99 }), (last, owner) => {
         const made = newProposalNumber(proposalNumber(last), rank(owner))

@@ -54,7 +54,7 @@ describe('a term', () => {
     assert.throws(() => steps(view, [leads(), leads()]), /does not expect LeaderInit/)
   })
 
-  it('can start with the store of a killed Ceph leader, which lacks the promise for its last number', () => {
+  it('can start with the store of a killed Ceph leader, which lacks the promise for its last proposal number', () => {
     const killed = storeWith(1n, 5n, putU64('paxos', 'last_pn', 300n), ...acceptedOps(6n, 300n, 'six'))
     const { stored } = loadPaxos(killed)
     assert.deepEqual([stored.acceptedPn, stored.accepted?.pn], [300n, 300n])
@@ -99,7 +99,7 @@ describe('a term', () => {
     assert.deepEqual([commit?.message.op, commit?.message.epoch], [PAXOS_OP.COMMIT, 4])
   })
 
-  it('that is interrupted while services refresh still answers the clients', () => {
+  it('that is interrupted while services refresh still replies to the clients', () => {
     const [, effects] = steps(view, [...writing, { _tag: 'CommitWritten', ...DONE }, RESTART])
     assert.deepEqual(effects, [{ _tag: 'ProposalCommitted', version: 6n }])
   })

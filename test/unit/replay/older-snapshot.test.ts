@@ -47,7 +47,7 @@ describe('the state in a recording of an older version', () => {
     )
   })
 
-  it('gets a sender for each session, from the claim and the key', () => {
+  it('gets a sender for each session, from its claimed name and its key', () => {
     const quorum = new SimulatedQuorum({ size: 2, seed: 1 })
     quorum.startAll()
     quorum.until(() => quorum.isQuorum(0, 1))

@@ -17,7 +17,7 @@ const packedWithPauses = <A>(packing: Generator<Buffer, A>): readonly [A, pauses
 }
 
 describe('the large parts of a snapshot', () => {
-  it('remembered answers are packed in chunks, and are the same afterwards', () => {
+  it('remembered replies are packed in chunks, and are the same afterwards', () => {
     let memory = storedAnswers(StoreView.empty)
     for (let version = 7n; version < 2007n; version++) {
       const answers = [1n, 2n, 3n].map((n) => ({
@@ -37,7 +37,7 @@ describe('the large parts of a snapshot', () => {
     assert.deepEqual(sizes, { bytes: memory.bytes, storedFrom: memory.storedFrom, ticks: memory.ticks })
   })
 
-  it('so are the lines that wait for the cluster log', () => {
+  it('the lines that wait for the cluster log are packed in the same way', () => {
     const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
     quorum.startAll()
     quorum.until(() => quorum.isQuorum(0))

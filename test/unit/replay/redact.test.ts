@@ -1,4 +1,4 @@
-/** The redacted values are written into bytes that are not decoded; the encoders say what must come of it. */
+/** The redacted values are written into bytes that are not decoded; the encoders provide the expected result. */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { encoded } from '../../../src/codec/writer.ts'
@@ -48,7 +48,7 @@ describe('redacted values in a transaction', () => {
     )
   })
 
-  it('replace the whole of a list of changes that is cut short', () => {
+  it('replace an entire list of changes that is truncated', () => {
     const delta = deltaBytes(new Map([['k', Buffer.from('secret')]]))
     for (let length = 0; length < delta.length; length++) {
       const bytes = bytesOf([put('kv', '1', delta.subarray(0, length)), put('logm', '1', delta)])
@@ -57,7 +57,7 @@ describe('redacted values in a transaction', () => {
     }
   })
 
-  it('are refused for one that is cut short, and throw for no damaged byte', () => {
+  it('are refused for a truncated transaction, and never throw for a damaged byte', () => {
     const bytes = transactionWith([['k', Buffer.from('secret')]])
     for (let at = 0; at < bytes.length; at++) {
       assert.equal(hideInTransaction(Buffer.from(bytes.subarray(0, at))), false)
@@ -68,7 +68,7 @@ describe('redacted values in a transaction', () => {
 })
 
 describe('redacted values in a command', () => {
-  it('replace the value with as many bytes, however the text is laid out and divided', () => {
+  it('replace the value with the same number of bytes, however the text is formatted and split', () => {
     const val = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('"key":"config/"', '\\', 'a\n"'))
     const order = fc.shuffledSubarray(['prefix', 'key', 'val'], { minLength: 3 })
     fc.assert(
@@ -101,7 +101,7 @@ describe('a key as text', () => {
     return bytes.toString()
   }
 
-  it('gets its redacted value at any place, whatever resembles a key before it', () => {
+  it('is redacted at any position, even after text that resembles a key', () => {
     const standIn = hidden(KEY)
     assert.notEqual(standIn.slice(16), KEY.slice(16))
     const filler = fc.string({ unit: fc.constantFrom('A', '-'), maxLength: 40, size: 'max' })

@@ -1,4 +1,4 @@
-/** What a replay says when the options or the code are not those of the recording. */
+/** Tests what a replay reports when the options or the code are not those of the recording. */
 import assert from 'node:assert/strict'
 import { invariant, known } from '../../../src/base/assert.ts'
 import type { MonitorEvent } from '../../../src/monitor/event.ts'
@@ -50,7 +50,7 @@ describe('the replay of a leader', () => {
     assert.equal(result.hash.replayed, result.hash.recorded)
   })
 
-  it('names the first step that an option changes, and goes on with the next file', () => {
+  it('names the first step that an option changes, and continues with the next file', () => {
     const result = replayed(files, { options: new Map([['mon_config_key_max_entry_size', '11']]) })
     const number = stepOf('config-key set')
     assert.match(told(result).join('\n'), new RegExp(`^${number} differs in its state, .*messages[^\\n]*$`))
@@ -64,7 +64,7 @@ describe('the replay of a leader', () => {
     assert.equal(result.replayedCount, result.stepCount)
   })
 
-  it('goes on at once after code that only answers otherwise', () => {
+  it('continues at once after a step that differs only in its messages', () => {
     const silent = changedAt('fsid', (state, event) => {
       const [after, effects] = step(state, event)
       return [after, effects.filter(({ _tag }) => _tag !== 'Send')]
@@ -84,7 +84,7 @@ describe('the replay of a leader', () => {
     ])
   })
 
-  it('says what the code reads that was not recorded', () => {
+  it('reports data that the code reads but that was not recorded', () => {
     const reading = changedAt(
       'fsid',
       (state, event) => (state.store.get('osdmap', 'full_77'), step(state, event)),
@@ -94,14 +94,14 @@ describe('the replay of a leader', () => {
     ])
   })
 
-  it('says where new code fails', () => {
+  it('reports where new code fails', () => {
     const failing = changedAt('fsid', (state) => (invariant(state.rank < 0, 'a new bug'), [state, []]))
     assert.deepEqual(told(replayed(files, { step: failing })), [
       `${stepOf('fsid')} fails, but did not when it was recorded: AssertionError: a new bug`,
     ])
   })
 
-  describe('whose process has ended with an internal error', () => {
+  describe('whose process has exited with an internal error', () => {
     let crashed: readonly Buffer[]
     const last = (): number => life.events.length + 1
 
@@ -120,7 +120,7 @@ describe('the replay of a leader', () => {
       )
     })
 
-    it('says when the code does not fail there any more', () => {
+    it('reports when the code does not fail there any more', () => {
       const mended: typeof step = (state, event) =>
         event._tag === 'WriteDone' && event.write === 9999 ? [state, []] : step(state, event)
       assert.deepEqual(told(replayed(crashed, { step: mended })), [

@@ -1,4 +1,4 @@
-/** The arithmetic of `make bench-recorder`, and whose samples are whose. */
+/** Tests the arithmetic of `make bench-recorder`, and the attribution of profiler samples. */
 import assert from 'node:assert/strict'
 import type { Frame } from '../../../tools/replay/samples.ts'
 import { type Counts, excessOf, kindOf, STRETCHES_MIN } from '../../../tools/replay/share.ts'
@@ -7,10 +7,10 @@ import { type Counts, excessOf, kindOf, STRETCHES_MIN } from '../../../tools/rep
 const stack = (...names: readonly string[]): readonly Frame[] =>
   names.map((name) => ({ name, file: name.startsWith('src/') ? name : '' }))
 
-describe('a sample of a monitor', () => {
+describe('a profiler sample of a monitor', () => {
   const outer = ['src/replay/tape.ts', 'src/node/recorder.ts', 'src/node/runtime.ts']
 
-  it('is the recorder’s in all that it calls, except for the monitor’s own work', () => {
+  it('is attributed to the recorder in everything that the recorder calls, except for the monitor’s own work', () => {
     assert.equal(kindOf(stack('memmove', 'src/codec/writer.ts', ...outer)), 'recorder')
     assert.equal(
       kindOf(stack('src/monitor/request/waiter-table.ts', 'src/replay/digest.ts', ...outer)),
@@ -20,7 +20,7 @@ describe('a sample of a monitor', () => {
     assert.equal(kindOf(stack('src/replay/tape.ts', 'src/monitor/step.ts', ...outer)), 'recorder')
   })
 
-  it('is garbage in a collection of young objects, whoever has caused it', () => {
+  it('is attributed to garbage collection during a collection of young objects, whatever has caused it', () => {
     const collect = 'v8::internal::Heap::CollectGarbage'
     assert.equal(kindOf(stack('v8::internal::Scavenger::Process', collect, ...outer)), 'garbage')
     assert.equal(kindOf(stack('v8::internal::Heap::MarkCompact', collect, ...outer)), 'full')

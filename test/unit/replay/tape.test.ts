@@ -21,7 +21,7 @@ const writtenAfter = (bytes: number): number => {
 
 // The recorder decides by the written bytes where a file ends; steps that are kept would make it far too long.
 describe('a tape', () => {
-  it('keeps the step of a small message, and writes that of a large one at once', () => {
+  it('buffers the step of a small message, and writes that of a large one at once', () => {
     assert.equal(writtenAfter(100), 0)
     assert.ok(writtenAfter(1 << 20) > 0)
   })

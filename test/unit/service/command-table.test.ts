@@ -95,7 +95,7 @@ describe('the command table', () => {
     )
   })
 
-  it('of releases 17 and 19 has what their source has, beside the commands of their neighbours', () => {
+  it('of releases 17 and 19 has the commands in their source code, in addition to those of the previous release', () => {
     const prefixes = (release: number): readonly string[] =>
       monCommands(release).map(({ signature }) => prefixOf(signature))
     const since = (release: number): readonly string[] => {
@@ -173,7 +173,7 @@ describe('checking arguments', () => {
     ['x name=a,type=CephIPAddr', { a: 'here' }, "failed to parse addr 'here', should be ip:[port]"],
   ]
   for (const [command, args, expected] of cases)
-    it(`${command} with ${JSON.stringify(args)}: ${expected ?? 'fits'}`, () => {
+    it(`${command} with ${JSON.stringify(args)}: ${expected ?? 'valid'}`, () => {
       assert.equal(problem(command, args), expected)
     })
 })

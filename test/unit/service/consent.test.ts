@@ -19,7 +19,7 @@ const FLAGS = [...[16, 17, 18, 19, 20].flatMap((release) => monCommands(release)
       .map((flag) => ({ prefix: parseSignature(signature).prefix, flag, name: flag.get('name') ?? '' })),
 )
 
-/** What the handler gets for the flag. */
+/** The value that the handler receives for the flag. */
 const given = (flag: Parameter, value: unknown): E.Either<CommandReply, unknown> => {
   const name = flag.get('name') ?? ''
   const args = decodeArguments([flag], new Map([[name, value]]))
@@ -44,7 +44,7 @@ const TEXTS = [
 ]
 
 describe('the flag of a command', () => {
-  it('is given by JSON true and by its own word', () => {
+  it('is set by JSON true and by its literal text', () => {
     assert.ok(FLAGS.length > 200, `${FLAGS.length} flags`)
     for (const { prefix, flag, name } of FLAGS) {
       const word = flag.get('strings') ?? `--${name.replaceAll('_', '-')}`
@@ -54,7 +54,7 @@ describe('the flag of a command', () => {
     }
   })
 
-  it('is not given by any other value', () => {
+  it('is not set by any other value', () => {
     for (const { prefix, flag, name } of FLAGS)
       for (const value of [...TEXTS, 1, 1.5, null, [], [true], ['--force'], {}]) {
         const outcome = given(flag, value)
@@ -63,7 +63,7 @@ describe('the flag of a command', () => {
       }
   })
 
-  it('is refused with the words of Ceph when another text is sent', () => {
+  it('is refused with Ceph’s error message when another text is sent', () => {
     const [flag] = parseSignature(
       'osd pool rm name=yes_i_really_really_mean_it,type=CephBool,req=false',
     ).parameters

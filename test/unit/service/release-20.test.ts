@@ -84,7 +84,7 @@ it('a recorded mgrstat value is re-encoded to the same bytes', () => {
 describe('nvme-gw', () => {
   const harness = Harness.created(nvmeofgwService, TENTACLE)
 
-  it('show answers for a group without gateways', () => {
+  it('show replies for a group without gateways', () => {
     const { code, data } = harness.command({ prefix: 'nvme-gw show', pool: 'p', group: 'g', format: 'json' })
     assert.equal(code, 0)
     assert.deepEqual(JSON.parse(data.toString()), {

@@ -1,6 +1,6 @@
 /**
- * A monitor with only some of its services, for tests of one service without quorum, sessions and network. It answers
- * requests, and commits proposals at once.
+ * A monitor with only some of its services, for tests of one service without quorum, sessions and network. It replies
+ * to requests, and commits proposals at once.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
@@ -63,7 +63,7 @@ export class SmallMonitor {
   now = Date.UTC(2026, 10, 23, 1, 2, 3)
   store = StoreView.empty
   readonly fsid: string
-  /** Effects other than answers, in order. */
+  /** Effects other than replies, in order. */
   readonly effects: ServiceEffect[] = []
   options = Options.of({ type: 'mon', id: 'a', cluster: 'ceph', host: 'h', pid: 1, home: '/' })
   private states: ServiceStates
@@ -148,7 +148,7 @@ export class SmallMonitor {
     return result === undefined ? [] : this.finish(result, pendings)
   }
 
-  /** Runs one command to its answer. */
+  /** Runs one command until it has its reply. */
   command(json: CommandJson, input = Buffer.alloc(0), session: Session = SESSION): CommandReply {
     const found = commandOf(json, input)
     if (E.isLeft(found)) return found.left

@@ -1,5 +1,5 @@
 /**
- * Transcripts: commands and what ceph-mon 16.2.15 answered, recorded by tools/capture/command-transcript.py. Times and
+ * Transcripts: commands and the replies of ceph-mon 16.2.15, recorded by tools/capture/command-transcript.py. Times and
  * the client's nonce differ from run to run and are not compared.
  */
 import { readFileSync } from 'node:fs'
@@ -28,7 +28,7 @@ export const transcript = (name: string): Transcript =>
 const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}\+0000/g
 const NONCE = /"nonce":( ?)\d+/g
 
-/** An answer without what differs between runs. */
+/** A reply without what differs between runs. */
 export const comparable = (
   step: Pick<Step, 'code' | 'text' | 'data'>,
 ): Pick<Step, 'code' | 'text' | 'data'> => ({

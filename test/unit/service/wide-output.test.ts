@@ -173,7 +173,7 @@ describe('as in Ceph,', () => {
     assert.deepEqual(ends, [']}', '}\n'])
   })
 
-  it('the cluster log says how long an OSD was down before `osd out`', () => {
+  it('the cluster log reports how long an OSD was down before `osd out`', () => {
     const quorum = alone(RELEASE.pacific)
     quorum.ask(0, { prefix: 'osd create' })
     quorum.wait(2000)
@@ -185,7 +185,7 @@ describe('as in Ceph,', () => {
     )
   })
 
-  it('the cluster log has no line when the default erasure code profile is made again', () => {
+  it('the cluster log has no line when the default erasure code profile is recreated', () => {
     const harness = freshOsdmap()
     harness.command({ prefix: 'osd erasure-code-profile rm', name: 'default' })
     assert.equal(harness.command({ prefix: 'osd crush rule create-erasure', name: 'r' }).code, 0)
@@ -194,7 +194,7 @@ describe('as in Ceph,', () => {
 })
 
 describe('unlike in Ceph,', () => {
-  it('a cauchy profile with more chunks than its words can number is refused', () => {
+  it('a cauchy profile with more chunks than its word size allows is refused', () => {
     const code = (words: string): number =>
       freshOsdmap().command({
         prefix: 'osd erasure-code-profile set',

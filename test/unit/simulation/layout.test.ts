@@ -45,7 +45,7 @@ describe('a new simulation', () => {
     )
   })
 
-  it('has the placement of the cluster that it is like, but none of its addresses and uuids', () => {
+  it('has the placement of the cluster that it is modelled on, but none of that cluster’s addresses and uuids', () => {
     const kind = kindOf({ like: DUMPS })
     assert.ok(E.isRight(kind))
     const original = mapOf(readFileSync(join(DUMPS, 'osdmap')))

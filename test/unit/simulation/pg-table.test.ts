@@ -84,7 +84,7 @@ describe('the PGs of a simulation', () => {
     new Set([...table].map(({ peering, backfill }) => pgStateName(BigInt(peering.state | backfill))))
   const never = (): boolean => false
 
-  it('receive at most the rate at each OSD, until all are clean', () => {
+  it('backfill at no more than the configured rate at each OSD, until all are clean', () => {
     const table = filled()
     table.follow(mapWith([0], [0]))
     const lost = sum(table, ({ peering, size }) => (peering.holders.includes(0) ? size[1] : 0))

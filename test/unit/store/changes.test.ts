@@ -4,7 +4,7 @@ import { erase, eraseRange, put } from '../../../src/store/transaction.ts'
 
 const VALUE = Buffer.from('value')
 
-describe('changes', () => {
+describe('the tracked changes of a store', () => {
   it('are the keys that operations write or erase, until they are read', () => {
     const first = withChanges(NO_CHANGES, [put('kv', '7', VALUE), erase('kv', '1')])
     const both = withChanges(first, [put('mon_config_key', 'config/global/fsid', VALUE)])
@@ -26,7 +26,7 @@ describe('changes', () => {
     assert.ok(!touches(withChanges(NO_CHANGES, [compact]), 'kv'))
   })
 
-  it('stay everything, whatever follows', () => {
+  it('that already cover everything still do so after further operations', () => {
     assert.ok(touches(withChanges('everything', [put('kv', 'a', VALUE)]), 'osdmap'))
   })
 })

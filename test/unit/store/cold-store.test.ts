@@ -168,7 +168,7 @@ describe('a store of several tables', () => {
   })
 
   // RocksDB's iterators that read only from memory stop at the end of a table and report success.
-  it('is copied completely, in pieces that are loaded on demand', async () => {
+  it('is copied completely, in chunks that are loaded on demand', async () => {
     const kv = await right(openKv(path, { create: false }))
     kv.readsWait(false)
     const view = StoreView.over(kv.disk)
@@ -194,7 +194,7 @@ describe('a store of several tables', () => {
     await right(kv.close)
   })
 
-  it('is read up to the limit of an answer without waiting for the disk', async () => {
+  it('is read up to the limit of a reply without waiting for the disk', async () => {
     const kv = await right(openKv(path, { create: false }))
     const view = StoreView.over(kv.disk)
     const readToLimit = (): number => {

@@ -1,4 +1,4 @@
-/** Readers of a disk that does not answer, beside writes: all share the threads of libuv's pool, and koffi's limit of calls. */
+/** Readers of a disk that does not respond, beside writes: all share the threads of libuv's pool, and koffi's limit of calls. */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -68,7 +68,7 @@ describe('a store with many readers', () => {
   let blocked: ReturnType<typeof blockedCalls>
   let kv: Kv
 
-  /** `library`, except that the disk does not answer reads before they are released, and that some calls are counted. */
+  /** `library`, except that the disk does not complete reads before they are released, and that some calls are counted. */
   const withSlowReads = (library: RocksdbLibrary): RocksdbLibrary => {
     const { getPinned, compactRange, close } = library
     const readLater: typeof getPinned.async = (_db, _options, _key, _bytes, _error, done) => {
@@ -134,7 +134,7 @@ describe('a store with many readers', () => {
     assert.deepEqual(counts, { running: 0, most: READS_MAX, all: READERS })
   })
 
-  it('reads for a commit in the next turn, also what a client at the end of the queue waits for', async () => {
+  it('serves a read for a commit next, even if a client at the end of the queue waits for the same key', async () => {
     const loads = Array.from({ length: READERS - 1 }, (_, n) => load(String(n)))
     let served = 0
     for (const one of loads) void one.then(() => served++)
@@ -150,14 +150,14 @@ describe('a store with many readers', () => {
     await Promise.all(loads)
   })
 
-  it('reads a key once for all that wait for it', async () => {
+  it('reads a key once for all readers that wait for it', async () => {
     const loads = Array.from({ length: READERS }, () => load('same'))
     blocked.release(1)
     assert.ok((await Promise.all(loads)).every(E.isRight))
     assert.equal(counts.all, 1)
   })
 
-  it('is closed when the calls that run have ended, without making those that wait', async () => {
+  it('closes when the running calls have returned, without starting the queued ones', async () => {
     await write()
     const loads = Array.from({ length: READERS }, (_, n) => load(String(n)))
     const compacted = kv.compact()
@@ -169,7 +169,7 @@ describe('a store with many readers', () => {
     assert.deepEqual(await compacted, E.left({ _tag: 'StoreClosed', path: join(folder, 'store.db') }))
   })
 
-  it('is closed when a compaction that begins at the same moment has ended', async () => {
+  it('closes only after a compaction that began at the same moment has finished', async () => {
     await write()
     const compacted = kv.compact()
     await right(kv.close)
@@ -177,13 +177,13 @@ describe('a store with many readers', () => {
     assert.equal(compactions.atClose, 0)
   })
 
-  it('is compacted once for all that ask before that begins', async () => {
+  it('is compacted once for all requests that arrive before the compaction begins', async () => {
     await Promise.all(Array.from({ length: READERS }, () => right(kv.compact)))
     await right(kv.compact)
     assert.equal(compactions.all, 2)
   })
 
-  it('makes a call later that koffi has refused', async () => {
+  it('retries a call that koffi has refused', async () => {
     for (let n = 0; n < KOFFI_CALLS_MAX; n++) blocked.call()
     assert.throws(() => blocked.call(), /Too many asynchronous calls/)
     const written = write()

@@ -62,7 +62,7 @@ describe('a cold range of small entries', () => {
     assert.equal([...StoreView.over(kv.disk).range('p')].length, KEYS.length)
   })
 
-  it('gives way to an urgent load, when such ranges have all turns', async () => {
+  it('yields to an urgent load, even when such ranges occupy all read slots', async () => {
     const ranges = ['', '010000'].map((from) =>
       right(kv.load({ _tag: 'StoreMiss', key: combinedKey('p', from), of: 'range' }, 8 << 20)),
     )

@@ -11,7 +11,7 @@ import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const withElf = linuxOnly('src/store/whole-library.ts checks the length of ELF files only')
 
-withElf.describe('a RocksDB library in the cache that was cut short', () => {
+withElf.describe('a RocksDB library in the cache that was truncated', () => {
   const folder = mkdtempSync(join(tmpdir(), 'whole-library-'))
   const before = process.env['XDG_CACHE_HOME']
 

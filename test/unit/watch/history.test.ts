@@ -132,7 +132,7 @@ describe('the view of a monitor', () => {
     )
   })
 
-  it('shows another monitor as unreachable while it does not answer', () => {
+  it('shows another monitor as unreachable while it does not reply', () => {
     const quorum = new WatchedQuorum()
     quorum.mute.add(1)
     quorum.poller(0).ask()
@@ -163,7 +163,7 @@ describe('a poller', () => {
     assert.equal(poller.takes(peer, command('monclave seen'), 1n), true)
   })
 
-  it('ignores answers that it cannot parse', () => {
+  it('ignores replies that it cannot parse', () => {
     for (const text of ['', '{', 'null', '{"version":1}', `"${'x'.repeat(1 << 20)}"`])
       assert.equal(parseWord(Buffer.from(text)), undefined)
     const quorum = new WatchedQuorum()

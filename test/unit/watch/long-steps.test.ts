@@ -25,7 +25,7 @@ describe('the long steps of a monitor', () => {
     }
   const TICK = { _tag: 'TimerFired', timer: 'tick' } as const
 
-  it('are kept by their event, the longest of each', () => {
+  it('are recorded by event, keeping the longest of each', () => {
     for (const ms of [20, 70, 30]) steps.measure(TICK, spend(ms))
     steps.measure({ _tag: 'Started' }, spend(15))
     steps.measure({ _tag: 'WriteDone' }, spend(9))
@@ -33,7 +33,7 @@ describe('the long steps of a monitor', () => {
     assert.equal(steps.take().size, 0)
   })
 
-  it('include neither the time without a processor nor the work between steps', () => {
+  it('include neither the time spent waiting for a processor nor the work between steps', () => {
     steps.measure(TICK, spend(1, 500))
     spend(300)()
     steps.measure(TICK, spend(12, 500))
@@ -55,7 +55,7 @@ describe('the long steps of a monitor', () => {
   })
 
   linuxOnly('its clock of a thread').it(
-    'are measured by a clock that stands while the thread sleeps',
+    'are measured by a clock that stops while the thread sleeps',
     async () => {
       const before = threadMs()
       while (threadMs() === before);

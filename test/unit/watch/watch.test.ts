@@ -77,7 +77,7 @@ describe('the HTTP server of a monitor', () => {
 
   afterEach(() => watch.close())
 
-  it('gives metrics that Prometheus understands', async () => {
+  it('serves metrics that Prometheus understands', async () => {
     await start('0')
     const { status, text } = await ask(watch.port, '/metrics')
     assert.equal(status, 200)
@@ -97,7 +97,7 @@ describe('the HTTP server of a monitor', () => {
     for (const name of names) assert.match(text, new RegExp(`^# HELP ${name} \\S`, 'm'))
   })
 
-  it('gives OpenMetrics to a client that accepts it', async () => {
+  it('serves OpenMetrics to a client that accepts it', async () => {
     await start('0')
     const accept = 'application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5'
     for (let i = 0; i < 2; i++) {
@@ -111,7 +111,7 @@ describe('the HTTP server of a monitor', () => {
     }
   })
 
-  it('gives every metric of OpenMetrics a name of its own, and sessions_total beside its new name', async () => {
+  it('gives every OpenMetrics metric a unique name, and serves sessions_total beside its new name', async () => {
     await start('0')
     const { text } = await ask(watch.port, '/metrics', { accept: 'application/openmetrics-text' })
     const suffixes: Readonly<Record<string, readonly string[]>> = {
@@ -129,7 +129,7 @@ describe('the HTTP server of a monitor', () => {
     assert.equal(text.match(opened)?.length, 2)
   })
 
-  it('gives every metric that the Grafana dashboard asks for', async () => {
+  it('serves every metric that the Grafana dashboard queries', async () => {
     await start('0')
     const { text } = await ask(watch.port, '/metrics')
     const dashboard = readFileSync('docs/grafana-dashboard.json', 'utf8')
@@ -151,7 +151,7 @@ describe('the HTTP server of a monitor', () => {
     assert.equal(values.get('monclave_message_bytes_total{direction="sent",type="MMonPaxos"}'), 60)
   })
 
-  it('gives the longest steps since the last scrape', async () => {
+  it('reports the longest steps since the last scrape', async () => {
     await start('0')
     watch.longSteps.measure({ _tag: 'TimerFired', timer: 'tick' }, () => (stepMs += 250))
     const scraped = async (): Promise<number | undefined> =>
@@ -223,7 +223,7 @@ describe('the HTTP server of a monitor', () => {
     assert.equal((await ask(watch.port, '/metrics')).status, 200)
   })
 
-  it('answers only requests for a local host name when no token is set', async () => {
+  it('serves only requests for a local host name when no token is set', async () => {
     await start('0')
     assert.equal((await ask(watch.port, '/metrics', { host: 'elsewhere.example' })).status, 403)
     assert.equal((await ask(watch.port, '/metrics', { host: 'localhost:1234' })).status, 200)
@@ -250,7 +250,7 @@ describe('the HTTP server of a monitor', () => {
     await start('0.0.0.0:0', 'sesame')
   })
 
-  it('says when it cannot listen', async () => {
+  it('reports when it cannot listen', async () => {
     await start('0')
     const second = await open(String(watch.port))
     assert.ok(E.isLeft(second))

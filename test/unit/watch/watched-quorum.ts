@@ -1,4 +1,4 @@
-/** A simulated quorum in which each monitor has a poller; requests and answers between lookouts arrive at once. */
+/** A simulated quorum in which each monitor has a poller; requests and replies between pollers arrive at once. */
 import { known } from '../../../src/base/assert.ts'
 import { monOfAddrs, rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
 import type { Message } from '../../../src/message/message.ts'
@@ -15,7 +15,7 @@ const STEP_MS = 2
 export class WatchedQuorum extends SimulatedQuorum {
   /** The proposals of each monitor, by its index. */
   readonly proposals: readonly Proposal[][]
-  /** Monitors that do not answer the other lookouts. */
+  /** Monitors that do not reply to the other pollers. */
   readonly mute = new Set<number>()
   private readonly lookouts: readonly PeerPoller[]
 

@@ -51,7 +51,7 @@ describe('a rehearsal', () => {
     )
   })
 
-  it('writes the pool once for one more replica, and releases as much for one fewer', () => {
+  it('moves one copy of the pool for one more replica, and frees as much for one fewer', () => {
     const more = predicted('osd pool set replicated size 4').pool('replicated')
     assert.deepEqual(more.moved, { pgs: 32, objects: OBJECTS, bytes: BYTES })
     assert.deepEqual([more.degraded_objects, more.misplaced_objects], [OBJECTS, 0])
@@ -70,14 +70,14 @@ describe('a rehearsal', () => {
     assert.deepEqual(moved, { pgs: 1, objects: 2 * size.objects, bytes: size.bytes })
   })
 
-  it('keeps PGs whole on OSDs that are out, also when CRUSH finds no others', () => {
+  it('keeps PGs complete on OSDs that are out, even when CRUSH finds no other OSDs', () => {
     const { pool, unavailable } = predicted('out rack0')
     assert.equal(pool('replicated').conditions.in_the_end.whole, 32)
     assert.equal(pool('replicated').stuck_remapped, 32)
     assert.deepEqual(unavailable, [])
   })
 
-  it('tells PGs that are degraded, inactive and down apart when a rack fails', () => {
+  it('distinguishes degraded, inactive and down PGs when a rack fails', () => {
     const { pool, unavailable, checks } = predicted('down rack0')
     for (const [name, conditions] of [
       ['replicated', ['down', 'inactive', 'degraded']],
@@ -117,7 +117,7 @@ describe('a rehearsal', () => {
     )
   })
 
-  it('counts from the OSDs that serve a remapped PG, and says that it moves anyway', () => {
+  it('counts from the acting set of a remapped PG, and reports that the PG is already moving', () => {
     const { up } = placementOf(recorded().map, pgKey({ pool: 2n, seed: 0 }))
     const snapshot = after(`osd pg-temp 2.0 ${up.slice(0, 2).join(' ')}`)
     const { moved, moving_already: already } = predicted('osd stat', { snapshot }).pool('replicated')
@@ -146,7 +146,7 @@ describe('a rehearsal', () => {
     )
   })
 
-  it('gives the input to a command', () => {
+  it('passes the input file to a command', () => {
     const line = 'osd crush reweight-subtree host2 0'
     const input = crushMapBytes(after(line).map.crush)
     assert.deepEqual(predicted('osd setcrushmap', { input }).pools, predicted(line).pools)
@@ -180,7 +180,7 @@ describe('a rehearsal', () => {
     ['osd set-full-ratio 0.1', 'pool erasure is full'],
     ['osd pause', 'all clients are paused'],
   ] as const)
-    it(`says that data is unavailable when ${reason}`, () => {
+    it(`reports that data is unavailable when ${reason}`, () => {
       assert.equal(predicted(line).unavailable.at(-1), reason)
     })
 
@@ -211,7 +211,7 @@ describe('a rehearsal', () => {
     ['config set mon a b', /--set NAME=VALUE/],
     ['osd reweight 1', /missing required parameter weight/],
   ] as const)
-    it(`says what is wrong with \`${line}\``, () => {
+    it(`reports what is wrong with \`${line}\``, () => {
       const result = attempted(line)
       assert.match(E.isLeft(result) ? result.left : '', why)
     })

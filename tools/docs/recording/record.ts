@@ -1,5 +1,5 @@
 /**
- * `make recording`: makes the README's picture, docs/terminal.svg. One terminal starts a whole cluster; the other, which the
+ * `make recording`: generates the README's picture, docs/terminal.svg. One terminal starts a whole cluster; the other, which the
  * picture shows, stops its leader and times the next command. Needs what `make run OSD=3` needs, and ports 3300 to 3305 or
  * those from PORT on.
  */
@@ -26,7 +26,7 @@ const STEPS = [
   { terminal: 1, type: 'ceph -s | grep mon:', until: PROMPT },
 ]
 
-/** The folder that the picture shows in place of the temporary one. */
+/** The directory that the picture shows in place of the temporary one. */
 const HOME = '/home/you/monclave'
 
 const Output = t.array(t.tuple([t.number, t.number, t.string]))

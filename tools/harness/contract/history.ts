@@ -1,5 +1,5 @@
 /**
- * Whether a history is linearizable: a search for an order of its commands that respects real time, and in which one monitor that
+ * Checks whether a history is linearizable: a search for an order of its commands that respects real time, and in which one monitor that
  * runs them one by one gives the same replies. It is the search of Wing and Gong, with Lowe's cache of states that have failed.
  *
  * Source: spec/MonContract.tla.

@@ -1,6 +1,6 @@
 /**
- * Whether the reads and writes of a key could have happened one after another, each at some moment between its request and its
- * answer. Every write must have a value of its own.
+ * Checks whether the reads and writes of a key could have happened one after another, each at some moment between its request and its
+ * reply. Every write must have a value of its own.
  *
  * A value is the current one from its write to its last read, without a gap. All requests with a value have such a moment; from
  * the earliest end of one of them to the latest beginning of one, the value must have been current. Two values cannot both be
@@ -28,7 +28,7 @@ export interface Conflict {
 type Access = Read | Write
 
 /**
- * Empty when the history has an order. Requests without an answer end at Infinity; refused ones are left out. `inventedReads`
+ * Empty when the history has an order. Requests without a reply end at Infinity; refused ones are left out. `inventedReads`
  * must be empty.
  */
 export const conflicts = (lines: readonly Line[]): readonly Conflict[] => {

@@ -1,4 +1,4 @@
-/** Committed maps refer only to what exists. */
+/** Checks that committed maps refer only to things that exist. */
 import assert from 'node:assert/strict'
 import { pgOfKey } from '../../../src/codec/type/pg-key.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'

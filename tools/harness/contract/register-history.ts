@@ -1,8 +1,8 @@
 /**
- * Checks whether a Ceph quorum may have given clients the answers that they got.
+ * Checks whether a Ceph quorum may have given clients the replies that they got.
  *
  * The guarantee: a write is acknowledged when every member of the quorum has it on disk, and a member gives up its lease
- * before it accepts a write. So after the acknowledgement, no member of that quorum answers a read with an older value. A
+ * before it accepts a write. So after the acknowledgement, no member of that quorum serves a read with an older value. A
  * client library repeats a request when its monitor dies, so a write may be applied more than once, but only between its
  * sending and its acknowledgement. Hence, if each value is written by only one request:
  *
@@ -11,7 +11,7 @@
  *   - a read returns nothing only while no write of the key is known to be done.
  *
  * Leases allow one exception: a running monitor that is not in a new quorum, and has not noticed this yet, may still
- * answer reads for at most mon_lease seconds. The caller of `staleReads` decides whether there was such a monitor.
+ * serve reads for at most mon_lease seconds. The caller of `staleReads` decides whether there was such a monitor.
  */
 
 /** Seconds on a clock that all clients share. */
@@ -36,7 +36,7 @@ export interface Read extends Interval {
   readonly text: string
 }
 
-/** The creation of an object that must exist for ever once it is acknowledged; `result` is the answer to the client. */
+/** The creation of an object that must exist for ever once it is acknowledged; `result` is the reply to the client. */
 export interface Make extends Interval {
   readonly op: 'make'
   readonly kind: string

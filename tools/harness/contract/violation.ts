@@ -1,4 +1,4 @@
-/** The end of a history that no order explains, as text and as a picture. */
+/** Shows the end of a history that is not linearizable, as text and as a picture. */
 import type { Fields } from './workload.ts'
 
 /** A command from its first sending to its reply. */

@@ -1,4 +1,4 @@
-/** The releases of Ceph whose programs tests start: the system's, and newer ones in folders made by tools/ci/ceph-root. */
+/** The releases of Ceph whose programs tests start: the system's, and newer ones in directories created by tools/ci/ceph-root. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { resolve } from 'node:path'
@@ -19,7 +19,7 @@ export const NEWER_SUITES = ['trixie', 'forky']
 
 const TIMEOUT_MS = 60_000
 const ROOTS = resolve(import.meta.dirname, '../../../.cache/ceph-root')
-// Only the new process sees the other release's /usr; all other folders are the system's. An OSD of Debian 13 looks for
+// Only the new process sees the other release's /usr; all other directories are the system's. An OSD of Debian 13 looks for
 // its classes below the working directory, which is / for services.
 const WITH_OTHER_USR = 'mount --bind "$0/usr" /usr && cd / && exec "$@"'
 

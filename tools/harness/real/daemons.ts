@@ -1,4 +1,4 @@
-/** Runs real managers, OSDs and metadata servers for a quorum. Each is a child process and has a folder with its key. */
+/** Runs real managers, OSDs and metadata servers for a quorum. Each is a child process and has a directory with its key. */
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -55,7 +55,7 @@ export class Daemons {
     ]
   }
 
-  /** Makes a daemon's folder, and its key unless it has one. */
+  /** Makes a daemon's directory, and its key unless it has one. */
   make(kind: DaemonKind, id: string): void {
     const folder = this.folderOf(kind, id)
     mkdirSync(folder, { recursive: true })

@@ -1,6 +1,6 @@
 /**
  * The links between the monitors of a quorum, each of which can be cut in one direction or both. No data is lost on a cut
- * link, and neither end is notified: the data arrives when the link is mended, as with TCP.
+ * link, and neither end is notified: the data arrives when the link is restored, as with TCP.
  *
  * Every monitor listens on its own address (`public_bind_addr`). A proxy process listens on the address in the monmap and
  * forwards connections to the monitor. This needs no privileges.

@@ -44,7 +44,7 @@ export const wholeQuorum = async (
 }
 
 /**
- * Undefined while the monitor does not answer. During its start it may not know the command yet, and says so in plain
+ * Undefined while the monitor does not reply. During its start it may not know the command yet, and says so in plain
  * text.
  */
 export const monStatus = async (adminSocket: string): Promise<MonStatus | undefined> => {

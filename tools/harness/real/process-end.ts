@@ -1,4 +1,4 @@
-/** Waits for the end of a daemon that is no child of the test. */
+/** Waits for the exit of a daemon that is not a child of the test. */
 import { readFileSync } from 'node:fs'
 
 const END_MS_MAX = 60_000

@@ -1,6 +1,6 @@
 /**
  * A quorum on loopback for tests: each monitor is ours or Debian's own, started and stopped as scripts do it, with
- * v2-only addresses unless a test asks for others. All files are in one temporary folder.
+ * v2-only addresses unless a test asks for others. All files are in one temporary directory.
  *
  * `-m ADDRESS` does not make the stock client use that monitor: it reads the monmap there and then connects to any
  * monitor. Commands for one monitor are sent by stock-client.py, which connects until that monitor has the session.
@@ -43,9 +43,9 @@ export interface QuorumCluster {
   readonly adminSocket: (name: string) => string
   /** The program of monitor `name`, or of `as` if given, and its arguments. */
   readonly program: (name: string, as?: MonitorProgram) => readonly [program: string, args: readonly string[]]
-  /** From its next start on, monitor `name` runs another program on the same data folder. */
+  /** From its next start on, monitor `name` runs another program on the same data directory. */
   readonly replace: (name: string, as: MonitorProgram) => void
-  /** Kills all monitors and removes their folder, unless `keep` is set. */
+  /** Kills all monitors and removes their directory, unless `keep` is set. */
   readonly stop: (options?: { readonly keep: boolean }) => void
 }
 

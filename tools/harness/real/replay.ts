@@ -86,7 +86,7 @@ const nextFrame = (reader: FrameReader): Frame | undefined => {
 /** A monitor that sends nothing for this time, and does not close the connection, has nothing more to send. */
 const QUIET_MS = 1500
 
-/** One socket to a monitor: sends bytes unchanged, and reads the answers as frames of a handshake. */
+/** One socket to a monitor: sends bytes unchanged, and reads the replies as frames of a handshake. */
 export class Dialogue {
   private readonly socket: Socket
   private readonly reader = readerOf()
@@ -133,7 +133,7 @@ export class Dialogue {
   }
 }
 
-/** Sends `parts`, each when the previous one was answered; returns the answers, of which the last says how it ended. */
+/** Sends `parts`, each when the previous one has got its reply; returns the replies, of which the last says how it ended. */
 export const replay = async (port: number, parts: readonly Buffer[]): Promise<readonly string[]> => {
   const dialogue = new Dialogue(port)
   const heard: string[] = []

@@ -2,7 +2,7 @@
 
 A request is a line of JSON on stdin: {"options": [...], "args": [...], "socket": path or null}; the options choose
 the cluster, and the admin socket the monitor that must be spoken to: a client takes any, so it connects until the
-monitor has its session. The answer is a line with code, stdout and stderr, as a shell
+monitor has its session. The reply is a line with code, stdout and stderr, as a shell
 would have had them. Starting the program and connecting for each command costs a second; this costs milliseconds.
 """
 import functools

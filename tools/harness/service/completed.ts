@@ -1,4 +1,4 @@
-/** What a service would leave to a job, done at once. */
+/** Runs at once the work that a service would leave to a job. */
 import type { Op } from '../../../src/store/transaction.ts'
 import type {
   CommandReply,

@@ -1,5 +1,5 @@
 /**
- * Drives a service through its record of functions, without a monitor. The context is made by hand, and there is one
+ * Drives a service through its record of functions, without a monitor. The context is built directly, and there is one
  * proposal at a time, which is committed at once.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -158,7 +158,7 @@ export class Harness<N extends ServiceName> {
     this.context = { ...stored, committed: { ...stored.committed, [this.service.name]: state } }
   }
 
-  /** Runs a command given as the JSON that clients send, commits its changes, and returns the answer. */
+  /** Runs a command given as the JSON that clients send, commits its changes, and returns the reply. */
   command(fields: Readonly<Record<string, unknown>>, input = ''): CommandReply {
     const found = commandOf(fields, Buffer.from(input, 'latin1'), this.context.release)
     if (E.isLeft(found)) return found.left
@@ -170,7 +170,7 @@ export class Harness<N extends ServiceName> {
     return answerIn(this.update((context, pendings) => handler.update?.(context, pendings, request, command)))
   }
 
-  /** Handles a message; the effects of answering it, in order. */
+  /** Handles a message; the effects of replying to it, in order. */
   message(message: Message, session = testSession()): readonly ServiceEffect[] {
     const request = this.request(message, undefined, session)
     const answer = this.service.preprocessQuery(this.context, request)

@@ -1,4 +1,6 @@
-/** After any commits, services must know what they would read from the store anew, and have no outdated pending value. */
+/**
+ * Checks that after any commits, services have the state that they would read from the store from scratch, and no outdated pending value.
+ */
 import assert from 'node:assert/strict'
 import {
   type Context,

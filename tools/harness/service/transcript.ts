@@ -1,5 +1,5 @@
 /**
- * Conversations with a real monitor, replayed to ours: the same commands in the same order from the same first epoch.
+ * Recorded sessions with a real monitor, replayed to ours: the same commands in the same order from the same first epoch.
  *
  * A transcript is NDJSON, one command a line with its outcome. It was recorded with librados from a single new ceph-mon
  * 16.2.15 without OSDs, with default options except for mon_allow_pool_delete = true.
@@ -25,7 +25,7 @@ interface Exchange {
   readonly inputBase64?: string
 }
 
-/** A line of a transcript that our monitor answers differently. */
+/** A line of a transcript to which our monitor replies differently. */
 export interface Difference {
   readonly command: string
   readonly expected: string
@@ -74,7 +74,7 @@ export const freshOsdmap = (changes: Partial<Context> = {}): Harness<'osdmap'> =
 const inputOf = ({ input, inputBase64 }: Exchange): string | undefined =>
   inputBase64 === undefined ? input : Buffer.from(inputBase64, 'base64').toString('latin1')
 
-/** Where our answers differ from the recorded ones. */
+/** Where our replies differ from the recorded ones. */
 export const playTranscript = (name: string): readonly Difference[] => {
   const harness = freshOsdmap()
   const differences: Difference[] = []

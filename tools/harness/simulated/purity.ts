@@ -1,4 +1,7 @@
-/** Checks that `step` is a function: it gives the same twice, the second time without memos, and its state holds no running work. */
+/**
+ * Checks that `step` is a pure function: it returns the same result twice, the second time without memos, and its state holds no running
+ * work.
+ */
 import assert from 'node:assert/strict'
 import { types } from 'node:util'
 import { BTree } from '../../../src/base/btree.ts'

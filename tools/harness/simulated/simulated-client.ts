@@ -53,7 +53,7 @@ export class SimulatedClient {
     return this.received.flatMap(({ message }) => (message._tag === tag ? [message as Of<T>] : []))
   }
 
-  /** The answers to a command; more than one is a bug. */
+  /** The replies to a command; more than one is a bug. */
   answers(tid: bigint): readonly Of<'MMonCommandAck'>[] {
     return this.received.flatMap(({ message, tid: of }) =>
       of === tid && message._tag === 'MMonCommandAck' ? [message] : [],

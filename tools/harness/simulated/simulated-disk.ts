@@ -1,5 +1,5 @@
 /**
- * A disk that can lose power. Writes complete in order, some time after they are ordered. A durable write makes all earlier
+ * A disk that can lose power. Writes complete in order, some time after they are submitted. A durable write makes all earlier
  * writes durable too; of the writes after it, a crash keeps none, or a random prefix. A write that is torn counts as
  * lost, as RocksDB's checksums make it: test/long/store/power-failure.test.ts.
  */

@@ -1,6 +1,6 @@
 /**
  * The two monotonic clocks of a simulated machine. Both run at its own speed; `awakeMs` stops while it sleeps. They begin an hour
- * apart, and far from the time of day and from those of other machines, so code that confuses two clocks is wrong by much.
+ * apart, and far from the time of day and from those of other machines, so code that confuses two clocks is off by a large amount.
  */
 const UP_MS = 100_000
 const SLEPT_MS = 3_600_000

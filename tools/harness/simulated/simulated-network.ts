@@ -1,6 +1,6 @@
 /**
  * The connections between simulated monitors. They are lossless and ordered, like those of the messenger. A partition delays
- * messages. The restart of a monitor ends its sessions, and the messages on their way to it are lost.
+ * messages. The restart of a monitor ends its sessions, and the messages in flight to it are lost.
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'

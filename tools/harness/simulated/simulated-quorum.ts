@@ -221,7 +221,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
       .sort((a, b) => b.state.quorum.epoch - a.state.quorum.epoch)[0]
   }
 
-  /** Asks a monitor and waits for the answer. */
+  /** Asks a monitor and waits for the reply. */
   ask(
     index: number,
     fields: Readonly<Record<string, unknown>>,

@@ -3,7 +3,7 @@ import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { SimulatedMon } from './simulated-mon.ts'
 
-/** Sees what simulated monitors do, and throws when that breaks a rule. */
+/** Observes simulated monitors, and throws when they violate an invariant. */
 export interface Watcher {
   /** `mon.state` is the state after the step; its effects have not been run. */
   readonly stepped?: (mon: SimulatedMon, before: MonitorState, effects: readonly MonitorEffect[]) => void

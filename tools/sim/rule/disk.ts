@@ -1,5 +1,5 @@
 /**
- * What a monitor tells its peers must survive a power failure. So each message is compared, when it leaves, with the part of the
+ * What a monitor sends to its peers must survive a power failure. So each message is compared, when it leaves, with the part of the
  * sender's disk that is synced; a missing sync is found without waiting for the crash that would show it.
  *
  * Source: spec/MCMonElection.tla SentIsStored; spec/MCMonPaxos.tla PromisesGrow, CommittedIsOnDisks.

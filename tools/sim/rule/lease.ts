@@ -107,7 +107,7 @@ export class LeaseRules implements Watcher {
     const { state, name, index } = mon
     const { lastCommitted } = state.paxos.stored
     const { done } = state.lease.confirmations
-    // Under a lease every read may be answered, otherwise those that arrived before the last confirmation began.
+    // Under a lease every read may be served, otherwise those that arrived before the last confirmation began.
     const confirmation =
       lastCommitted < (this.knownAtConfirmation.get(`${name} ${done}`) ?? 0n) ? done : Infinity
     const read = { _tag: 'Readable', service: 'monmap', version: 0n, confirmation } as const
@@ -154,7 +154,7 @@ export class LeaseRules implements Watcher {
     this.promises.set(name, new Map([...open, ...later]))
   }
 
-  /** A grant names an answer by its number, so a number must stand for one moment. Source: spec TakeLeaseAgain. */
+  /** A grant names a reply by its number, so a number must stand for one moment. Source: spec TakeLeaseAgain. */
   private answersOnce({ name, state }: Monitor, before: MonitorState): void {
     const [last, next] = [before.lease.sent.at(-1), state.lease.sent.at(-1)]
     if (last === undefined || next === undefined || state.quorum.epoch !== before.quorum.epoch) return

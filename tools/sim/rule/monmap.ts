@@ -1,4 +1,7 @@
-/** After every step, all that a monitor keeps by rank fits its monmap, and an epoch of the monmap has the same bytes everywhere. */
+/**
+ * Checks after every step that all per-rank state of a monitor matches its monmap, and that an epoch of the monmap has the same bytes
+ * everywhere.
+ */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { rightOf } from '../../../src/backup/errors.ts'

@@ -1,4 +1,4 @@
-/** Monitors do not answer each other's probes and votes without end. Such a run would never finish, and so show nothing. */
+/** Checks that monitors do not reply to each other's probes and votes endlessly. Such a run would never finish, and so prove nothing. */
 import assert from 'node:assert/strict'
 import type { Message } from '../../../src/message/message.ts'
 import type { Cluster } from '../system/cluster.ts'

@@ -1,6 +1,6 @@
 /**
- * RocksDB as the store's cache sees it (src/store/rocks-kv.ts), on a simulated disk. What was written lately is in the memtable, and
- * what was read lately in the block cache. Any other read takes time: in the background, or by blocking the process.
+ * RocksDB as the store's cache sees it (src/store/rocks-kv.ts), on a simulated disk. Recently written data is in the memtable, and recently
+ * read data in the block cache. Any other read takes time: in the background, or by blocking the process.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { textOf, wireBytes } from '../../../src/base/text.ts'

@@ -1,4 +1,4 @@
-/** The keys of a simulated cluster, and the store that `ceph-mon --mkfs` makes with them. */
+/** The keys of a simulated cluster, and the store that `ceph-mon --mkfs` creates with them. */
 import { known } from '../../../src/base/assert.ts'
 import { type CryptoKey, generateKey } from '../../../src/auth/crypto-key.ts'
 import { capsMapOf, entryOf, type KeyEntry, keyMapOf } from '../../../src/auth/entity-auth.ts'

@@ -112,7 +112,9 @@ export class Monitor {
     process.after(0, () => void this.boot(process).catch((error: unknown) => this.around.loop.fail(error)))
   }
 
-  /** Ends the process at once, and loses what its disk has not synced. If `isSilent`, its machine answers nothing until its next start. */
+  /**
+   * Ends the process at once, and loses what its disk has not synced. If `isSilent`, its machine responds to nothing until its next start.
+   */
   crash(isSilent = false): void {
     if (!this.up) return
     this.end(isSilent)

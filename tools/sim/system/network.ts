@@ -1,4 +1,4 @@
-/** Simulated TCP between machines, which are known by their numbers: latency, bandwidth, partitions, firewalls and power failures. */
+/** Simulated TCP between machines, which are identified by their numbers: latency, bandwidth, partitions, firewalls and power failures. */
 import * as E from 'fp-ts/lib/Either.js'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
 import type { Network, Server, Socket } from '../../../src/net/system.ts'
@@ -68,7 +68,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** The process has ended. Its system closes its sockets, unless the machine has lost power: then nothing answers there. */
+  /** The process has ended. Its system closes its sockets, unless the machine has lost power: then nothing responds there. */
   end(owner: Process, machine: number, hasLostPower: boolean): void {
     if (hasLostPower) this.withoutPower.add(machine)
     for (const [place, listener] of this.listeners) if (listener.owner === owner) this.listeners.delete(place)

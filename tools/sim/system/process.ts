@@ -1,4 +1,4 @@
-/** One simulated process: its clocks and timers. Its callbacks wait while it is stopped or blocked, and never run after its end. */
+/** One simulated process: its clocks and timers. Its callbacks wait while it is stopped or blocked, and never run after it has exited. */
 import type { Cancel, Scheduler } from '../../../src/net/system.ts'
 import type { System } from '../../../src/node/system.ts'
 import type { SimulatedMachine } from '../../harness/simulated/simulated-machine.ts'

@@ -35,7 +35,7 @@ export class SimulatedSocket extends Duplex implements Socket {
   /** The kernel's receive buffer; null is the end of the stream. */
   private readonly arrived: (Buffer | null)[] = []
   private isReading = false
-  /** The kernel has forgotten the socket, and answers further segments with a reset. */
+  /** The kernel has forgotten the socket, and responds to further segments with a reset. */
   private isGone = false
 
   constructor(owner: Process, remoteAddress: string, remotePort: number) {

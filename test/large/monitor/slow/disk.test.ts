@@ -13,7 +13,7 @@ describe('a slow disk', () => {
       ['leader', 0],
       ['peon', 2],
     ] as const)
-      it(`with syncs of ${syncMs} ms delays writes for at most 3 s; the ${what} is named, and returns when it is well`, () => {
+      it(`with syncs of ${syncMs} ms delays writes for at most 3 s; the ${what} is reported, and rejoins when its disk recovers`, () => {
         const quorum = settled(newQuorum(3))
         const { name, disk } = quorum.mon(index)
         const client = quorum.client(index)
@@ -39,7 +39,7 @@ describe('a slow disk', () => {
     [0, 1, 2],
     [0, 2],
   ])
-    it(`in ${slow.length} of three monitors drops nobody, and is reported`, () => {
+    it(`in ${slow.length} of three monitors removes none from the quorum, and is reported`, () => {
       const quorum = settled(newQuorum(3))
       for (const index of slow) quorum.mon(index).disk.syncMs = 2000
       assert.equal(
@@ -67,7 +67,7 @@ describe('a slow disk', () => {
     )
   })
 
-  it('in two of five monitors takes both out', () => {
+  it('in two of five monitors removes both from the quorum', () => {
     const quorum = settled(newQuorum(5))
     for (const index of [0, 3]) quorum.mon(index).disk.syncMs = Infinity
     assert.ok(Math.max(...writes(quorum, 1, { forMs: 4000 })) <= 3000)
@@ -78,7 +78,7 @@ describe('a slow disk', () => {
     ['one of the others dies', (quorum: SimulatedQuorum) => quorum.crash(2)],
     ['the others cannot reach each other', (quorum: SimulatedQuorum) => quorum.cutPair(1, 2)],
   ] as const)
-    it(`is better than no quorum: its monitor returns when ${what}`, () => {
+    it(`is better than no quorum: its monitor rejoins when ${what}`, () => {
       const quorum = settled(newQuorum(3))
       quorum.mon(0).disk.syncMs = 1500
       writes(quorum, 1, { forMs: 5000 })
@@ -109,7 +109,7 @@ describe('a slow disk', () => {
     quorum.until(() => isWhole(quorum), 8000)
   })
 
-  it('does not end a full copy, whose last sync is long on any disk', () => {
+  it('does not abort a full store copy, whose last sync is long on any disk', () => {
     const quorum = settled(newQuorum(3, { options: { paxos_min: '10', paxos_trim_min: '5' } }))
     quorum.crash(2)
     writes(quorum, 1, { forMs: 4000 })
@@ -120,7 +120,7 @@ describe('a slow disk', () => {
     assert.doesNotMatch(quorum.log.join('\n'), /has left the quorum/)
   })
 
-  it('that is slow again and again keeps its monitor out, instead of causing elections each time', () => {
+  it('that is repeatedly slow keeps its monitor out of the quorum, instead of causing elections each time', () => {
     const quorum = settled(newQuorum(3))
     const relapse = (times: number) => (): void => {
       for (let i = 0; i < 2 * times; i++) {
@@ -132,7 +132,7 @@ describe('a slow disk', () => {
     assert.equal(electionsDuring(quorum, relapse(6)), 0, quorum.describe())
   })
 
-  it('is not assumed after one sync of a second, or after a pause of the whole machine', () => {
+  it('is not diagnosed after a single sync of one second, or after a pause of the whole machine', () => {
     const quorum = settled(newQuorum(3))
     quorum.mon(2).disk.syncMs = 1200
     assert.equal(

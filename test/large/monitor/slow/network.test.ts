@@ -74,7 +74,7 @@ describe('without leases, because the round trip is too long', () => {
     }
   })
 
-  it('a read is answered although its confirmation was lost', () => {
+  it('a read is served although its confirmation was lost', () => {
     const quorum = newQuorum(3)
     quorum.delayMs = () => 225
     const client = settled(quorum).client(2)
@@ -90,7 +90,7 @@ describe('a monitor that is stopped for 1.3 s of every 5', () => {
     ['leader', 0],
     ['peon', 2],
   ] as const)
-    it(`is voted out only at first, as ${what}; when that has ended, a hung one is replaced quickly again`, () => {
+    it(`is excluded from the quorum only at first, as ${what}; once the stalls have ended, a hung monitor is replaced quickly again`, () => {
       const quorum = settled(newQuorum(3))
       const throttle = (times: number) => (): void => {
         for (let i = 0; i < times; i++) {

@@ -1,4 +1,4 @@
-/** What a store copy costs the quorum that provides it. */
+/** Tests how much a store copy slows the quorum that provides it. */
 import assert from 'node:assert/strict'
 import { encodeMessage } from '../../../../src/message/message.ts'
 import { type MMonSync, SYNC_OP } from '../../../../src/message/mon-sync.ts'
@@ -19,7 +19,7 @@ const request = (op: number, cookie: bigint): MMonSync => ({
 })
 
 describe('the provider of a store copy', () => {
-  it('reads the values of a chunk as ranges: each single read from the disk would repeat its step', () => {
+  it('reads the values of a chunk as ranges, because each single read from the disk would repeat its step', () => {
     const quorum = settled(newQuorum(3))
     writes(quorum, 0, { forMs: 1000, pauseMs: 0 })
     const vault = quorum.client(0, monPeer(7))

@@ -7,7 +7,7 @@ const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 const VALUE_BYTES = 60_000
 const COUNT = Math.ceil(ANSWER_BYTES_MAX / VALUE_BYTES)
 
-describe('keys and values that are too large for one answer', () => {
+describe('keys and values that are too large for one reply', () => {
   const context = new SmallMonitor(FSID)
   before(() => {
     for (let n = 0; n < COUNT; n++)

@@ -1,5 +1,5 @@
 /**
- * The work for a disaster grows with the number of OSDs, not with its square: counted are the entries that are put into maps,
+ * The work for a disaster grows with the number of OSDs, not with its square: the tests count the entries that are put into maps,
  * those of copied maps included.
  */
 import assert from 'node:assert/strict'
@@ -85,7 +85,7 @@ const isLinear = (disaster: (cluster: Cluster) => void): void => {
 }
 
 describe('the work of the leader grows with the number of OSDs, not with its square', () => {
-  it('when all are silent', () => {
+  it('when all OSDs are silent', () => {
     isLinear((cluster) => {
       const { context } = cluster
       const tickOf = (now: number, osdmap: ServicePendings['osdmap']): ServicePendings['osdmap'] =>
@@ -99,7 +99,7 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
     })
   })
 
-  it('when all send beacons with their placement groups', () => {
+  it('when all OSDs send beacons with their PGs', () => {
     isLinear((cluster) => {
       const { map } = cluster.state
       const { osdmap } = prepareAll(cluster, (osd) => ({
@@ -114,7 +114,7 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
     })
   })
 
-  it('when each is reported by another one', () => {
+  it('when each OSD is reported as failed by another', () => {
     isLinear((cluster) => {
       const { map } = cluster.state
       const { osdmap } = prepareAll(cluster, (osd) => {
@@ -134,7 +134,7 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
     })
   })
 
-  it('when all boot at once', () => {
+  it('when all OSDs boot at once', () => {
     isLinear((cluster) => {
       const { map } = cluster.state
       const osds = map.osds.map((osd) => ({ ...osd, state: 1 }))
@@ -145,7 +145,7 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
     })
   })
 
-  it('when all want other OSDs to serve a placement group', () => {
+  it('when all OSDs request a temporary mapping for a PG', () => {
     isLinear((cluster) => {
       const { map } = cluster.state
       const { osdmap } = prepareAll(cluster, (osd) => ({

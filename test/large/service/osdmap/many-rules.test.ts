@@ -4,7 +4,7 @@ import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 const RULES_MAX = 256
 
 describe('a CRUSH map with 256 rules', () => {
-  it('takes no more of any kind, and says so', () => {
+  it('refuses further rules of any kind with an error message', () => {
     const harness = freshOsdmap()
     const create = (name: string) =>
       harness.command({ prefix: 'osd crush rule create-simple', name, root: 'default', type: 'osd' })

@@ -34,7 +34,7 @@ describe('keys of JavaScript maps', () => {
     )
   })
 
-  it('for placement groups preserve the group, its sort order and its text', () => {
+  it('for PGs preserve the PG id, its sort order and its text', () => {
     const somePg = fc
       .tuple(fc.bigInt(0n, (1n << 63n) - 1n), fc.nat(U32_MAX))
       .map(([pool, seed]) => ({ pool, seed }))
@@ -50,7 +50,7 @@ describe('keys of JavaScript maps', () => {
     )
   })
 
-  it('are not made from text that is not a placement group', () => {
+  it('are not created from text that is not a PG id', () => {
     for (const text of ['', '1', '1.', '1.g', '.1', '1.123456789', '-1.0', '1.0 '])
       assert.equal(parsePgKey(text), undefined)
   })

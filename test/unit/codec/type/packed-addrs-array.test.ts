@@ -14,7 +14,7 @@ const VECTORS = [[V2, entityAddr('legacy', '::1', 6801)], [], [V2]]
 const bytes = encoded((w) => w.array(VECTORS, encodeEntityAddrvec))
 
 describe('an array of packed addresses', () => {
-  it('is read in one piece', () => {
+  it('is read as one block', () => {
     const r = new Reader(Buffer.concat([bytes, Buffer.from('more')]))
     const [whole, single] = [mock.method(r, 'raw'), mock.method(r, 'latin1')]
     assert.deepEqual(decodePackedAddrsArray(r), VECTORS.map(packAddrs))

@@ -51,7 +51,7 @@ describe('snapshot intervals', () => {
     )
   })
 
-  it('have one form: sorted, with gaps between', () => {
+  it('have a canonical form: sorted, with gaps between them', () => {
     fc.assert(
       fc.property(someSet, someSet, (a, b) => {
         const union = unionSnaps(intervalsOf(a), intervalsOf(b))

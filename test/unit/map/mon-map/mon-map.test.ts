@@ -69,7 +69,7 @@ describe('MonMap', () => {
   })
 
   // Version 19.2.4 writes when members joined, and only 19.2.6 a cipher policy.
-  it('says when a monitor joined if it says so of the others', () => {
+  it('records when a monitor joined if it has that time for the other monitors', () => {
     const map = decoded(created)
     const joined = utimeOfMs(Date.UTC(2026, 10, 23))
     const dated = replaceMon(map, { ...known(map.mons.get('a'), 'mon.a'), timeAdded: joined })

@@ -243,7 +243,7 @@ describe('damaged OSDMap bytes', () => {
     )
   })
 
-  it('are refused when cut short', () => {
+  it('are refused when truncated', () => {
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), (length) => {
         assert.ok(E.isLeft(osdMapOf(Buffer.from(bytes.subarray(0, length)))))
@@ -253,7 +253,7 @@ describe('damaged OSDMap bytes', () => {
 })
 
 describe('an incremental that changes several fields of an OSD', () => {
-  it('copies it once, and no other', () => {
+  it('copies that OSD’s entry once, and no other entry', () => {
     const map = largeMap(2, 8)
     let copies = 0
     const osds = map.osds.map((osd) => ({

@@ -9,7 +9,7 @@ const withOsd = (map: OsdMap, id: number, change: (osd: Osd) => Partial<Osd>): O
   osds: map.osds.map((osd, i) => (i === id ? { ...osd, ...change(osd) } : osd)),
 })
 
-describe('a full osdmap that is decoded like another one', () => {
+describe('a full osdmap that is decoded with another map as its template', () => {
   const like = right(packedOsdMapOf(osdMapBytes(largeMap(300, 8))))
   const addrs = like.osds[0]!.clientAddrs
   const others: Readonly<Record<string, OsdMap>> = {
@@ -28,7 +28,7 @@ describe('a full osdmap that is decoded like another one', () => {
   }
 
   for (const [what, other] of Object.entries(others))
-    it(`is the same as decoded alone, if ${what} differs`, () => {
+    it(`is the same as without a template, if ${what} differs`, () => {
       const bytes = osdMapBytes(other)
       assert.equal(bytes.equals(osdMapBytes(like)), other === like)
       const map = right(packedOsdMapOf(bytes, like))
@@ -36,7 +36,7 @@ describe('a full osdmap that is decoded like another one', () => {
       assert.ok(osdMapBytes(map).equals(bytes))
     })
 
-  it('shares what is the same, and needs nothing to be', () => {
+  it('shares the unchanged parts with the template, and is also correct if nothing is unchanged', () => {
     const bytes = osdMapBytes(others['an info']!)
     const map = right(packedOsdMapOf(bytes, like))
     assert.equal(map.crush, like.crush)

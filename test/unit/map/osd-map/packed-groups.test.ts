@@ -30,8 +30,8 @@ const right = <A>(result: E.Either<unknown, A>): A => {
   return result.right
 }
 
-describe('a packed map of groups', () => {
-  it('has the entries and bytes of an ordinary one after any changes, for which it encodes only those and decodes none', () => {
+describe('a packed map of PGs', () => {
+  it('has the entries and bytes of an ordinary map after any changes, and encodes only the changed entries and decodes none', () => {
     const random = new Random(1)
     const counts = { read: 0, written: 0 }
     const counted: typeof OSD_LIST = {
@@ -85,7 +85,7 @@ describe('a packed map of groups', () => {
   })
 })
 
-describe('the exceptions of a large osdmap', () => {
+describe('the upmaps and temporary mappings of a large osdmap', () => {
   const MANY = 2 * PACKED_SIZE_MIN
   const plain: OsdMap = {
     ...largeMap(16, MANY),
@@ -111,7 +111,7 @@ describe('the exceptions of a large osdmap', () => {
     assert.deepEqual(packedNames(right(applyIncremental(plain, incOf(plain, {})))), [])
   })
 
-  it('give the same bytes packed or not, as they grow, shrink and name a pool that no number can hold', () => {
+  it('give the same bytes packed or not, as they grow, shrink and name a pool whose id does not fit a JavaScript number', () => {
     const huge = pgKey({ pool: 2n ** 63n, seed: 1 })
     const epochs: readonly (readonly [Partial<Incremental>, isPacked: boolean])[] = [
       [{ newPgTemp: groupsOf(3, () => [9]), oldPgUpmapItems: new Set(groupsOf(9, Number).keys()) }, true],

@@ -21,7 +21,7 @@ const ourLines = (map: OsdMap): readonly string[] =>
   )
 
 describe('placementOf', () => {
-  it('gives the same result as osdmaptool for every group, with upmaps, affinities and overrides', () => {
+  it('gives the same result as osdmaptool for every PG, with upmaps, affinities and overrides', () => {
     const map = right(osdMapOf(fixture('map/placement/osdmap.bin')))
     assert.deepEqual(osdMapBytes(placementMap()), fixture('map/placement/osdmap.bin'))
     const theirs = placementLines(fixture('map/placement/pgs.txt').toString())
@@ -29,7 +29,7 @@ describe('placementOf', () => {
     assert.deepEqual(ourLines(map), theirs)
   })
 
-  it('keeps an OSD twice that is mapped twice, when an affinity chooses the primary', () => {
+  it('keeps both entries of an OSD that is mapped twice, when an affinity chooses the primary', () => {
     const pg = pgKey({ pool: 1n, seed: 3 })
     const map = { ...placementMap(), pgUpmap: new Map([[pg, [1, 2, 2]]]) }
     assert.deepEqual(placementOf(map, pg).up, [2, 1, 2])
@@ -57,7 +57,7 @@ describe('placementOf', () => {
       )
   })
 
-  it('gives no OSDs for a pool or a group that does not exist', () => {
+  it('gives no OSDs for a pool or a PG that does not exist', () => {
     const nowhere = { up: [], upPrimary: -1, acting: [], actingPrimary: -1 }
     assert.deepEqual(placementOf(placementMap(), pgKey({ pool: 9n, seed: 0 })), nowhere)
     assert.deepEqual(placementOf(placementMap(), pgKey({ pool: 3n, seed: 12 })), nowhere)
@@ -89,7 +89,7 @@ describe('pgOfObject', () => {
 })
 
 describe('stableMod', () => {
-  it('moves hashes only to the new groups when 8 groups become 12', () => {
+  it('moves hashes only to the new PGs when 8 PGs become 12', () => {
     for (let x = 0; x < 64; x++)
       assert.ok(stableMod(x, 12) === stableMod(x, 8) || stableMod(x, 12) === stableMod(x, 8) + 8)
   })

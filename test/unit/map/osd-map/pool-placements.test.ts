@@ -1,4 +1,4 @@
-/** The placements of a whole pool, and those that are carried over to a changed map, are those of each PG mapped alone. */
+/** The placements of a whole pool, and those that are carried over to a changed map, equal those of each PG mapped individually. */
 import assert from 'node:assert/strict'
 import { pgKey } from '../../../../src/codec/type/pg-key.ts'
 import { type CrushMap, TUNABLES_JEWEL, TUNABLES_LEGACY } from '../../../../src/map/crush/crush-map.ts'
@@ -71,7 +71,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
 
 describe('the placements of a pool', () => {
   for (const [what, change] of Object.entries(CHANGES))
-    it(`are right before and after a change of ${what}`, () => {
+    it(`are correct before and after a change of ${what}`, () => {
       for (let seed = 1; seed <= 6; seed++) {
         const random = new Random(seed)
         const tunables = seed === 2 ? TUNABLES_LEGACY : TUNABLES_JEWEL

@@ -60,7 +60,7 @@ describe('with strict leases', () => {
       }
     })
 
-  describe('while hundreds of OSDs talk to each monitor', () => {
+  describe('while hundreds of OSDs send messages to each monitor', () => {
     const flood = (quorum: SimulatedQuorum, indexes: readonly number[]): void => {
       for (const index of indexes) {
         const osd = quorum.client(index, osdPeer(index))
@@ -112,7 +112,7 @@ describe('with strict leases', () => {
       assert.ok(writeMs(quorum, 1) <= 1000)
     })
 
-    it('a leader that hangs is replaced, and ten seconds after the overload as quickly as before it', () => {
+    it('a leader that hangs is replaced, and ten seconds after the overload this is as fast as before it', () => {
       const during = overloaded(1)
       during.partition(0)
       assert.ok(writeMs(during, 1) <= 15_000)
@@ -156,7 +156,7 @@ describe('with strict leases', () => {
       assert.equal(quorum.mon(0).state.quorum.epoch > epoch, elects)
     })
 
-  it('a follower with a backlog of beacons waits for a busy leader, and tests few conditions for them', () => {
+  it('a follower with a backlog of beacons waits for a busy leader, and evaluates few wait conditions for the beacons', () => {
     const quorum = strictQuorum(1)
     for (let i = 0; i < 30; i++) quorum.ask(0, { prefix: i % 2 ? 'osd unset' : 'osd set', key: 'noout' })
     const osd = quorum.client(2, osdPeer(2))
@@ -181,7 +181,7 @@ describe('with strict leases', () => {
     assert.deepEqual([phase, after.epoch, tested], ['peon', epoch, ['Readable']])
   })
 
-  it('requests that waited at a follower are answered within half a second after a quorum forms', () => {
+  it('requests that waited at a follower get their replies within half a second after a quorum forms', () => {
     for (const seed of SEEDS) {
       const quorum = strictQuorum(seed)
       const client = quorum.client(2)
@@ -214,8 +214,8 @@ describe('with strict leases', () => {
       }
     })
 
-  // Then the leader looks for silence as seldom as its peons answer, and two looks can fall between two answers.
-  it('an idle quorum holds no election when answers are a little late', () => {
+  // Then the leader looks for silence as seldom as its peons reply, and two looks can fall between two replies.
+  it('an idle quorum holds no election when replies are a little late', () => {
     const quorum = strictQuorum(1)
     const { epoch } = quorum.mon(0).state.quorum
     quorum.lateness = { chance: 0.5, msMax: 100 }
@@ -241,7 +241,7 @@ describe('with strict leases', () => {
     assert.equal(new Set(epochs.slice(1)).size, 1, `later ones do not: ${epochs.join()}`)
   })
 
-  it('a leader that is cut off answers no reads after the next write is acknowledged', () => {
+  it('a leader that is cut off serves no reads after the next write is acknowledged', () => {
     for (const seed of SEEDS) {
       const quorum = strictQuorum(seed)
       quorum.partition(0)
@@ -340,7 +340,7 @@ describe('with strict leases', () => {
   })
 })
 
-describe("under Ceph's rule", () => {
+describe("under Ceph's lease rule", () => {
   const cephsQuorum = (size: number): SimulatedQuorum => {
     const quorum = new SimulatedQuorum({ size, seed: 1, options: { monclave_strict_lease: 'false' } })
     quorum.startAll()
@@ -349,7 +349,7 @@ describe("under Ceph's rule", () => {
     return quorum
   }
 
-  it('a leader that is cut off answers no reads when the others have elected at once and written', () => {
+  it('a leader that is cut off serves no reads when the others have elected at once and written', () => {
     const quorum = cephsQuorum(3)
     quorum.partition(0)
     quorum.crash(2)
@@ -362,7 +362,7 @@ describe("under Ceph's rule", () => {
     assert.deepEqual(client.answers(tid), [])
   })
 
-  it('a leader reads while a majority answers, and again when a silent majority is back', () => {
+  it('a leader reads while a majority replies, and again when a silent majority is back', () => {
     const quorum = cephsQuorum(5)
     const { epoch } = quorum.mon(0).state.quorum
     const client = quorum.client(0)

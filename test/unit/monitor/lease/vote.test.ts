@@ -6,8 +6,8 @@ import { voteNote } from '../../../../src/monitor/lease/lease.ts'
 import { Turn } from '../../../../src/monitor/turn.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 
-describe("the vote with which a peon leaves a quorum under Ceph's rule", () => {
-  it("asks its candidate for Ceph's timers", () => {
+describe("the vote with which a peon leaves a quorum under Ceph's lease rule", () => {
+  it("asks its candidate to use Ceph's timeouts", () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     quorum.mon(0).options = { monclave_strict_lease: 'false' }
     quorum.startAll()

@@ -1,4 +1,4 @@
-/** Overload delays a fail-over, so only peers that have proved who they are can cause it. */
+/** Overload delays a fail-over, so only peers that have authenticated can cause it. */
 import assert from 'node:assert/strict'
 import { entityClient } from '../../../../src/auth/cephx/client.ts'
 import { CON_MODE } from '../../../../src/auth/contract.ts'
@@ -19,7 +19,7 @@ import { LoneMonitor, type UnstampedEvent } from '../../fuzz/lone-monitor.ts'
 const ENTROPY = Buffer.alloc(32, 9)
 const ADMIN = { type: ENTITY_TYPE.client, id: 'admin' }
 
-describe('towards overload', () => {
+describe('in the detection of overload', () => {
   let monitor: LoneMonitor
   let attempt = 0
   before(() => {

@@ -1,4 +1,4 @@
-/** The answers are those of a ceph-mon 16.2.15. */
+/** The replies are those of a ceph-mon 16.2.15. */
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { newConnectionTracker, reportDead } from '../../../../src/monitor/quorum/connection-tracker.ts'
@@ -10,7 +10,7 @@ import { ask, orderedBy, turnOf } from './ask.ts'
 const OPTIONS = { config: { options: testOptions() } }
 
 describe('commands to one monitor', () => {
-  it('are the same as in 16.2.15, in the same order, and those for backups', () => {
+  it('are the same as in 16.2.15, in the same order, plus those for backups', () => {
     const own = tellCommands(RELEASE.pacific).map(({ signature, help }) => ({ signature, help }))
     const isForBackups = ({ signature }: { signature: string }): boolean => signature.startsWith('backup')
     assert.deepEqual(
@@ -49,7 +49,7 @@ describe('commands to one monitor', () => {
     for (const [prefix, args, why] of cases) assert.deepEqual(ask(turnOf({}), prefix, args), [-22, why, ''])
   })
 
-  it('that do not apply to this program say so, or return nothing', () => {
+  it('that do not apply to this program report that, or return nothing', () => {
     const turn = turnOf({ ...OPTIONS, monmap: { epoch: 1, minMonRelease: RELEASE.pacific } })
     assert.deepEqual(ask(turn, 'heap', { heapcmd: 'stats' }), [
       -95,
@@ -71,7 +71,7 @@ describe('commands to one monitor', () => {
     assert.deepEqual(orderedBy(turn), ['CompactStore', 'DumpLog', 'ReopenLog'])
   })
 
-  it('can end the process when debug_asok_assert_abort allows it', () => {
+  it('can abort the process when debug_asok_assert_abort allows it', () => {
     const turn = turnOf({ config: { options: testOptions({ debug_asok_assert_abort: 'true' }) } })
     assert.throws(() => ask(turn, 'abort'), /told to abort/)
   })

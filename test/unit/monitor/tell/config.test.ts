@@ -13,7 +13,7 @@ const newTurn = (release: number = RELEASE.pacific): TellTurn =>
     },
   })
 
-// All answers are those of ceph-mon 16.2.15.
+// All replies are those of ceph-mon 16.2.15.
 describe('config set on one monitor', () => {
   it('changes an option and reports the change, and `config unset` restores the default', () => {
     const turn = newTurn()
@@ -134,7 +134,7 @@ describe('as in Ceph 18.2.7 and 20.2.4, one monitor', () => {
     assert.match(ask(newTurn(RELEASE.reef), 'config diff')[2], /"host":\{"default":"","override":"h",/)
   })
 
-  it('takes the values that an option has in its release', () => {
+  it('accepts the values that an option has in its release', () => {
     const set = { var: 'osd_mclock_scheduler_client_lim', val: ['0.5'] }
     const codes = [RELEASE.pacific, RELEASE.reef].map(
       (release) => ask(newTurn(release), 'config set', set)[0],
@@ -142,7 +142,7 @@ describe('as in Ceph 18.2.7 and 20.2.4, one monitor', () => {
     assert.deepEqual(codes, [-22, 0])
   })
 
-  it('takes only the default of its release for an option that is read at the start', () => {
+  it('accepts only the default of its release for an option that is read at the start', () => {
     const set = (value: string): number =>
       ask(newTurn(RELEASE.reef), 'config set', { var: 'osd_op_queue', val: [value] })[0]
     assert.deepEqual([set('wpq'), set('mclock_scheduler')], [-1, 0])
@@ -154,7 +154,7 @@ describe('as in Ceph 18.2.7 and 20.2.4, one monitor', () => {
     assert.match(ask(turn, 'config diff')[2], /"osd_recovery_sleep":\{"default":0,"override":null,/)
   })
 
-  it('quotes an injected flag as it was typed, and reports stray words after an error', () => {
+  it('quotes an injected flag as it was typed, and reports stray arguments after an error', () => {
     const inject = (text: string): Said => ask(newTurn(), 'injectargs', { injected_args: [text] })
     assert.match(inject('--mon-lease')[1], /setting mon_lease .*Option --mon-lease requires/)
     const [code, text] = inject('--mon_data a b')

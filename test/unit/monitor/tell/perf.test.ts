@@ -20,7 +20,7 @@ const monOf = (release: number, size = 1): MonitorState => {
 type Schema = Readonly<Record<string, string | number>>
 type Groups<A> = Readonly<Record<string, Readonly<Record<string, A>>>>
 
-/** What `perf schema` of real monitors says. */
+/** The output of `perf schema` on real monitors. */
 interface RealCounter {
   readonly path: string
   readonly type: number
@@ -85,7 +85,7 @@ describe('the counters of a monitor at its admin socket', () => {
     }
   })
 
-  it('have values as Ceph prints them: times in seconds, averages with their number and sum', () => {
+  it('have values as Ceph prints them: times in seconds, averages with their count and sum', () => {
     const { paxos } = ask('perf dump') as Groups<unknown>
     assert.equal(paxos?.['commit'], 7)
     assert.equal(paxos['begin'], 0)
@@ -103,7 +103,7 @@ describe('the counters of a monitor at its admin socket', () => {
     assert.deepEqual(ask('perf dump', { logger: 'nobody' }), {})
   })
 
-  it('include figures of the cluster', () => {
+  it('include statistics of the cluster', () => {
     const { cluster } = ask('perf dump') as Groups<number>
     const names = [
       'num_mon',

@@ -9,7 +9,7 @@ import { recorded, serverOf } from './recorded.ts'
 
 const SERVER = serverOf()
 
-/** Reads the bytes in chunks, as from a socket; returns how it ended. */
+/** Reads the bytes in chunks, as from a socket; returns how the stream ended. */
 const readStream = (bytes: Buffer, chunkBytes: number): 'refused' | 'wrong' | 'read' => {
   const queue = new ByteQueue()
   const next = unitReader()

@@ -96,7 +96,7 @@ describe('framing', () => {
   })
 
   for (const [name, framer, deframer] of framings) {
-    it(`gives back every frame from any split of the bytes: ${name}`, () => {
+    it(`returns every frame from any split of the bytes: ${name}`, () => {
       fc.assert(
         fc.property(
           fc.array(frames, { maxLength: 6 }),
@@ -110,7 +110,7 @@ describe('framing', () => {
       )
     })
 
-    it(`gives back large frames, whose tag may begin a piece or straddle two: ${name}`, () => {
+    it(`returns large frames, whose tag may begin a chunk or straddle two: ${name}`, () => {
       const sent = [-200, -48, -32, -16, 0, 1, 16, 300_000].map((more): Frame => ({
         ...MESSAGE,
         message: { ...MESSAGE.message, front: randomBytes(BULK_BYTES_MIN + more) },
@@ -149,7 +149,7 @@ describe('framing', () => {
     const inChunks = (bytes: Buffer): readonly Buffer[] =>
       Array.from({ length: Math.ceil(bytes.length / 7) }, (_, i) => bytes.subarray(7 * i, 7 * i + 7))
 
-    it(`keeps only the header of a message between the two limits, and reads on: ${name}`, () => {
+    it(`keeps only the header of a message between the two limits, and continues to read: ${name}`, () => {
       const bytes = framed(framer(), [big, ACK])
       const header = { ...big, message: { ...big.message, data: Buffer.alloc(0) }, skippedBytes: 10_041 }
       for (const chunks of [[bytes], inChunks(bytes)])
@@ -235,7 +235,7 @@ describe('framing', () => {
     assert(!sealed.subarray(0, 96).equals(sealed.subarray(96)))
   })
 
-  it('ends before the first nonce comes round', () => {
+  it('detects when the nonce would wrap around to its first value', () => {
     for (const revision of [0, 1] as const) {
       const first = Buffer.from('000000000000000000000000', 'hex')
       const last = Buffer.from(

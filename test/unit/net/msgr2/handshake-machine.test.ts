@@ -187,7 +187,7 @@ describe('the handshake, accepting', () => {
     assert.equal(state, 'CLOSED')
   })
 
-  it('ends after too many requests', () => {
+  it('fails after too many requests', () => {
     const more = authRepliedEvent({ _tag: 'AuthReplyMore', payload: EMPTY })
     const rounds = Array.from({ length: 20 }, () => [more, requestMore]).flat()
     const { last, state } = run(accepting, [banner, hello(8), request, ...rounds.slice(0, 15)])
@@ -196,7 +196,7 @@ describe('the handshake, accepting', () => {
     assert.equal(run(accepting, [banner, hello(8), request, ...rounds]).state, 'CLOSED')
   })
 
-  it('ends at its timeout, and does nothing afterwards', () => {
+  it('fails at its timeout, and does nothing afterwards', () => {
     const timedOut = run(accepting, [banner, { type: 'HandshakeTimeout' }])
     assert.equal(reasonOf(timedOut.last), 'handshake timed out')
     assert.deepEqual(run(accepting, [banner, { type: 'HandshakeTimeout' }, hello(8)]).last, [])
@@ -317,7 +317,7 @@ describe('the handshake, connecting', () => {
     )
   })
 
-  it('ends when the peer never stops sending corrections', () => {
+  it('fails when the peer never stops sending corrections', () => {
     const reconnect: HandshakeEvent = {
       type: 'ReconnectChosen',
       frame: {

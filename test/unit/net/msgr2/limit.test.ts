@@ -29,7 +29,7 @@ const crcBytes = (frame: WireFrame): Buffer => {
 }
 
 describe('ByteQueue', () => {
-  it('gives bytes across chunks, and asserts that they have arrived', () => {
+  it('returns bytes across chunks, and asserts that they have arrived', () => {
     const queue = queueOf(Buffer.from('ab'), Buffer.from('c'), Buffer.from('def'))
     assert.equal(queue.peek(4).toString(), 'abcd')
     assert.equal(queue.take(3).toString(), 'abc')
@@ -61,7 +61,7 @@ describe('ByteQueue', () => {
     for (let i = 0; i < count; i += 997) assert.equal(all[i], i & 0xff)
   })
 
-  it('gives the same bytes however they are cut', () => {
+  it('returns the same bytes however they are split', () => {
     const bytesAndCuts = fc.tuple(
       fc.array(fc.nat({ max: 1500 }), { maxLength: 40 }),
       fc.array(fc.nat({ max: 1500 }), { maxLength: 40 }),

@@ -64,7 +64,7 @@ describe('CLIENT_IDENT', () => {
     assert.equal(identProblem(ident({ target: { ...LOW, nonce: 1 } }), own())?._tag, 'Refuse')
   })
 
-  it('without a required feature is answered with IDENT_MISSING_FEATURES', () => {
+  it('without a required feature gets IDENT_MISSING_FEATURES', () => {
     const problem = identProblem(ident({ supported: 0xen }), own())
     assert(problem?._tag === 'Correct')
     assert.deepEqual(problem.frame, { _tag: 'IDENT_MISSING_FEATURES', features: 1n })
@@ -134,12 +134,12 @@ describe('CLIENT_IDENT', () => {
     }
   })
 
-  it('of a lossy peer is always answered with the lossy flag and no cookie', () => {
+  it('of a lossy peer always gets a reply with the lossy flag and no cookie', () => {
     const { flags, cookie } = lossyServerIdent(own(), 3n)
     assert.deepEqual([flags, cookie], [1n, 0n])
   })
 
-  it('takes the place of a session that turned out lossy', () => {
+  it('replaces a session that turned out to be lossy', () => {
     accepted(validateIdent(session({ lossy: true, peerGlobalSeq: 99n }), ident(), own(), FRESH))
   })
 })
@@ -148,16 +148,16 @@ describe('SESSION_RECONNECT', () => {
   const frame = (existing: Session | undefined, changes: Partial<SessionReconnect> = {}): unknown =>
     frameOf(validateReconnect(existing, ask(changes), own()))
 
-  it('for an unknown session, or with another client cookie, is answered with a full reset', () => {
+  it('for an unknown session, or with another client cookie, gets a full reset', () => {
     assert.deepEqual(frame(undefined), { _tag: 'SESSION_RESET', full: true })
     assert.deepEqual(frame(session(), { clientCookie: 4n }), { _tag: 'SESSION_RESET', full: true })
   })
 
-  it('for a session whose SERVER_IDENT we never received is answered with a partial reset', () => {
+  it('for a session whose SERVER_IDENT we never received gets a partial reset', () => {
     assert.deepEqual(frame(session({ serverCookie: 0n })), { _tag: 'SESSION_RESET', full: false })
   })
 
-  it('with an old global_seq or connect_seq is answered with ours', () => {
+  it('with an old global_seq or connect_seq gets a reply with ours', () => {
     assert.deepEqual(frame(session({ peerGlobalSeq: 12n })), {
       _tag: 'SESSION_RETRY_GLOBAL',
       globalSeq: 12n,
@@ -172,7 +172,7 @@ describe('SESSION_RECONNECT', () => {
     accepted(validateReconnect({ ...level, phase: 'BACKOFF' }, ask(), own()))
   })
 
-  it('is answered with the last seq that we received, and drops messages that the peer has', () => {
+  it('gets a reply with the last seq that we received, and drops messages that the peer has', () => {
     const messages = [1n, 2n, 3n].map((seq) => ({ ...testMessage('m'), seq }))
     const sent = messages.reduce<Session['sent']>(pushed, EMPTY_FIFO)
     const verdict = accepted(validateReconnect(session({ sent }), ask(), own()))
@@ -187,7 +187,7 @@ describe('SESSION_RECONNECT', () => {
 })
 
 describe('peerKey', () => {
-  it('tells addresses apart by type, nonce, ip and port', () => {
+  it('distinguishes addresses by type, nonce, ip and port', () => {
     const keys = [
       [LOW],
       [HIGH],

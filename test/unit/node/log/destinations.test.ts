@@ -1,4 +1,4 @@
-/** The monitor's log and the cluster log at the places that Ceph's options name. */
+/** The monitor's log and the cluster log at the destinations that Ceph's options name. */
 import assert from 'node:assert/strict'
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
@@ -93,7 +93,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
     assert.deepEqual([...syslog.read(), ...journal.read()], [])
   })
 
-  it('have the monitor’s log, or its errors only', async () => {
+  it('receive the monitor’s log, or its errors only', async () => {
     await logs({ log_to_syslog: 'true', err_to_journald: 'true', debug_paxos: '1' })
     const lines = syslog.read()
     assert.match(lines[0] ?? '', /^<14>[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d ceph-mon: \d{4}-.* {2}1 news$/)
@@ -136,7 +136,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
       })
     })
 
-  it('have the cluster log, by channel and level', async () => {
+  it('receive the cluster log, by channel and level', async () => {
     const log = clusterLog({
       mon_cluster_log_to_syslog: 'default=false cluster=true',
       mon_cluster_log_to_syslog_level: 'warn',
@@ -178,7 +178,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
     assert.match(String(heard[0]?.['_who']), /^\{"type":"mon","num":0\}\{"addrvec":\[.*\]\}$/)
   })
 
-  it('have nothing of the cluster log below mon_cluster_log_level', async () => {
+  it('receive nothing of the cluster log below mon_cluster_log_level', async () => {
     const log = clusterLog({ mon_cluster_log_to_journald: 'true', mon_cluster_log_level: 'warn' })
     log.write(entry({ prio: CLOG.info }))
     log.write(entry())
@@ -186,7 +186,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
     assert.equal(journal.read().length, 1)
   })
 
-  it('have this monitor’s own lines before the quorum commits them, with clog_to_syslog', async () => {
+  it('receive this monitor’s own lines before the quorum commits them, with clog_to_syslog', async () => {
     const log = clusterLog({ clog_to_syslog: 'true' })
     log.sent(entry({ channel: 'audit' }))
     await log.close()
@@ -194,7 +194,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
     assert.match(syslog.read().join(), new RegExp(`^<${(local0 << 3) | 4}>.* mon\\.a mon\\.0 7 : two`))
   })
 
-  it('get all lines in order although their reader is slow', async () => {
+  it('receive all lines in order although their reader is slow', async () => {
     const logger = loggerOf(optionsWith({ log_to_syslog: 'true' }), places)
     // More than a socket's queue holds.
     const count = 300

@@ -7,7 +7,7 @@ import {
   type Written,
 } from '../../../../src/node/log/line-writer.ts'
 
-/** A writer whose output gives `results`, and then takes everything. */
+/** A writer whose output returns `results`, and then accepts everything. */
 const writerWith = (...results: (Written | Promise<Written>)[]) => {
   const seen = { text: '', calls: 0, reports: new Array<string>() }
   const write = async (bytes: Buffer): Promise<Written> => {
@@ -27,7 +27,7 @@ describe('a line writer', () => {
     assert.deepEqual([seen.text, seen.reports], ['one\ntwo\n', []])
   })
 
-  it('reports an error once and its losses afterwards, and ends the line that was cut short', async () => {
+  it('reports an error once and its losses afterwards, and ends the line that was truncated', async () => {
     const { seen, writer } = writerWith(E.right(2), E.left('full'), E.left('full'))
     for (const line of ['one\n', 'two\n', 'three\n']) writer.write('f', line)
     await writer.flush()

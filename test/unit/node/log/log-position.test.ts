@@ -47,7 +47,7 @@ describe('the position in the cluster log', () => {
     ['all lines if the file is empty', '', STORED],
     ['all lines if there is no file', undefined, STORED],
   ] as const)
-    it(`lets a start write ${what}, and then each new line`, async () => {
+    it(`lets a starting monitor write ${what}, and then each new line`, async () => {
       if (saved !== undefined) writeFileSync(file(), saved)
       const position = new LogPosition(directory, STORE)
       assert.deepEqual(

@@ -34,7 +34,7 @@ const NAMES_LINE = /: neither its key nor its capabilities| \(line \d\)/g
 
 const replay = (harness: Harness<'auth'>, name: string): void => {
   for (const [index, { command, input, code, data, text }] of transcript(name).entries())
-    it(`${index + 1}: ${JSON.stringify(command)} is answered as by a real monitor`, () => {
+    it(`${index + 1}: ${JSON.stringify(command)} gets the same reply as from a real monitor`, () => {
       const reply = harness.command(command, input)
       assert.deepEqual(
         {

@@ -1,4 +1,4 @@
-/** `fs authorize` for entities that exist, in a cluster of release 20; the answers are those of 20.2.4 unless a comment says more. */
+/** `fs authorize` for entities that exist, in a cluster of release 20; the replies are those of 20.2.4 unless a comment notes otherwise. */
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { INITIAL_FS_MAP } from '../../../../src/map/fs-map/fs-map.ts'
@@ -53,7 +53,7 @@ describe('fs authorize, for an entity that has access already', () => {
     assert.equal(mds, 'allow r fsname=a, allow rwp fsname=a path=dir root_squash')
   })
 
-  it('keeps what it does not know', () => {
+  it('preserves the grants that it does not understand', () => {
     const harness = cluster()
     // Ceph fails here, or turns `allow rw pool=p` into `allow rw`.
     const caps = ['mon', 'profile rbd', 'osd', 'allow rw pool=p, profile rbd pool=q', 'mgr', 'allow r']

@@ -17,7 +17,7 @@ describe('health of the auth service', () => {
   }
   const KEY = 'AQBNkgNr1NgxNBAA8utvm3oz719xHkFgaDzKuw=='
 
-  it('reports invalid capabilities in the words of a real monitor', () => {
+  it('reports invalid capabilities with the message of a real monitor', () => {
     const { context } = importing(`[client.j1]\nkey = ${KEY}\ncaps mon = "garbage"\n`)
     const check = finished(authHealth(context, NOTHING)).get('AUTH_BAD_CAPS')
     assert.deepEqual(check, {
@@ -71,7 +71,7 @@ describe('health of the auth service', () => {
     assert.equal(reclaimHealth({ ...context, options }).size, 0)
   })
 
-  it('says whether one monitor or several allow insecure global_id reclaim', () => {
+  it('reports whether one monitor or several allow insecure global_id reclaim', () => {
     const { context } = Harness.created(authService)
     const own = reclaimHealth(context)
     const monmap = { ranks: ['a', 'b', 'c'] } as never

@@ -1,4 +1,4 @@
-/** What the auth service answers and writes in a cluster of release 20; words and numbers are those of 20.2.4. */
+/** What the auth service replies and writes in a cluster of release 20; texts and numbers are those of 20.2.4. */
 import assert from 'node:assert/strict'
 import { pendingKeyOf } from '../../../../src/auth/entity-auth.ts'
 import { usedKeysOf } from '../../../../src/auth/used-key.ts'

@@ -36,7 +36,7 @@ const NO_PENDING = { auth: { changes: [] } } as unknown as ServicePendings
 
 const tick = (context: Context): UpdateResult | undefined => authService.tick?.(context, NO_PENDING)
 
-/** A monitor that has what the real one had after Paxos value 3. */
+/** A monitor with the state that the real one had after Paxos value 3. */
 const recorded = (): Harness<'auth'> => {
   const harness = Harness.created(authService)
   const store = StoreView.empty.apply(transactionOf(recordedOps('fresh-paxos-3.bin')))
@@ -156,7 +156,7 @@ describe('the auth service', () => {
     assert.equal(preparedBy(authService.prepareUpdate(harness.context, pendings, request)), once)
   })
 
-  it('answers MAuth with rotating service keys for an OSD, and refuses a client', () => {
+  it('replies to MAuth with rotating service keys for an OSD, and refuses a client', () => {
     const harness = grown(2)
     harness.command({ prefix: 'auth get-or-create', entity: 'osd.0', caps: ['mon', 'allow profile osd'] })
     const session = testSession()

@@ -25,7 +25,7 @@ const subscribed = (context: SmallMonitor, start: bigint): unknown => {
 }
 
 describe('config subscriptions', () => {
-  it('get an answer even when no option is set', () => {
+  it('get a reply even when no option is set', () => {
     assert.deepEqual(subscribed(new SmallMonitor(FSID), 0n), [2n, {}])
   })
 
@@ -66,7 +66,7 @@ describe('options written as config-key entries', () => {
 })
 
 describe('MGetConfig', () => {
-  it('is answered for the entity, host and device class that it names', () => {
+  it('returns the options for the entity, host and device class that it names', () => {
     const context = new SmallMonitor(FSID)
     set(context, 'osd/class:ssd', 'osd_max_backfills', '9')
     const effects = context.message('config', {
@@ -100,7 +100,7 @@ describe('config set', () => {
     })
   })
 
-  it('with the current value makes no new version', () => {
+  it('with the current value creates no new version', () => {
     const context = new SmallMonitor(FSID)
     set(context, 'osd', 'osd_max_backfills', '3')
     set(context, 'osd', 'osd_max_backfills', '3')

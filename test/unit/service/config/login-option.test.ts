@@ -36,7 +36,7 @@ const WRITER = 'allow rw'
 const KEEPER = 'allow rw, allow service config-key rw'
 
 describe('changing an option that decides who may log in', () => {
-  it('needs the right to change keys in `config set`, `rm`, `reset` and `assimilate-conf`', () => {
+  it('needs permission to change keys in `config set`, `rm`, `reset` and `assimilate-conf`', () => {
     const context = new SmallMonitor(FSID)
     assert.equal(
       refusal(context, WRITER, set('auth_client_required', 'none')),
@@ -53,7 +53,7 @@ describe('changing an option that decides who may log in', () => {
       assert.match(refusal(context, WRITER, json, input) ?? '', /^option 'auth_/, JSON.stringify(json))
   })
 
-  it('needs the same right in `config-key` commands for keys under config/', () => {
+  it('needs the same permission in `config-key` commands for keys under config/', () => {
     const context = new SmallMonitor(FSID)
     for (const who of ['', 'global/', 'osd/class:ssd/', 'client.x/'])
       for (const prefix of ['config-key set', 'config-key put', 'config-key rm', 'config-key del']) {
@@ -70,7 +70,7 @@ describe('changing an option that decides who may log in', () => {
     )
   })
 
-  it('needs the same right for options about encryption, signatures and global_id reclaim', () => {
+  it('needs the same permission for options about encryption, signatures and global_id reclaim', () => {
     const context = new SmallMonitor(FSID)
     for (const [name, value] of [
       ['auth_allow_insecure_global_id_reclaim', 'true'],
@@ -80,7 +80,7 @@ describe('changing an option that decides who may log in', () => {
       assert.match(refusal(context, WRITER, set(name, value)) ?? '', /decides who may log in/)
   })
 
-  it('needs no extra right when the value stays the same, nor does changing any other option', () => {
+  it('needs no extra permission when the value stays the same, nor does changing any other option', () => {
     const context = new SmallMonitor(FSID)
     context.command(set('auth_client_required', 'cephx'))
     assert.equal(refusal(context, WRITER, set('auth_client_required', 'cephx')), undefined)

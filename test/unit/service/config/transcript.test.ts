@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { SmallMonitor } from '../small-monitor.ts'
 import { answerText, comparable, transcript } from '../transcript.ts'
 
-describe('config, as ceph-mon 16.2.15 answers it', () => {
+describe('config commands get the same replies as from ceph-mon 16.2.15', () => {
   const { fsid, steps } = transcript('config')
   const context = new SmallMonitor(fsid)
   for (const step of steps)

@@ -36,7 +36,7 @@ describe('a mute', () => {
     })
   })
 
-  it('takes over a lower count of its check, so that it ends at the next increase', () => {
+  it('adopts a lower count of its check, so that it ends at the next increase', () => {
     const { mutes, lines } = checkMutes(muted(), raised(1n), NOW)
     assert.deepEqual([mutes.get(CODE)?.count, lines], [1n, []])
     assert.equal(checkMutes(mutes, raised(2n), NOW).mutes.size, 0)

@@ -28,7 +28,7 @@ const report = (rank: number, deaf: readonly number[]): readonly [number, Connec
   },
 ]
 
-/** Ranks 1 and 2 do not hear each other. */
+/** Ranks 1 and 2 cannot reach each other. */
 const splitContext = (places: readonly string[] = []): Context => {
   const context = testContext({}, { release: RELEASE.tentacle, monmap: monmapAt(places), now: NOW })
   const reports = new Map([report(0, []), report(1, [2]), report(2, [1])])
@@ -45,13 +45,13 @@ const detailAfter = (context: Context, ms: number): readonly string[] => {
   return netsplitHealth(later, netsplitsNow(later, since)).flatMap(([, check]) => check.detail)
 }
 
-describe('monitors that do not hear each other', () => {
+describe('monitors that cannot reach each other', () => {
   it('are reported as a netsplit after mon_netsplit_grace_period', () => {
     assert.deepEqual(detailAfter(splitContext(), 9000), [])
     assert.deepEqual(detailAfter(splitContext(), 9001), ['Netsplit detected between mon.b and mon.c'])
   })
 
-  it('are reported by location when no monitors of the two locations hear each other', () => {
+  it('are reported by location when no monitors of the two locations reach each other', () => {
     assert.deepEqual(detailAfter(splitContext(['dc1', 'dc2', 'dc3']), 9001), [
       'Netsplit detected between dc2 and dc3',
     ])

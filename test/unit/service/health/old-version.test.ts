@@ -74,7 +74,7 @@ describe('daemons that run different versions of Ceph', () => {
     ])
   })
 
-  it('are found among many OSDs, a part at each tick', () => {
+  it('are found among many OSDs, one chunk at each tick', () => {
     const osds = 1200
     const ops = Array.from({ length: osds }, (_, osd) => {
       const version = osd % 100 === 0 ? '16.2.9' : '16.2.15'

@@ -52,7 +52,7 @@ describe('MLog', () => {
     ])
   })
 
-  it('without new lines gets no answer', () => {
+  it('without new lines gets no reply', () => {
     const context = new SmallMonitor(FSID)
     context.message('logm', mlog(entry(1)))
     assert.deepEqual(repliesOf(context, mlog(entry(1))), ['NoReply'])
@@ -128,7 +128,7 @@ describe('the summary of the log', () => {
   })
 })
 
-describe('the places where the cluster log is written', () => {
+describe('the destinations of the cluster log', () => {
   it('get every committed line', () => {
     const context = new SmallMonitor(FSID)
     context.effects.length = 0

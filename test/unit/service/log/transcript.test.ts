@@ -21,7 +21,7 @@ const sendLine = (monitor: SmallMonitor, { cmd }: Step): void => {
   monitor.message('logm', { _tag: 'MLog', version: 0n, fsid: monitor.fsid, entries: [entry] })
 }
 
-describe('log, as ceph-mon 16.2.15 answers it', () => {
+describe('log commands get the same replies as from ceph-mon 16.2.15', () => {
   const { fsid, steps } = transcript('log')
   const context = new SmallMonitor(fsid)
   // XML is not offered.

@@ -126,7 +126,7 @@ describe('a metadata server', () => {
     assert.equal(b.state, ACTIVE)
   })
 
-  it('is replaced only when the leader has caught up with its requests, among which its beacon may be', () => {
+  it('is replaced only when the leader has caught up with its requests, which may include its beacon', () => {
     const { cluster, a, b } = served()
     const pass = (load: Load): void => {
       cluster.context = { ...cluster.context, load }
@@ -305,7 +305,7 @@ describe('a beacon is refused and changes nothing', () => {
       assert.equal(cluster.map.epoch, epoch)
     })
 
-  it('like load targets for a rank that does not exist', () => {
+  it('as are load targets for a rank that does not exist', () => {
     const { cluster, a } = served()
     const targets = { _tag: 'MMDSLoadTargets', version: 0n, globalId: a.gid, targets: new Set([7]) } as const
     assert.match(refusalsOf(cluster.message(targets, a.session)).join(), /rank 7, which does not exist/)

@@ -35,7 +35,7 @@ describe('file systems', () => {
     }
   })
 
-  it('take no pool of another one since release 18, unless forced to', () => {
+  it('cannot use a pool of another file system since release 18, unless forced', () => {
     const cluster = new FsCluster()
     cluster.newFilesystem('a')
     cluster.context = { ...cluster.context, release: RELEASE.reef }
@@ -75,7 +75,7 @@ describe('file systems', () => {
     assert.deepEqual([another('last'), another('more')], [0, -22])
   })
 
-  it('use up a new id also when they take an old one, as in Ceph', () => {
+  it('consume a new id even when they reuse an old one, as in Ceph', () => {
     const cluster = new FsCluster()
     cluster.newFilesystem('a')
     cluster.command({ prefix: 'fs rm', fs_name: 'a', yes_i_really_mean_it: true })

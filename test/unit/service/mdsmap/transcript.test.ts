@@ -1,5 +1,5 @@
 /**
- * The `fs …` and `mds …` commands as ceph-mon 16.2.15 answers them. The transcript is NDJSON, one command a line with
+ * The `fs …` and `mds …` commands as ceph-mon 16.2.15 replies to them. The transcript is NDJSON, one command a line with
  * its outcome, recorded with librados from a single new monitor without daemons.
  */
 import assert from 'node:assert/strict'
@@ -26,7 +26,7 @@ const { identity } = testSession()
 const MDS = testSession({ identity: { ...identity, entityName: { type: ENTITY_TYPE.mds, id: 'x' } } })
 
 describe('commands about file systems', () => {
-  it('are answered as recorded', () => {
+  it('get the recorded replies', () => {
     const cluster = new FsCluster({ osd_pool_default_size: '1', osd_pool_default_min_size: '1' })
     const recording = new URL('../../../fixture/service/mdsmap/fs.ndjson', import.meta.url)
     const lines = readFileSync(recording, 'utf8').trim().split('\n')

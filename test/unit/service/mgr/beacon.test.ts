@@ -40,7 +40,7 @@ describe('managers', () => {
     assert.deepEqual(cluster.harness.state.commandDescs, MGR_COMMAND_TABLE.slice(0, 2))
   })
 
-  it('make no new map with a beacon that reports nothing new', () => {
+  it('cause no new map with a beacon that reports nothing new', () => {
     const cluster = withTwo()
     const { epoch } = cluster.map
     cluster.beacon(startedOf('x', 10n))
@@ -65,7 +65,7 @@ describe('managers', () => {
     'by none': (cluster) => ['y', 'x'].map((who) => cluster.command({ prefix: 'mgr fail', who })),
     'by their next process': (cluster) => cluster.beacon(beaconOf('x', 12n)),
   }))
-    it(`that were replaced ${how} are not taken back at a late beacon, but told to restart`, () => {
+    it(`that were replaced ${how} are not readmitted by a late beacon, but told to restart`, () => {
       const cluster = withTwo()
       replace(cluster)
       const { map } = cluster
@@ -91,7 +91,7 @@ describe('a silent manager', () => {
     assert.equal(cluster.osdmap?.inc.newBlocklist.size, 2)
   })
 
-  it('gets five minutes more while the leader is behind, and none in a mere burst of logins', () => {
+  it('gets five more minutes while the leader has a backlog, but no more time in a mere burst of logins', () => {
     for (const [load, seconds] of [
       ['behind', 330],
       ['overload', 30],

@@ -25,8 +25,8 @@ const cluster = (): Harness<'osdmap'> => {
   return harness
 }
 
-describe('a primary that was chosen by hand', () => {
-  it('leads its placement group on the same OSDs until the choice is reverted', () => {
+describe('a primary that was chosen by the operator', () => {
+  it('stays the primary of its PG on the same OSDs until the choice is reverted', () => {
     const harness = cluster()
     const acting = (): readonly number[] => placementOf(harness.state.map, PG).acting
     const [first = -1, second = -1] = acting()
@@ -41,7 +41,7 @@ describe('a primary that was chosen by hand', () => {
     assert.deepEqual(acting(), [first, second])
   })
 
-  it('does not lead while it is out, and is removed from the map with its pool', () => {
+  it('is not the primary while it is out, and is removed from the map with its pool', () => {
     const harness = cluster()
     const [, second = -1] = placementOf(harness.state.map, PG).acting
     harness.command({ prefix: 'osd pg-upmap-primary', pgid: '1.0', id: second })

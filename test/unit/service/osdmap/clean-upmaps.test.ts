@@ -41,13 +41,13 @@ describe('an upmap', () => {
     assert.ok(isKept(harness))
   })
 
-  it('ends when its target is out', () => {
+  it('is removed when its target is out', () => {
     const { harness, to } = withUpmap()
     run(harness, 'osd out', { ids: [String(to)] })
     assert.ok(!isKept(harness))
   })
 
-  it('ends when it would put two copies into one failure domain', () => {
+  it('is removed when it would put two copies into one failure domain', () => {
     const { harness } = withUpmap()
     const seeds = [0, 1, 2, 3, 4, 5, 6, 7]
     for (const variable of ['pg_num_actual', 'pgp_num_actual'])
@@ -62,7 +62,7 @@ describe('an upmap', () => {
     for (const seed of seeds) assert.ok(osdsOf(seed).includes(0), `both copies of 1.${seed} are on one host`)
   })
 
-  it('ends when its placement group is merged', () => {
+  it('is removed when its PG is merged', () => {
     const { harness } = withUpmap()
     for (const variable of ['pgp_num_actual', 'pg_num_actual'])
       run(harness, 'osd pool set', { pool: 'p', var: variable, val: '1' })

@@ -23,7 +23,7 @@ describe('osd crush rm with an ancestor', () => {
     assert.equal(tree(), before)
   })
 
-  it('keeps a root, which is below nothing', () => {
+  it('keeps a root, which has no ancestor', () => {
     const before = tree()
     assert.equal(remove('top', 'default'), 0)
     assert.equal(tree(), before)

@@ -15,7 +15,7 @@ describe('a profile of an old cluster', () => {
       assert.equal(harness.command({ prefix: 'osd erasure-code-profile set', name: 'old', profile }).code, 0)
     })
 
-  it('is named in the log at the start, like one that does not exist', () => {
+  it('is reported in the log at the start, like one that does not exist', () => {
     assert.deepEqual(pluginLines('jerasure shec_sse3, nope'), [
       'WARNING: osd_erasure_code_plugins contains plugin shec_sse3, an old name: write shec instead',
       'WARNING: osd_erasure_code_plugins contains plugin nope, which this monitor does not have: profiles cannot use it',
@@ -29,7 +29,7 @@ describe('the default erasure code profile', () => {
     { prefix: 'osd pool create', pool: 'coded', pg_num: 8, pool_type: 'erasure' },
     { prefix: 'osd crush rule create-erasure', name: 'coded' },
   ])
-    it(`is made again by \`${user.prefix}\` after somebody removed it`, () => {
+    it(`is recreated by \`${user.prefix}\` after it was removed`, () => {
       const harness = freshOsdmap()
       harness.command({ prefix: 'osd erasure-code-profile rm', name: 'default' })
       const list = (): string => harness.command({ prefix: 'osd erasure-code-profile ls' }).data.toString()
@@ -44,7 +44,7 @@ describe('the default erasure code profile', () => {
     assert.match(data.toString(), /^k=3$/m)
   })
 
-  it('that is no JSON object is named where it is used', () => {
+  it('that is not a JSON object is reported where it is used', () => {
     const harness = harnessWith('1')
     const { code, text } = harness.command({ prefix: 'osd erasure-code-profile set', name: 'p' })
     assert.deepEqual([code, text], [-22, '1 must be a JSON object but is of type 4 instead'])

@@ -15,7 +15,7 @@ describe('the counts of failure domains in a profile of release 20', () => {
     quorum.wait(10_000)
   })
 
-  it('are refused when they are no integers of 32 bits', () => {
+  it('are refused when they are not 32-bit integers', () => {
     const refusals = [
       [[`${DOMAINS}=1.5`], `${DOMAINS}=1.5 to int because Expected option value to be integer, got '1.5'`],
       [

@@ -1,4 +1,4 @@
-/** Counted is how often CRUSH places a group: the most expensive part of an epoch in a large cluster. */
+/** The tests count how often CRUSH maps a PG: the most expensive part of an epoch in a large cluster. */
 import assert from 'node:assert/strict'
 import { attempt } from '../../../../src/base/work.ts'
 import { type PgKey, pgKey } from '../../../../src/codec/type/pg-key.ts'
@@ -42,7 +42,7 @@ const pendingOf = ({ context }: Harness<'osdmap'>, change: Partial<OsdmapPending
   withInc(osdmapService.createPending(context), change)
 
 describe('an epoch of a cluster with many upmaps and temporary mappings', () => {
-  it('places no group anew when an OSD goes down', () => {
+  it('recomputes the placement of no PG when an OSD goes down', () => {
     const harness = withExceptions()
     const pending = pendingOf(harness, { newState: new Map([[3, OSD_STATE.UP]]) })
     assert.equal(

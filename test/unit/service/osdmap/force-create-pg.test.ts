@@ -20,7 +20,7 @@ describe('osd force-create-pg', () => {
   reportCreated(harness, 0)
   reportCreated(harness, 1)
 
-  it('creates an existing placement group again, and no other', () => {
+  it('creates an existing PG again, and no other', () => {
     assert.ok(!isCreating(harness))
     assert.equal(harness.command(FORCE).text, 'pg 1.1 now creating, ok')
     assert.ok(isCreating(harness))
@@ -28,7 +28,7 @@ describe('osd force-create-pg', () => {
     assert.equal(harness.command(FORCE).text, 'pg 1.1 already creating')
   })
 
-  it('is complete when the OSD reports the group as created', () => {
+  it('is complete when the OSD reports the PG as created', () => {
     reportCreated(harness, 1)
     assert.equal(harness.state.creatingPgs.pgs.size, 0)
     assert.ok(!isCreating(harness))

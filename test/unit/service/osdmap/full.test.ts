@@ -33,7 +33,7 @@ const withPools = (options: Readonly<Record<string, string>> = {}): Harness<'osd
 }
 
 describe('an OSD that is nearly full', () => {
-  it('empties the trash of the pools that use it, and lets no more of them in', () => {
+  it('empties the trash of the pools that use it, and keeps further such pools out of the trash', () => {
     const harness = withPools({ mon_allow_pool_delete: 'true', monclave_pool_trash: '3600' })
     const remove = (pool: string) =>
       harness.command({ prefix: 'osd pool rm', pool, pool2: pool, yes_i_really_really_mean_it: true })

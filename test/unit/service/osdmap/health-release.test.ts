@@ -18,7 +18,7 @@ const codesOf = (release: number, osds: number): readonly string[] => {
 }
 
 describe('the sites of a stretch cluster', () => {
-  it('must be two', () => {
+  it('must be exactly two', () => {
     for (const release of [16, 18, 20])
       assert.deepEqual(codesOf(release, 600), ['INCORRECT_NUM_BUCKETS_STRETCH_MODE'])
   })

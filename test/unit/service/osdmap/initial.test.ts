@@ -20,7 +20,7 @@ import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { Harness, testOptions, testContext } from '../../../../tools/harness/service/context.ts'
 
 /**
- * The osdmap's part of the third value that a real trio committed (test/fixture/map/README.md). A monitor's clock
+ * The osdmap's part of the third value that a real quorum of three committed (test/fixture/map/README.md). A monitor's clock
  * counts milliseconds in a double, which is too coarse for the recorded nanoseconds: both sides are rounded alike.
  */
 const recorded = () => {
@@ -89,7 +89,7 @@ describe('the first osdmap', () => {
     assert.equal(map.requireOsdRelease, RELEASE.pacific)
   })
 
-  it('is made from a large given map in chunks, which decode the OSDs only twice', () => {
+  it('is built from a large given map in chunks, which decode the OSDs only twice', () => {
     const osds = 3000
     const store = StoreView.empty.apply(
       transactionOf([put('mkfs', 'osdmap', osdMapBytes(largeMap(osds, 8)))]),

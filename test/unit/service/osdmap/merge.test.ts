@@ -1,4 +1,4 @@
-/** pg_num goes down by one placement group at a time, when the group is ready; impossible merges change nothing. */
+/** pg_num goes down by one placement group at a time, when the PG is ready; impossible merges change nothing. */
 import assert from 'node:assert/strict'
 import type { Pool } from '../../../../src/map/osd-map/pool.ts'
 import type { MOSDPGReadyToMerge } from '../../../../src/message/osd-pg-ready-to-merge.ts'
@@ -41,13 +41,13 @@ const withMergePending = (): Harness<'osdmap'> => {
 const tags = (effects: ReturnType<Harness<'osdmap'>['message']>): readonly string[] =>
   effects.map((effect) => effect._tag)
 
-describe('the merge of placement groups', () => {
-  it('waits until the group is ready', () => {
+describe('the merge of PGs', () => {
+  it('waits until the PG is ready', () => {
     const { pgNum, pgNumPending } = poolOf(withMergePending())
     assert.deepEqual([pgNum, pgNumPending], [4, 3])
   })
 
-  it('takes place when the group is ready, and records the last versions of both groups', () => {
+  it('takes place when the PG is ready, and records the last versions of both PGs', () => {
     const harness = withMergePending()
     assert.deepEqual(tags(harness.message(readyOf(3), sessionOf(0))), ['SendOsdmaps'])
     const { epoch } = harness.state.map
@@ -63,7 +63,7 @@ describe('the merge of placement groups', () => {
     })
   })
 
-  it('is cancelled when the group cannot become ready', () => {
+  it('is cancelled when the PG cannot become ready', () => {
     const harness = withMergePending()
     harness.message(readyOf(3, { ready: false }), sessionOf(0))
     const { pgNum, pgNumPending } = poolOf(harness)

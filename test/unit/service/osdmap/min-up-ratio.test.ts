@@ -10,7 +10,7 @@ import { FSID } from '../../../../tools/harness/service/context.ts'
 import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
 
 const OSDS = 10
-/** After eight of ten, less than mon_osd_min_up_ratio, 0.3, is up. */
+/** With eight of ten OSDs down, the share that is up is below mon_osd_min_up_ratio, 0.3. */
 const DOWN_MAX = 8
 
 describe('OSDs that fail within one epoch', () => {

@@ -155,7 +155,7 @@ describe('an option with the mask host:h1', () => {
   })
 })
 
-describe('upmap pairs of which one is needless', () => {
+describe('upmap pairs of which one is redundant', () => {
   it('are all removed if the others put two shards on one host', () => {
     const harness = cluster()
     harness.command({ prefix: 'osd create' })

@@ -5,7 +5,7 @@ import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 
 const IDS = [0, 1, 2]
 
-/** The answer to allowing overwrites in an erasure coded pool of three OSDs with the object store `store`. */
+/** The reply to allowing overwrites in an erasure coded pool of three OSDs with the object store `store`. */
 const allowOverwrites = (store: string): CommandReply => {
   const harness = freshOsdmap()
   for (const osd of IDS) {

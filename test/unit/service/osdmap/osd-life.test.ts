@@ -22,7 +22,7 @@ describe('an OSD in the osdmap', () => {
     assert.match(harness.command({ prefix: 'osd metadata', id: 0 }).data.toString(), /"hostname": "h1"/)
   })
 
-  it('that repeats its boot message gets maps, but makes no new epoch', () => {
+  it('that repeats its boot message gets maps, but causes no new epoch', () => {
     const harness = withOsdsUp(1)
     const { epoch } = mapOf(harness)
     const effects = harness.message(bootOf(0), sessionOf(0))

@@ -32,7 +32,7 @@ describe('the input of osd new', () => {
     for (const file of files) assert.deepEqual(readOsdParams(file), E.right(PARAMS), file.toString())
   })
 
-  it('may be words with values', () => {
+  it('may be key=value pairs', () => {
     const words = `cephx_secret=${KEY}\r\ncrush_device_class=ssd\r\n`
     assert.deepEqual(readOsdParams(Buffer.from(words)), E.right(PARAMS))
   })
@@ -44,12 +44,12 @@ describe('the input of osd new', () => {
     assert.deepEqual(readOsdParams(Buffer.from(deviceClass)), E.right({ crush_device_class: 'hdd' }))
   })
 
-  it('is refused with the position where it ends to be JSON', () => {
+  it('is refused with the position of the JSON syntax error', () => {
     assert.equal(problemOf(JSON_TEXT.slice(0, -1)), ": ',' or '}' is expected in line 1 at position 89")
     assert.equal(problemOf(`{\n"cephx_secret": ${KEY}}`), ': a value is expected in line 2 at position 17')
   })
 
-  it('is refused when it would make an OSD without a key by mistake', () => {
+  it('is refused when it would create an OSD without a key by mistake', () => {
     const known = 'is not one of cephx_secret, cephx_lockbox_secret, dmcrypt_key, crush_device_class'
     assert.equal(problemOf(JSON_TEXT.replace('secret', 'secrets')), `: 'cephx_secrets' ${known}`)
     assert.equal(problemOf(`[osd.0]\n\tkey = ${KEY}\n`), ': a value is expected in line 1 at position 2')

@@ -8,7 +8,7 @@ import {
 } from '../../../../src/service/osdmap/pg/creating-pgs/past-intervals.ts'
 import { decoded } from '../../../../tools/harness/decoded.ts'
 
-describe('past intervals of a placement group', () => {
+describe('past intervals of a PG', () => {
   it('encode each OSD as a versioned pg_shard_t, as real OSDs require', () => {
     const acting = [{ osd: 2, shard: -1 }]
     const past = addPastInterval(NO_PAST_INTERVALS, { first: 8, last: 9, acting }, true)

@@ -24,7 +24,7 @@ const started = () => {
     for (const osd of osds) osd.subscribe('osd_pg_creates', 0n)
     quorum.wait(1000)
   }
-  /** By seed, the OSD that CRUSH makes responsible. */
+  /** The primary OSD of each PG according to CRUSH, indexed by the PG's seed. */
   const primaries = (): readonly number[] =>
     Array.from(
       { length: GROUPS },
@@ -41,8 +41,8 @@ const told = (osds: readonly SimulatedClient[]): readonly (readonly number[])[] 
   return bySeed
 }
 
-describe('placement groups that are to be created', () => {
-  it('are told to their primary, and to the next one when that goes out', () => {
+describe('PGs that are to be created', () => {
+  it('are sent to their primary, and to the next primary when the first goes out', () => {
     const { quorum, osds, subscribeAll, primaries } = started()
     subscribeAll()
     const first = primaries()
@@ -58,7 +58,7 @@ describe('placement groups that are to be created', () => {
     assert.ok(primaries().every((osd, seed) => after[seed]?.includes(osd)))
   })
 
-  it('are looked at once for an epoch, not once for each OSD', () => {
+  it('are examined once per epoch, not once per OSD', () => {
     const { osdmap, subscribeAll } = started()
     const lookups = mock.method(osdmap().map.pools, 'get')
     subscribeAll()

@@ -31,14 +31,14 @@ const poolIn = (release: number, mode: string): readonly [pgNum: number | undefi
 }
 
 describe('a new pool', () => {
-  it('begins with one placement group since release 18, if the manager scales it', () => {
+  it('begins with one PG since release 18, if the manager scales it', () => {
     const counts = [RELEASE.pacific, RELEASE.reef].flatMap((release) =>
       ['on', 'off'].map((mode) => poolIn(release, mode)[0]),
     )
     assert.deepEqual(counts, [32, 32, 1, 32])
   })
 
-  it('may not have too many placement groups; since release 18, only OSDs and pools of its rule count', () => {
+  it('may not have too many PGs; since release 18, only OSDs and pools of its rule count', () => {
     assert.match(poolIn(RELEASE.pacific, 'on')[1], /would mean 1632 total pgs, which exceeds max 750/)
     assert.match(
       poolIn(RELEASE.reef, 'on')[1],

@@ -8,7 +8,7 @@ import { bootOf, sessionOf, withOsdsUp } from '../../../../tools/harness/service
 const PG = pgKey({ pool: 1n, seed: 0 })
 const TEMP = [1, 2, 3]
 
-/** The OSDs that serve a group with a temporary mapping after those in `down` went down, and osd.2 came back. */
+/** The acting set of a PG with a temporary mapping, after the OSDs in `down` went down and osd.2 came back. */
 const actingAfter = (
   down: readonly number[],
   fields?: Parameters<typeof withOsdsUp>[1],
@@ -24,15 +24,15 @@ const actingAfter = (
 }
 
 describe('an OSD that comes back while a temporary mapping names it', () => {
-  it('does not serve the group until its primary asks for it', () => {
+  it('does not serve the PG until its primary asks for it', () => {
     assert.deepEqual(actingAfter([2]), [1, 3])
   })
 
-  it('serves it at once if the group has fewer OSDs than min_size without it', () => {
+  it('serves the PG at once if the PG has fewer than min_size OSDs without it', () => {
     assert.deepEqual(actingAfter([2, 3]), [1, 2])
   })
 
-  it('serves it at once with mon_osd_prime_pg_temp = false', () => {
+  it('serves the PG at once with mon_osd_prime_pg_temp = false', () => {
     assert.deepEqual(actingAfter([2], { options: testOptions({ mon_osd_prime_pg_temp: 'false' }) }), TEMP)
   })
 })

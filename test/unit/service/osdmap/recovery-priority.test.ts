@@ -23,7 +23,7 @@ describe('recovery priorities beyond 10', () => {
     assert.deepEqual(scaled([0, -5, -10, -50, -95, -100]), [0, 0, -1, -5, -9, -10])
   })
 
-  it('leave those of the other sign as they are', () => {
+  it('of one sign are scaled without changing those of the other sign', () => {
     assert.deepEqual(scaled([-4, -2, 0, 2, 18, 36]), [-4, -2, 0, 0, 5, 10])
   })
 })

@@ -118,7 +118,7 @@ describe('a cluster that is stretched over two sites', () => {
     assert.equal(stretch(harness, sure).text, 'stretch mode is already disabled')
   })
 
-  it('forgets the lost site when it leaves stretch mode, so that its monitors may lead in the next one', () => {
+  it('forgets the lost site when it leaves stretch mode, so that its monitors may lead when stretch mode is enabled again', () => {
     const harness = stretchedSites()
     harness.context = { ...harness.context, release: RELEASE.tentacle }
     useMonMap(harness, { ...harness.context.monmap, stretchMarkedDownMons: new Set(['b']) })
@@ -141,7 +141,7 @@ describe('a cluster that is stretched over two sites', () => {
     assert.equal(stretch(harness, DISABLE).code, 0)
   })
 
-  it('has an OSD that is linked into both sites served at that of its first parent', () => {
+  it('serves an OSD that is linked into both sites at the site of its first parent', () => {
     const harness = stretchedSites()
     harness.command({ prefix: 'osd crush link', name: 'east-1', args: ['datacenter=west'] })
     const { state, context } = harness
@@ -272,13 +272,13 @@ describe('a new member of a stretched cluster', () => {
     assert.equal(join({ crushLoc: new Map([['datacenter', 'east']]), forceLoc: true }), 'NeedsUpdate')
   })
 
-  it('may not join without a location, with Ceph’s words in the cluster log', () => {
+  it('may not join without a location, with Ceph’s message in the cluster log', () => {
     const text = 'd attempted to join from d v2:127.0.0.1:7000/0; but lacks a crush_location for stretch mode'
     assert.equal(join({}), text)
     assert.equal(join({ forceLoc: true }), text)
   })
 
-  it('may not join or be added with a location that names no site, which would end a leader of Ceph', () => {
+  it('may not join or be added with a location that names no site, which would crash a leader of Ceph', () => {
     assert.match(
       join({ crushLoc: new Map([['rack', 'r1']]) }),
       /mon.d must have a location with a datacenter/,
@@ -311,7 +311,7 @@ describe('a new member of a stretched cluster', () => {
     assert.equal(preprocessJoin(harness.context, request, message)._tag, 'Answered')
   })
 
-  it('keeps its site: neither its location nor the name of its bucket may leave it without one', () => {
+  it('keeps its site: neither a new location nor a renamed bucket may leave it without one', () => {
     const harness = stretchedSites()
     const locate = (name: string, ...args: readonly string[]): string =>
       stretch(harness, { prefix: 'mon set_location', name, args }).text

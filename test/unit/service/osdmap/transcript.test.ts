@@ -19,7 +19,7 @@ describe('the osdmap service', () => {
     ['setting', 'flags, ratios, releases and the blocklist'],
   ] as const
   for (const [name, what] of transcripts)
-    it(`answers commands like a real monitor, byte for byte: ${what}`, () => {
+    it(`replies to commands like a real monitor, byte for byte: ${what}`, () => {
       assert.deepEqual(playTranscript(name), [])
     })
 })

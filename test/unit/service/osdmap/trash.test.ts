@@ -34,7 +34,7 @@ describe('the trash for pools', () => {
     )
   })
 
-  it('keeps a pool, closed to clients, until its time is over', () => {
+  it('keeps a pool, inaccessible to clients, until its retention time is over', () => {
     wait(3590)
     assert.match(details(), /'\.trash\.1\.photos'.*\beio\b/)
     wait(20)
@@ -46,7 +46,7 @@ describe('the trash for pools', () => {
     assert.match(remove('old photos'), /ceph osd pool rename '\.trash\.2\.old photos' 'old photos'$/)
   })
 
-  it('gives a renamed pool back as it was, for good', () => {
+  it('restores a renamed pool unchanged and permanently', () => {
     harness.command({ prefix: 'osd pool rename', srcpool: KEPT, destpool: 'photos' })
     wait(7200)
     assert.equal(details(), before)

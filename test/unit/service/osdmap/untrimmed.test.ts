@@ -50,7 +50,7 @@ const details = (context: Context, notes: LeaderNotes): readonly string[] =>
   untrimmedCheck(context, notes).flatMap(([, { detail }]) => detail)
 
 describe('the check for osdmaps that are not trimmed', () => {
-  it('names the OSD that is down and in, and says what to do', () => {
+  it('names the OSD that is down and in, and names the remedy', () => {
     const notes = reported(UP, LAST, LAST, reported(DOWN, 120, 110))
     const [[code, { summary }] = ['', { summary: '' }]] = untrimmedCheck(contextOf(), notes)
     assert.equal(code, 'MON_OSDMAP_NOT_TRIMMED')
@@ -60,7 +60,7 @@ describe('the check for osdmaps that are not trimmed', () => {
     ])
   })
 
-  it('names that OSD first when the groups were last clean a little earlier, also to a new leader', () => {
+  it('names that OSD first when the PGs were last clean a little earlier, also on a new leader', () => {
     const lines = [
       'osd.1 is down and in, and may need the osdmaps after 155: start it, or mark it out',
       "pool 'pool1': its placement groups were last known to be all clean in epoch 150",
@@ -75,13 +75,13 @@ describe('the check for osdmaps that are not trimmed', () => {
     ])
   })
 
-  it('counts the groups that a new leader has not heard of', () => {
+  it('counts the PGs about which a new leader has no report', () => {
     assert.deepEqual(details(contextOf(), newLeaderNotes(NOW)), [
       "pool 'pool1': 4 of 4 placement groups have not been reported to this leader yet",
     ])
   })
 
-  it('names the pool whose groups are being created', () => {
+  it('names the pool whose PGs are being created', () => {
     const pgs = new Map([[pgKey({ pool: 1n, seed: 0 }), newCreatingPg(1, { sec: 0, nsec: 0 })]])
     const creatingPgs = { ...NO_CREATING_PGS, pgs }
     assert.deepEqual(details(contextOf({ creatingPgs }), reported(UP, LAST, 150)), [
@@ -89,7 +89,7 @@ describe('the check for osdmaps that are not trimmed', () => {
     ])
   })
 
-  it('is silent while there are not many, and when they are about to be trimmed', () => {
+  it('is not raised while few osdmaps are kept, or when they are about to be trimmed', () => {
     const few = contextOf({ firstCommitted: BigInt(LAST - 1400) })
     assert.deepEqual(details(few, newLeaderNotes(NOW)), [])
     assert.deepEqual(details(contextOf(), reported(UP, LAST, LAST)), [])

@@ -18,7 +18,7 @@ describe('osd utilization', () => {
     return harness.command({ prefix: 'osd utilization', format }).data.toString()
   }
 
-  it('gives the same answer as a real monitor for the same map', () => {
+  it('gives the same reply as a real monitor for the same map', () => {
     assert.equal(
       answerFor(recorded.right),
       'avg 10\nstddev 4.89898 (expected baseline 2.58199)\n' +

@@ -61,13 +61,16 @@ export const withNotes = (pending: OsdmapPending, notes: LeaderNotes): OsdmapPen
  * The first pending value of a leader that has led before. It reuses its notes, so that frequent elections do not block osdmap trimming.
  */
 export const withFormerNotes = (
-  { committed, now }: Context,
+  { committed, steadyMs }: Context,
   pending: OsdmapPending,
   former: FormerNotes | undefined,
 ): OsdmapPending =>
   former === undefined
     ? pending
-    : withNotes(pending, notesUnderMap({ ...newLeaderNotes(now), ...former }, committed.osdmap.map, now))
+    : withNotes(
+        pending,
+        notesUnderMap({ ...newLeaderNotes(steadyMs), ...former }, committed.osdmap.map, steadyMs),
+      )
 
 /** The pool `id` as it will be in the next epoch; asserts that it exists. */
 export const nextPool = (context: Context, pending: OsdmapPending, id: bigint): Pool =>

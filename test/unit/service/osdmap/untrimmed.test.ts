@@ -12,6 +12,7 @@ import { INITIAL_OSDMAP_STATE, type OsdmapState } from '../../../../src/service/
 import { untrimmedCheck } from '../../../../src/service/osdmap/untrimmed.ts'
 import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { testContext } from '../../../../tools/harness/service/context.ts'
+import { createPending, withFormerNotes } from '../../../../src/service/osdmap/pending.ts'
 
 const NOW = Date.UTC(2026, 0, 2)
 const LAST = 5000
@@ -93,5 +94,14 @@ describe('the check for osdmaps that are not trimmed', () => {
     const few = contextOf({ firstCommitted: BigInt(LAST - 1400) })
     assert.deepEqual(details(few, newLeaderNotes(NOW)), [])
     assert.deepEqual(details(contextOf(), reported(UP, LAST, LAST)), [])
+  })
+})
+
+describe('the notes of a leader that is elected again', () => {
+  it('measure their timeouts on the monotonic clock, also after the time of day was set', () => {
+    const context = { ...contextOf(), now: NOW + 3_600_000, steadyMs: NOW }
+    const { osdEpochs, cleanEpochs } = reported(UP, LAST, LAST)
+    const { notes } = withFormerNotes(context, createPending(context), { osdEpochs, cleanEpochs })
+    assert.deepEqual([notes.sinceMs, notes.downSinceMs.get(DOWN)], [NOW, NOW])
   })
 })

@@ -36,7 +36,7 @@ import {
   transactionOf,
 } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
-import { newMonMapOps } from '../cli/monmap-file.ts'
+import { newMonMapOps } from '../node/new-store.ts'
 import { contentsOf } from './contents.ts'
 import { rightOf, type Say } from './errors.ts'
 import { boundOps, epochOps } from './history.ts'

@@ -32,30 +32,24 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { networkInterfaces } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { isUsableKey, parseCryptoKey } from '../auth/crypto-key.ts'
 import { capsMapOf, keyMapOf, type KeyMap } from '../auth/entity-auth.ts'
 import { printKeyring } from '../auth/keyring.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import { decodeFrom } from '../codec/reader.ts'
-import { encodeCompatSet } from '../codec/type/compat-set.ts'
 import { ENTITY_TYPE, entityNameKey } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import { UUID_ZERO } from '../codec/type/uuid.ts'
-import { encoded } from '../codec/writer.ts'
 import type { ConfFile } from '../config/conf-file.ts'
 import type { Options } from '../config/options.ts'
-import { INITIAL_COMPAT } from '../codec/type/mon-compat.ts'
 import { decodeMonMap, monMapBytes, type MonMap } from '../map/mon-map/mon-map.ts'
 import { decodeOsdMap } from '../map/osd-map/codec.ts'
 import { factsOfRelease, releaseOfCluster } from '../map/release.ts'
 import { now } from '../node/os/clock.ts'
 import { closeDirectory } from '../node/os/private-directory.ts'
-import { describeStoreError } from '../store/kv.ts'
-import { requiredMethods } from '../service/auth/auth-options.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
-import { openKv } from '../node/open-kv.ts'
-import { erase, put, transactionOf, type Op } from '../store/transaction.ts'
+import { erase, put, type Op } from '../store/transaction.ts'
 import { buildMonMap, monMapOf, withOwnName } from '../client/initial-monmap.ts'
 import { keyringPath } from '../client/keyring-path.ts'
 import { addrsTaken, neighbours } from './neighbour.ts'
@@ -63,10 +57,9 @@ import { MADE_BY_FILES, madeByFiles } from './made-by.ts'
 import { withPublicAddr } from './public-network.ts'
 import { systemError } from '../node/os/system-error.ts'
 import { readKeyring } from '../client/keyring-file.ts'
+import { identityOps, STORE, writeStore } from '../node/new-store.ts'
+import { isKeyringRequired } from '../client/mon-keyring.ts'
 
-export const STORE_MAGIC = 'ceph mon volume v012\n'
-
-export const STORE = 'store.db'
 /** Name of the store until it is complete. */
 export const UNFINISHED_STORE = 'store.db.mkfs'
 /** Every RocksDB directory has this file. */
@@ -107,12 +100,14 @@ export const mkfs = (
     TE.bind('osdmap', () => TE.fromEither(seedOsdMap(osdmapPath))),
     TE.bind('keyring', () => TE.fromEither(seedKeyring(options))),
     TE.tap(({ monmap, osdmap, keyring }) =>
-      writeStore(join(directory, UNFINISHED_STORE), [
-        ...identityOps(monmap.fsid),
-        put('mkfs', 'monmap', monMapBytes(monmap)),
-        seed('osdmap', osdmap),
-        seed('keyring', keyring === undefined ? undefined : Buffer.from(clusterKeys(keyring))),
-      ]),
+      TE.mapLeft((text: string): MkfsEnd => ({ code: 1, text }))(
+        writeStore(join(directory, UNFINISHED_STORE), [
+          ...identityOps(monmap.fsid),
+          put('mkfs', 'monmap', monMapBytes(monmap)),
+          seed('osdmap', osdmap),
+          seed('keyring', keyring === undefined ? undefined : Buffer.from(clusterKeys(keyring))),
+        ]),
+      ),
     ),
     TE.flatMapEither(({ keyring, monmap }) =>
       finishDirectory(
@@ -123,17 +118,6 @@ export const mkfs = (
     ),
   )
 }
-
-/** The writes that mark a store as belonging to a monitor of cluster `fsid`. */
-export const identityOps = (fsid: string): readonly Op[] => [
-  put('monitor', 'magic', Buffer.from(STORE_MAGIC)),
-  put(
-    'monitor',
-    'feature_set',
-    encoded((w) => encodeCompatSet(w, INITIAL_COMPAT)),
-  ),
-  put('monitor', 'cluster_uuid', Buffer.from(`${fsid}\n`)),
-]
 
 // Erases the key when there is no value: an earlier attempt may have left one.
 const seed = (key: string, value: Buffer | undefined): Op =>
@@ -229,12 +213,6 @@ const seedOsdMap = (path: string | undefined): E.Either<MkfsEnd, Buffer | undefi
     : E.right(bytes.right)
 }
 
-/** Whether monitors authenticate each other. Source: ceph src/mon/Monitor.cc is_keyring_required. */
-export const isKeyringRequired = (options: Options): boolean =>
-  (['auth_cluster_required', 'auth_service_required'] as const).some((name) =>
-    requiredMethods(options, name).includes('cephx'),
-  )
-
 const seedKeyring = (options: Options): E.Either<MkfsEnd, KeyMap | undefined> => {
   if (!isKeyringRequired(options)) return E.right(undefined)
   const path = keyringPath(options)
@@ -261,21 +239,6 @@ const OWN_KEY = entityNameKey(MON_NAME)
 // The monitors' own key stays in the directory's keyring file; the other keys go to the cluster.
 const clusterKeys = (keyring: KeyMap): string =>
   printKeyring(new Map([...keyring].filter(([name]) => name !== OWN_KEY)))
-
-export const writeStore = (path: string, ops: readonly Op[]): TE.TaskEither<MkfsEnd, void> =>
-  pipe(
-    openKv(path, { create: true }),
-    TE.flatMap((kv) =>
-      pipe(
-        kv.commit(transactionOf(ops), { sync: true }),
-        TE.flatMap(() => kv.close),
-      ),
-    ),
-    TE.mapLeft((error) => ({
-      code: 1,
-      text: `ceph-mon: error opening mon data directory at '${dirname(path)}': ${describeStoreError(error)}`,
-    })),
-  )
 
 /** Writes the files beside the store, then gives the store its final name. */
 const finishDirectory = (

@@ -8,15 +8,15 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { closeSync, readFileSync, writeFileSync } from 'node:fs'
 import { describeDecodeError } from '../codec/error.ts'
 import { decodeFrom } from '../codec/reader.ts'
-import { encoded } from '../codec/writer.ts'
 import { decodeMonMap, type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../monitor/start.ts'
 import { openShared } from '../node/os/file-mode.ts'
 import { describeStoreError } from '../store/kv.ts'
-import { type Op, put, putU64, transactionOf, type Transaction } from '../store/transaction.ts'
+import { transactionOf, type Transaction } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 import type { OpenStore } from './open-monitor.ts'
 import { systemError } from '../node/os/system-error.ts'
+import { newMonMapOps } from '../node/new-store.ts'
 
 /** Writes the monmap that the monitor would start with to `path`. Errors: a message for the user. */
 export const extractMonMap = (store: StoreView, path: string): E.Either<string, void> =>
@@ -49,17 +49,3 @@ const injection = (store: StoreView, bytes: Buffer): E.Either<string, Transactio
   E.bimap(describeDecodeError, (map: MonMap) =>
     transactionOf(newMonMapOps(map, store.u64('monmap', 'last_committed') + 1n)),
   )(decodeFrom(decodeMonMap, bytes))
-
-/** The writes that store `map` as the latest monmap, with `epoch`. */
-export const newMonMapOps = (map: MonMap, epoch: bigint): readonly Op[] => {
-  const value = monMapBytes({ ...map, epoch: Number(epoch) })
-  const latest = encoded((w) => {
-    w.u64(epoch)
-    w.blob(value)
-  })
-  return [
-    put('monmap', epoch.toString(), value),
-    put('monmap', 'latest', latest),
-    putU64('monmap', 'last_committed', epoch),
-  ]
-}

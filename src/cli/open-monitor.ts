@@ -10,8 +10,6 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { existsSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
-import { NO_ENTRIES, type KeyMap } from '../auth/entity-auth.ts'
-import { readKeyring } from '../client/keyring-file.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { decodeCompatSet, isWriteableBy, unsupportedFeatures } from '../codec/type/compat-set.ts'
 import { parseAddr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
@@ -32,11 +30,12 @@ import type { Logger } from '../node/log/logger.ts'
 import { problem, type StartProblem } from './check-directory.ts'
 import { buildMonMap, ownAddrs, ownMonAddrs } from '../client/initial-monmap.ts'
 import { knownCluster } from './first-start.ts'
-import { keyringPath } from '../client/keyring-path.ts'
 import { readMadeBy } from './made-by.ts'
 import { newAddrs } from './new-address.ts'
 import { withPublicAddr } from './public-network.ts'
-import { isKeyringRequired, STORE, STORE_MAGIC, UNFINISHED_STORE } from './mkfs.ts'
+import { ownKeyring } from '../client/mon-keyring.ts'
+import { STORE, STORE_MAGIC } from '../node/new-store.ts'
+import { UNFINISHED_STORE } from './mkfs.ts'
 import { systemError } from '../node/os/system-error.ts'
 
 /** An open store, and the view of its content. */
@@ -125,7 +124,7 @@ export const setupOf = (
     TE.bind('known', ({ monmap, listed }) =>
       TE.mapLeft(problem)(knownCluster(monmap, listed, store, options, conf)),
     ),
-    TE.bind('keyring', () => TE.fromEither(ownKeyring(options))),
+    TE.bind('keyring', () => TE.fromEither(E.mapLeft((text: string) => problem(text))(ownKeyring(options)))),
     TE.bind('moved', ({ known: { monmap, hosts }, listed }) =>
       store.u64('monitor', 'joined') !== 0n && monmap.mons.has(options.identity.id)
         ? TE.fromTask(() => newAddrs(listed, hosts, options))
@@ -192,17 +191,5 @@ const addrsOf = (
     TE.map((map) => map.mons.get(name)?.publicAddrs),
     TE.flatMap((addrs) => (addrs === undefined ? TE.left(nowhere) : TE.right(addrs))),
     TE.mapLeft(problem),
-  )
-}
-
-export const ownKeyring = (options: Options): E.Either<StartProblem, KeyMap> => {
-  if (!isKeyringRequired(options)) return E.right(NO_ENTRIES)
-  const inDirectory = join(options.string('mon_data'), 'keyring')
-  const path = existsSync(inDirectory) ? inDirectory : keyringPath(options)
-  if (path === undefined)
-    return E.left(problem(`unable to load initial keyring ${options.string('keyring')}`))
-  return pipe(
-    readKeyring(path),
-    E.mapLeft((why) => problem(`unable to load initial keyring ${why}`)),
   )
 }

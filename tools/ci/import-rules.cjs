@@ -133,6 +133,7 @@ module.exports = {
     ...[
       ['node', 'client|simulation|launch|cli|backup(?!/make)'],
       ['backup/make', 'client|launch|cli'],
+      ['backup', 'cli'],
       ['client', 'simulation|launch|cli'],
       ['simulation', 'launch|cli'],
       ['launch', 'cli'],
@@ -155,6 +156,13 @@ module.exports = {
       severity: 'error',
       from: { path: '^(conformance|spec)/' },
       to: { path: '^tools/(?!harness/)' },
+    },
+    {
+      name: 'tools-import-no-conformance',
+      severity: 'error',
+      comment: 'conformance/ imports tools/harness/.',
+      from: { path: '^tools/' },
+      to: { path: '^conformance/' },
     },
     {
       name: 'nothing-imports-tests',

@@ -1,6 +1,5 @@
 /** Generates docs/subcommands.md from the definitions that `monclave --help` prints. */
 import type { Command } from 'commander'
-import { wholeProgram } from '../../conformance/cli/program.ts'
 import { code, table } from './markdown.ts'
 
 const HELP_CHARACTERS_MAX = 120
@@ -16,8 +15,8 @@ const section = (command: Command): string => {
   return `## ${nameOf(command)}\n\n\`\`\`text\n${help}\n\`\`\``
 }
 
-export const subcommandsPage = (): string => {
-  const commands = subcommandsOf(wholeProgram(() => undefined))
+export const subcommandsPage = (program: Command): string => {
+  const commands = subcommandsOf(program)
   const rows = commands.map((command) => [
     `[${code(nameOf(command))}](#${nameOf(command).replaceAll(' ', '-')})`,
     command.summary() === '' ? (command.description().split('\n')[0] ?? '') : command.summary(),

@@ -8,8 +8,8 @@ import { realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { shellWord } from '../../base/shell-word.ts'
 import { monKeyOf } from '../../auth/key-server.ts'
-import { STORE } from '../../cli/mkfs.ts'
-import { ownKeyring } from '../../cli/open-monitor.ts'
+import { STORE } from '../../node/new-store.ts'
+import { ownKeyring } from '../../client/mon-keyring.ts'
 import { asMonitor, type Caller, PeerLink } from '../../client/peer-link.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { MonInfo, MonMap } from '../../map/mon-map/mon-map.ts'
@@ -75,7 +75,7 @@ const withStore = async (kv: Kv, setting: Setting, request: RecoverOptions): Pro
   const store = stored.apply(transactionOf(accepted))
   const origin = { name: `mon.${name}`, store, contents: checkedContents(store, `mon.${name}`) }
   const { monmap, keys, osdmap } = origin.contents
-  const keyring = rightOf(ownKeyring(options), ({ text }) => text)
+  const keyring = rightOf(ownKeyring(options))
   const own = monmap.mons.get(name)
   if (own === undefined)
     throw new Error(`mon.${name} was removed from the cluster, which has ${monmap.ranks.join(', ')}`)

@@ -12,7 +12,7 @@ import { MANIFEST, type Manifest } from '../make/manifest.ts'
 import { rocksdbLibrary } from '../../node/rocksdb.ts'
 import { systemError } from '../../node/os/system-error.ts'
 import { extractNewest } from '../../store/backup-engine.ts'
-import { STORE } from '../../cli/mkfs.ts'
+import { STORE } from '../../node/new-store.ts'
 
 export const isOfEngine = (directory: string): boolean =>
   ['meta', 'private'].every((name) => existsSync(join(directory, name)))

@@ -13,7 +13,7 @@ import {
   statSync,
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { STORE } from '../../cli/mkfs.ts'
+import { STORE } from '../../node/new-store.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { now } from '../../node/os/clock.ts'

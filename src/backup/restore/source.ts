@@ -6,7 +6,8 @@ import { isUsableKey } from '../../auth/crypto-key.ts'
 import { entryOf } from '../../auth/entity-auth.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
 import { readKeyring } from '../../client/keyring-file.ts'
-import { isKeyringRequired, STORE, writeStore } from '../../cli/mkfs.ts'
+import { isKeyringRequired } from '../../client/mon-keyring.ts'
+import { STORE, writeStore } from '../../node/new-store.ts'
 import { keyringPath } from '../../client/keyring-path.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
@@ -118,7 +119,7 @@ export const vaultSource = async ({ say }: Setting, opening: Opening): Promise<S
   const copyTo = async (directory: string): Promise<void> => {
     await fs.mkdir(directory, { mode: DIRECTORY_MODE })
     const ops = [...store.after(undefined)].map((entry) => put(...entry))
-    rightOf(await writeStore(join(directory, STORE), ops)(), ({ text }) => text)
+    rightOf(await writeStore(join(directory, STORE), ops)())
     for (const [name, text] of Object.entries({ keyring: mark.keyring, kv_backend: 'rocksdb\n' }))
       await fs.writeFile(join(directory, name), text, { mode: FILE_MODE })
   }

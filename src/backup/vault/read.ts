@@ -1,7 +1,7 @@
 /** Builds a store in memory from a timeline of a vault. */
 import { readFile } from 'node:fs/promises'
 import { fileText } from '../../base/text.ts'
-import { identityOps } from '../../cli/mkfs.ts'
+import { identityOps } from '../../node/new-store.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { osdMapBytes } from '../../map/osd-map/codec.ts'
 import { loadMonmap } from '../../monitor/start.ts'

@@ -19,7 +19,7 @@ import { arrowDifference, electionModeArrows } from '../../../conformance/graph/
 import { electionArrows } from '../../../src/report/chart.ts'
 import { electionMachine } from '../../../src/election/machine.ts'
 import { electionStep } from '../../../src/election/step.ts'
-import { changedSpec } from '../../../tools/harness/changed-spec.ts'
+import { changedSpec } from '../../../conformance/graph/changed-spec.ts'
 import { known } from '../../../src/base/assert.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 

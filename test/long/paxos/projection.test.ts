@@ -19,7 +19,7 @@ import { initialPaxosWorld, paxosSuccessors, type StepPaxos } from '../../../con
 import { arrowDifference, paxosModeArrows } from '../../../conformance/graph/projection.ts'
 import { expects, paxosMachine } from '../../../src/paxos/machine.ts'
 import { stepPaxos } from '../../../src/paxos/step.ts'
-import { changedSpec } from '../../../tools/harness/changed-spec.ts'
+import { changedSpec } from '../../../conformance/graph/changed-spec.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
 const NODES_MAX = 400_000

@@ -4,7 +4,7 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import type { TextGraph } from '../../conformance/graph/graph.ts'
+import type { TextGraph } from './graph.ts'
 
 const SPEC = join(import.meta.dirname, '..', '..', 'spec')
 const MODULE = /\.(tla|cfg)$/

@@ -1,0 +1,56 @@
+/** Creating the store of a data directory outside a running monitor, as `--mkfs`, `restore` and `recover` do. */
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import { dirname } from 'node:path'
+import { encodeCompatSet } from '../codec/type/compat-set.ts'
+import { INITIAL_COMPAT } from '../codec/type/mon-compat.ts'
+import { encoded } from '../codec/writer.ts'
+import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
+import { describeStoreError } from '../store/kv.ts'
+import { type Op, put, putU64, transactionOf } from '../store/transaction.ts'
+import { openKv } from './open-kv.ts'
+
+export const STORE_MAGIC = 'ceph mon volume v012\n'
+
+export const STORE = 'store.db'
+
+/** The writes that mark a store as belonging to a monitor of cluster `fsid`. */
+export const identityOps = (fsid: string): readonly Op[] => [
+  put('monitor', 'magic', Buffer.from(STORE_MAGIC)),
+  put(
+    'monitor',
+    'feature_set',
+    encoded((w) => encodeCompatSet(w, INITIAL_COMPAT)),
+  ),
+  put('monitor', 'cluster_uuid', Buffer.from(`${fsid}\n`)),
+]
+
+/** Creates a store at `path` with these operations, and closes it. Errors: a message. */
+export const writeStore = (path: string, ops: readonly Op[]): TE.TaskEither<string, void> =>
+  pipe(
+    openKv(path, { create: true }),
+    TE.flatMap((kv) =>
+      pipe(
+        kv.commit(transactionOf(ops), { sync: true }),
+        TE.flatMap(() => kv.close),
+      ),
+    ),
+    TE.mapLeft(
+      (error) =>
+        `ceph-mon: error opening mon data directory at '${dirname(path)}': ${describeStoreError(error)}`,
+    ),
+  )
+
+/** The writes that store `map` as the latest monmap, with `epoch`. */
+export const newMonMapOps = (map: MonMap, epoch: bigint): readonly Op[] => {
+  const value = monMapBytes({ ...map, epoch: Number(epoch) })
+  const latest = encoded((w) => {
+    w.u64(epoch)
+    w.blob(value)
+  })
+  return [
+    put('monmap', epoch.toString(), value),
+    put('monmap', 'latest', latest),
+    putU64('monmap', 'last_committed', epoch),
+  ]
+}

@@ -32,6 +32,17 @@ describe('the release of a quorum', () => {
     assert.equal(warned.code, -1)
   })
 
+  it('is not raised to an unknown release, which librados does not check', () => {
+    const quorum = formed(62)
+    for (const name of ['tentakel', 'umbrella']) {
+      const { code, text } = raise(quorum, name)
+      assert.deepEqual(
+        [code, text],
+        [-22, `unknown release '${name}': choose quincy, reef, squid or tentacle`],
+      )
+    }
+  })
+
   for (const [release, monFeatures] of [
     [RELEASE.quincy, 0x1ffn],
     [RELEASE.squid, 0x7ffn],

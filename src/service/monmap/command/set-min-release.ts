@@ -5,7 +5,7 @@
  * have. Ceph raises the release automatically once all monitors run a newer one.
  */
 import { NEWEST_RELEASE_FIELD } from '../../../codec/type/mon-metadata.ts'
-import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
+import { releaseName, releaseOfName, RELEASE } from '../../../codec/type/release.ts'
 import { raisedTo } from '../../../map/mon-map/edit.ts'
 import { factsOfRelease } from '../../../map/release.ts'
 import { serviceCommand } from '../../command.ts'
@@ -23,7 +23,12 @@ export const monSetMinRelease = serviceCommand({
   module: 'mon',
   perms: 'rw',
   update: (context, pendings, request, { args: { release: name, yes_i_really_mean_it: sure = false } }) => {
-    const release = releaseOfName(name) ?? context.release
+    const release = releaseOfName(name, RELEASE.tentacle)
+    if (release === undefined)
+      return answered(
+        request,
+        failed(ERRNO.EINVAL, `unknown release '${name}': choose quincy, reef, squid or tentacle`),
+      )
     if (release === context.release)
       return answered(request, done(`the cluster is already at release ${name}`))
     if (release < context.release)

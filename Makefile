@@ -148,9 +148,13 @@ prove: install ### check the proofs in spec/proof with the tlapm in PATH: make p
 generate: install ### generate the statecharts' transitions and the counterexamples from the specifications
 	$(TSX) conformance/generate/main.ts
 
-nightly: install ### compare whole monitors with large models, then continue the two largest: make nightly [ARGS="--minutes 480"]
+beyond-bounds: install ### replay random behaviours of five monitors on the code, and raise each bound of each model by one [ARGS="--seconds 60 MonLease"]
+	$(TSX) conformance/beyond/main.ts $(ARGS)
+
+nightly: install ### compare whole monitors with large models, run beyond-bounds, then continue the two largest: make nightly [ARGS="--minutes 480"]
 	$(TSX) conformance/quorum/graph.ts MonQuorum-strict-any MonQuorum-return MonQuorum
 	mocha --grep @nightly test/long
+	$(TSX) conformance/beyond/main.ts
 	$(TSX) spec/long-run.ts $(ARGS)
 
 sim: install ## simulate quorums under random faults

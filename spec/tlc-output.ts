@@ -42,6 +42,8 @@ const END = /^@!@!@ENDMSG \d+ @!@!@$/
 
 // The numbers are those of TLC's own table of messages (tlc2.output.EC).
 const SUCCESS = 2193
+const SIMULATION_STARTED = 2188
+const FINISHED = 2186
 const STATISTICS = 2199
 const PROGRESS = 2200
 const DEPTH = 2194
@@ -98,6 +100,11 @@ const verdictOf = (messages: readonly Message[]): TlcVerdict => {
   const errors = messages.filter(
     ({ severity }) => severity === SEVERITY_ERROR || severity === SEVERITY_WARNING,
   )
+  // A simulation that has generated all its behaviours reports no success.
+  const isSimulated = [SIMULATION_STARTED, FINISHED].every((wanted) =>
+    messages.some(({ code }) => code === wanted),
+  )
+  if (isSimulated && errors.length === 0) return { _tag: 'Ok' }
   return { _tag: 'Failed', message: errors.map(({ text }) => text).join('\n') }
 }
 

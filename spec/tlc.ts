@@ -18,6 +18,14 @@ const FINGERPRINT_INDEX = 1
 const WORKER_COUNT = 2
 const HEAP_MB = 3000
 
+export interface Simulation {
+  readonly seed: number
+  /** Steps of each behaviour. */
+  readonly depth: number
+  /** Without it, TLC simulates until it is stopped. With it, each of `count` behaviours is written to a file that begins with `prefix`. */
+  readonly files?: { readonly prefix: string; readonly count: number }
+}
+
 export interface TlcOptions {
   /** Path of the root module, `spec/MCMonElection.tla`. */
   readonly module: string
@@ -43,6 +51,8 @@ export interface TlcOptions {
   readonly isSmall?: boolean
   /** The run is stopped after this; its verdict is then `Stopped`, unless it found a violation. */
   readonly stopAfterMs?: number
+  /** Follows random behaviours instead of searching all states. */
+  readonly simulation?: Simulation
   /** Whether to write checkpoints, and the folder of the one to continue from; see long-run.ts. */
   readonly checkpoints?: { readonly from: string | undefined }
 }
@@ -68,7 +78,7 @@ export const overrideConfig = (
   let changed =
     specification === undefined ? text : text.replace(/^SPECIFICATION .*$/m, `SPECIFICATION ${specification}`)
   for (const [name, value] of Object.entries(constants)) {
-    const line = new RegExp(`^(\\s*(?:CONSTANTS?\\s+)?${name}\\s*=\\s*).*$`, 'm')
+    const line = new RegExp(`^(\\s*(?:CONSTANTS?\\s+)?${name}\\s*(?:=|<-)\\s*).*$`, 'm')
     if (!line.test(changed)) return E.left(`the configuration has no constant ${name}`)
     changed = changed.replace(line, (_, head: string) => head + value)
   }
@@ -110,6 +120,12 @@ const java = async (
     })
   })
 
+const simulationArguments = ({ seed, depth, files }: Simulation): readonly string[] => [
+  '-simulate',
+  ...(files === undefined ? [] : [`file=${files.prefix},num=${files.count}`]),
+  ...['-seed', String(seed), '-depth', String(depth)],
+]
+
 /** The arguments for `java`. TLC keeps its states and temporary files in `folder`. */
 export const tlcArguments = (
   jar: string,
@@ -133,6 +149,7 @@ export const tlcArguments = (
     ? ['-coverage', '1']
     : []),
   ...(options.checkpoints?.from === undefined ? [] : ['-recover', options.checkpoints.from]),
+  ...(options.simulation === undefined ? [] : simulationArguments(options.simulation)),
   '-metadir',
   join(folder, 'states'),
   '-fp',

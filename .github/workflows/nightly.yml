@@ -28,7 +28,7 @@ jobs:
           path: .cache/long-run
           key: long-run-${{ github.run_id }}
           restore-keys: long-run-
-      - run: make nightly ARGS="--minutes 270"
+      - run: make nightly ARGS="--minutes 150"
 
   # Fails when a disaster cannot be played to its end. The times depend on the runner, so they are only reported.
   steps:

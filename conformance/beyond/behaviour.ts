@@ -1,0 +1,113 @@
+/**
+ * Random behaviours of five monitors. TLC's simulator generates them and checks the invariants in each state; the production code must
+ * then pass through the same states.
+ */
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import type { Model } from '../../spec/manifest.ts'
+import { judge } from '../../spec/run.ts'
+import { parseState } from '../../spec/tla-value.ts'
+import { runTlc } from '../../spec/tlc.ts'
+import { known } from '../../src/base/assert.ts'
+import { ADAPTERS } from '../counterexample/adapter.ts'
+import { digest, SPEC } from '../counterexample/file.ts'
+
+/** `spec/random/RandomNAME.tla` extends `spec/MCMonNAME.tla`, whose configuration it uses with these constants. */
+const CONSTANTS = {
+  Election: { Size: '5', MaxEpoch: '20', MaxQueue: '4', MaxWrites: '2', MaxTroubles: '8' },
+  Paxos: {
+    Size: '5',
+    Elections: 'AnyElections',
+    MaxProposals: '12',
+    MaxCrashes: '4',
+    MaxRenewals: '3',
+    Trims: 'TRUE',
+  },
+  // One length only: after a restart the code waits for the longest lease, where the specification allows a shorter wait.
+  Lease: { Monitors: '{a, b, c, d, e}', Lengths: '{2}', MaxEpoch: '6', MaxVersion: '6', MaxRestarts: '3' },
+  Quorum: { Size: '5', MaxEpoch: '20', Script: '{}', MaxTroubles: '8', Strict: 'TRUE' },
+}
+
+export type Subject = keyof typeof CONSTANTS
+export const SUBJECTS: readonly Subject[] = ['Election', 'Paxos', 'Lease', 'Quorum']
+
+const modelOf = (subject: Subject): Model => ({
+  name: `Random${subject}`,
+  module: `MCMon${subject}.tla`,
+  config: `MCMon${subject}.cfg`,
+  tier: 'nightly',
+  expect: 'ok',
+  about: 'Random behaviours of five monitors.',
+  constants: CONSTANTS[subject],
+})
+
+/** Replays a behaviour that TLC has written, and returns its number of steps. Errors: throws where the code differs. */
+export const replayBehaviour = (subject: Subject, behaviour: string): number => {
+  const model = modelOf(subject)
+  const adapter = known(ADAPTERS[model.module], `the adapter of ${model.module}`)
+  const { specText } = known('specText' in adapter ? adapter : undefined, 'an adapter that compares states')
+  const states = behaviour
+    .replace(/^=+\s*$/m, '')
+    .split(/^STATE_\d+ == $/m)
+    .slice(1)
+  const texts = states.map((state) => specText(parseState(state)))
+  // TLC's files do not name the actions, and they have stuttering steps.
+  const steps = texts.flatMap((text, at) =>
+    at === 0 || text === texts[at - 1] ? [] : [`STATE_${at + 1} ${digest(text)}`],
+  )
+  try {
+    adapter.replay({ source: '', steps, shared: steps.length }, model)
+  } catch (error) {
+    const [, number] = /STATE_(\d+)/.exec(String(error)) ?? []
+    const expected = number === undefined ? '' : `\nto\n${texts[Number(number) - 1] ?? ''}`
+    throw new Error(`${error instanceof Error ? error.message : String(error)}${expected}`, { cause: error })
+  }
+  return steps.length
+}
+
+export interface Sample {
+  readonly seed: number
+  readonly count: number
+  readonly depth: number
+}
+
+/** The texts of `count` behaviours. Errors: a violation with its steps, or why TLC failed. */
+export const randomBehaviours = async (
+  subject: Subject,
+  { seed, count, depth }: Sample,
+): Promise<E.Either<string, readonly string[]>> => {
+  const model = modelOf(subject)
+  const directory = await mkdtemp(join(tmpdir(), 'monclave-behaviours-'))
+  try {
+    const run = await runTlc({
+      module: join(SPEC, 'random', `${model.name}.tla`),
+      config: join(SPEC, model.config),
+      library: SPEC,
+      specification: 'RandomSpec',
+      constants: CONSTANTS[subject],
+      workerCount: 1,
+      countsActions: false,
+      isSmall: count * depth < 2000,
+      simulation: { seed, depth, files: { prefix: join(directory, 'behaviour'), count } },
+    })
+    if (E.isLeft(run)) return run
+    const problems = judge(model, run.right)
+    if (problems.length > 0) return E.left(problems.join('\n'))
+    const files = await readdir(directory)
+    if (files.length !== count) return E.left(`TLC wrote ${files.length} behaviours instead of ${count}`)
+    return E.right(await Promise.all(files.map((file) => readFile(join(directory, file), 'utf8'))))
+  } finally {
+    await rm(directory, { recursive: true, force: true })
+  }
+}
+
+/** How much was replayed. Errors: as of `randomBehaviours`, and the first step that the code does not take. */
+export const checkBehaviours = async (subject: Subject, sample: Sample): Promise<E.Either<string, string>> =>
+  E.flatMap(await randomBehaviours(subject, sample), (behaviours) =>
+    E.tryCatch(() => {
+      const steps = behaviours.reduce((sum, behaviour) => sum + replayBehaviour(subject, behaviour), 0)
+      return `the code follows ${behaviours.length} behaviours with ${steps} steps`
+    }, String),
+  )

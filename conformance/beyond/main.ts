@@ -1,0 +1,60 @@
+/**
+ * `make beyond-bounds`: looks for violations outside the bounds of the manifest's models.
+ *
+ *   --behaviours N   random behaviours of five monitors for each specification, replayed on the code
+ *   --seconds N      for the search of each model with one bound raised, and again for its simulation
+ *   --seed N, --workers N
+ *   NAME …           only the checks whose names begin with one of these
+ */
+import { randomInt } from 'node:crypto'
+import { availableParallelism } from 'node:os'
+import { parseArgs } from 'node:util'
+import * as E from 'fp-ts/lib/Either.js'
+import { readManifest } from '../../spec/manifest.ts'
+import { wholeNumber } from '../../tools/harness/whole-number.ts'
+import { checkBehaviours, SUBJECTS } from './behaviour.ts'
+import { checkRaised, raisedModels } from './raised.ts'
+
+const DEPTH = 400
+
+type Check = readonly [name: string, run: () => Promise<E.Either<string, string>>]
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    behaviours: { type: 'string', default: '50' },
+    seconds: { type: 'string', default: '15' },
+    seed: { type: 'string', default: String(randomInt(1, 1_000_000)) },
+    workers: { type: 'string', default: String(availableParallelism()) },
+  },
+})
+const count = wholeNumber('behaviours', values.behaviours)
+const seconds = wholeNumber('seconds', values.seconds)
+const seed = wholeNumber('seed', values.seed)
+const workerCount = wholeNumber('workers', values.workers)
+
+const manifest = await readManifest()
+if (E.isLeft(manifest)) throw new Error(manifest.left)
+
+const checks = [
+  ...SUBJECTS.map((subject): Check => [
+    `Random${subject}`,
+    () => checkBehaviours(subject, { seed, count, depth: DEPTH }),
+  ]),
+  ...raisedModels(manifest.right).map((model): Check => [
+    model.name,
+    () => checkRaised(model, { seconds, seed, workerCount }),
+  ]),
+].filter(([name]) => positionals.length === 0 || positionals.some((prefix) => name.startsWith(prefix)))
+
+console.log(`${checks.length} checks, seed ${seed}`)
+let failed = 0
+for (const [index, [name, run]] of checks.entries()) {
+  const result = await run()
+  if (E.isLeft(result)) failed++
+  console.log(
+    `${E.isLeft(result) ? 'FAIL' : 'ok  '} ${index + 1}/${checks.length} ${name}: ${E.toUnion(result)}`,
+  )
+}
+console.log(`${checks.length - failed} passed, ${failed} failed`)
+process.exitCode = failed === 0 && checks.length > 0 ? 0 : 1

@@ -1,0 +1,84 @@
+/** The models of the manifest, each with one bound raised by one. A bound that is too small hides the violations beyond it. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import type { Model } from '../../spec/manifest.ts'
+import { judge, tlcOptionsOf } from '../../spec/run.ts'
+import { runTlc, type TlcOptions, type TlcRun } from '../../spec/tlc.ts'
+import { SPEC } from '../counterexample/file.ts'
+
+/** `Size` is no such bound: the models' schedules name ranks and quorums. behaviour.ts has five monitors instead. */
+const BOUND = /^(Max\w+|Drift|CephLength|Kept|KeyCount)$/
+/** In these modules an election takes two epochs. */
+const TWO_EPOCHS = ['MCMonElection.tla', 'MCMonQuorum.tla']
+const SIMULATION_DEPTH = 200
+
+/** All constants that the model's configuration sets with `=`, in its order. */
+const constantsOf = ({ config, constants }: Model): Readonly<Record<string, string>> => {
+  const lines = readFileSync(join(SPEC, config), 'utf8').matchAll(/^ +(\w+) = (.*)$/gm)
+  return { ...Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value])), ...constants }
+}
+
+const keyOf = (model: Model): string => JSON.stringify([model.module, constantsOf(model), model.invariants])
+
+const variantsOf = (model: Model): readonly Model[] =>
+  Object.entries(constantsOf(model))
+    // A model without losses also checks that each message is expected, which does not hold after a loss.
+    .filter(([name, value]) => BOUND.test(name) && !(name === 'MaxLosses' && value === '0'))
+    .map(([name, value]) => {
+      const raised = Number(value) + (name === 'MaxEpoch' && TWO_EPOCHS.includes(model.module) ? 2 : 1)
+      const { distinct: _distinct, actions: _actions, witnesses: _witnesses, ...rest } = model
+      return {
+        ...rest,
+        name: `${model.name} ${name}=${raised}`,
+        constants: { ...model.constants, [name]: String(raised) },
+      }
+    })
+
+/** The variants of the safety models that TLC searches completely, without those that the manifest has already. */
+export const raisedModels = (models: readonly Model[]): readonly Model[] => {
+  const complete = models.filter(
+    ({ expect, distinct, properties }) =>
+      expect === 'ok' && distinct !== undefined && properties === undefined,
+  )
+  const keys = new Set(complete.map(keyOf))
+  return complete.flatMap(variantsOf).filter((variant) => {
+    const isNew = !keys.has(keyOf(variant))
+    keys.add(keyOf(variant))
+    return isNew
+  })
+}
+
+const judged = async (model: Model, options: Partial<TlcOptions>): Promise<E.Either<string, TlcRun>> =>
+  E.flatMap(await runTlc({ ...tlcOptionsOf(model), countsActions: false, ...options }), (run) => {
+    const problems = judge(model, run)
+    return problems.length > 0 ? E.left(problems.join('\n')) : E.right(run)
+  })
+
+export interface Effort {
+  readonly seconds: number
+  readonly seed: number
+  readonly workerCount: number
+}
+
+/**
+ * Searches the model breadth first for `seconds`. That finds only short counterexamples, so a model that is not complete by then is also
+ * simulated, for as long again. The result says how far TLC got.
+ *
+ * Errors: the violation with its steps, or why TLC failed.
+ */
+export const checkRaised = async (
+  model: Model,
+  { seconds, seed, workerCount }: Effort,
+): Promise<E.Either<string, string>> => {
+  const options = { stopAfterMs: seconds * 1000, workerCount, isSmall: seconds < 30 }
+  const search = await judged(model, options)
+  if (E.isLeft(search)) return search
+  if (search.right.verdict._tag === 'Ok') return E.right(`complete, ${search.right.distinctCount} states`)
+  if (search.right.generatedCount === 0)
+    return E.left(`TLC reported no progress in ${seconds} s: raise --seconds`)
+  const simulation = await judged(model, { ...options, simulation: { seed, depth: SIMULATION_DEPTH } })
+  return E.isLeft(simulation)
+    ? simulation
+    : E.right(`incomplete; no violation in ${seconds} s each of search and simulation`)
+}

@@ -1,0 +1,6 @@
+---------------------------- MODULE RandomQuorum ----------------------------
+(* Random behaviours of MonQuorum for TLC's simulator, in which faults are rare. *)
+EXTENDS MCMonQuorum, RandomStep
+
+RandomSpec == Init /\ [][RandomNext(Next, vars, troubles)]_vars
+=============================================================================
